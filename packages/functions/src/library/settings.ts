@@ -1,6 +1,7 @@
 import type { TableKeys } from "@todoke/core/dynamodb/tables";
 import { parseRetryPolicy } from "@todoke/core/retrying/policy";
 import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
+import { Resource } from "sst";
 import { inboxOf, LINK_PREFIX, type OwnSettings } from "./variables.ts";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
@@ -20,15 +21,21 @@ export const component = TODOKE_COMPONENT ?? "Todoke";
 /** The event queue of a subscriber made by `subscribe()`. Other functions have none. */
 export const ownQueueUrl = TODOKE_QUEUE_URL || undefined;
 
+/** A link is in SST's file if Lambda would refuse it as a variable. */
+function linkedTable(link: string) {
+  const variable = process.env[LINK_PREFIX + link];
+  if (variable) return JSON.parse(variable).name;
+  return own.TODOKE_SUBSCRIBER && link in Resource ? Reflect.get(Resource, link).name : undefined;
+}
+
 /** Where a subscriber made by `subscribe()` reports its failures. Other subscribers have no such link. */
-export const subscriberOpsTable = (): string | undefined =>
-  JSON.parse(process.env.SST_RESOURCE_TodokeOps || "{}").name;
+export const subscriberOpsTable = (): string | undefined => linkedTable("TodokeOps");
 
 /** The name and the inbox that `subscribe()` has given this function. Other functions have none. */
 export function subscribed(): SubscriberName | undefined {
   const name = own.TODOKE_SUBSCRIBER;
   if (!name) return undefined;
-  return { name, inbox: JSON.parse(process.env[LINK_PREFIX + inboxOf(name)] || "{}").name };
+  return { name, inbox: linkedTable(inboxOf(name)) };
 }
 
 /** Undefined if only this component publishes to its topic. */

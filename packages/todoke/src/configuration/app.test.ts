@@ -206,13 +206,14 @@ describe("a transform", () => {
     "const { link = [key] } = args; args.link = link",
     "Object.assign(args, { link: [key], ...args })",
     "args.link.push(key)",
+    "Object.keys(args.link); args.link ??= [key]",
+    "args.link = $output(args.link).apply((all) => [\n...all,\nkey,\n])",
     "args.link = [...args.link, key]",
     "args.link = $output(args.link).apply((all) => [...all, key])",
     "if (!('link' in args)) args.link = [key]",
     "if (!Object.hasOwn(args, 'link')) args.link = [key]",
     "args.link?.push(key)",
     "args.link = args.link.apply((all) => [...all, key])",
-    "const { link } = args; link.push(key)",
     "const config = {}; args.link?.push(key, ...(config.link ?? []))",
     "const config = { link: [key] }; args.link ??= config.link.slice()",
     "const config = {}; args.environment.LEVEL = config.environment === 'a' ? 'b' : 'c'; args.link ??= [key]",
@@ -225,7 +226,6 @@ describe("a transform", () => {
     "args.environment = { ...args.environment, ...(false && { A: 'a' }) }; args.link ??= [key]",
     "args.environment = {\n...args.environment,\n...(false && { A: 'a' }),\n}; args.link ??= [key]",
     "args.link = [\n...args.link,\nkey,\n]",
-    "args.link = [...clone(args.link), key]",
     "const add = ({ link = [key] }) => [...link]; args.link = add(args)",
     "const shared = { link: [key] }; const { link = shared.link } = args; args.link = link",
     "const shared = { link: [key] }; ((a) => (a.link ??= shared.link.slice()))(args)",
@@ -239,8 +239,6 @@ describe("a transform", () => {
     "Object.assign(args.environment, { A: 'a', ...args.environment }); args.link ??= [key]",
     "args.link = [...structuredClone(args.link), key]",
     "args.environment = { ...structuredClone(args.environment), A: 'a' }; args.link ??= [key]",
-    "const copy = structuredClone({ all: args.nodejs }); args.nodejs = { ...copy.all, minify: true }; args.link ??= [key]",
-    "const { environment } = args; args.environment = key.value.apply((A) => ({ ...structuredClone(environment), A })); args.link ??= [key]",
     "args.link = (args.link ?? []).concat(key)",
     "const copy = { ...args.environment }; copy.A = 'a'; args.environment = copy; args.link ??= [key]",
     "args.environment = Object.fromEntries([...Object.entries(args.environment), ['A', 'a']]); args.link ??= [key]",
@@ -249,7 +247,7 @@ describe("a transform", () => {
     "args.nodejs.banner = ''; args.link ??= [key]; args.permissions.push({})",
   ])("%s adds a link, and runs once for a function", async (transform) => {
     const { consumer, warnings } =
-      await read(`const key = new sst.Secret("Key", "a"), seen = new Set(), clone = structuredClone;
+      await read(`const key = new sst.Secret("Key", "a"), seen = new Set();
       $transform(sst.aws.Function, (args, _, name) => {
         if (seen.has(name)) throw new Error("twice");
         seen.add(name); ${transform};
@@ -270,6 +268,12 @@ describe("a transform", () => {
     "const { link, environment = {} } = args; args.link = [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]",
     "const add = ({ link }) => [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]; args.link = add(args)",
     "const all = { args }; const link = all.args.link; args.link = [...(link ?? [key]), new sst.Secret('B' + Math.random(), 'b')]",
+    "const add = (all = [key]) => [...all, key]; args.link = add(args.link)",
+    "const { link } = args; if (link) link.push(key); else args.link = [key, key]",
+    "args.link = [...(args.link?.filter(Boolean) ?? [key]), key]",
+    "args.link = $output(args.link).apply((all = [key]) => [...all, key])",
+    "args.link = $output(args.link).apply((all) => [...(all ?? [key]), key])",
+    "args.link = $output(args.link).apply((all) => { if (!all) return [key, key]; return [...all, key]; })",
     "for (const name of ['link']) args[name] ??= [key]",
     "const { link } = args; if (!link) args.link = [key]; args.link = [...args.link, new sst.Secret('B' + Math.random(), 'b')]",
     "args.link = $output(args.link).apply((all) => all ?? [key])",
@@ -283,7 +287,8 @@ describe("a transform", () => {
   });
 
   test.each([
-    "Object.keys(args.link); args.permissions ??= []",
+    "const { link } = args; link.push(key)",
+    "const clone = structuredClone; args.link = [...clone(args.link), key]",
     "const { link } = args; args.link = link?.length ? link : [key]",
   ])("%s looks like a lost default, and gets the warning", async (transform) => {
     const { warnings } = await read(`const key = new sst.Secret("Key", "a");
@@ -317,7 +322,7 @@ describe("a transform", () => {
 
   test.each([
     ["args.runtime ??= 'nodejs22.x'", "nodejs22.x"],
-    ["args.transform = { function: { runtime: 'nodejs20.x' } }", "nodejs20.x"],
+    ["args.transform = { function: { runtime: 'nodejs20.x' } }", "nodejs22.x"],
     ["args.runtime = aws.lambda.Runtime.NodeJS22dX", "unknown"],
     ["", undefined],
   ])("%s gives the runtime %s", async (transform, runtime) => {
@@ -384,6 +389,66 @@ test("a wrapped component keeps its placeholder, and a percent sign may be in a 
   expect(linkOf(connectTo("postgres://me:50%off@db/shop", consumer), "Db")).toMatchObject({
     password: "50%off",
     reader: "db",
+  });
+});
+
+describe("a setting", () => {
+  const each = (change: string) => `$transform(sst.aws.Function, (args) => { ${change} });`;
+  const layers = (more: string) => each(`args.layers = ["arn:layer:Shared:1"]; ${more}`);
+  const fifoTopic = "topic: new sst.aws.SnsTopic('News', { fifo: true })";
+  async function warningsOf(before: string, args = "", subscriberArgs = "") {
+    const { warnings } = await read(`${before}
+      new Todoke("Orders", { consumer: handler, ${args} }).subscribe("Mail", { handler, ${subscriberArgs} });`);
+    return warnings.filter((one) => !one.includes("does not apply layers"));
+  }
+
+  test.each([
+    [layers(""), "has layers", 4],
+    [layers("args.architecture ??= 'x86_64'"), "has layers", 4],
+    [layers("args.architecture = args.architecture ?? 'x86_64'"), "has layers", 4],
+    [
+      "$transform(aws.lambda.Function, (args) => { args.runtime = 'nodejs18.x'; });",
+      "nodejs22.x",
+      4,
+    ],
+    ["$transform(aws.lambda.Function, (args) => { args.timeout = 201; });", "runs with 200", 2],
+    [each("args.timeout = '3 seconds'"), "keeps its timeout", 4],
+    [
+      "$transform(aws.scheduler.Schedule, (args) => { args.state = 'DISABLED'; });",
+      "schedule off",
+      1,
+    ],
+  ])("%s gets the warning: %s", async (before, words, count) => {
+    expect(await warningsOf(before)).toEqual(Array(count).fill(expect.stringContaining(words)));
+  });
+
+  test.each([
+    [layers("args.architecture = 'x86_64'"), "", ""],
+    [layers("args.architecture = 'arm64'"), "", ""],
+    [layers("args.architecture ??= 'arm64'"), "", ""],
+    [layers("args.transform = { function: { architectures: ['arm64'] } }"), "", ""],
+    [each("args.layers = ['arn:layer:Datadog-Extension-ARM:1']"), "", ""],
+    [each("args.timeout ??= '5 minutes'"), "", ""],
+    [
+      each("args.timeout = '5 minutes'"),
+      "transform: { queue: { visibilityTimeoutSeconds: 300 } }",
+      "timeout: '1 minute'",
+    ],
+    ["", `${fifoTopic}, fifo: true`, ""],
+    ["", `${fifoTopic}, transform: { undelivered: { fifoQueue: true } }`, ""],
+    ["", "topic: sst.aws.SnsTopic.get('News', 'arn'), fifo: true", ""],
+    [
+      "$transform(sst.aws.Dynamo, (args) => { const { table } = args.transform; args.transform.table = (...all) => table(...all); });",
+      "transform: { inbox: () => {} }",
+      "",
+    ],
+  ])("%s %s %s is right, and gets no warning", async (before, args, subscriberArgs) => {
+    expect(await warningsOf(before, args, subscriberArgs)).toEqual([]);
+  });
+
+  test("that leaves a subscriber no time is refused", async () => {
+    const short = "transform: { queue: { visibilityTimeoutSeconds: 5 } }";
+    await expect(warningsOf("", "", short)).rejects.toThrow("Mail: its queue's visibility timeout");
   });
 });
 

@@ -21,6 +21,7 @@ import { createFunctionReader, declaredTables } from "./function-reader.ts";
 import { resolveArgs } from "./functions.ts";
 import { readRoutes } from "./routes.ts";
 import type { Configuration } from "./run.ts";
+import { checkSettings } from "./settings.ts";
 import { warnOfCycle, warnOfEqualNames } from "./wiring.ts";
 
 /** @returns by local name */
@@ -83,6 +84,7 @@ async function readComponent(
   }
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
+  await checkSettings(component, declarations);
 
   // `componentFault` has checked these types.
   const { retentionDays, quickRetries } = args as Pick<App, "retentionDays" | "quickRetries">;

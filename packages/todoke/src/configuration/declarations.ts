@@ -1,5 +1,6 @@
 // What one run of `sst.config.ts` has declared.
 import { located as atLocation } from "../args/mistakes.ts";
+import type { PartTransform } from "../args/part-transform.ts";
 import { createOutputs } from "./outputs.ts";
 import { isStandIn } from "./stand-ins.ts";
 
@@ -21,6 +22,8 @@ export interface Resource {
   readonly hasParent: boolean;
   /** Todoke has created it. */
   readonly isOwn: boolean;
+  /** The callbacks of `$transform` that existed at its declaration, by class. */
+  readonly transforms: ReadonlyMap<string, readonly unknown[]>;
 }
 
 /** One `new Todoke(…)`. */
@@ -28,7 +31,11 @@ export interface Component {
   readonly resource: Resource;
   readonly consumer: OwnFunction;
   readonly sweeper: OwnFunction;
-  readonly subscribers: Map<string, OwnFunction>;
+  readonly schedule: Resource;
+  readonly api: OwnFunction | undefined;
+  readonly subscribers: Map<string, OwnFunction & { readonly queue: object }>;
+  /** Of each table, queue and topic that it creates. */
+  readonly partTransforms: Map<Resource, PartTransform>;
 }
 
 export interface OwnFunction {
@@ -67,6 +74,8 @@ export function createDeclarations(locate: (at: unknown) => string | undefined) 
     transforms: new Map<string, unknown[]>(),
     /** What `addEnvironment` has added, by function. */
     addedVariables: new Map<object, unknown[]>(),
+    /** The names of the functions for which the app has set an architecture. */
+    withChosenArchitecture: new Set<string>(),
     /** More are added while outputs are resolved. */
     warnings,
     warn,

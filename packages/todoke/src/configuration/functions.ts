@@ -4,6 +4,7 @@ import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import { inOrder, isPlain } from "../args/function-args.ts";
 import { hiddenLinkWarning } from "../args/mistakes.ts";
+import { usableRuntime } from "../args/settings.ts";
 import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
 import { type Environment, resolveLink, toEnvironment } from "./links.ts";
 import { Unknown } from "./outputs.ts";
@@ -92,7 +93,8 @@ export async function settingsOf(
     warn("NODE_OPTIONS may load a file of a layer, and is not set here");
     delete environment.NODE_OPTIONS;
   }
-  const { runtime } = lambda;
+  const isCorrected = resource.isOwn && typeof lambda.runtime === "string";
+  const runtime = isCorrected ? usableRuntime(String(lambda.runtime)) : lambda.runtime;
   return {
     environment,
     late,

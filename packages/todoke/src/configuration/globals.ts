@@ -3,6 +3,7 @@
 import { asObject } from "@todoke/core/base/object";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { linkVariables } from "@todoke/functions/variables";
+import { watchArchitecture } from "../args/architecture.ts";
 import { copyOf, inOrder, isPlain } from "../args/function-args.ts";
 import { provideMissingArgs } from "../args/missing-args.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
@@ -59,8 +60,14 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       whenResolved: outputs.whenResolved,
       warn: (text: string) => warn(text, undefined),
     };
-    const settle =
-      isOwn && path === "sst.aws.Function" ? provideMissingArgs(args, host) : undefined;
+    const show = (functionName: string, shown: Args) => {
+      watchArchitecture(shown, () => declarations.withChosenArchitecture.add(functionName));
+      return provideMissingArgs(shown, host);
+    };
+    let settle: (() => void) | undefined;
+    if (isOwn && path === "sst.aws.Function") settle = show(name, args);
+    if (isOwn && path === "sst.aws.CronV2")
+      settle = show(`${name}Handler`, asObject(args.function));
     try {
       inOrder(...(transforms.get(path) ?? []))(args, {}, name);
       settle?.();
@@ -84,7 +91,17 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     const givenArgs: Args | undefined = isExisting ? undefined : isPlain(given) ? given : {};
     const args = givenArgs && transformed(path, name, givenArgs, isOwn);
     const hasParent = isPlain(call[2]) && call[2].parent !== undefined;
-    const resource = { name, type, instance, args, givenArgs, at: new Error(), hasParent, isOwn };
+    const resource = {
+      name,
+      type,
+      instance,
+      args,
+      givenArgs,
+      at: new Error(),
+      hasParent,
+      isOwn,
+      transforms: new Map(transforms),
+    };
     resources.set(instance, resource);
     if (path === TODOKE)
       definitions.set(instance, declareTodoke(resource, declarations, declareOwn));
@@ -101,9 +118,9 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     return resource;
   }
 
-  function declareOwn(kind: string, name: string, args: Args): Resource {
+  function declareOwn(kind: string, name: string, args: Args, parent?: object): Resource {
     const instance = Object.create(memberAt(sst, ["aws", kind, "prototype"]));
-    return declare(`sst.aws.${kind}`, instance, [name, args], { isOwn: true });
+    return declare(`sst.aws.${kind}`, instance, [name, args, { parent }], { isOwn: true });
   }
 
   function wrap(wrapped: { prototype: object }, define: (resource: object) => LinkDefinition) {

@@ -25,7 +25,7 @@ export function writeResourceTypes({ root, app, declarations }: Configuration): 
     new RegExp(`[\\s{;]["']?${RegExp.escape(name)}["']?\\??:`).test(base);
   // Of what Todoke creates, SST declares only the inboxes of subscribers.
   const links = [...declarations.resources.values()].filter(
-    (one) => isLinkable(one) && (!one.isOwn || one.type === "sst.aws.Dynamo"),
+    (one) => isLinkable(one) && (!one.isOwn || !one.hasParent),
   );
   const byName = new Map(links.map((link) => [link.name, link]));
   const added = [...byName].flatMap(([name, link]) => {

@@ -1,22 +1,38 @@
 // `new Todoke` and `subscribe` on this machine. They declare their functions as a deploy does, so that
 // each transform applies in the same order.
 
+import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
+import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { deliveryOf, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { inboxOf } from "@todoke/functions/variables";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { isPlain, withTransform } from "../args/function-args.ts";
+import { watchArchitecture } from "../args/architecture.ts";
+import { inOrder, isPlain, withTransform } from "../args/function-args.ts";
 import {
   componentFault,
   componentWarnings,
   subscriberFault,
   subscriberWarnings,
 } from "../args/mistakes.ts";
-import type { Args, Declarations, LinkDefinition, OwnFunction, Resource } from "./declarations.ts";
+import { createPartTransform } from "../args/part-transform.ts";
+import { API_TIMEOUT_SECONDS } from "../args/settings.ts";
+import type {
+  Args,
+  Component,
+  Declarations,
+  LinkDefinition,
+  OwnFunction,
+  Resource,
+} from "./declarations.ts";
 import { Unknown } from "./outputs.ts";
-import { standInWith } from "./stand-ins.ts";
+import { anything, standInWith } from "./stand-ins.ts";
 
 /** @param kind the name in `sst.aws` */
-type DeclareOwn = (kind: string, name: string, args: Args) => Resource;
+type DeclareOwn = (kind: string, name: string, args: Args, parent?: object) => Resource;
+
+/** The key of its resource in a component's `transform`. */
+const TRANSFORM_KEYS = { Queue: "queue", SnsTopic: "topic", Dynamo: "table" };
 
 const subscribeOf = new WeakMap<object, (name: string, args: Args) => object>();
 
@@ -45,56 +61,130 @@ export function declareTodoke(
     if (fault) throw new UsageError(located(`${subject}: ${fault}`, at));
   }
 
-  function declareFunction(functionName: string, given: Args, transform?: unknown): OwnFunction {
-    let changed = given;
+  function transformFunction(
+    functionName: string,
+    given: Args,
+    seconds: number,
+    transform?: unknown,
+  ): Args {
+    const onChoice = () => declarations.withChosenArchitecture.add(functionName);
+    if (given.architecture) onChoice();
+    const all = { logging: {}, architecture: "arm64", ...given, timeout: `${seconds} seconds` };
+    const watched = inOrder((shown: Args) => watchArchitecture(shown, onChoice), transform);
     try {
-      changed = withTransform<Args>(
-        functionName,
-        { logging: {}, ...given },
-        {},
-        transform,
-        outputs.whenResolved,
-      );
+      return withTransform<Args>(functionName, all, {}, watched, outputs.whenResolved);
     } catch (error) {
       warn(`The transform of ${functionName} has failed, and is not applied here: ${error}`, error);
+      return all;
     }
-    return { resource: declareOwn("Function", functionName, changed), given };
   }
+
+  function declareFunction(
+    functionName: string,
+    given: Args,
+    seconds: number,
+    transform?: unknown,
+  ): OwnFunction {
+    const changed = transformFunction(functionName, given, seconds, transform);
+    return { resource: declareOwn("Function", functionName, changed, instance), given };
+  }
+
+  function declareSweeper(transform: unknown): Pick<Component, "sweeper" | "schedule"> {
+    const functionName = `${name}SweeperHandler`;
+    const given = { handler: "" };
+    const shown = transformFunction(functionName, given, limits.sweeperTimeoutSeconds, transform);
+    const cron = { schedule: "rate(1 minute)", function: shown };
+    const schedule = declareOwn("CronV2", `${name}Sweeper`, cron, instance);
+    const changed = schedule.args?.function;
+    const all = { ...shown, ...(isPlain(changed) && changed) };
+    return {
+      schedule,
+      sweeper: { resource: declareOwn("Function", functionName, all, instance), given },
+    };
+  }
+
+  const partTransforms: Component["partTransforms"] = new Map();
+
+  /** The local system creates these itself. They are declared for their types and their settings. */
+  function declarePart(
+    kind: keyof typeof TRANSFORM_KEYS,
+    part: string,
+    given: object,
+    transform: unknown,
+    parent?: object,
+  ): object {
+    const own = createPartTransform(part, transform);
+    const all = { ...given, transform: { [TRANSFORM_KEYS[kind]]: own.shown } };
+    const declared = declareOwn(kind, part, all, parent);
+    partTransforms.set(declared, own);
+    return declared.instance;
+  }
+
+  const retryArgs = (seconds: number, deadLetterQueue: unknown, retry: number) => ({
+    visibilityTimeout: `${seconds} seconds`,
+    dlq: { queue: asObject(deadLetterQueue).arn, retry },
+  });
 
   const isTaken = components.some((other) => other.resource.name === name);
   report(name, [...componentWarnings(args), ...(isTaken ? [TAKEN] : [])], componentFault(args));
   const transform: Args = isPlain(args.transform) ? args.transform : {};
   const given = typeof args.consumer === "string" ? { handler: args.consumer } : args.consumer;
-  const component = {
+  const component: Component = {
     resource,
     consumer: declareFunction(
       `${name}Consumer`,
       { ...asObject(given), tables: args.tables },
+      limits.consumerTimeoutSeconds,
       transform.consumer,
     ),
-    sweeper: declareFunction(`${name}SweeperHandler`, { handler: "" }, transform.sweeper),
-    subscribers: new Map<string, OwnFunction>(),
+    api:
+      args.dashboard === false
+        ? undefined
+        : declareFunction(
+            `${name}Api`,
+            { handler: "", url: { cors: false } },
+            API_TIMEOUT_SECONDS,
+            transform.api,
+          ),
+    ...declareSweeper(transform.sweeper),
+    subscribers: new Map(),
+    partTransforms,
   };
   components.push(component);
 
-  const part = (kind: string, suffix: string) => declareOwn(kind, name + suffix, {}).instance;
+  const part = (kind: keyof typeof TRANSFORM_KEYS, suffix: string, key: string, own: object) =>
+    declarePart(kind, name + suffix, own, transform[key], instance);
+  const { fifo = false } = args;
+  const deadLetterQueue =
+    args.deadLetterQueue ?? part("Queue", "DeadLetterQueue", "deadLetterQueue", { fifo });
+  const retries = retryArgs(limits.visibilitySeconds, deadLetterQueue, limits.maxReceives);
+  const undelivered = part("Queue", "Undelivered", "undelivered", { fifo });
   Object.assign(instance, {
-    queue: args.queue ?? part("Queue", "Queue"),
-    deadLetterQueue: args.deadLetterQueue ?? part("Queue", "DeadLetterQueue"),
-    topic: args.topic ?? part("SnsTopic", "Topic"),
-    nodes: standInWith({
-      undelivered: part("Queue", "Undelivered"),
-      consumer: component.consumer.resource.instance,
-    }),
+    queue: args.queue ?? part("Queue", "Queue", "queue", { fifo, ...retries }),
+    deadLetterQueue,
+    topic: args.topic ?? part("SnsTopic", "Topic", "topic", { fifo }),
+    nodes: standInWith({ undelivered, consumer: component.consumer.resource.instance }),
   });
+  if (!args.inbox) part("Dynamo", "Inbox", "inbox", ownTables.ProcessedEvents);
+  part("Dynamo", "Ops", "ops", ownTables.Ops);
+  part("Dynamo", "DeadLetterRows", "deadLetters", ownTables.TodokeDeadLetters);
   subscribeOf.set(instance, (subscriber, subscriberArgs) => {
     const isRepeated = components.some(({ subscribers }) => subscribers.has(subscriber));
     const warnings = [...subscriberWarnings(subscriberArgs), ...(isRepeated ? [TAKEN] : [])];
     report(subscriber, warnings, subscriberFault(subscriberArgs));
-    const declared = declareFunction(subscriber, subscriberArgs);
-    component.subscribers.set(subscriber, declared);
-    // Only for its type: the local system creates each subscriber's inbox itself.
-    declareOwn("Dynamo", inboxOf(subscriber), {});
+    // Invalid options are refused later, if the component runs.
+    const options = readDeliveryOptions(subscriberArgs);
+    const delivery = deliveryOf(typeof options === "string" ? {} : options);
+    const declared = declareFunction(subscriber, subscriberArgs, delivery.timeoutSeconds);
+    const transforms = asObject(subscriberArgs.transform);
+    // Its type is that of the topic, which `checkSettings` works out.
+    const queueArgs = {
+      fifo: anything,
+      ...retryArgs(delivery.visibilitySeconds, undelivered, delivery.maxAttempts),
+    };
+    const queue = declarePart("Queue", `${subscriber}Queue`, queueArgs, transforms.queue, instance);
+    component.subscribers.set(subscriber, { ...declared, queue });
+    declarePart("Dynamo", inboxOf(subscriber), subscriberInbox, transforms.inbox);
     return declared.resource.instance;
   });
   const placeholder = { queue: `http://127.0.0.1:1/${name}-does-not-run` };

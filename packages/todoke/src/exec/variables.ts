@@ -51,9 +51,10 @@ export async function localVariables(root: string, stateDirectory: string): Prom
 
   // The system has the links of its components, and of each subscriber's inbox.
   const resources = [...declarations.resources.values()];
-  const inboxes = resources.filter(({ isOwn }) => isOwn).map(({ name }) => name);
+  const inboxes = resources.filter((one) => one.isOwn && !one.hasParent).map(({ name }) => name);
   const links = resources.filter(
-    (one) => isLinkable(one) && !running.includes(one.name) && !inboxes.includes(one.name),
+    (one) =>
+      isLinkable(one) && !one.isOwn && !running.includes(one.name) && !inboxes.includes(one.name),
   );
   const values = await Promise.all(links.map((one) => resolveLink(one, declarations)));
   const filled = fillIn(toEnvironment(Object.assign({}, ...values)), readSources(stateDirectory));

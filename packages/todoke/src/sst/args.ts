@@ -77,7 +77,7 @@ export interface TodokeArgs {
    */
   deadLetterQueue?: sst.aws.Queue;
   /**
-   * An existing topic for the notifications.
+   * An existing topic for the notifications. If it is FIFO, `subscribe` needs `fifo: true`.
    *
    * @default A topic is created.
    */
@@ -263,9 +263,9 @@ export interface TodokeDashboardArgs {
    * ```
    */
   jwt?: {
-    jwksUrl: string;
-    issuer: string;
-    audience: string;
+    jwksUrl: $util.Input<string>;
+    issuer: $util.Input<string>;
+    audience: $util.Input<string>;
     algorithms: string[];
     /** A claim, or a path of claims such as `realm_access.roles`. */
     roleClaim: string;

@@ -54,10 +54,15 @@ export class VisibleError extends Error {
   override readonly name = VisibleError.name;
 }
 
+export function throwIfFault(fault: string | undefined): void {
+  if (fault) throw new VisibleError(fault);
+}
+
 const warnings = new Set<string>();
 
 /** Prints each text once. SST prints Pulumi's `info`, and hides its `warn`. */
-export function warn(text: string): void {
+export function warn(text: string | undefined): void {
+  if (text === undefined) return;
   if (!warnings.has(text)) void $util.log.info(`Warning: ${text}`);
   warnings.add(text);
 }
@@ -142,20 +147,6 @@ export function checkSubscriber(name: string, args: TodokeSubscriberArgs): Deliv
   const options = readDeliveryOptions(args);
   if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);
   return options;
-}
-
-/**
- * SNS cannot use SQS's AWS-managed key, and drops the messages.
- *
- * @see https://docs.aws.amazon.com/sns/latest/dg/sns-enable-encryption-for-topic-sqs-queue-subscriptions.html
- */
-export function checkKeyForSns(name: string, queue: sst.aws.Queue): void {
-  queue.nodes.queue.kmsMasterKeyId.apply((key) => {
-    if (!key?.endsWith("alias/aws/sqs")) return;
-    throw new VisibleError(
-      `${name}: SNS cannot send to a queue with the key alias/aws/sqs, so notifications would be lost. Remove kmsMasterKeyId, or use your own key with a policy that allows SNS.`,
-    );
-  });
 }
 
 /** The first component of each topic, by the topic's ARN. */

@@ -3,6 +3,7 @@
 // assignment cannot remove Todoke's, and a default with `??=` applies.
 
 import { asObject } from "@todoke/core/base/object";
+import { watchArchitecture } from "../args/architecture.ts";
 import {
   addArgs,
   copyOf,
@@ -12,9 +13,13 @@ import {
 } from "../args/function-args.ts";
 import { provideMissingArgs } from "../args/missing-args.ts";
 import { hiddenLinkWarning } from "../args/mistakes.ts";
+import { isTooShort, scheduleWarning, shortTimeoutWarning } from "../args/settings.ts";
 import { warn } from "./checks.ts";
 import { define } from "./functions.ts";
-import { afterGlobalTransforms, type Transform } from "./transform.ts";
+import { warnOfLayers, withUsableRuntime } from "./lambda-settings.ts";
+import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
+import { transformLast } from "./tree.ts";
+import { placeVariables } from "./variables.ts";
 
 type Args = sst.aws.FunctionArgs;
 type Opts = $util.ComponentResourceOptions;
@@ -29,7 +34,19 @@ export interface Needs
   readonly ownLinks: readonly string[];
   /** Inner transforms that run after those of the app. */
   readonly lastTransform?: Args["transform"];
+  /** They are left out if Lambda has no room for them. */
+  readonly optionalVariables?: Args["environment"];
+  /** Changes the Lambda function last, also after a `$transform` of `aws.lambda.Function`. */
+  readonly complete?: (lambda: aws.lambda.FunctionArgs) => aws.lambda.FunctionArgs;
 }
+
+/** The names of the functions for which the app has set an architecture. */
+const withChosenArchitecture = new Set<string>();
+
+export const noteChosenArchitecture = (name: string): void => void withChosenArchitecture.add(name);
+
+const watch = (name: string, args: Args): void =>
+  watchArchitecture(args, () => noteChosenArchitecture(name));
 
 const whenResolved: WhenResolved = (both, combine) => $output(both).apply(combine);
 
@@ -41,23 +58,30 @@ export function transformFunction(
   transform: Transform<Args> | undefined,
 ): [Args, Opts] {
   const changed = { ...opts };
-  return [withTransform(name, args, changed, transform, whenResolved), changed];
+  const watched = inOrder<Args>((shown) => watch(name, shown), transform);
+  return [withTransform(name, args, changed, watched, whenResolved), changed];
 }
 
-/** @param needsOf gets the arguments after all transforms */
 export function createFunction(
   name: string,
   given: Args,
   opts: Opts,
-  needsOf: (args: Args) => Needs,
+  needs: Needs,
 ): sst.aws.Function {
   const args = copyOf(given);
+  watch(name, args);
   const settle = provideMissingArgs(args, { whenResolved, warn });
   afterGlobalTransforms(sst.aws.Function, args, () => {
     settle();
-    Object.assign(args, withNeeds(name, args, needsOf(args)), timeoutOf(name, args, given));
+    Object.assign(args, withNeeds(name, args, needs), timeoutOf(name, args, given));
   });
-  return new sst.aws.Function(name, args, { ...opts });
+  const created = new sst.aws.Function(name, args, { ...opts });
+  // SST declares the Lambda function later, when it has built the code.
+  transformLast<aws.lambda.FunctionArgs>(created, "aws:lambda/function:Function", (lambda) => {
+    if (!withChosenArchitecture.has(name)) warnOfLayers(name, lambda);
+    return withUsableRuntime(name, needs.complete?.(lambda) ?? lambda);
+  });
+  return created;
 }
 
 /** Creates the function `NAMEHandler`, and the schedule `NAME` that invokes it each minute. */
@@ -65,7 +89,7 @@ export function createScheduledFunction(
   name: string,
   given: Args,
   opts: Opts,
-  needsOf: (args: Args) => Needs,
+  needs: Needs,
 ): $util.Output<sst.aws.Function> {
   let schedule = (_: sst.aws.Function): void => {};
   const created = new Promise<sst.aws.Function>((resolve) => {
@@ -75,6 +99,7 @@ export function createScheduledFunction(
   const arn = $output(created).apply((one) => one.targetArn ?? one.arn);
   let args = given;
   const shown = copyOf(given);
+  watch(`${name}Handler`, shown);
   const settle = provideMissingArgs(shown, { whenResolved, warn });
   const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: shown };
   // The schedule would create the function from a copy of its arguments, which `createFunction` cannot
@@ -89,7 +114,10 @@ export function createScheduledFunction(
     cron.function = arn;
   });
   const parent = new sst.aws.CronV2(name, cron, opts);
-  schedule(createFunction(`${name}Handler`, args, { parent }, needsOf));
+  parent.nodes.schedule.state.apply((state) => {
+    if (state === "DISABLED") warn(scheduleWarning(name));
+  });
+  schedule(createFunction(`${name}Handler`, args, { parent }, needs));
   return $output(created);
 }
 
@@ -104,7 +132,9 @@ function withNeeds(name: string, args: Args, needs: Needs): object {
       esbuild: { ...esbuild, define: { ...define, ...esbuild?.define } },
     };
   });
-  const added = addArgs(needs, { ...args, link }, whenResolved);
+  const placed = placeVariables(needs.environment, needs.optionalVariables, args.environment);
+  const own = addArgs({ ...needs, environment: undefined }, placed, whenResolved);
+  const added = addArgs(own, { ...args, link }, whenResolved);
   return { ...addArgs(added, { transform: needs.lastTransform }, whenResolved), nodejs };
 }
 
@@ -125,15 +155,11 @@ function withoutHidingLinks(
   );
 }
 
-/** A function starts no work in its last seconds, so with less time it would do nothing. */
-const MIN_TIMEOUT_SECONDS = 10;
-
 function timeoutOf(name: string, { timeout }: Args, { timeout: own }: Args): Partial<Args> {
   if (timeout === own) return {};
   const checked = $output([timeout, own]).apply(([changed, before]) => {
-    const [, seconds] = /^([\d.]+) second/.exec(changed ?? "") ?? [];
-    if (changed !== undefined && !(Number(seconds) < MIN_TIMEOUT_SECONDS)) return changed;
-    warn(`${name} keeps its timeout of ${before}. The one from $transform is too short for it.`);
+    if (!isTooShort(changed)) return changed;
+    warn(shortTimeoutWarning(name, before));
     return before;
   });
   // Todoke gives each of its functions a timeout, so `before` is defined.

@@ -2,8 +2,9 @@ import { limits } from "@todoke/core/base/limits";
 import { LINK_PREFIX, tableKeysVariable, type Variables } from "@todoke/functions/variables";
 import type { ReaderArgs } from "./args.ts";
 import { checkHandler, VisibleError } from "./checks.ts";
-import { createFunction, transformFunction } from "./create-function.ts";
+import { createFunction, noteChosenArchitecture, transformFunction } from "./create-function.ts";
 import { appCode, defaults } from "./functions.ts";
+import { withTimeoutFor } from "./lambda-settings.ts";
 import { readerPermissions } from "./permissions.ts";
 import { createRelay, isLive, LIVE_CONCURRENCY, shrinkStub } from "./relay.ts";
 import type { Transform } from "./transform.ts";
@@ -42,6 +43,7 @@ export function createReader(
   const { queue, reader, tables, permissions, timeoutSeconds, batchSize, startAfter } = options;
   const given = typeof reader === "string" ? { handler: reader } : reader;
   checkHandler(name, given);
+  if (given.architecture) noteChosenArchitecture(name);
   const [args, functionOpts] = transformFunction(
     name,
     { ...defaults, ...given, timeout: `${timeoutSeconds} seconds` },
@@ -49,9 +51,11 @@ export function createReader(
     options.transform,
   );
   const live = isLive(args);
-  const lambdaFunction = createFunction(name, args, functionOpts, ({ environment }) => ({
+  const lambdaFunction = createFunction(name, args, functionOpts, {
     ownLinks: options.ownLinks,
-    environment: environmentOf(name, { link: given.link, environment }, options),
+    environment: environmentOf(name, given.link, options),
+    // Without the tables' keys, the function uses the keys of the ElectroDB entities.
+    optionalVariables: keysOf(tables),
     permissions: $output([permissions, readerPermissions(queue, tables)]).apply((all) =>
       all.flat(),
     ),
@@ -60,7 +64,8 @@ export function createReader(
     nodejs: { sourcemap: true, minify: true, ...(given.nodejs === undefined && appCode.nodejs) },
     transform: given.transform?.role ? undefined : appCode.transform,
     lastTransform: live ? { function: shrinkStub } : undefined,
-  }));
+    complete: (lambda) => withTimeoutFor(queue, name, lambda),
+  });
   const invoked = live ? createRelay(name, lambdaFunction, queue, opts) : lambdaFunction;
   const maximumConcurrency = options.maximumConcurrency ?? (live ? LIVE_CONCURRENCY : undefined);
   const subscription = queue.subscribe(
@@ -103,36 +108,34 @@ function targetOf({ nodes }: sst.aws.Function, latest: $util.Input<string>): $ut
   );
 }
 
-/** Lambda's 4 KB, less the variables that SST adds. */
-const ENVIRONMENT_BYTES = 3_500;
-
 function environmentOf(
   name: string,
-  given: Pick<ReaderArgs, "link" | "environment">,
+  link: ReaderArgs["link"],
   { tables, variables }: ReaderOptions,
 ): $util.Output<Record<string, string>> {
   const all = $output({
     own: variables,
     business: sst.Linkable.env([...tables]),
-    linked: sst.Linkable.env(given.link ?? []),
-    others: given.environment ?? {},
-    keys: tables.map(({ nodes: { table } }) => ({
-      table: table.name,
-      key: [table.hashKey, table.rangeKey],
-    })),
+    linked: sst.Linkable.env(link ?? []),
   });
-  return all.apply(({ own, business, linked, others, keys }): Record<string, string> => {
+  return all.apply(({ own, business, linked }): Record<string, string> => {
     const taken = Object.keys({ ...business, ...linked }).find((link) => link in own);
     if (taken !== undefined) {
       throw new VisibleError(
         `${name}: a linked resource is named ${taken.replace(LINK_PREFIX, "")}, and Todoke uses that name itself. Rename the resource.`,
       );
     }
-    const required = { ...own, ...business };
-    const byTable = keys.map(({ table, key }) => [table, key.filter(Boolean)]);
-    const complete = { ...tableKeysVariable(Object.fromEntries(byTable)), ...required };
-    const bytes = Buffer.byteLength(JSON.stringify({ ...complete, ...others }));
-    // Without the tables' keys, the function uses the keys of the ElectroDB entities.
-    return bytes <= ENVIRONMENT_BYTES ? complete : required;
+    return { ...own, ...business };
+  });
+}
+
+function keysOf(tables: readonly sst.aws.Dynamo[]): $util.Output<Variables> {
+  const keys = tables.map(({ nodes: { table } }) => ({
+    table: table.name,
+    key: [table.hashKey, table.rangeKey],
+  }));
+  return $output(keys).apply((all) => {
+    const byTable = all.map(({ table, key }) => [table, key.filter(Boolean)]);
+    return tableKeysVariable(Object.fromEntries(byTable));
   });
 }

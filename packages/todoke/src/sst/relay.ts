@@ -37,19 +37,24 @@ export function createRelay(
   // An app may have both "Mail" and "MailRelay".
   const relay = `${name}TodokeRelay`;
   reserveName(relay, live);
+  // Longer than the function's, so that it gets that function's answer or its timeout.
+  // Lambda allows no more than the queue's visibility timeout.
+  const timeout = $output([
+    live.nodes.function.timeout,
+    queue.nodes.queue.visibilityTimeoutSeconds,
+  ]).apply(([seconds = 0, visibilitySeconds = 30]) =>
+    Math.min(seconds + 5, visibilitySeconds, MAX_TIMEOUT_SECONDS),
+  );
   return createFunction(
     relay,
     {
       ...onLambda,
       handler: ownHandler("relay"),
       memory: `${MEMORY_MB} MB`,
-      // Longer than the function's, so that it gets that function's answer or its timeout.
-      timeout: live.nodes.function.timeout.apply(
-        (seconds = 0) => `${Math.min(seconds + 5, MAX_TIMEOUT_SECONDS)} seconds` as const,
-      ),
+      timeout: timeout.apply((seconds) => `${seconds} seconds` as const),
     },
     opts,
-    () => ({
+    {
       ...ownCode,
       ownLinks: [],
       environment: { TODOKE_RELAY_TO: live.name },
@@ -57,6 +62,7 @@ export function createRelay(
         ...reading,
         { actions: ["lambda:InvokeFunction"], resources: [live.arn] },
       ]),
-    }),
+      complete: (lambda) => ({ ...lambda, timeout }),
+    },
   );
 }

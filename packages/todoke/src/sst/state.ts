@@ -9,13 +9,22 @@ export interface DeployedResource {
   readonly name: string;
   /** Its provider's name. A default provider has one such as `default_7_20_0`. */
   readonly provider: string | undefined;
+  readonly inputs: Readonly<Record<string, unknown>>;
+  /** Their URNs. */
+  readonly dependencies: readonly string[];
 }
 
 /** @see https://github.com/pulumi/pulumi/blob/master/sdk/go/common/apitype/core.go */
 interface StateFile {
   readonly checkpoint?: {
     readonly latest?: {
-      readonly resources?: readonly { urn: string; provider?: string; delete?: boolean }[];
+      readonly resources?: readonly {
+        urn: string;
+        provider?: string;
+        delete?: boolean;
+        inputs?: Record<string, unknown>;
+        dependencies?: string[];
+      }[];
     };
   };
 }
@@ -37,8 +46,10 @@ export function readDeployed(): readonly DeployedResource[] | undefined {
   // An entry with `delete` was replaced, and waits for its removal.
   deployed = (state.checkpoint?.latest?.resources ?? [])
     .filter((one) => !one.delete)
-    .map(({ urn, provider }) => ({
+    .map(({ urn, provider, inputs = {}, dependencies = [] }) => ({
       urn,
+      inputs,
+      dependencies,
       name: urn.slice(urn.lastIndexOf("::") + 2),
       // The reference is `URN::ID`.
       provider: provider?.split("::").at(-2),

@@ -1,8 +1,14 @@
 // The tables, queues and topic that the component creates, with the app's transforms.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
+import { createPartTransform } from "../args/part-transform.ts";
+import { keyForSnsFault, queueTypeFault } from "../args/settings.ts";
+import { throwIfFault, warn } from "./checks.ts";
 import type { OptionsOf } from "./part-options.ts";
+import type { Preflight } from "./preflight.ts";
 import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
+import { transformLast } from "./tree.ts";
 
 /**
  * Changing `fifo` replaces the queues and the topic, with their messages and subscriptions. SST's
@@ -15,36 +21,121 @@ const withProtection = (opts: $util.ComponentResourceOptions): $util.ComponentRe
   // `protect: false` would override the protection that it inherits from the component.
   $app.protect ? { ...opts, protect: true } : opts;
 
+/** A change of one of these replaces a table, a queue or a topic. */
+const REPLACING =
+  /^(name|namePrefix|region|fifo(Queue|Topic)|(hash|range)Key|localSecondaryIndexes|restore.*)$/;
+
+/**
+ * Gives a component the app's transform of its resource. Call it right before the constructor.
+ *
+ * @param key the resource's name in `args.transform`
+ * @param first applies before it, also if a `$transform` assigns `args.transform`
+ */
+function setTransform<Args extends { transform?: object }, Inner extends object>(
+  component: new (name: string, args: Args) => unknown,
+  name: string,
+  args: Args,
+  key: string,
+  transform: Transform<Inner> | undefined,
+  first?: Transform<Inner>,
+): void {
+  const part = createPartTransform(name, transform);
+  const last: Transform<Inner> = (_, opts) => {
+    warn(part.warning());
+    // A stage of version 0.6 has its resources without the copied arguments, and must keep them.
+    const kept = part.copied().filter((argument) => REPLACING.test(argument));
+    if (kept.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...kept];
+  };
+  args.transform = { [key]: part.shown };
+  afterGlobalTransforms(component, args, () => {
+    args.transform = { [key]: inOrder<Inner>(first, Reflect.get(args.transform ?? {}, key), last) };
+  });
+}
+
 interface QueueOptions extends Omit<sst.aws.QueueArgs, "transform"> {
-  /** They are added to those of the transform. */
+  /** They are added to those of the transforms. */
   readonly tags?: Record<string, $util.Input<string>>;
   readonly transform: Transform<aws.sqs.QueueArgs> | undefined;
 }
 
+/** What is known of a queue before it exists. */
+interface QueuePlan {
+  /** No transform has changed its type or its dead-letter queue. */
+  readonly isAsGiven: boolean;
+  readonly key: unknown;
+}
+
+const plans = new WeakMap<object, QueuePlan>();
+
 export function createQueue(
   name: string,
-  { tags, transform, ...args }: QueueOptions,
+  { tags, transform, ...given }: QueueOptions,
   optionsOf: OptionsOf,
 ): sst.aws.Queue {
-  const defaults = {
-    messageRetentionSeconds: daysToSeconds(limits.queueRetentionDays),
+  const args: sst.aws.QueueArgs = { ...given };
+  const target = asObject(given.dlq).queue;
+  const first: Transform<aws.sqs.QueueArgs> = (ofSst, { parent }) => {
+    ofSst.messageRetentionSeconds = daysToSeconds(limits.queueRetentionDays);
     // SQS's own default, but the provider's is 256 KiB.
-    maxMessageSize: limits.queueMessageBytes,
+    ofSst.maxMessageSize = limits.queueMessageBytes;
+    const { fifoQueue, redrivePolicy } = ofSst;
+    transformLast<aws.sqs.QueueArgs>(parent, "aws:sqs/queue:Queue", (queue) => {
+      const keepsType = args.fifo === given.fifo && queue.fifoQueue === fifoQueue;
+      const keepsTarget =
+        asObject(args.dlq).queue === target && queue.redrivePolicy === redrivePolicy;
+      if (parent)
+        plans.set(parent, { isAsGiven: keepsType && keepsTarget, key: queue.kmsMasterKeyId });
+      parent?.urn.apply(() => checkTransformedTypes(name, queue));
+      return completeQueue(queue, tags);
+    });
   };
-  const complete = (queue: aws.sqs.QueueArgs): void => {
-    // Not a KMS key by default: if its policy does not allow SNS, messages are dropped silently.
-    // The provider refuses both settings together.
-    if (queue.kmsMasterKeyId === undefined) queue.sqsManagedSseEnabled ??= true;
-    if (tags) queue.tags = $output(queue.tags ?? {}).apply((others) => ({ ...others, ...tags }));
-  };
-  const queue = inOrder<aws.sqs.QueueArgs>(defaults, transform, complete);
-  const all: sst.aws.QueueArgs = { ...args, transform: { queue } };
-  afterGlobalTransforms(sst.aws.Queue, all, () => {
-    // A `$transform` that assigns `args.transform` would remove the retention and the tags.
-    const other = all.transform?.queue;
-    if (other !== queue) all.transform = { queue: inOrder(defaults, other, complete) };
+  setTransform(sst.aws.Queue, name, args, "queue", transform, first);
+  return new sst.aws.Queue(name, args, withProtection(optionsOf(name)));
+}
+
+function completeQueue(
+  transformed: aws.sqs.QueueArgs,
+  tags: QueueOptions["tags"],
+): aws.sqs.QueueArgs {
+  const queue = { ...transformed };
+  // Not a KMS key by default: if its policy does not allow SNS, messages are dropped silently.
+  // The provider refuses both settings together.
+  if (queue.kmsMasterKeyId === undefined) queue.sqsManagedSseEnabled ??= true;
+  if (tags) queue.tags = $output(queue.tags ?? {}).apply((others) => ({ ...others, ...tags }));
+  return queue;
+}
+
+/** For the cases that `checkQueueTypes` cannot know beforehand. */
+function checkTransformedTypes(name: string, queue: aws.sqs.QueueArgs): void {
+  $output({ isFifo: queue.fifoQueue, policy: queue.redrivePolicy }).apply(({ isFifo, policy }) => {
+    const target: string | undefined = JSON.parse(policy || "{}").deadLetterTargetArn;
+    if (target) throwIfFault(queueTypeFault(name, Boolean(isFifo), target.endsWith(".fifo")));
   });
-  return new sst.aws.Queue(name, all, withProtection(optionsOf(name)));
+}
+
+/** A queue, and whether it is FIFO unless a transform changes that. */
+type Typed = readonly [sst.aws.Queue, $util.Input<boolean | undefined>];
+
+/** Refuses a queue whose dead-letter queue has the other type. */
+export function checkQueueTypes(
+  name: string,
+  queue: Typed,
+  deadLetterQueue: Typed,
+  preflight: Preflight,
+): void {
+  const both = [queue, deadLetterQueue];
+  if (both.some(([one]) => plans.get(one)?.isAsGiven === false)) return;
+  const types = $output(both.map(([, isFifo]) => isFifo));
+  preflight.refuse(
+    types.apply(([own, other]) => queueTypeFault(name, Boolean(own), Boolean(other))),
+  );
+}
+
+/** Refuses a key with which SNS cannot send to the queue. */
+export function checkKeyForSns(name: string, queue: sst.aws.Queue, preflight: Preflight): void {
+  preflight.refuse(keyForSnsFault(name, plans.get(queue)?.key));
+  // A key that is an output is known only during the deploy.
+  queue.nodes.queue.kmsMasterKeyId.apply((key) => throwIfFault(keyForSnsFault(name, key)));
 }
 
 export function createTopic(
@@ -52,14 +143,12 @@ export function createTopic(
   { fifo, transform }: { fifo: boolean; transform: Transform<aws.sns.TopicArgs> | undefined },
   optionsOf: OptionsOf,
 ): sst.aws.SnsTopic {
+  const args: sst.aws.SnsTopicArgs = { fifo };
   // The AWS-managed key has no monthly fee, and every role that may publish can use it.
   // https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
-  const topic = inOrder<aws.sns.TopicArgs>({ kmsMasterKeyId: "alias/aws/sns" }, transform);
-  return new sst.aws.SnsTopic(
-    name,
-    { fifo, transform: { topic } },
-    withProtection(optionsOf(name)),
-  );
+  const first: Transform<aws.sns.TopicArgs> = { kmsMasterKeyId: "alias/aws/sns" };
+  setTransform(sst.aws.SnsTopic, name, args, "topic", transform, first);
+  return new sst.aws.SnsTopic(name, args, withProtection(optionsOf(name)));
 }
 
 export function createTable(
@@ -68,11 +157,11 @@ export function createTable(
   transform: Transform<aws.dynamodb.TableArgs> | undefined,
   optionsOf: OptionsOf,
 ): sst.aws.Dynamo {
-  const args = {
+  const args: sst.aws.DynamoArgs = {
     // SST's type asks for mutable arrays, but SST does not change them.
     ...(definition as sst.aws.DynamoArgs),
     deletionProtection: $app.protect,
-    transform: { table: inOrder(transform) },
   };
+  setTransform(sst.aws.Dynamo, name, args, "table", transform);
   return new sst.aws.Dynamo(name, args, optionsOf(name));
 }

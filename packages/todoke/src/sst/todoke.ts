@@ -14,6 +14,7 @@ import {
 } from "@todoke/functions/variables";
 import { functionsOf } from "../args/function-names.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
+import { API_TIMEOUT_SECONDS } from "../args/settings.ts";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
   TodokeAlertsArgs,
@@ -25,7 +26,6 @@ import type {
 import {
   checkAlertTopic,
   checkArgs,
-  checkKeyForSns,
   checkQueue,
   checkSubscriber,
   warn,
@@ -46,11 +46,18 @@ import {
   subscriberPermissions,
   sweeperPermissions,
 } from "./permissions.ts";
+import { createPreflight, type Preflight } from "./preflight.ts";
 import { createReader, type QueueFunction } from "./reader.ts";
 import { reserveName } from "./reserved-names.ts";
 import { retriesOf } from "./retries.ts";
 import { checkRoute } from "./routes.ts";
-import { createQueue, createTable, createTopic } from "./storage.ts";
+import {
+  checkKeyForSns,
+  checkQueueTypes,
+  createQueue,
+  createTable,
+  createTopic,
+} from "./storage.ts";
 
 export type {
   TodokeAlertsArgs,
@@ -134,6 +141,9 @@ export class Todoke extends $util.ComponentResource {
   /** Part of a receipt's key in Postgres. It has no stage, so it also fits a copied database. */
   private readonly component: string;
   private readonly quickRetries: boolean;
+  private readonly fifo: boolean;
+  private readonly suppliedTopic: sst.aws.SnsTopic | undefined;
+  private readonly preflight: Preflight;
   private readonly partOptions: PartOptions;
   /** Undefined without `onCall`. */
   private readonly alarms: Alarms | undefined;
@@ -146,7 +156,8 @@ export class Todoke extends $util.ComponentResource {
     checkArgs(name, args);
     const inputs = {};
     const transformations = [...(opts?.transformations ?? []), createChildTransformation()];
-    super(Todoke.__pulumiType, name, inputs, { ...opts, transformations });
+    const preflight = createPreflight();
+    super(Todoke.__pulumiType, name, inputs, preflight.hold({ ...opts, transformations }));
     if (Object.keys(inputs).length > 0) warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
     Object.assign(this, { urn: withoutDependencies(this.urn) });
     const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
@@ -193,7 +204,11 @@ export class Todoke extends $util.ComponentResource {
       child,
     );
     checkQueue(name, args, queue, topic);
-    checkKeyForSns(name, undelivered);
+    checkKeyForSns(name, undelivered, preflight);
+    if (args.deadLetterQueue && !args.queue) {
+      const { fifoQueue } = deadLetterQueue.nodes.queue;
+      checkQueueTypes(`${name}Queue`, [queue, fifo], [deadLetterQueue, fifoQueue], preflight);
+    }
     warnOfSharedTopic(name, topic);
     if (args.topic) suppliedTopics.add(topic);
     if (alerts?.topic) checkAlertTopic(name, alerts.topic, topic);
@@ -231,6 +246,9 @@ export class Todoke extends $util.ComponentResource {
 
     this.component = component;
     this.quickRetries = quickRetries;
+    this.fifo = fifo;
+    this.suppliedTopic = args.topic;
+    this.preflight = preflight;
     this.partOptions = partOptions;
     this.undeliveredPolicy = undeliveredPolicy;
     this.queue = queue;
@@ -309,14 +327,14 @@ export class Todoke extends $util.ComponentResource {
         // Its metrics would be most of the cost of a forgotten stage.
         ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
       }));
-      return createScheduledFunction(`${name}Sweeper`, sweeperArgs, sweeperOpts, () => ({
+      return createScheduledFunction(`${name}Sweeper`, sweeperArgs, sweeperOpts, {
         ...ownCode,
         environment,
         ownLinks: OWN_LINKS.sweeper,
         transform: { ...ownCode.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
         link: alerts?.slack && [alerts.slack],
         permissions: sweeperPermissions(resources, consumer, subscribers, alerts?.topic),
-      }));
+      });
     }
 
     function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs) {
@@ -353,7 +371,7 @@ export class Todoke extends $util.ComponentResource {
           ...onLambda,
           handler: ownHandler("api"),
           _skipHint: true,
-          timeout: "28 seconds",
+          timeout: `${API_TIMEOUT_SECONDS} seconds`,
           // SST's default allows every origin.
           url: { cors: false, ...(route && { router: { ...route, readTimeout } }) },
         },
@@ -372,7 +390,7 @@ export class Todoke extends $util.ComponentResource {
         ownLinks: OWN_LINKS.api,
         permissions: apiPermissions(resources, consumer, subscribers, tables),
       };
-      return createFunction(`${name}Api`, apiArgs, apiOpts, () => needs);
+      return createFunction(`${name}Api`, apiArgs, apiOpts, needs);
     }
 
     function createRouter(): sst.aws.Router {
@@ -429,9 +447,10 @@ export class Todoke extends $util.ComponentResource {
     const child = { parent: this };
     const { ops, undelivered, sweeper, api } = this.nodes;
     const { ofChild, ofSubscriberInbox } = this.partOptions;
+    const { preflight } = this;
+    const ofInbox = (part: string) => preflight.hold(ofSubscriberInbox(part));
     reserveName(name, this);
-    const inbox =
-      given ?? createTable(`${name}Inbox`, subscriberInbox, inboxTransform, ofSubscriberInbox);
+    const inbox = given ?? createTable(`${name}Inbox`, subscriberInbox, inboxTransform, ofInbox);
     const queue = createQueue(
       `${name}Queue`,
       {
@@ -451,7 +470,11 @@ export class Todoke extends $util.ComponentResource {
       },
       ofChild,
     );
-    checkKeyForSns(name, queue);
+    checkKeyForSns(name, queue, preflight);
+    if (this.suppliedTopic) {
+      const { fifoTopic } = this.suppliedTopic.nodes.topic;
+      checkQueueTypes(`${name}Queue`, [queue, fifoTopic], [undelivered, this.fifo], preflight);
+    }
     if (!given) warnOfDistantInbox(name, inbox, queue);
 
     // SNS may send to both queues before the subscription exists, and that exists before the consumer

@@ -1,0 +1,160 @@
+// Works out what a deploy would create, as far as this machine knows it, and says what the deploy says.
+import { asObject } from "@todoke/core/base/object";
+import { UsageError } from "@todoke/local/base/usage-error";
+import { inOrder, isPlain } from "../args/function-args.ts";
+import {
+  isTooShort,
+  keyForSnsFault,
+  layerWarning,
+  longTimeoutWarning,
+  queueTypeFault,
+  runtimeWarning,
+  scheduleWarning,
+  shortTimeoutWarning,
+  visibilityFault,
+} from "../args/settings.ts";
+import type { Args, Component, Declarations, Resource } from "./declarations.ts";
+import { anything } from "./stand-ins.ts";
+
+/** For each of SST's components: the key in its `transform`, and the class of its resource. */
+const RESOURCES: Readonly<Record<string, readonly [string, string]>> = {
+  "sst.aws.Function": ["function", "aws.lambda.Function"],
+  "sst.aws.Queue": ["queue", "aws.sqs.Queue"],
+  "sst.aws.SnsTopic": ["topic", "aws.sns.Topic"],
+  "sst.aws.Dynamo": ["table", "aws.dynamodb.Table"],
+  "sst.aws.CronV2": ["schedule", "aws.scheduler.Schedule"],
+};
+
+const UNIT_SECONDS: Readonly<Record<string, number>> = { second: 1, minute: 60, hour: 3_600 };
+
+/** As SST reads a duration. @returns NaN if it is not known */
+function secondsOf(duration: unknown): number {
+  const [, count, unit = ""] = /^(\d+)\S* (second|minute|hour)/.exec(String(duration)) ?? [];
+  return Number(count) * Number(UNIT_SECONDS[unit]);
+}
+
+/** @throws UsageError if a deploy refuses the component */
+export async function checkSettings(
+  component: Component,
+  declarations: Declarations,
+): Promise<void> {
+  const { resources, outputs, withChosenArchitecture } = declarations;
+  const { resolve } = outputs;
+  const { name, instance, args: given = {} } = component.resource;
+  const warn = (text: string | undefined) => text && declarations.warn(text, undefined);
+  const refuse = (fault: string | undefined) => {
+    if (fault) throw new UsageError(fault);
+  };
+
+  /** @returns the arguments of the provider's resource, or undefined if they are not known here */
+  function plan(resource: Resource | undefined, ofSst: Args): Args | undefined {
+    if (resource?.args === undefined) return undefined;
+    const [key = "", path = ""] = RESOURCES[resource.type] ?? [];
+    // A child has the transforms that existed when its component was declared.
+    const { transforms } = resource.isOwn ? component.resource : resource;
+    const all = [asObject(resource.args.transform)[key], ...(transforms.get(path) ?? [])];
+    const planned = { ...ofSst };
+    try {
+      inOrder(...all)(planned, {}, resource.name + path.split(".").at(-1));
+      return planned;
+    } catch {
+      // It may read an argument that only a deploy has.
+      return undefined;
+    }
+  }
+
+  async function isFifo(resource: Resource | undefined): Promise<unknown> {
+    const fifo = (await resolve(resource?.args?.fifo)) ?? false;
+    return isPlain(fifo) || fifo;
+  }
+
+  /** @param inheritedFifo its type, if a transform sets none */
+  async function planQueue(queue: unknown, inheritedFifo?: unknown) {
+    const resource = resources.get(queue);
+    const { fifo, dlq, visibilityTimeout = "30 seconds" } = resource?.args ?? {};
+    const planned = plan(resource, {
+      fifoQueue: fifo === anything ? inheritedFifo : await isFifo(resource),
+      visibilityTimeoutSeconds: secondsOf(await resolve(visibilityTimeout)),
+      redrivePolicy: dlq,
+    });
+    return {
+      name: resource?.name ?? "",
+      isFifo: await resolve(planned?.fifoQueue),
+      visibilitySeconds: Number(await resolve(planned?.visibilityTimeoutSeconds)),
+      key: await resolve(planned?.kmsMasterKeyId),
+      keepsDeadLetterQueue:
+        asObject(planned?.redrivePolicy).queue === asObject(resource?.givenArgs?.dlq).queue,
+    };
+  }
+  type Queue = Awaited<ReturnType<typeof planQueue>>;
+
+  function checkTypes(queue: Queue, { isFifo: other }: Queue): void {
+    if (
+      queue.keepsDeadLetterQueue &&
+      typeof queue.isFifo === "boolean" &&
+      typeof other === "boolean"
+    )
+      refuse(queueTypeFault(queue.name, queue.isFifo, other));
+  }
+
+  async function timeoutOf({ name, args, givenArgs }: Resource): Promise<number> {
+    const [changed, own] = [await resolve(args?.timeout), await resolve(givenArgs?.timeout)];
+    const isKnown = changed === undefined || typeof changed === "string";
+    if (changed === own || !isKnown || !isTooShort(changed)) return secondsOf(changed);
+    warn(shortTimeoutWarning(name, own));
+    return secondsOf(own);
+  }
+
+  async function checkFunction(resource: Resource, queue?: Queue): Promise<void> {
+    const { name, args = {} } = resource;
+    const architectures = [args.architecture];
+    const planned = plan(resource, {
+      runtime: args.runtime ?? "nodejs24.x",
+      timeout: await timeoutOf(resource),
+      layers: args.layers,
+      architectures,
+      environment: anything,
+    });
+    const runtime = await resolve(planned?.runtime);
+    if (typeof runtime === "string") warn(runtimeWarning(name, runtime));
+    const isChosen = withChosenArchitecture.has(name) || planned?.architectures !== architectures;
+    if (!isChosen && args.architecture === "arm64") {
+      const layers = [await resolve(planned?.layers)].flat();
+      warn(
+        layerWarning(
+          name,
+          layers.filter((arn) => typeof arn === "string"),
+        ),
+      );
+    }
+    const seconds = Number(await resolve(planned?.timeout));
+    if (queue && seconds > queue.visibilitySeconds) {
+      refuse(visibilityFault(name, queue.visibilitySeconds));
+      warn(longTimeoutWarning(name, seconds, queue.visibilitySeconds, queue.visibilitySeconds));
+    }
+  }
+
+  const parts = asObject(instance);
+  const queue = await planQueue(parts.queue);
+  const undelivered = await planQueue(asObject(parts.nodes).undelivered);
+  const topic = resources.get(parts.topic);
+  const { fifoTopic } = plan(topic, { fifoTopic: await isFifo(topic) }) ?? {};
+  if (given.queue === undefined) checkTypes(queue, await planQueue(parts.deadLetterQueue));
+  refuse(keyForSnsFault(name, undelivered.key));
+  await checkFunction(component.consumer.resource, queue);
+  await checkFunction(component.sweeper.resource);
+  if (component.api) await checkFunction(component.api.resource);
+  for (const [subscriber, one] of component.subscribers) {
+    const own = await planQueue(one.queue, fifoTopic);
+    checkTypes(own, undelivered);
+    refuse(keyForSnsFault(subscriber, own.key));
+    await checkFunction(one.resource, own);
+  }
+
+  const { schedule } = component;
+  const state = (await resolve(schedule.args?.enabled)) === false ? "DISABLED" : "ENABLED";
+  if ((await resolve(plan(schedule, { state })?.state)) === "DISABLED")
+    warn(scheduleWarning(schedule.name));
+  for (const [part, transform] of component.partTransforms)
+    if (plan(part, {})) warn(transform.warning());
+}

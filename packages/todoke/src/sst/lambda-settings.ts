@@ -1,0 +1,61 @@
+// Corrects a Lambda function after every transform of the app, wherever that has set a value.
+import {
+  layerWarning,
+  longTimeoutWarning,
+  runtimeWarning,
+  usableRuntime,
+  visibilityFault,
+} from "../args/settings.ts";
+import { throwIfFault, warn } from "./checks.ts";
+import { readDeployed } from "./state.ts";
+
+type Args = aws.lambda.FunctionArgs;
+
+export function withUsableRuntime(name: string, lambda: Args): Args {
+  // A container has none.
+  if (lambda.runtime === undefined) return lambda;
+  const runtime = $output(lambda.runtime).apply((wanted) => {
+    warn(runtimeWarning(name, wanted));
+    return usableRuntime(wanted);
+  });
+  return { ...lambda, runtime };
+}
+
+export function warnOfLayers(name: string, { layers, architectures }: Args): void {
+  // SST passes a list with an output. Anything else is the choice of a transform.
+  if (!Array.isArray(architectures) || !$util.Output.isInstance(architectures[0])) return;
+  $output({ layers, architectures }).apply((all) => {
+    if (all.architectures[0] === "arm64") warn(layerWarning(name, all.layers ?? []));
+  });
+}
+
+/** Shortens a timeout that is longer than the visibility timeout of the function's queue. */
+export function withTimeoutFor(queue: sst.aws.Queue, name: string, lambda: Args): Args {
+  const both = { seconds: lambda.timeout, most: queue.nodes.queue.visibilityTimeoutSeconds };
+  // These defaults are AWS's.
+  const timeout = $output(both).apply(({ seconds = 3, most = 30 }) => {
+    if (seconds <= most) return seconds;
+    const isKept = readsQueueWith(name, seconds);
+    if (!isKept) throwIfFault(visibilityFault(name, most));
+    const used = isKept ? seconds : most;
+    warn(longTimeoutWarning(name, seconds, most, used));
+    return used;
+  });
+  return { ...lambda, timeout };
+}
+
+/**
+ * Lambda compares the two timeouts only when a mapping is created or changed. So a function whose
+ * timeout was raised later does run, and may need that time.
+ */
+function readsQueueWith(name: string, timeoutSeconds: number): boolean {
+  const deployed = readDeployed() ?? [];
+  const lambda = deployed.find(({ urn }) => urn.endsWith(`/function:Function::${name}Function`));
+  return (
+    lambda?.inputs.timeout === timeoutSeconds &&
+    deployed.some(
+      ({ urn, dependencies }) =>
+        urn.includes(":EventSourceMapping::") && dependencies.includes(lambda.urn),
+    )
+  );
+}

@@ -1,0 +1,25 @@
+// Holds a component back until its settings are checked. An error alone does not do that: Pulumi goes
+// on with what the app has declared, and `subscribe` comes after `new Todoke`.
+import { throwIfFault } from "./checks.ts";
+
+type Opts = $util.ComponentResourceOptions;
+
+export interface Preflight {
+  /** @param fault must not depend on a part of the component, because each part waits for it */
+  refuse(fault: $util.Input<string | undefined>): void;
+  /** @returns the options of a resource that waits for the checks, with all its children */
+  hold(opts: Opts): Opts;
+}
+
+export function createPreflight(): Preflight {
+  const checks: $util.Output<void>[] = [];
+  const declared = new Promise<typeof checks>((resolve) => setImmediate(resolve, checks));
+  const passed = $output(declared).apply((): $util.Resource[] => []);
+  return {
+    refuse: (fault) => void checks.push($output(fault).apply(throwIfFault)),
+    hold: (opts) => ({
+      ...opts,
+      dependsOn: $util.mergeOptions({ dependsOn: opts.dependsOn }, { dependsOn: passed }).dependsOn,
+    }),
+  };
+}
