@@ -19,6 +19,7 @@ import { repository } from "./sst/deploy.ts";
 const RELEASES = {
   "0.2": { commit: "2eb1e18", functions: ["api", "sweeper"] },
   "0.5": { commit: "503e0147", functions: ["library/api", "library/relay", "library/sweeper"] },
+  "0.6": { commit: "c509e390", functions: ["library/api", "library/relay", "library/sweeper"] },
 };
 
 export type Release = keyof typeof RELEASES;
