@@ -142,6 +142,7 @@ test("hyphens, a long timeout and Cognito's outputs deploy under sst dev, and ss
     const jwt = { jwksUrl: issuer, issuer, audience: "a", algorithms: ["RS256"], roleClaim: "a", roles: {} };
     const orders = new Todoke("order-events", { consumer: { handler, dev: false }, tables: [${tables}], dashboard: { router: false, jwt }, onCall: ["oncall@example.com"] });
     orders.subscribe("send-mail", { handler, link: [orders] });
+    new Todoke("refunds.v2", { ...base, onCall: ["oncall@example.com"] });
     ${more}`,
     );
   write();

@@ -110,7 +110,9 @@ export function createAlarms(
     properties: { title, annotations: { alarms: [arn] } },
   }));
   const dashboardBody = $jsonStringify({ widgets });
-  new aws.cloudwatch.Dashboard(`${name}Charts`, { dashboardName: prefix, dashboardBody }, within);
+  // CloudWatch refuses other characters in this name, such as a dot.
+  const dashboardName = prefix.replace(/[^\w-]/g, "-");
+  new aws.cloudwatch.Dashboard(`${name}Charts`, { dashboardName, dashboardBody }, within);
   return {
     topic,
     watchSubscriber(subscriberName, subscriber) {
