@@ -1,7 +1,5 @@
-import { lineThatCalled } from "./calling-line.ts";
-
 /**
- * Calls `onChoice` if a transform chooses the function's architecture. The value cannot show that,
+ * Calls `onChoice` if a transform assigns the function's architecture. The value cannot show that,
  * because it is "arm64" already. It must stay so: with undefined, `args.architecture ??= "x86_64"`
  * would move a deployed function.
  */
@@ -10,13 +8,11 @@ export function watchArchitecture(args: { architecture?: unknown }, onChoice: ()
   let isRead = false;
   function get(): unknown {
     isRead = true;
-    // `args.architecture ??= "arm64"` assigns nothing.
-    if (lineThatCalled(get)?.text.includes('"arm64"')) onChoice();
     return architecture;
   }
   function set(value: unknown): void {
     // `args.architecture = args.architecture ?? "x86_64"` only assigns Todoke's value again.
-    if (!isRead || lineThatCalled(set)?.text.includes('"arm64"')) onChoice();
+    if (!isRead || value !== architecture) onChoice();
     architecture = value;
   }
   Object.defineProperty(args, "architecture", { get, set, enumerable: true, configurable: true });

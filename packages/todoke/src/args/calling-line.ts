@@ -5,8 +5,6 @@ export interface CallingLine {
   readonly text: string;
   /** Of the call. It counts from 1. */
   readonly column: number;
-  /** The indented lines below it, such as the body of a callback. */
-  readonly body: string;
 }
 
 const linesByFile = new Map<string, readonly string[]>();
@@ -19,9 +17,7 @@ export function lineThatCalled(callee: (...args: never[]) => unknown): CallingLi
   if (!file || !number) return undefined;
   const text = linesOf(file)[number - 1];
   if (text === undefined) return undefined;
-  const below = linesOf(file).slice(number);
-  const end = below.findIndex((one) => one.search(/\S/) <= text.search(/\S/));
-  return { text, column: site?.getColumnNumber() ?? 1, body: below.slice(0, end).join("\n") };
+  return { text, column: site?.getColumnNumber() ?? 1 };
 }
 
 /**

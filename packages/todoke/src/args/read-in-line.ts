@@ -34,22 +34,13 @@ export function useOf(name: string, line: CallingLine): Use {
   // As in `Array.isArray(args.link) ? … : args.link ?? [mine]`. A test of another object does not
   // count: `Object.assign(args.environment, config.environment ?? {})`.
   if (reads.some((one) => one.object === own.object && isTested(one))) return "tested";
-  return isForBuiltIn(own) || isSpreadByCallback(own, line.body) ? "used" : "passed on";
+  return isForBuiltIn(own) ? "used" : "passed on";
 }
 
 /** `Object.assign({}, args.environment)`, `{ ...structuredClone(args.nodejs), … }` */
 const isForBuiltIn = ({ before, after }: Read): boolean =>
   /\bObject\.(assign|entries|getPrototypeOf|keys|values)\([^()]*$/.test(before) ||
   (before.endsWith("...structuredClone(") && /^\)(,|]| }|$)/.test(after));
-
-/** `$output(args.link).apply((all) => [...all, mine])`, where `all` has no other use. */
-function isSpreadByCallback({ before, after }: Read, body: string): boolean {
-  const [, parameter, rest = ""] =
-    /^\)\.apply\(\s*\((\w+)\) =>(.*)/s.exec(`${after}\n${body}`) ?? [];
-  if (parameter === undefined || !/output\d*\)?\($/.test(before)) return false;
-  const spreads = new RegExp(`\\.\\.\\.${parameter}(,|]|\\s+[}\\]]|$)`, "g");
-  return !new RegExp(`\\b${parameter}\\b`).test(rest.replace(spreads, ""));
-}
 
 /** The key of a destructuring that is at the column, such as `link,` or `link = `. */
 function keyAt(name: string, { text, column }: CallingLine): string | undefined {

@@ -15,12 +15,9 @@ export const runtimeWarning = (name: string, runtime: string): string | undefine
     ? undefined
     : `${name} gets the runtime ${usableRuntime(runtime)}, because Todoke does not run on ${runtime}. Set that runtime or a later one for this function.`;
 
-/**
- * For a function on arm64, if the app has not chosen that. Only a layer's name can show its
- * architecture, as in `LambdaInsightsExtension-Arm64` or `Datadog-Extension-ARM`.
- */
+/** For a function on arm64, if the app has not chosen that. Todoke cannot see a layer's architecture. */
 export const layerWarning = (name: string, layers: readonly unknown[]): string | undefined =>
-  layers.every((arn) => typeof arn === "string" && /arm64|aarch64|[-_]arm\b/i.test(arn))
+  layers.length === 0
     ? undefined
     : `${name} has layers and runs on arm64, but SST's default is x86_64. With a layer for x86_64, it cannot start. Set architecture to "x86_64" or "arm64" where you set layers. In a transform, use = and not ??=.`;
 

@@ -207,9 +207,8 @@ describe("a transform", () => {
     "Object.assign(args, { link: [key], ...args })",
     "args.link.push(key)",
     "Object.keys(args.link); args.link ??= [key]",
-    "args.link = $output(args.link).apply((all) => [\n...all,\nkey,\n])",
     "args.link = [...args.link, key]",
-    "args.link = $output(args.link).apply((all) => [...all, key])",
+    "args.link = $output(args.link ?? []).apply((all) => [...all, key])",
     "if (!('link' in args)) args.link = [key]",
     "if (!Object.hasOwn(args, 'link')) args.link = [key]",
     "args.link?.push(key)",
@@ -288,6 +287,7 @@ describe("a transform", () => {
 
   test.each([
     "const { link } = args; link.push(key)",
+    "args.link = $output(args.link).apply((all) => [...all, key])",
     "const clone = structuredClone; args.link = [...clone(args.link), key]",
     "const { link } = args; args.link = link?.length ? link : [key]",
   ])("%s looks like a lost default, and gets the warning", async (transform) => {
@@ -404,6 +404,12 @@ describe("a setting", () => {
 
   test.each([
     [layers(""), "has layers", 4],
+    [layers("args.architecture ??= 'arm64'"), "use = and not ??=", 4],
+    [
+      `const { arn } = new aws.lambda.LayerVersion("Own", {}); ${each("args.layers = [arn]")}`,
+      "has layers",
+      4,
+    ],
     [layers("args.architecture ??= 'x86_64'"), "has layers", 4],
     [layers("args.architecture = args.architecture ?? 'x86_64'"), "has layers", 4],
     [
@@ -425,9 +431,8 @@ describe("a setting", () => {
   test.each([
     [layers("args.architecture = 'x86_64'"), "", ""],
     [layers("args.architecture = 'arm64'"), "", ""],
-    [layers("args.architecture ??= 'arm64'"), "", ""],
     [layers("args.transform = { function: { architectures: ['arm64'] } }"), "", ""],
-    [each("args.layers = ['arn:layer:Datadog-Extension-ARM:1']"), "", ""],
+    [each("args.layers = []"), "", ""],
     [each("args.timeout ??= '5 minutes'"), "", ""],
     [
       each("args.timeout = '5 minutes'"),

@@ -119,13 +119,7 @@ export async function checkSettings(
     if (typeof runtime === "string") warn(runtimeWarning(name, runtime));
     const isChosen = withChosenArchitecture.has(name) || planned?.architectures !== architectures;
     if (!isChosen && args.architecture === "arm64") {
-      const layers = [await resolve(planned?.layers)].flat();
-      warn(
-        layerWarning(
-          name,
-          layers.filter((arn) => typeof arn === "string"),
-        ),
-      );
+      warn(layerWarning(name, [(await resolve(planned?.layers)) ?? []].flat()));
     }
     const seconds = Number(await resolve(planned?.timeout));
     if (queue && seconds > queue.visibilitySeconds) {
