@@ -114,7 +114,10 @@ test("one that changes or extends the arguments applies too, and runs once", asy
     args.nodejs.banner = "/* the app's banner */";`,
     '$transform(sst.aws.CronV2, (args) => { args.function.environment.CRON = "yes"; args.function = { ...args.function, memory: "512 MB" }; });',
   );
-  expect(deployment.said).not.toContain("Warning");
+  // The callback could have had a default.
+  expect(deployment.said.match(/Warning: .*/g)).toEqual([
+    expect.stringContaining("write args.permissions ?? [] to end this warning"),
+  ]);
   expect(lambda("InvoicesSweeperHandler").inputs.environment.variables.CRON).toBe("yes");
   expect(lambda("InvoicesSweeperHandler").inputs.memorySize).toBe(512);
 });

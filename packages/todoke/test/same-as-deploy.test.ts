@@ -30,7 +30,7 @@ const configuration = `export default $config({
     });
     $transform(sst.aws.Function, (args) => {
       args.link ??= [host];
-      args.environment = $output(args.environment).apply((others) => ({
+      args.environment = $output(args.environment ?? {}).apply((others) => ({
         ...others, NODE_OPTIONS: ${JSON.stringify(PRINT)}, LOG_LEVEL: "ERROR",
       }));
     });

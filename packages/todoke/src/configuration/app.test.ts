@@ -185,7 +185,7 @@ describe("a transform", () => {
     ["args.environment ??= { NEW: 'b' }", { OWN: "a" }],
     ["args.environment.NEW = 'b'", { OWN: "a", NEW: "b" }],
     [
-      "args.environment = $output(args.environment).apply((all) => ({ ...all, NEW: 'b' }))",
+      "args.environment = $output(args.environment ?? {}).apply((all) => ({ ...all, NEW: 'b' }))",
       { OWN: "a", NEW: "b" },
     ],
     [
