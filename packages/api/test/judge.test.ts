@@ -413,6 +413,22 @@ test.each<[string, Change, string[]]>([
     (now) => ({ ...mailFilters(now), deployedAt: new Date(BEGAN + 1).toISOString() }),
     [],
   ],
+  [
+    "only the subscriber has run since the deploy",
+    (now) => ({
+      ...mailReports({ handlers_at: BEGAN + 2 })(now),
+      deployedAt: new Date(BEGAN + 1).toISOString(),
+    }),
+    [],
+  ],
+  [
+    "neither has run since the deploy",
+    (now) => ({
+      ...mailReports({ handlers_at: BEGAN })(now),
+      deployedAt: new Date(BEGAN + 1).toISOString(),
+    }),
+    ["type_missed"],
+  ],
   ["its `on` is a function", mailReports({ handlers: null }), []],
   ["its function has several subscribers", mailReports({ created: ["I/a", "I/b"] }), []],
   [

@@ -5,6 +5,7 @@ import { readFigures } from "@todoke/api/health/metrics";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsKey, opsTableOf, putOpsItem } from "@todoke/core/ops/store";
+import { createDefinitionsReporter } from "@todoke/core/telemetry/definitions";
 import { probeEvent } from "@todoke/core/telemetry/probe";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
@@ -186,6 +187,24 @@ test("the first batch replaces the stored definitions, and an unchanged one keep
   expect(types?.map(({ type }) => type)).toContain("season.opened");
   const { reported_at } = Object(await getOpsRow(flags.definitions, ops()));
   expect(reported_at).toBe(types?.find(({ type }) => type === "season.opened")?.since);
+});
+
+test("the definitions of old code that has reported late are replaced after a minute", async () => {
+  let time = Date.now();
+  const table = { dynamodb: world.direct, tableName: world.host.tables.Ops, clock: () => time };
+  function processWith(type: string) {
+    const report = createDefinitionsReporter(table, [
+      { type, aliases: [], has_notification: true },
+    ]);
+    return () => report(() => 30_000).then(storedTypes);
+  }
+  const batchOfNewCode = processWith("new");
+  await batchOfNewCode();
+  await processWith("old")();
+  time += 59_000;
+  expect(await batchOfNewCode()).toMatchObject([{ type: "old" }]);
+  time += 1_000;
+  expect(await batchOfNewCode()).toMatchObject([{ type: "new" }]);
 });
 
 test("a probe stores the definitions too, and a consumer on a shared topic removes them", async () => {

@@ -50,19 +50,17 @@ export async function readSubscribers(
   sources: Sources,
   context: HealthContext,
 ): Promise<c.Subscriber[]> {
-  const [{ memory, save }, { topic, queues }, definitions] = await Promise.all([
+  const [{ memory, save }, { topic, queues }, definitions, deploys] = await Promise.all([
     sources.openMemory(),
     readTopic(readGroups("undelivered", noCache, context), sources, context),
     getOpsRow(flags.definitions, context, { isConsistent: false }),
+    readDeploys(context, sources.cache).catch(() => []),
   ]);
   const complete = await Promise.all(
     queues.map((one) => completeQueue(one, memory, sources, context)),
   );
   const judged = complete.map((queue) => judgeSubscriberQueue(queue, memory, topic));
   await save(nextMemory(memory, judged), judged.map((one) => one.progress).some(hasWork));
-  // Only the comparison with a filter needs the last deploy.
-  const hasFilter = topic.subscriptions.some(({ types }) => types);
-  const deploys = hasFilter ? await readDeploys(context, sources.cache).catch(() => []) : [];
   const compared = compareSubscribers({ topic, queues, definitions, deployedAt: deploys[0]?.at });
   return topic.subscriptions.map((one) => judgeSubscriber(one, judged, compared));
 }

@@ -15,23 +15,27 @@ import {
 /** Without this pause, every batch would wait a second for a table that does not answer. */
 const RETRY_MILLISECONDS = 10_000;
 
+/** During a deploy, a process with the old code can store its definitions after one with the new code. */
+const CONFIRM_AFTER_MILLISECONDS = 60_000;
+
 /**
- * A process makes one call, and a second one if a deploy has changed the definitions.
+ * A process stores them at once, and one more time after a minute. Each takes one call, or two if the
+ * definitions have changed.
  *
  * @param types undefined if others may publish to the topic, because no comparison is possible then
- * @returns a function that stores them, until that has succeeded once. It never throws.
+ * @returns a function that stores them if that is due. It never throws.
  */
 export function createDefinitionsReporter(
   table: ReportTable,
   types: readonly DefinedType[] | undefined,
 ) {
   const throttle = createThrottle(table.clock, TIMEOUT_MILLISECONDS + 200, RETRY_MILLISECONDS);
-  let isSaved = false;
+  let dueAt = 0;
   return async (timeLeft: TimeLeft): Promise<void> => {
-    if (isSaved) return;
+    if (table.clock() < dueAt) return;
     await throttle(timeLeft, async (now) => {
       await save(table, types, isoTime(now));
-      isSaved = true;
+      dueAt = dueAt === 0 ? now + CONFIRM_AFTER_MILLISECONDS : Infinity;
     });
   };
 }

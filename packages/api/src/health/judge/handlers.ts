@@ -18,7 +18,8 @@ type Known = Pick<Facts, "topic" | "definitions" | "deployedAt"> & {
 export function compareSubscribers({ topic, queues, definitions, deployedAt }: Known): Compared {
   const defined = definitions?.types;
   if (topic === undefined || topic.hasOtherComponent || defined === undefined) return new Map();
-  // One deploy can rename a type and change a filter. Until the consumer runs again, only the filter is new.
+  // One deploy can rename a type everywhere. The definitions then stay old until the consumer runs, and
+  // must not be compared with a new filter or with new handlers.
   const isCurrent = (definitions?.reported_at ?? "") >= (deployedAt ?? "");
   const entries = topic.subscriptions.flatMap(({ name: subscriber, queueArn, types }) => {
     const queue = queues.find((one) => queueArn && one.subscriber?.queueArn === queueArn);
@@ -32,8 +33,11 @@ export function compareSubscribers({ topic, queues, definitions, deployedAt }: K
     const reportedAt = (report.handlers_at ?? 0) + REPEAT_MILLISECONDS;
     const isOlderThanReport = (type: string) =>
       defined.some((one) => one.type === type && Date.parse(one.since) <= reportedAt);
+    const isComparable = isCurrent || (report.handlers_at ?? 0) < Date.parse(deployedAt ?? "");
     const certain = missed.filter(({ isFilteredOut, type, wanted }) =>
-      isFilteredOut ? isCurrent && types?.includes(wanted) : isOlderThanReport(type),
+      isFilteredOut
+        ? isCurrent && types?.includes(wanted)
+        : isComparable && isOlderThanReport(type),
     );
     const known = { subscriber, missed: certain, notes: queue.report ? notes : [] };
     return [[queueArn, known] as const];
