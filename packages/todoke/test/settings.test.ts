@@ -55,9 +55,10 @@ describe("an app with many settings", () => {
     const statistics = { handler: "src/statistics.handler", architecture: "arm64" };
     invoices.subscribe("count-paid", { ...statistics, tables: [billing, orders] });
     invoices.subscribe("Slow", {
-      ...statistics, environment, tables: [billing, ...many.slice(0, 9)], timeout: "1 minute",
+      ...statistics, environment: { LONG_KEY: $output("k".repeat(2_400)) }, tables: [billing, ...many.slice(0, 9)], timeout: "1 minute",
       transform: { queue: { tags: { own: "a" } } },
-    });`;
+    });
+    invoices.subscribe("Full", { ...statistics, environment, tables: [billing] });`;
   let deployment: Deployment;
   beforeAll(async () => {
     writeConfiguration(stage.app, run);
@@ -73,7 +74,7 @@ describe("an app with many settings", () => {
     await stage.leavePending(invoice("I-2", "C-1", 10));
     await stage.sweep();
     await stage.drained();
-    expect([await stage.balance("C-1"), await stage.counted()]).toEqual([11, 4]);
+    expect([await stage.balance("C-1"), await stage.counted()]).toEqual([11, 6]);
   });
 
   test("only links that Lambda would refuse are in SST's file, and they grant nothing", () => {
@@ -112,13 +113,13 @@ describe("an app with many settings", () => {
     ).toMatchObject({ name: "invoices-inbox", tags });
     expect(find(stage.resources, "sns/topic:Topic", "InvoicesTopicTopic").inputs).toMatchObject({
       displayName: "Invoices",
-      kmsMasterKeyId: "alias/aws/sns",
       tags,
     });
   });
 
   test("the deploy and todoke start give the same warnings", async () => {
     expect(warningsIn(deployment.said)).toEqual([
+      expect.stringContaining("Full: its timeout of 300 seconds"),
       expect.stringContaining("InvoicesConsumer gets the runtime nodejs22.x"),
       expect.stringContaining("InvoicesConsumer has layers and runs on arm64"),
       expect.stringContaining("InvoicesConsumer: its timeout of 300 seconds"),
@@ -193,6 +194,18 @@ test("a transform that gives a queue another type than its dead-letter queue is 
   );
   const { said } = await stage.aws.deploy("--stage", "mixed", "--dev");
   expect(said).toContain("OrdersQueue would be a standard queue with a FIFO dead-letter queue");
+});
+
+test("functions that share a bundle are refused if a link needs SST's file", async () => {
+  writeInto(stage.app, "built/index.mjs", "export const handler = async () => {};");
+  writeConfiguration(
+    stage.app,
+    `const orders = new Todoke("Orders", base), built = { bundle: "built", handler: "index.handler" };
+    for (const name of ["send-mail", "Audit"]) orders.subscribe(name, built);`,
+  );
+  const { succeeded, said } = await stage.aws.deploy("--stage", "bundles");
+  expect(succeeded).toBe(false);
+  expect(said).toMatch(/send-mail: .*Give each its own folder/);
 });
 
 test("a test's deploy fails if a resource breaks a rule of AWS", async () => {

@@ -14,13 +14,20 @@ const run = (timeout: string) => `
     args.layers = ["arn:aws:lambda:ap-northeast-1:000000000000:layer:Shared:1"];
     if (name === "Statistics") args.timeout = "${timeout}";
   });
-  $transform(aws.sqs.Queue, (args) => { args.tags = { team: "billing" }; });
+  $transform(aws.sqs.Queue, (args) => {
+    args.tags = { team: "billing" };
+    if (!args.sqsManagedSseEnabled) args.kmsMasterKeyId ??= "alias/shop";
+  });
+  $transform(aws.sns.Topic, (args) => { args.kmsMasterKeyId ??= "alias/shop"; });
   $transform(sst.aws.CronV2, (args) => { args.enabled ??= false; });
   const billing = new sst.aws.Dynamo("Billing", { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } });
   const topic = new sst.aws.SnsTopic("News", { fifo: true });
-  new Todoke("order-events", { ...base, topic });
+  // A variable that waits for the function's own role.
+  const role = Promise.withResolvers(), environment = { ROLE: $output(role.promise) };
+  const { nodes } = new Todoke("order-events", { ...base, topic, consumer: { handler, environment } });
+  role.resolve(nodes.consumer.nodes.role.arn);
   new Todoke("Refunds", { ...base, topic, transform: { undelivered: { fifoQueue: true } } })
-    .subscribe("Mail", { handler, architecture: "x86_64" });
+    .subscribe("Mail", { handler, architecture: "x86_64", runtime: "nodejs20.x" });
   for (const [kind, key] of [[sst.aws.Dynamo, "table"], [sst.aws.Queue, "queue"], [sst.aws.SnsTopic, "topic"]])
     $transform(kind, (args) => { args.transform = { [key]: { ...args.transform?.[key] } }; });
   new Todoke("Invoices", {
@@ -38,8 +45,14 @@ const functionsOf = ({ resources }: Deployment) =>
     }),
   );
 
+const keysOf = ({ resources }: Deployment) =>
+  resources
+    .filter(({ inputs }) => inputs.kmsMasterKeyId)
+    .map(({ name, inputs }) => `${name} ${inputs.kmsMasterKeyId}`)
+    .toSorted();
+
 test.runIf(process.env.CI || hasRelease("0.6"))(
-  "a stage of version 0.6 keeps its resources, architectures, timeouts, variables and rows",
+  "a stage of version 0.6 keeps its resources, architectures, keys, timeouts, variables and rows",
   { timeout: 600_000 },
   async () => {
     const stage = await openStage();
@@ -61,6 +74,9 @@ test.runIf(process.env.CI || hasRelease("0.6"))(
       StatisticsFunction: { architectures: ["arm64"], timeout: 300 },
       MailFunction: { architectures: ["x86_64"] },
     });
+    expect(keysOf(upgraded)).toEqual(keysOf(old));
+    const mail = find(upgraded.resources, "lambda/function:Function", "MailFunction");
+    expect(mail.inputs.runtime).toBe("nodejs20.x");
     const inbox = find(upgraded.resources, "dynamodb/table:Table", "InvoicesInboxTable");
     expect(inbox.inputs.tags).toEqual({ own: "a" });
     await stage.deliver([invoice("I-1", "C-1", 1), invoice("I-2", "C-1", 10)]);

@@ -1,4 +1,5 @@
 // The app's transform of one table, queue or topic, as a `$transform` finds it in `args.transform`.
+import { asObject } from "@todoke/core/base/object";
 import { inOrder, isPlain } from "./function-args.ts";
 
 export interface PartTransform {
@@ -10,13 +11,20 @@ export interface PartTransform {
   warning(): string | undefined;
 }
 
-/** @param part its name */
-export function createPartTransform(part: string, transform: unknown): PartTransform {
+/**
+ * @param part its name
+ * @param defaults they apply before the app's transform, if the function is called
+ */
+export function createPartTransform(
+  part: string,
+  transform: unknown,
+  defaults?: object,
+): PartTransform {
   let isCalled = false;
   const read = new Set<string>();
   const shown: PartTransform["shown"] = (args, opts, name) => {
     isCalled = true;
-    inOrder(transform)(args, opts, name);
+    inOrder(defaults, transform)(args, opts, name);
   };
   const entries = Object.entries(isPlain(transform) ? transform : {});
   for (const [key, given] of entries) {
@@ -38,7 +46,36 @@ export function createPartTransform(part: string, transform: unknown): PartTrans
     copied: () => (isCalled ? [] : [...read]),
     warning: () =>
       hasEffect && !isCalled && read.size === 0
-        ? `${part} does not get the transform that you pass to Todoke, because a $transform replaces it. In the $transform, spread it if it is an object, and call it if it is a function.`
+        ? `${part} does not get the transform that you pass to Todoke, because a $transform replaces it. Let the $transform change the provider's resource instead, such as aws.dynamodb.Table. If the stage is deployed, first remove any name, key or FIFO setting from the transform that you pass, and read sst diff. Such a setting would replace the resource, and lose its content.`
         : undefined,
   };
+}
+
+/**
+ * `args.transform.queue ??= { … }` finds Todoke's function, and has no effect. With undefined, the default
+ * would reach resources that are deployed without it. A new key for a queue can make SNS drop messages.
+ *
+ * @returns a function to call after each `$transform` has run. It returns a warning if one has read
+ *   `args.transform`, and none has changed it.
+ */
+export function watchForLostDefault(
+  part: string,
+  args: { transform?: unknown },
+): () => string | undefined {
+  let { transform } = args;
+  const before = Object.entries(asObject(transform));
+  let isRead = false;
+  Object.defineProperty(args, "transform", {
+    get() {
+      isRead = true;
+      return transform;
+    },
+    set(changed) {
+      transform = changed;
+    },
+  });
+  return () =>
+    isRead && before.every(([key, shown]) => asObject(transform)[key] === shown)
+      ? `${part} may lack a default that $transform sets in args.transform, because Todoke has already set that. Use a $transform of the provider's resource instead, such as aws.sqs.Queue.`
+      : undefined;
 }

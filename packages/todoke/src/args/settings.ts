@@ -10,10 +10,14 @@ const OLDEST_NODE = 22;
 export const usableRuntime = (runtime: string): string =>
   Number(/^nodejs(\d+)/.exec(runtime)?.[1]) < OLDEST_NODE ? `nodejs${OLDEST_NODE}.x` : runtime;
 
-export const runtimeWarning = (name: string, runtime: string): string | undefined =>
-  usableRuntime(runtime) === runtime
-    ? undefined
-    : `${name} gets the runtime ${usableRuntime(runtime)}, because Todoke does not run on ${runtime}. Set that runtime or a later one for this function.`;
+/** @param isKept `subscribe` has set it. That handler may use none of Todoke's code, and need this runtime. */
+export function runtimeWarning(name: string, runtime: string, isKept: boolean): string | undefined {
+  const usable = usableRuntime(runtime);
+  if (usable === runtime) return undefined;
+  return isKept
+    ? `${name} has the runtime ${runtime}, on which createSubscriber fails for each batch. If its handler uses that, set ${usable} or a later one.`
+    : `${name} gets the runtime ${usable}, because Todoke does not run on ${runtime}. Set that runtime or a later one for this function.`;
+}
 
 /** For a function on arm64, if the app has not chosen that. Todoke cannot see a layer's architecture. */
 export const layerWarning = (name: string, layers: readonly unknown[]): string | undefined =>
@@ -28,7 +32,7 @@ export const longTimeoutWarning = (
   visibilitySeconds: number,
   usedSeconds: number,
 ): string =>
-  `${name}: its timeout of ${seconds} seconds is longer than its queue's visibility timeout of ${visibilitySeconds}. Lambda refuses to connect such a function to a queue. It runs with ${usedSeconds} seconds. Shorten the timeout, or lengthen the visibility timeout. The argument timeout of subscribe sets both.`;
+  `${name}: its timeout of ${seconds} seconds is longer than its queue's visibility timeout of ${visibilitySeconds}. Lambda refuses to connect such a function to a queue. It runs with ${usedSeconds} seconds. If a $transform sets all timeouts, write args.timeout ??= there, so that Todoke's functions keep their own. For a slow subscriber, then pass timeout to subscribe.`;
 
 /** A function starts no work in its last seconds, so with less time it would do nothing. */
 export const isTooShort = (timeout: string | undefined): boolean =>
@@ -40,6 +44,11 @@ export const shortTimeoutWarning = (name: string, kept: unknown): string =>
 export const visibilityFault = (name: string, seconds: number): string | undefined =>
   seconds < limits.minTimeoutSeconds
     ? `${name}: its queue's visibility timeout of ${seconds} seconds is too short for the function. Remove it from your transform.`
+    : undefined;
+
+export const eventQueueFault = (name: string, seconds: number): string | undefined =>
+  seconds < limits.visibilitySeconds
+    ? `${name}: the queue delivers a message again after ${seconds} seconds, when a consumer may still be processing it. Set its visibilityTimeout to "${limits.visibilitySeconds} seconds".`
     : undefined;
 
 export const scheduleWarning = (name: string): string =>

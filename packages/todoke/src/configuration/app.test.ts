@@ -404,6 +404,21 @@ describe("a setting", () => {
 
   test.each([
     [layers(""), "has layers", 4],
+    [
+      "$transform(sst.aws.Queue, (args) => { args.transform.queue ??= { tags: {} }; });",
+      "may lack a default",
+      4,
+    ],
+    [
+      "$transform(sst.aws.SnsTopic, (args) => { args.transform ??= { topic: {} }; });",
+      "may lack a default",
+      1,
+    ],
+    [
+      "$transform(sst.aws.Queue, (args) => { args.visibilityTimeout = '1 minute'; });",
+      "A deploy refuses",
+      1,
+    ],
     [layers("args.architecture ??= 'arm64'"), "use = and not ??=", 4],
     [
       `const { arn } = new aws.lambda.LayerVersion("Own", {}); ${each("args.layers = [arn]")}`,
@@ -433,6 +448,8 @@ describe("a setting", () => {
     [layers("args.architecture = 'arm64'"), "", ""],
     [layers("args.transform = { function: { architectures: ['arm64'] } }"), "", ""],
     [each("args.layers = []"), "", ""],
+    [each("args.architecture ??= 'x86_64'") + layers("args.architecture = 'arm64'"), "", ""],
+    ["", "transform: { api: (args) => { args.url.router.readTimeout = '60 seconds'; } }", ""],
     [each("args.timeout ??= '5 minutes'"), "", ""],
     [
       each("args.timeout = '5 minutes'"),
@@ -449,6 +466,12 @@ describe("a setting", () => {
     ],
   ])("%s %s %s is right, and gets no warning", async (before, args, subscriberArgs) => {
     expect(await warningsOf(before, args, subscriberArgs)).toEqual([]);
+  });
+
+  test("that gives one subscriber an old runtime is kept, with a warning", async () => {
+    expect(await warningsOf("", "", "runtime: 'nodejs20.x'")).toEqual([
+      expect.stringContaining("Mail has the runtime nodejs20.x"),
+    ]);
   });
 
   test("that leaves a subscriber no time is refused", async () => {

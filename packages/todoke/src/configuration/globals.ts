@@ -7,6 +7,7 @@ import { watchArchitecture } from "../args/architecture.ts";
 import { copyOf, inOrder, isPlain } from "../args/function-args.ts";
 import { provideMissingArgs } from "../args/missing-args.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
+import { watchForLostDefault } from "../args/part-transform.ts";
 import { describeComponent } from "./components.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
 import { linksAsOutput } from "./links.ts";
@@ -68,9 +69,13 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     if (isOwn && path === "sst.aws.Function") settle = show(name, args);
     if (isOwn && path === "sst.aws.CronV2")
       settle = show(`${name}Handler`, asObject(args.function));
+    const isPart = isOwn && settle === undefined;
+    const lostDefault = isPart ? watchForLostDefault(name, args) : undefined;
     try {
       inOrder(...(transforms.get(path) ?? []))(args, {}, name);
       settle?.();
+      const warning = lostDefault?.();
+      if (warning) host.warn(warning);
       if (path !== TODOKE) return args;
       if (Object.keys(args).length > 0) host.warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
       return given;

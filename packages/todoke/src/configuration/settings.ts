@@ -3,6 +3,7 @@ import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { inOrder, isPlain } from "../args/function-args.ts";
 import {
+  eventQueueFault,
   isTooShort,
   keyForSnsFault,
   layerWarning,
@@ -76,6 +77,7 @@ export async function checkSettings(
       fifoQueue: fifo === anything ? inheritedFifo : await isFifo(resource),
       visibilityTimeoutSeconds: secondsOf(await resolve(visibilityTimeout)),
       redrivePolicy: dlq,
+      sqsManagedSseEnabled: true,
     });
     return {
       name: resource?.name ?? "",
@@ -105,7 +107,11 @@ export async function checkSettings(
     return secondsOf(own);
   }
 
-  async function checkFunction(resource: Resource, queue?: Queue): Promise<void> {
+  async function checkFunction(
+    resource: Resource,
+    queue?: Queue,
+    keepsRuntime = false,
+  ): Promise<void> {
     const { name, args = {} } = resource;
     const architectures = [args.architecture];
     const planned = plan(resource, {
@@ -116,7 +122,7 @@ export async function checkSettings(
       environment: anything,
     });
     const runtime = await resolve(planned?.runtime);
-    if (typeof runtime === "string") warn(runtimeWarning(name, runtime));
+    if (typeof runtime === "string") warn(runtimeWarning(name, runtime, keepsRuntime));
     const isChosen = withChosenArchitecture.has(name) || planned?.architectures !== architectures;
     if (!isChosen && args.architecture === "arm64") {
       warn(layerWarning(name, [(await resolve(planned?.layers)) ?? []].flat()));
@@ -135,14 +141,17 @@ export async function checkSettings(
   const { fifoTopic } = plan(topic, { fifoTopic: await isFifo(topic) }) ?? {};
   if (given.queue === undefined) checkTypes(queue, await planQueue(parts.deadLetterQueue));
   refuse(keyForSnsFault(name, undelivered.key));
-  await checkFunction(component.consumer.resource, queue);
+  // Not refused here, because the local queue has its own settings.
+  const tooShort = eventQueueFault(name, queue.visibilitySeconds);
+  warn(tooShort && `${tooShort} A deploy refuses a shorter time.`);
+  await checkFunction(component.consumer.resource, tooShort ? undefined : queue);
   await checkFunction(component.sweeper.resource);
   if (component.api) await checkFunction(component.api.resource);
   for (const [subscriber, one] of component.subscribers) {
     const own = await planQueue(one.queue, fifoTopic);
     checkTypes(own, undelivered);
     refuse(keyForSnsFault(subscriber, own.key));
-    await checkFunction(one.resource, own);
+    await checkFunction(one.resource, own, one.given.runtime !== undefined);
   }
 
   const { schedule } = component;

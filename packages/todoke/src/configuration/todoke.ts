@@ -129,6 +129,7 @@ export function declareTodoke(
   report(name, [...componentWarnings(args), ...(isTaken ? [TAKEN] : [])], componentFault(args));
   const transform: Args = isPlain(args.transform) ? args.transform : {};
   const given = typeof args.consumer === "string" ? { handler: args.consumer } : args.consumer;
+  const { router = { instance: anything } } = asObject(args.dashboard);
   const component: Component = {
     resource,
     consumer: declareFunction(
@@ -142,7 +143,7 @@ export function declareTodoke(
         ? undefined
         : declareFunction(
             `${name}Api`,
-            { handler: "", url: { cors: false } },
+            { handler: "", url: { cors: false, ...(router !== false && { router }) } },
             API_TIMEOUT_SECONDS,
             transform.api,
           ),

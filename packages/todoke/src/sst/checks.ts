@@ -16,6 +16,7 @@ import {
   subscriberFault,
   subscriberWarnings,
 } from "../args/mistakes.ts";
+import { eventQueueFault } from "../args/settings.ts";
 import type {
   ReaderArgs,
   TodokeAlertsArgs,
@@ -186,10 +187,5 @@ export function checkQueue(
       `${name}: the queue allows only ${maxReceiveCount} receives, so an outage would turn valid events into dead letters. Set its dlq to { queue: deadLetterQueue.arn, retry: ${limits.maxReceives} }, and pass the same deadLetterQueue to Todoke.`,
     );
   });
-  visibilityTimeoutSeconds.apply((seconds = 30) => {
-    if (seconds >= limits.visibilitySeconds) return;
-    throw new VisibleError(
-      `${name}: the queue delivers a message again after ${seconds} seconds, when a consumer may still be processing it. Set its visibilityTimeout to "${limits.visibilitySeconds} seconds".`,
-    );
-  });
+  visibilityTimeoutSeconds.apply((seconds = 30) => throwIfFault(eventQueueFault(name, seconds)));
 }

@@ -19,23 +19,20 @@ import { define } from "./functions.ts";
 import { warnOfLayers, withUsableRuntime } from "./lambda-settings.ts";
 import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
 import { transformLast } from "./tree.ts";
-import { placeVariables } from "./variables.ts";
+import { type OwnVariables, placeVariables } from "./variables.ts";
 
 type Args = sst.aws.FunctionArgs;
+type Placed = ReturnType<typeof placeVariables>;
 type Opts = $util.ComponentResourceOptions;
 
 /** What a function cannot work without. The app's settings are added to it. */
 export interface Needs
-  extends Pick<
-    Args,
-    "environment" | "nodejs" | "permissions" | "link" | "copyFiles" | "transform"
-  > {
-  /** The names of the links in `environment`. */
-  readonly ownLinks: readonly string[];
+  extends OwnVariables,
+    Pick<Args, "permissions" | "link" | "copyFiles" | "nodejs" | "transform"> {
   /** Inner transforms that run after those of the app. */
   readonly lastTransform?: Args["transform"];
-  /** They are left out if Lambda has no room for them. */
-  readonly optionalVariables?: Args["environment"];
+  /** It keeps a runtime that is too old for Todoke's code. */
+  readonly keepsRuntime?: boolean | undefined;
   /** Changes the Lambda function last, also after a `$transform` of `aws.lambda.Function`. */
   readonly complete?: (lambda: aws.lambda.FunctionArgs) => aws.lambda.FunctionArgs;
 }
@@ -71,15 +68,18 @@ export function createFunction(
   const args = copyOf(given);
   watch(name, args);
   const settle = provideMissingArgs(args, { whenResolved, warn });
+  let placed: Placed | undefined;
   afterGlobalTransforms(sst.aws.Function, args, () => {
     settle();
-    Object.assign(args, withNeeds(name, args, needs), timeoutOf(name, args, given));
+    placed = placeVariables(name, needs, args);
+    Object.assign(args, withNeeds(name, args, needs, placed), timeoutOf(name, args, given));
   });
   const created = new sst.aws.Function(name, args, { ...opts });
   // SST declares the Lambda function later, when it has built the code.
   transformLast<aws.lambda.FunctionArgs>(created, "aws:lambda/function:Function", (lambda) => {
     if (!withChosenArchitecture.has(name)) warnOfLayers(name, lambda);
-    return withUsableRuntime(name, needs.complete?.(lambda) ?? lambda);
+    const fitted = placed?.fit(lambda) ?? lambda;
+    return withUsableRuntime(name, needs.complete?.(fitted) ?? fitted, needs.keepsRuntime);
   });
   return created;
 }
@@ -121,7 +121,7 @@ export function createScheduledFunction(
   return $output(created);
 }
 
-function withNeeds(name: string, args: Args, needs: Needs): object {
+function withNeeds(name: string, args: Args, needs: Needs, placed: Placed): object {
   const link = args.link && withoutHidingLinks(name, args.link, needs.ownLinks);
   const nodejs = $output([needs.nodejs, args.nodejs]).apply(([own, others]) => {
     const esbuild = others?.esbuild ?? own?.esbuild;
@@ -132,7 +132,6 @@ function withNeeds(name: string, args: Args, needs: Needs): object {
       esbuild: { ...esbuild, define: { ...define, ...esbuild?.define } },
     };
   });
-  const placed = placeVariables(needs.environment, needs.optionalVariables, args.environment);
   const own = addArgs({ ...needs, environment: undefined }, placed, whenResolved);
   const added = addArgs(own, { ...args, link }, whenResolved);
   return { ...addArgs(added, { transform: needs.lastTransform }, whenResolved), nodejs };

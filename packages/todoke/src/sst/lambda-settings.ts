@@ -11,12 +11,12 @@ import { readDeployed } from "./state.ts";
 
 type Args = aws.lambda.FunctionArgs;
 
-export function withUsableRuntime(name: string, lambda: Args): Args {
+export function withUsableRuntime(name: string, lambda: Args, isKept = false): Args {
   // A container has none.
   if (lambda.runtime === undefined) return lambda;
   const runtime = $output(lambda.runtime).apply((wanted) => {
-    warn(runtimeWarning(name, wanted));
-    return usableRuntime(wanted);
+    warn(runtimeWarning(name, wanted, isKept));
+    return isKept ? wanted : usableRuntime(wanted);
   });
   return { ...lambda, runtime };
 }

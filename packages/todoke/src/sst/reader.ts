@@ -22,6 +22,7 @@ interface ReaderOptions {
   readonly maximumConcurrency: number | undefined;
   readonly timeoutSeconds: number;
   readonly batchSize: number;
+  readonly keepsRuntime?: boolean;
   readonly transform?: Transform<sst.aws.FunctionArgs> | undefined;
   /** What must exist before the first message is read. It is called when the function exists. */
   readonly startAfter?: () => $util.Resource[];
@@ -53,6 +54,7 @@ export function createReader(
   const live = isLive(args);
   const lambdaFunction = createFunction(name, args, functionOpts, {
     ownLinks: options.ownLinks,
+    keepsRuntime: options.keepsRuntime,
     environment: environmentOf(name, given.link, options),
     // Without the tables' keys, the function uses the keys of the ElectroDB entities.
     optionalVariables: keysOf(tables),

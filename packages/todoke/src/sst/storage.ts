@@ -2,7 +2,7 @@
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
-import { createPartTransform } from "../args/part-transform.ts";
+import { createPartTransform, watchForLostDefault } from "../args/part-transform.ts";
 import { keyForSnsFault, queueTypeFault } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
 import type { OptionsOf } from "./part-options.ts";
@@ -25,11 +25,18 @@ const withProtection = (opts: $util.ComponentResourceOptions): $util.ComponentRe
 const REPLACING =
   /^(name|namePrefix|region|fifo(Queue|Topic)|(hash|range)Key|localSecondaryIndexes|restore.*)$/;
 
+/** What Todoke sets around the app's transform. */
+interface OwnTransforms<Inner> {
+  /** A `$transform` that replaces the app's transform replaces these too. */
+  readonly defaults?: Partial<Inner>;
+  readonly first?: Transform<Inner>;
+  readonly after?: Transform<Inner>;
+}
+
 /**
  * Gives a component the app's transform of its resource. Call it right before the constructor.
  *
  * @param key the resource's name in `args.transform`
- * @param first applies before it, also if a `$transform` assigns `args.transform`
  */
 function setTransform<Args extends { transform?: object }, Inner extends object>(
   component: new (name: string, args: Args) => unknown,
@@ -37,9 +44,9 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
   args: Args,
   key: string,
   transform: Transform<Inner> | undefined,
-  first?: Transform<Inner>,
+  { defaults, first, after }: OwnTransforms<Inner> = {},
 ): void {
-  const part = createPartTransform(name, transform);
+  const part = createPartTransform(name, transform, defaults);
   const last: Transform<Inner> = (_, opts) => {
     warn(part.warning());
     // A stage of version 0.6 has its resources without the copied arguments, and must keep them.
@@ -47,8 +54,12 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
     if (kept.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...kept];
   };
   args.transform = { [key]: part.shown };
+  const lostDefault = watchForLostDefault(name, args);
   afterGlobalTransforms(component, args, () => {
-    args.transform = { [key]: inOrder<Inner>(first, Reflect.get(args.transform ?? {}, key), last) };
+    warn(lostDefault());
+    args.transform = {
+      [key]: inOrder<Inner>(first, Reflect.get(args.transform ?? {}, key), after, last),
+    };
   });
 }
 
@@ -89,8 +100,16 @@ export function createQueue(
       return completeQueue(queue, tags);
     });
   };
-  setTransform(sst.aws.Queue, name, args, "queue", transform, first);
+  setTransform(sst.aws.Queue, name, args, "queue", transform, { first, after: encryptByDefault });
   return new sst.aws.Queue(name, args, withProtection(optionsOf(name)));
+}
+
+/**
+ * Not with a KMS key: if its policy does not allow SNS, messages are dropped silently. A `$transform` must
+ * see this setting, because it may add a key to each queue that has no encryption.
+ */
+function encryptByDefault(queue: aws.sqs.QueueArgs): void {
+  if (queue.kmsMasterKeyId === undefined) queue.sqsManagedSseEnabled ??= true;
 }
 
 function completeQueue(
@@ -98,9 +117,8 @@ function completeQueue(
   tags: QueueOptions["tags"],
 ): aws.sqs.QueueArgs {
   const queue = { ...transformed };
-  // Not a KMS key by default: if its policy does not allow SNS, messages are dropped silently.
-  // The provider refuses both settings together.
-  if (queue.kmsMasterKeyId === undefined) queue.sqsManagedSseEnabled ??= true;
+  // A `$transform` has added a key. The provider refuses both settings together.
+  if (queue.kmsMasterKeyId !== undefined) delete queue.sqsManagedSseEnabled;
   if (tags) queue.tags = $output(queue.tags ?? {}).apply((others) => ({ ...others, ...tags }));
   return queue;
 }
@@ -146,8 +164,8 @@ export function createTopic(
   const args: sst.aws.SnsTopicArgs = { fifo };
   // The AWS-managed key has no monthly fee, and every role that may publish can use it.
   // https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
-  const first: Transform<aws.sns.TopicArgs> = { kmsMasterKeyId: "alias/aws/sns" };
-  setTransform(sst.aws.SnsTopic, name, args, "topic", transform, first);
+  const defaults: aws.sns.TopicArgs = { kmsMasterKeyId: "alias/aws/sns" };
+  setTransform(sst.aws.SnsTopic, name, args, "topic", transform, { defaults });
   return new sst.aws.SnsTopic(name, args, withProtection(optionsOf(name)));
 }
 

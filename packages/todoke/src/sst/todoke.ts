@@ -536,6 +536,7 @@ export class Todoke extends $util.ComponentResource {
         maximumConcurrency,
         timeoutSeconds: delivery.timeoutSeconds,
         batchSize: delivery.batchSize,
+        keepsRuntime: rest.runtime !== undefined,
       },
       child,
     );

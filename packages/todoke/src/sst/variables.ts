@@ -2,51 +2,109 @@
 // beside the code. `Resource` reads both. The others stay, because an app may read a variable itself.
 // https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html
 import { LINK_PREFIX, linkVariables, type Variables } from "@todoke/functions/variables";
+import { isPlain } from "../args/function-args.ts";
+import { VisibleError, warn } from "./checks.ts";
 import { knownOrEmpty } from "./tree.ts";
 
+const LAMBDA_BYTES = 4_096;
 /** Leaves room for the variables of `sst dev`, and for those that a link or a transform adds later. */
 const ROOMY_BYTES = 3_500;
-/** Lambda's 4,096, less `SST_KEY` and `SST_KEY_FILE`. */
+/** Lambda's limit, less `SST_KEY` and `SST_KEY_FILE`. */
 const MAX_BYTES = $dev ? ROOMY_BYTES : 4_009;
+/** Above this, a private key in a variable may no longer fit. */
+const CROWDED_BYTES = 1_500;
 
 type Environment = sst.aws.FunctionArgs["environment"];
+type Lambda = aws.lambda.FunctionArgs;
+
+export interface OwnVariables {
+  /** Todoke's links and settings, and the links of the app's tables. */
+  readonly environment?: Environment;
+  /** They are left out if Lambda has no room for them. */
+  readonly optionalVariables?: Environment;
+  /** The names of Todoke's links in `environment`. A link of the app must not hide one. */
+  readonly ownLinks: readonly string[];
+}
+
+const bytesOf = (variables: object): number => Buffer.byteLength(JSON.stringify(variables));
+
+const without = (variables: object, names: readonly string[]): Variables =>
+  Object.fromEntries(Object.entries(variables).filter(([name]) => !names.includes(name)));
+
+/** The `bundle` of each function that has one. */
+const bundles: unknown[] = [];
 
 /**
- * @param required Todoke's links and settings
- * @param optional they are left out if there is no room
- * @param ofApp they are only counted
+ * The function's role waits for its links, and a variable of the app may wait for that role. So only the
+ * app's plain variables decide what goes into the file. If little room is left for the others, the
+ * tables are in both places, until `fit` knows the final size.
  */
-export function placeVariables(required: Environment, optional: Environment, ofApp: Environment) {
-  const placed = $output({ required, optional, ofApp }).apply((all) => {
-    const others = {
-      ...all.ofApp,
-      ...linkVariables({ App: { name: $app.name, stage: $app.stage } }),
-    };
-    const bytesWith = (own: object) => Buffer.byteLength(JSON.stringify({ ...own, ...others }));
-    const isFull = bytesWith({ ...all.required }) > MAX_BYTES;
-    const moves = ([name]: [string, string]) =>
-      name.startsWith(LINK_PREFIX) && !(name in others) && (isFull || /\W/.test(name));
-    const entries = Object.entries<string>({ ...all.required });
-    const kept: Variables = Object.fromEntries(entries.filter((one) => !moves(one)));
-    const complete = { ...all.optional, ...kept };
-    return {
-      environment: bytesWith(complete) <= ROOMY_BYTES ? complete : kept,
-      link: entries.filter(moves).map(toLink),
-    };
+export function placeVariables(
+  name: string,
+  { environment: required, optionalVariables: optional, ownLinks }: OwnVariables,
+  { environment: ofApp, bundle }: sst.aws.FunctionArgs,
+) {
+  if (bundle) bundles.push(bundle);
+  const known = {
+    ...textsOf(ofApp),
+    ...linkVariables({ App: { name: $app.name, stage: $app.stage } }),
+  };
+  const placed = $output(required ?? {}).apply((own) => {
+    const bytes = bytesOf({ ...own, ...known });
+    const links = Object.keys(own).filter((one) => one.startsWith(LINK_PREFIX) && !(one in known));
+    const moved = links.filter((one) => bytes > MAX_BYTES || /\W/.test(one));
+    // SST writes its file into that folder, so all these functions would get the links of one.
+    const sharesFile = bundles.filter((one) => one === bundle).length > 1;
+    if (sharesFile && moved[0]) throw new VisibleError(sharedBundleFault(name, moved[0]));
+    const isTable = (one: string) => !ownLinks.includes(one.slice(LINK_PREFIX.length));
+    const copied = bytes > CROWDED_BYTES && !sharesFile ? links.filter(isTable) : [];
+    const inFile = [...new Set([...moved, ...copied])];
+    return { kept: without(own, moved), inFile, link: inFile.map((one) => toLink(one, own)) };
   });
+
+  function fit(lambda: Lambda): Lambda {
+    const given = $output(lambda.environment).apply((one) => one?.variables ?? {});
+    const variables = $output({ given, optional, inFile: placed.inFile }).apply((all) => {
+      if (bytesOf(all.given) <= LAMBDA_BYTES) return all.given;
+      const fewer = without(all.given, [...all.inFile, ...Object.keys(all.optional ?? {})]);
+      if (bytesOf(fewer) > LAMBDA_BYTES) warn(tooLargeWarning(name));
+      return fewer;
+    });
+    return { ...lambda, environment: { variables } };
+  }
+
   return {
-    environment: placed.apply(({ environment }) => environment),
+    environment: $output({ kept: placed.kept, optional, ofApp }).apply((all) => {
+      const complete = { ...all.optional, ...all.kept };
+      return bytesOf({ ...complete, ...all.ofApp }) <= ROOMY_BYTES ? complete : all.kept;
+    }),
     // SST plans no function whose links are unknown, so `sst diff` would show it as removed.
-    // A secret among the app's variables must not hide the role's policy there either.
+    // A secret among the variables must not hide the role's policy there either.
     link: knownOrEmpty($util.unsecret(placed.apply(({ link }) => link))),
+    fit,
   };
 }
 
+/** An output counts as empty. */
+const textsOf = (environment: Environment): Variables =>
+  Object.fromEntries(
+    Object.entries(isPlain(environment) ? environment : {}).map(([name, value]) => [
+      name,
+      typeof value === "string" ? value : "",
+    ]),
+  );
+
 /** It grants no permission. SST takes the type and the name from the end of the URN. */
-function toLink([variable, json]: [string, string]): object {
-  const { type = "sst.sst.Linkable", ...properties } = JSON.parse(json);
+function toLink(variable: string, all: Variables): object {
+  const { type = "sst.sst.Linkable", ...properties } = JSON.parse(all[variable] ?? "{}");
   return {
     urn: `${type}::${variable.slice(LINK_PREFIX.length)}`,
     getSSTLink: () => ({ properties }),
   };
 }
+
+const sharedBundleFault = (name: string, variable: string): string =>
+  `${name}: Lambda would refuse the variable ${variable}, so that link needs a file in the function's bundle. Another function has the same bundle, and would overwrite the file. Give each its own folder.`;
+
+const tooLargeWarning = (name: string): string =>
+  `${name}: its variables exceed Lambda's 4 KB. Put long values into an sst.Secret, and link that.`;
