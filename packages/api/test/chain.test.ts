@@ -166,7 +166,8 @@ describe.each([false, true])("FIFO: %s", (fifo) => {
       const tables = ["ProcessedEvents", "Ops"].map((table) => rows().all(table));
       return JSON.stringify(await Promise.all([...tables, ...details]));
     };
-    const causes = /event_id\\":\\"(placed|payment)-O-1\\",\\"event_type\\":\\"[a-z.]+\\"}/g;
+    const causes =
+      /event_id\\":\\"(placed|payment)-O-1\\",\\"event_type\\":\\"[a-z.]+\\"(,\\"depth\\":\d)?}/g;
     // Three inbox rows, a retrying event and two dead letters.
     expect((await stored()).match(causes)).toHaveLength(6);
     await erase(TRACEPARENT);
