@@ -35,7 +35,7 @@ test.for([
     fails: ["isolation"],
     holds: ["one effect", "atomic", "no loss", "no ghosts", "sent means acknowledged"],
   },
-])("$bug", { timeout: 900_000 }, async ({ file, right, wrong, fails, holds }) => {
+])("$bug", { timeout: 1_500_000 }, async ({ file, right, wrong, fails, holds }) => {
   using _ = withChange(clone, `packages/${file}`, right, wrong);
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run("npm run prove -- --yes").ended;

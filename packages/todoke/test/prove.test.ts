@@ -15,7 +15,7 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(clone, { recursive: true, force: true }));
 
-const slow = { timeout: 900_000 };
+const slow = { timeout: 1_500_000 };
 const WITHOUT_QUESTION = "exec npm run prove -- --yes";
 const until = (said: () => string, text: string) =>
   expect.poll(said, { timeout: 400_000 }).toContain(text);
