@@ -1,7 +1,10 @@
+// On a FIFO queue: the correction of a dead letter, and a slow message group.
+
+import { sendMessages } from "@todoke/local/system/producer";
 import type { Page } from "playwright-core";
-import { beforeEach, expect, test } from "vitest";
+import { beforeEach, expect, test, vi } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
-import { confirm, open, says, textOf, useBrowser } from "./visit.ts";
+import { confirm, open, says, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
 
 useSystem({ fifo: true });
 useBrowser();
@@ -82,4 +85,39 @@ test("an SNS payload is corrected as JSON, with a warning on FIFO and a diff aft
   await says(history.locator("del"), /^- "currency": "yen",$/);
   expect(await textOf(history.locator("ins"))).toBe('+ "currency": "JPY",');
   await says(page.getByRole("region", { name: "Message" }), /^[^O]*9007199254740993/);
+});
+
+test("400 orders of one group behind a slow SNS flow, and are then behind by 7 minutes", async () => {
+  system.faults.add({ operation: "PublishBatch", fault: { kind: "delay", milliseconds: 1_000 } });
+  const orders = Array.from({ length: 400 }, (_, index) => ({
+    body: order(`slow-${index}`),
+    group: "one",
+  }));
+  await sendMessages(system.clients.sqs, system.messaging.events.url, orders);
+  const sent = async (): Promise<number> => (await act("GET", "/event-count?state=sent")).count;
+  for (let step = 0; step < 4; step++) {
+    const before = await sent();
+    await expect.poll(sent, { interval: 400 }).toBeGreaterThan(before);
+    system.clock.advance(12_000);
+    const { causes, pipeline } = await act("GET", "/overview");
+    expect(pipeline).toMatchObject({
+      consumer: { state: "flowing" },
+      publishing: { state: "flowing" },
+    });
+    // In the last steps, the oldest has waited for more than the timeout.
+    expect(causes.filter(({ code }: { code: string }) => code !== "consumer_slow")).toEqual([]);
+  }
+  // Only the age changes. After a move of the clock, the time without progress would be a stall.
+  let ageSeconds = 190;
+  vi.spyOn(system.cloudWatch, "oldestMessage").mockImplementation(() => ({
+    at: system.clock.now() - ageSeconds * 1_000,
+    ageSeconds,
+  }));
+  const page = await open("/");
+  await updatesTo(
+    verdict(page),
+    "No action needed yet. Some events have waited 3m for the consumer",
+  );
+  ageSeconds = 430;
+  await updatesTo(verdict(page), /^Action needed\. The consumer is behind by 7m$/);
 });
