@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Resource } from "@todoke/testing/iam/resource";
-import { writeExample, writeInto } from "@todoke/testing/manual";
+import { block, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { find, ofType } from "./deployed.ts";
 import { installInto } from "./install.ts";
@@ -14,7 +14,8 @@ const app = mkdtempSync(join(tmpdir(), "todoke-component-"));
 let aws: Account;
 beforeAll(async () => {
   await installInto(app);
-  writeExample(app);
+  // No function runs here, and an empty one is bundled faster.
+  writeInto(app, "src/consumer.ts", "export const handler = async () => ({});");
   writeInto(app, "site/index.html", "<title>Shop</title>");
   aws = await openAccount(app);
 });
@@ -186,12 +187,18 @@ test("settings that would hide a site or lose messages are refused", async () =>
     } catch (error) {
       $util.log.info(error.message);
     }
-    new Todoke("Invoices", { consumer, dashboard: { router: { instance: router } } });
+    const invoices = new Todoke("Invoices", { consumer, dashboard: { router: { instance: router } } });
+    try {
+      invoices.subscribe("Statistics", { handler: consumer, types: [] });
+    } catch (error) {
+      $util.log.info(error.message);
+    }
     new sst.aws.StaticSite("Site", { path: "site", router: { instance: router } });`,
   );
   expect(succeeded).toBe(false);
   expect(said).toContain("Both: transform.topic has no effect");
   expect(said).toContain('Quick: quickRetries is "no". Use true or false.');
+  expect(said).toContain("Statistics: types is empty");
   const faults = [
     " needs either",
     ".slack is not a secret",
@@ -206,54 +213,73 @@ test("settings that would hide a site or lose messages are refused", async () =>
   );
 });
 
-test("a function with provisioned concurrency gets the messages on that version", async () => {
-  const { resources } = await deploy(
-    "provisioned",
-    `const warm = { handler: consumer, versioning: true, concurrency: { provisioned: 2 } };
-    const invoices = new Todoke("Invoices", { consumer: warm, dashboard: false });
-    invoices.subscribe("Warm", warm);
-    invoices.subscribe("Cold", { handler: consumer });`,
-  );
-  const provisioned = ofType(
-    resources,
-    "lambda/provisionedConcurrencyConfig:ProvisionedConcurrencyConfig",
-  ).map(({ inputs }) => `${inputs.functionName}:${inputs.qualifier}`);
-  expect(provisioned).toHaveLength(2);
-  const invoked = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping").map(
-    ({ inputs }) => inputs.functionName.replace(/^arn:.*:function:/, ""),
-  );
-  const cold = find(resources, "lambda/function:Function", "ColdFunction").id;
-  expect(invoked.toSorted()).toEqual([...provisioned, cold].toSorted());
-});
+// These tests only read the resources, so they share one deploy.
+describe("components with their own queues, retries and concurrency", () => {
+  let resources: readonly Resource[];
+  beforeAll(async () => {
+    for (const name of ["orders", "failed"]) {
+      aws.addExisting({ name, visibilityTimeoutSeconds: 200 });
+    }
+    const deployment = await deploy(
+      "queues",
+      `${block("messages.md", "new Todoke")}
+      const handler = consumer;
+      const warm = { handler, versioning: true, concurrency: { provisioned: 2 } };
+      const deadLetterQueue = new sst.aws.Queue("Letters");
+      const dlq = { queue: deadLetterQueue.arn, retry: 150 };
+      const queue = new sst.aws.Queue("Mine", { visibilityTimeout: "5 minutes", dlq });
+      const quick = new Todoke("Quick", { consumer, dashboard: false, queue, deadLetterQueue });
+      quick.subscribe("Slow", { handler, timeout: "1 minute" });
+      quick.subscribe("Limited", { handler, maxAttempts: 500 });
+      const redrivePolicy = JSON.stringify({ deadLetterTargetArn: "a", maxReceiveCount: "5" });
+      quick.subscribe("Changed", { handler, transform: { queue: { redrivePolicy, visibilityTimeoutSeconds: 90 } } });
+      const plain = new Todoke("Plain", { consumer: warm, dashboard: false, quickRetries: false });
+      plain.subscribe("Follows", warm);
+      plain.subscribe("Asks", { handler, maxAttempts: 9, quickRetries: true });`,
+    );
+    expect(deployment.succeeded, deployment.said).toBe(true);
+    resources = deployment.resources;
+  });
+  const mappings = () =>
+    ofType(resources, "lambda/eventSourceMapping:EventSourceMapping").map(({ inputs }) => inputs);
+  const idOf = (name: string) => find(resources, "lambda/function:Function", `${name}Function`).id;
+  const isOfExample = ({ name }: Resource) => /^(Invoices|Orders|Failed)/.test(name);
 
-test("each function is told the retries of its own queue", async () => {
-  const { resources, said, succeeded } = await deploy(
-    "retries",
-    `const handler = consumer;
-    const deadLetterQueue = new sst.aws.Queue("Letters");
-    const dlq = { queue: deadLetterQueue.arn, retry: 150 };
-    const queue = new sst.aws.Queue("Mine", { visibilityTimeout: "5 minutes", dlq });
-    const quick = new Todoke("Quick", { consumer, dashboard: false, queue, deadLetterQueue });
-    quick.subscribe("Slow", { handler, timeout: "1 minute" });
-    quick.subscribe("Limited", { handler, maxAttempts: 500 });
-    const redrivePolicy = JSON.stringify({ deadLetterTargetArn: "a", maxReceiveCount: "5" });
-    quick.subscribe("Changed", { handler, transform: { queue: { redrivePolicy, visibilityTimeoutSeconds: 90 } } });
-    const plain = new Todoke("Plain", { consumer, dashboard: false, quickRetries: false });
-    plain.subscribe("Follows", { handler });
-    plain.subscribe("Asks", { handler, maxAttempts: 9, quickRetries: true });`,
-  );
-  expect(succeeded, said).toBe(true);
-  const retries = ofType(resources, "lambda/function:Function")
-    .map(({ name, inputs }) => [name, inputs.environment.variables.TODOKE_RETRIES])
-    .filter(([, value]) => value);
-  expect(Object.fromEntries(retries)).toEqual({
-    QuickConsumerFunction: "300,150,quick",
-    SlowFunction: "380,200,quick",
-    LimitedFunction: "200,500,plain",
-    ChangedFunction: "90,5,plain",
-    PlainConsumerFunction: "200,1000,plain",
-    FollowsFunction: "200,200,plain",
-    AsksFunction: "200,9,quick",
+  test("the manual's consumer reads an existing queue, and the deploy does not change it", () => {
+    const own = mappings().filter((one) => one.functionName.endsWith(idOf("InvoicesConsumer")));
+    expect(own.map((one) => one.eventSourceArn)).toEqual([expect.stringMatching(/orders$/)]);
+    const changed = resources.filter(({ type, external }) => type.includes(":sqs/") && !external);
+    expect(changed.filter(isOfExample).map(({ name }) => name)).toEqual([
+      "InvoicesUndeliveredQueue",
+      "InvoicesUndeliveredPolicy",
+    ]);
+  });
+
+  test("a function with provisioned concurrency gets the messages on that version", () => {
+    const provisioned = ofType(
+      resources,
+      "lambda/provisionedConcurrencyConfig:ProvisionedConcurrencyConfig",
+    ).map(({ inputs }) => `${inputs.functionName}:${inputs.qualifier}`);
+    expect(provisioned).toHaveLength(2);
+    const invoked = mappings().map((one) => one.functionName.replace(/^arn:.*:function:/, ""));
+    const cold = ["InvoicesConsumer", "QuickConsumer", "Slow", "Limited", "Changed", "Asks"];
+    expect(invoked.toSorted()).toEqual([...provisioned, ...cold.map(idOf)].toSorted());
+  });
+
+  test("each function is told the retries of its own queue", () => {
+    const retries = ofType(resources, "lambda/function:Function")
+      .filter((one) => !isOfExample(one))
+      .map(({ name, inputs }) => [name, inputs.environment.variables.TODOKE_RETRIES])
+      .filter(([, value]) => value);
+    expect(Object.fromEntries(retries)).toEqual({
+      QuickConsumerFunction: "300,150,quick",
+      SlowFunction: "380,200,quick",
+      LimitedFunction: "200,500,plain",
+      ChangedFunction: "90,5,plain",
+      PlainConsumerFunction: "200,1000,plain",
+      FollowsFunction: "200,200,plain",
+      AsksFunction: "200,9,quick",
+    });
   });
 });
 

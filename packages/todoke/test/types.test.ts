@@ -47,10 +47,3 @@ test("types are added and changed without replacing the subscription, and SNS dr
   await stage.deliver([invoice("I-2", "C-1", 100)]);
   expect(await stage.counted()).toBe(1);
 });
-
-test("an empty list is refused", async () => {
-  setTypes([]);
-  const { succeeded, said } = await stage.aws.deploy("--stage", "production");
-  expect(succeeded).toBe(false);
-  expect(said).toContain("Statistics: types is empty");
-});
