@@ -30,7 +30,7 @@ export const onAws: Waits = {
 };
 
 export const inRehearsal: Waits = {
-  pollSeconds: 1,
+  pollSeconds: 3,
   visibilitySeconds: 40,
   steadySeconds: 60,
   quietSeconds: 20,

@@ -10,33 +10,41 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(clone, { recursive: true, force: true }));
 
+const withoutCondition = {
+  file: "core/src/recording/plan.ts",
+  right: "ConditionExpression: IS_NEW",
+  wrong: "ConditionExpression: undefined",
+};
+const silenceAsAnswer = {
+  file: "core/src/publishing/topic.ts",
+  right: '({ kind: "unknown", error: errorText(error) })',
+  wrong: '({ kind: "acknowledged", messageId: "none" })',
+};
+const overtaking = {
+  file: "core/src/subscriber/batch.ts",
+  right: 'if (before?.outcome.kind === "given-back")',
+  wrong: "if (false)",
+};
+
+// A rehearsal takes minutes, so two bugs that break different guarantees share one.
 test.for([
   {
-    bug: "the inbox row and the receipt are written without their condition",
-    file: "core/src/recording/plan.ts",
-    right: "ConditionExpression: IS_NEW",
-    wrong: "ConditionExpression: undefined",
+    title: "the inbox row and the receipt are written without their condition",
+    bugs: [withoutCondition],
     fails: ["one effect"],
     holds: ["atomic", "no loss", "no ghosts", "sent means acknowledged"],
   },
   {
-    bug: "a publish without an answer counts as acknowledged",
-    file: "core/src/publishing/topic.ts",
-    right: '({ kind: "unknown", error: errorText(error) })',
-    wrong: '({ kind: "acknowledged", messageId: "none" })',
-    fails: ["no loss", "sent means acknowledged"],
-    holds: ["one effect", "atomic", "no ghosts", "isolation"],
+    title:
+      "a publish without an answer counts as sent, and a subscriber passes a failure in its group",
+    bugs: [silenceAsAnswer, overtaking],
+    fails: ["no loss", "sent means acknowledged", "isolation"],
+    holds: ["one effect", "atomic", "no ghosts"],
   },
-  {
-    bug: "a subscriber goes on behind a failure in its message group",
-    file: "core/src/subscriber/batch.ts",
-    right: 'if (before?.outcome.kind === "given-back")',
-    wrong: "if (false)",
-    fails: ["isolation"],
-    holds: ["one effect", "atomic", "no loss", "no ghosts", "sent means acknowledged"],
-  },
-])("$bug", { timeout: 1_500_000 }, async ({ file, right, wrong, fails, holds }) => {
-  using _ = withChange(clone, `packages/${file}`, right, wrong);
+])("$title", { timeout: 1_500_000 }, async ({ bugs, fails, holds }) => {
+  using changes = new DisposableStack();
+  for (const { file, right, wrong } of bugs)
+    changes.use(withChange(clone, `packages/${file}`, right, wrong));
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run("npm run prove -- --yes").ended;
   console.log(report.match(/^failed .+/gm)?.join("\n"));

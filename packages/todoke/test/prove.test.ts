@@ -154,13 +154,15 @@ test("it deploys twice, Ctrl-C removes the stage, and no second proof starts", s
 
 // SST's exit status is then 0.
 test("a second Ctrl-C leaves the stage, and each later run says so", slow, async () => {
+  // A failed deploy is the shortest way to the removal.
+  using _ = withChange(clone, CONFIG, START_OF_APP, failing(2, "Enough"));
   await using rehearsal = await openRehearsal(clone);
   const hold = join(clone, "hold");
-  const run = rehearsal.run(WITHOUT_QUESTION, { SST_TEST_HOLD_REMOVAL: hold });
-  await until(run.said, "Causing the fault");
   writeFileSync(hold, "");
-  run.signal("SIGINT");
+  const run = rehearsal.run(WITHOUT_QUESTION, { SST_TEST_HOLD_REMOVAL: hold });
   await until(() => readFileSync(hold, "utf8"), "waiting");
+  run.signal("SIGINT");
+  await until(run.said, "The stage is removed first");
   run.signal("SIGINT");
   const { said, report } = await run.ended;
   expect(namesWith("not tried", report), said).toContain("sst remove deletes the stage");
@@ -197,24 +199,20 @@ test("after SIGKILL, the next run prints a command that removes the stage", slow
   expect((await rehearsal.run("npm run prove").ended).said).not.toContain("An earlier run");
 });
 
-// The first test has SSO, and the test of SIGKILL has aws login.
-test.for(["keys", "a profile", "the default profile", "credential_process"] as const)(
-  "with %s, SST uses only the account that is shown",
-  slow,
-  async (way) => {
-    using _ = withChange(clone, CONFIG, START_OF_APP, failing(2, "Enough"));
-    await using rehearsal = await openRehearsal(clone);
-    const { said, report } = await rehearsal.run(WITHOUT_QUESTION, rehearsal.signIn.ways[way]())
-      .ended;
-    expect(rehearsal.signIn.keys(), said).toEqual(["shown-0"]);
-    expect(namesWith("held", report), said).toEqual(["sst remove deletes the stage"]);
-  },
-);
+/**
+ * Runs a proof to its end, and checks that SST has used only the account that is shown. Each caller
+ * has another way to sign in. The first test has SSO, and the test of SIGKILL has aws login.
+ */
+async function runWith(way: keyof Rehearsal["signIn"]["ways"]) {
+  await using rehearsal = await openRehearsal(clone);
+  const ended = await rehearsal.run(WITHOUT_QUESTION, rehearsal.signIn.ways[way]()).ended;
+  expect(rehearsal.signIn.keys(), ended.said).toEqual(["shown-0"]);
+  return ended;
+}
 
 test("a failed deploy is in the report, and its stage is removed", slow, async () => {
   using _ = withChange(clone, CONFIG, START_OF_APP, failing(2, "No right for 000000000000"));
-  await using rehearsal = await openRehearsal(clone);
-  const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
+  const { status, said, report } = await runWith("the default profile");
   expect(namesWith("failed", report), said).toEqual(["AWS accepts every resource and policy"]);
   expect(namesWith("held", report)).toEqual(["sst remove deletes the stage"]);
   expect(report).toContain("No right for ACCOUNT");
@@ -225,9 +223,9 @@ test("a region without function URLs is named, and no line fails", slow, async (
   const error =
     "creating Lambda Function URL: AccessDeniedException: Unable to determine service/operation name to be authorized";
   using _ = withChange(clone, CONFIG, START_OF_APP, failing(2, error));
-  await using rehearsal = await openRehearsal(clone);
-  const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
+  const { status, said, report } = await runWith("a profile");
   expect(report, said).toMatch(/^not tried +AWS accepts .+ap-northeast-1 has no Lambda function/m);
+  expect(namesWith("held", report)).toEqual(["sst remove deletes the stage"]);
   expect(status).toBe(2);
 });
 
@@ -243,8 +241,7 @@ test("a deploy that ends before it has a state leaves nothing to remove", slow, 
 test("if the removal fails, the last lines are the command for it", slow, async () => {
   using _deploy = withChange(clone, CONFIG, START_OF_APP, failing(2, "No right for 000000000000"));
   using _remove = withChange(clone, CONFIG, 'removal: "remove",', "protect: true,");
-  await using rehearsal = await openRehearsal(clone);
-  const { status, said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
+  const { status, said, report } = await runWith("keys");
   expect(namesWith("failed", report), said).toContain("sst remove deletes the stage");
   expect(said).toMatch(/may still exist.+\n\n {2}AWS_REGION=.+remove-command\.ts \w+\n$/);
   expect(status).toBe(1);
@@ -271,7 +268,6 @@ test(
   "a deploy whose engine is killed is tried again, and does not count as held",
   slow,
   async () => {
-    await using rehearsal = await openRehearsal(clone);
     // The configuration runs in a child process of the engine.
     using _ = withChange(
       clone,
@@ -279,7 +275,7 @@ test(
       START_OF_APP,
       'process.kill(process.ppid, "SIGKILL"); process.kill(process.pid, "SIGKILL");\n$&',
     );
-    const { said, report } = await rehearsal.run(WITHOUT_QUESTION).ended;
+    const { said, report } = await runWith("credential_process");
     expect(said).toContain("Deploying once more");
     expect(report).toContain("has not written the outputs of this stage");
     expect(report).toMatch(/^failed +AWS accepts every resource and policy/m);
