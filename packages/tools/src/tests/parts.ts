@@ -9,8 +9,8 @@ export interface Part {
   readonly content: string;
   /** Patterns in `packages/`. If several parts match a file, it belongs to the last of them. */
   readonly files: readonly string[];
-  /** It takes no file from another part. It runs its files a second time. */
-  readonly repeats?: true;
+  /** Files of other parts that it runs a second time. */
+  readonly repeats?: readonly string[];
   /** Without this, its tests use an installed Postgres server if there is one. */
   readonly usesPglite?: true;
 }
@@ -35,7 +35,7 @@ export const parts = {
   },
   // A file belongs here if it downloads something, or if `npm test` has no time for it.
   long: {
-    content: "large inputs, many kills, `npm start`, and each Postgres client",
+    content: "large inputs, many kills, `npm start`, and each Postgres client on PGlite",
     files: [
       "api/test/backlog.test.ts",
       "api/test/chain.test.ts",
@@ -67,20 +67,7 @@ export const parts = {
       "local/test/system/start-and-stop.test.ts",
       "local/test/system/types.test.ts",
       "orders/test/getting-started.test.ts",
-      "postgres/test/batch-independence.test.ts",
-      "postgres/test/clients.test.ts",
-      "postgres/test/commits-clients.test.ts",
-      "postgres/test/drivers.test.ts",
-      "postgres/test/large.test.ts",
-      "postgres/test/mark-applied.test.ts",
-      "postgres/test/model/merging.test.ts",
-      "postgres/test/notifications.test.ts",
-      "postgres/test/overview.test.ts",
-      "postgres/test/prisma-8.test.ts",
-      "postgres/test/procedures.test.ts",
-      "postgres/test/recover.test.ts",
-      "postgres/test/subscriber-model/model.test.ts",
-      "postgres/test/try-consumer.test.ts",
+      "postgres/test/pglite.test.ts",
     ],
     usesPglite: true,
   },
@@ -96,9 +83,30 @@ export const parts = {
     ],
   },
   postgres: {
-    content: "the Postgres tests again, on an installed server and PgBouncer",
-    files: ["postgres/test/**", "lab/test/kills.test.ts"],
-    repeats: true,
+    content: "the Postgres tests on an installed server and PgBouncer",
+    files: [
+      "postgres/test/batch-independence.test.ts",
+      "postgres/test/clients.test.ts",
+      "postgres/test/commits-clients.test.ts",
+      "postgres/test/drivers.test.ts",
+      "postgres/test/large.test.ts",
+      "postgres/test/mark-applied.test.ts",
+      "postgres/test/model/merging.test.ts",
+      "postgres/test/notifications.test.ts",
+      "postgres/test/overview.test.ts",
+      "postgres/test/prisma-8.test.ts",
+      "postgres/test/procedures.test.ts",
+      "postgres/test/recover.test.ts",
+      "postgres/test/subscriber-model/model.test.ts",
+      "postgres/test/try-consumer.test.ts",
+    ],
+    // `npm test` runs these on PGlite, because it has a test for each guarantee.
+    repeats: [
+      "lab/test/kills.test.ts",
+      "postgres/test/commits.test.ts",
+      "postgres/test/model/model.test.ts",
+      "postgres/test/recorder.test.ts",
+    ],
   },
   browser: { content: "the dashboard in Chromium", files: ["dashboard/test/**"] },
   deploy: {
@@ -124,11 +132,10 @@ export const testFiles = (): string[] =>
     .sort();
 
 export function filesOf(name: PartName): string[] {
-  const matches = (part: PartName, file: string) =>
-    partOf(part).files.some((pattern) => matchesGlob(file, `packages/${pattern}`));
-  const ownerOf = (file: string) =>
-    partNames.findLast((part) => !partOf(part).repeats && matches(part, file));
-  return testFiles().filter((file) =>
-    partOf(name).repeats ? matches(name, file) : ownerOf(file) === name,
+  const matches = (file: string, patterns: readonly string[] = []) =>
+    patterns.some((pattern) => matchesGlob(file, `packages/${pattern}`));
+  const ownerOf = (file: string) => partNames.findLast((part) => matches(file, partOf(part).files));
+  return testFiles().filter(
+    (file) => ownerOf(file) === name || matches(file, partOf(name).repeats),
   );
 }
