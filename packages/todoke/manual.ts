@@ -9,7 +9,7 @@ const LINK = /^ *```.*?^ *```|\[([^[\]]+)\]\((?!\w+:)([^)#]+)(?:#[^)]*)?\)/gms;
  * So a link to any other file becomes a text that names its path in the repository.
  */
 export function copyManual(repository: string, folder: string): void {
-  for (const path of ["README.md", "README.ja.md", "docs"]) {
+  for (const path of ["README.md", "README.ja.md", "SECURITY.md", "docs"]) {
     cpSync(join(repository, path), join(folder, path), { recursive: true });
   }
   for (const page of globSync(["README*.md", "docs/**/*.md"], { cwd: folder })) {

@@ -11,22 +11,31 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { writeInto } from "@todoke/testing/manual";
+import { page, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { build } from "esbuild";
 import { repository } from "./sst/deploy.ts";
 
-const RELEASES = {
-  "0.2": { commit: "2eb1e18", functions: ["api", "sweeper"] },
-  "0.5": { commit: "503e0147", functions: ["library/api", "library/relay", "library/sweeper"] },
-  "0.6": { commit: "c509e390", functions: ["library/api", "library/relay", "library/sweeper"] },
-};
+/** The manual's table of releases. */
+const rows = [...page("upgrading.md").matchAll(/^\| ([\d.]+) \| `([\da-f]+)` \|/gm)];
 
-export type Release = keyof typeof RELEASES;
+export const releases: readonly string[] = rows.map(([, version = ""]) => version);
+
+export function commitOf(release: string): string {
+  const commit = rows.find(([, version]) => version === release)?.[2];
+  if (commit === undefined) throw new Error(`docs/upgrading.md has no commit for ${release}`);
+  return commit;
+}
+
+const inLibrary = ["library/api", "library/relay", "library/sweeper"];
+/** Where each release has the sources of its own functions. */
+const FUNCTIONS = { "0.2": ["api", "sweeper"], "0.5": inLibrary, "0.6": inLibrary };
+
+export type Release = keyof typeof FUNCTIONS;
 
 /** False in a shallow clone, and in a download without history. */
 export const hasRelease = (release: Release): boolean =>
-  spawnSync("git", ["cat-file", "-e", RELEASES[release].commit], { cwd: repository }).status === 0;
+  spawnSync("git", ["cat-file", "-e", commitOf(release)], { cwd: repository }).status === 0;
 
 /**
  * Puts a release beside today's package in an app.
@@ -50,7 +59,7 @@ export async function addRelease(app: string, release: Release) {
  * own build would need an install, and spends most of its time on types and the page.
  */
 async function buildRelease(release: Release, folder: string): Promise<void> {
-  const { commit, functions } = RELEASES[release];
+  const commit = commitOf(release);
   const sources = mkdtempSync(join(tmpdir(), "todoke-release-"));
   try {
     await shell(repository, `git archive ${commit} "*.json" packages | tar x -C "${sources}"`);
@@ -63,7 +72,10 @@ async function buildRelease(release: Release, folder: string): Promise<void> {
       { index: "todoke/src/index.ts", subscriber: "todoke/src/subscriber.ts" },
       { sst: "todoke/src/sst/todoke.ts" },
       Object.fromEntries(
-        functions.map((path) => [`functions/${basename(path)}`, `functions/src/${path}.ts`]),
+        FUNCTIONS[release].map((path) => [
+          `functions/${basename(path)}`,
+          `functions/src/${path}.ts`,
+        ]),
       ),
     ];
     for (const entryPoints of builds) {
