@@ -15,7 +15,7 @@ import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { reportDeadLetters, reportSubscribers } from "./report.ts";
-import type { Task } from "./tasks.ts";
+import { defineTasks, type Task } from "./tasks.ts";
 import { alert, readOverview, webhookCounts } from "./watching.ts";
 
 const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
@@ -28,7 +28,7 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
   const inTime = <T>(work: Promise<T>) => within(timeLeft() - 1_000, "AWS", work);
   /** It stays undefined if the overview could not be read. */
   let read: Awaited<ReturnType<typeof readOverview>> | undefined;
-  return [
+  return defineTasks([
     { name: "jobs", run: () => runJobs(operations, timeLeft) },
     {
       name: "consumer pause",
@@ -93,5 +93,5 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
       run: async () =>
         read && inTime(trackIgnoredTypes(read.ignored, read.overview.deployed_at, operations)),
     },
-  ];
+  ]);
 }

@@ -1,5 +1,8 @@
 import { expect, test, vi } from "vitest";
-import { runTasks, type Task } from "./tasks.ts";
+import { defineTasks, runTasks, type Task } from "./tasks.ts";
+
+// @ts-expect-error The compiler refuses an `after` that no task has as its name.
+defineTasks([{ name: "alerts", after: "alert", run: async () => {} }]);
 
 test("a task waits only for the one that it names, and each error is logged", async () => {
   using write = vi.spyOn(process.stdout, "write").mockReturnValue(true);

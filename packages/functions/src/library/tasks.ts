@@ -2,15 +2,18 @@ import { errorText } from "@todoke/core/base/errors";
 import { log } from "./log.ts";
 
 /** Periodic work of the sweeper function, beside the sweep. The next run tries a failed task again. */
-export interface Task {
-  readonly name: string;
+export interface Task<Name extends string = string> {
+  readonly name: Name;
   /** The name of an earlier task. This one starts when that has ended, also with an error. */
-  readonly after?: string;
+  readonly after?: NoInfer<Name>;
   /** The message of an error's log line. @default name */
   readonly logsAs?: string;
   /** It may throw. It may also return the text of an error that did not stop it. */
   run(): Promise<unknown>;
 }
+
+/** Lets the compiler check that each `after` is the name of one of these tasks. */
+export const defineTasks = <Name extends string>(tasks: Task<Name>[]): Task[] => tasks;
 
 /** Runs the tasks in parallel, and logs their errors. It never throws. */
 export async function runTasks(tasks: readonly Task[]): Promise<void> {

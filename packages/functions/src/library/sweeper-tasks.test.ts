@@ -1,0 +1,25 @@
+import { setImmediate } from "node:timers/promises";
+import { expect, test } from "vitest";
+import { sweeperTasks } from "./sweeper-tasks.ts";
+import { runTasks } from "./tasks.ts";
+
+test.each([
+  ["dead letters", ["retry rows", "dropped events"]],
+  ["webhooks", ["overview", "alerts", "ignored types"]],
+  ["overview", ["alerts", "ignored types"]],
+  ["alerts", ["ignored types"]],
+])("while the task %s runs, %j wait", async (slow, expected) => {
+  const tasks = sweeperTasks(() => 50_000);
+  const waiting = new Set(tasks.map(({ name }) => name));
+  const end = Promise.withResolvers<void>();
+  async function run(name: string): Promise<void> {
+    waiting.delete(name);
+    if (name === slow) await end.promise;
+  }
+  const running = runTasks(tasks.map((task) => ({ ...task, run: () => run(task.name) })));
+  await setImmediate();
+  expect([...waiting]).toEqual(expected);
+  end.resolve();
+  await running;
+  expect([...waiting]).toEqual([]);
+});
