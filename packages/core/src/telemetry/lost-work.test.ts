@@ -1,0 +1,23 @@
+import { DynamoDBClient, type UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { expect, test } from "vitest";
+import { createLostWorkReporter } from "./lost-work.ts";
+
+test("a warning explains another of its event only in the same batch", async () => {
+  const saved: unknown[] = [];
+  const dynamodb = Object.assign(new DynamoDBClient(), {
+    send: async ({ input }: UpdateItemCommand) =>
+      saved.push(input.ExpressionAttributeValues?.[":code"]?.S),
+  });
+  const reporter = createLostWorkReporter({ dynamodb, tableName: "Ops", clock: () => 0 }, "Mail");
+  const source = { type: "order.placed", eventId: "A" };
+  const failed = { code: "failed_after_once", cause: "Error" } as const;
+
+  reporter.beside(undefined)({ code: "once_repeated" }, source);
+  reporter.noteUnlessExplained(failed, source);
+  await reporter.save(() => 30_000);
+  expect(saved).toEqual(["once_repeated"]);
+
+  reporter.noteUnlessExplained(failed, source);
+  await reporter.save(() => 30_000);
+  expect(saved).toEqual(["once_repeated", "failed_after_once"]);
+});
