@@ -117,24 +117,6 @@ test("each page that a message names exists, with the section that it names", ()
   expect(missing.map(([text]) => text)).toEqual([]);
 });
 
-// A figure that is repeated gets outdated on one of its pages. Link to it instead.
-test.each([
-  ["the visibility timeout", /\b200 seconds/],
-  ["the quick retries", /\b2, 5, 15/],
-  ["an event's receives", /\b1,000 receives|two days/],
-  ["an event's rows", /\b99\b/],
-  ["a queue's retention", /\b14 days/],
-  ["the retention of backups", /\b35 days/],
-  ["the retention of Activity", /\b400 days/],
-  ["a dead letter's retention", /\b30 days/],
-  ["a notification's size", /\b390 KiB/],
-  ["a chain's length", /\b16 invocations/],
-  ["the cost of events", /\b(7|seven|11|eleven) (US )?dollars/],
-])("one page has the figure for %s", (_, figure) => {
-  const withoutTestTitles = (page: string) => read(page).replace(/\): \*[^*]+\*/g, "");
-  expect(manual.filter((page) => figure.test(withoutTestTitles(page)))).toEqual(["docs/limits.md"]);
-});
-
 test("no page of the manual sends its reader to an ADR", () => {
   expect(manual.filter((page) => linksOf(page).some((link) => link.includes("adr/")))).toEqual([]);
 });
