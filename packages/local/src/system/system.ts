@@ -32,6 +32,7 @@ import {
 import { type FunctionLog, openFunctionLog } from "../lambda/function-log.ts";
 import {
   createFunctions,
+  type Functions,
   functionsOf,
   ownFunctionsOf,
   routeFunction,
@@ -121,43 +122,22 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
 
   const state = await openState(settings.stateDirectory, settings.fresh);
   cleanup.defer(() => state.release());
+  const starting: Starting = { app, settings, state, own };
   const bundleDirectory = state.path("bundles");
-  const bundle = () => bundler(functionsOf(app), bundleDirectory);
+  const bundle = (some: App = app) => bundler(functionsOf(some), bundleDirectory);
   const bundling = bundle();
   // Runs while the engines start. Its failure is thrown where it is awaited below.
   bundling.catch(() => {});
 
   const earlierRuns = readEarlierRuns(state, components.map(toNamed), declaredOf(app));
-  const { owners } = earlierRuns;
-  const queuesOf = (one: Component) => queueOptions(one, components, owners);
-  const aws = own(
-    await startAws({
-      ...settings,
-      ...queuesOf(app),
-      others: app.otherComponents?.map(queuesOf),
-      directory: state.directory,
-      onEngine: state.rememberEngine,
-    }),
-  );
-  const { messaging, gateway, clients } = aws;
-  keepPlainQueueName(gateway, [messaging, ...messaging.others]);
-  const ofComponents = componentTables(app, owners);
-  const needed = { ...app.tables, ...subscriberInboxes(app) };
-  await createTables(clients.dynamodb, { ...ofComponents, ...needed }, onProblem);
-  /** These have their link's name. */
-  const linked = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
-  const tables = { ...ofComponents, ...linked };
-  await earlierRuns.catchUp(aws, onProblem);
-  await storeRows(clients.dynamodb, tables, settings.rows ?? [], onProblem);
-  if (settings.fresh && aws.dynamodb.kind === "external") {
-    onProblem(`--fresh does not delete tables in your own DynamoDB at ${aws.dynamodb.url}.`);
-  }
+  const aws = await startEngines(starting, earlierRuns.owners);
+  const { tables, linked } = await prepareTables(starting, aws, earlierRuns);
 
   const clock = createMovedClock(state.path("clock"));
   const log = own(openFunctionLog(state.path("functions.log")));
   settings.onLogOpened?.(log);
   const cloudWatch = own(await startCloudWatch(aws, clock));
-  gateway.onMetrics(cloudWatch.metrics.add);
+  aws.gateway.onMetrics(cloudWatch.metrics.add);
   const shared: Shared = {
     settings,
     state,
@@ -168,9 +148,143 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     businessTables: app.tables,
     hasSeveral: components.length > 1,
   };
+  const prepared = await prepareComponents(
+    { app, aws, linked, owners: earlierRuns.owners },
+    shared,
+  );
+
+  const bundles = await bundling.catch(async (error: unknown) => {
+    await throwIfOtherFails(app, bundle);
+    throw error;
+  });
+  const warnOfTableNames = watchTableNames(app, onProblem);
+  warnOfTableNames(bundles);
+  warnOfMissingExports(app, bundles, onProblem);
+
+  const routes = own(await openRoutes(app.routes ?? {}, onProblem, settings.routePort));
+  const postgres = await startDatabase(starting, sourcesOf(routes.urls, prepared), bundles);
+  const functions = createFunctions({
+    bundles,
+    aws,
+    clock,
+    bundleDirectory,
+    onProblem,
+    app: postgres.app,
+    links: linksOf(prepared),
+    async bundleAgain() {
+      const built = await bundle();
+      warnOfTableNames(built);
+      for (const one of prepared) one.onBundled();
+      return built;
+    },
+    onDeployed(built) {
+      for (const { functionNames, lambdaApi } of prepared) {
+        const consumer = built[functionNames.consumer];
+        if (consumer) lambdaApi.deployed(consumer.file);
+      }
+    },
+    onLog: log.write,
+  });
+
+  const running = await startComponents(app, prepared, functions);
+  checkAndWatch(starting, running, functions);
+
+  routes.serve({
+    concurrency: settings.concurrency,
+    async bundle(name) {
+      const route = app.routes?.[name];
+      const key = routeFunction(name);
+      const built = route && (await bundler({ [key]: route }, bundleDirectory))[key];
+      if (!built) throw new Error(`The app has no route ${name}`);
+      warnOfTableNames({ [key]: built });
+      return built;
+    },
+    createProcess: functions.createRouteProcess,
+    log: (name, line) => log.write(line, routeFunction(name)),
+  });
+  // No request may arrive while the database stops.
+  own(routes);
+
+  const started = cleanup.move();
+  const whole = { aws, components: running, tables, clock, cloudWatch, killAll: functions.killAll };
+  return viewOfFirst(running, {
+    settings,
+    state,
+    tables,
+    clock,
+    moveClock(seconds) {
+      clock.advance(seconds * 1_000);
+      for (const { passTime } of running) passTime(seconds);
+    },
+    routes: routes.urls,
+    cloudWatch,
+    deploy: functions.deploy,
+    log: log.write,
+    expire: () => expire(whole),
+    reset: () => reset(whole),
+    stop: () => aws.messaging.withShortPolls(started.disposeAsync()),
+  });
+}
+
+// The steps of the start, in their order
+
+interface Starting extends Pick<Shared, "state" | "own"> {
+  readonly app: App;
+  readonly settings: SystemSettings;
+}
+
+type PreparedComponent = Awaited<ReturnType<typeof prepareComponent>>;
+
+async function startEngines(
+  { app, settings, state, own }: Starting,
+  owners: Owners,
+): Promise<LocalAws> {
+  const queuesOf = (one: Component) => queueOptions(one, componentsOf(app), owners);
+  const aws = own(
+    await startAws({
+      ...settings,
+      ...queuesOf(app),
+      others: app.otherComponents?.map(queuesOf),
+      directory: state.directory,
+      onEngine: state.rememberEngine,
+    }),
+  );
+  const { messaging, gateway } = aws;
+  keepPlainQueueName(gateway, [messaging, ...messaging.others]);
+  return aws;
+}
+
+/** Creates the tables, updates what earlier runs have stored, and adds the given rows. */
+async function prepareTables(
+  { app, settings }: Starting,
+  aws: LocalAws,
+  earlierRuns: ReturnType<typeof readEarlierRuns>,
+): Promise<{ tables: Tables; linked: Tables }> {
+  const { onProblem } = settings;
+  const { clients } = aws;
+  const ofComponents = componentTables(app, earlierRuns.owners);
+  const needed = { ...app.tables, ...subscriberInboxes(app) };
+  await createTables(clients.dynamodb, { ...ofComponents, ...needed }, onProblem);
+  /** These have their link's name. */
+  const linked = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
+  const tables = { ...ofComponents, ...linked };
+  await earlierRuns.catchUp(aws, onProblem);
+  await storeRows(clients.dynamodb, tables, settings.rows ?? [], onProblem);
+  if (settings.fresh && aws.dynamodb.kind === "external") {
+    onProblem(`--fresh does not delete tables in your own DynamoDB at ${aws.dynamodb.url}.`);
+  }
+  return { tables, linked };
+}
+
+async function prepareComponents(
+  { app, aws, linked, owners }: { app: App; aws: LocalAws; linked: Tables; owners: Owners },
+  shared: Shared,
+): Promise<PreparedComponent[]> {
+  const { state, own } = shared;
+  const { messaging, gateway, clients } = aws;
   const byTopic = new Map<string, Notifications>();
-  const prepared: Awaited<ReturnType<typeof prepareComponent>>[] = [];
-  for (const [index, component] of components.entries()) {
+  const prepared: PreparedComponent[] = [];
+  for (const [index, component] of componentsOf(app).entries()) {
     const ownQueues = { ...messaging, ...messaging.others[index - 1] };
     const file = state.path("announcements.jsonl");
     const notifications =
@@ -200,26 +314,30 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     }
     one.rememberLink();
   }
+  return prepared;
+}
 
-  const bundles = await bundling.catch(async (error: unknown) => {
-    // The error of one build for all does not say whose function has failed.
-    for (const one of app.otherComponents ?? []) {
-      const alone = functionsOf({ ...app, ...one, otherComponents: [] });
-      await bundler(alone, bundleDirectory).catch((cause: unknown) => {
-        throw new OtherComponentFailed(nameOf(one), cause);
-      });
-    }
-    throw error;
-  });
-  const warnOfTableNames = watchTableNames(app, onProblem);
-  warnOfTableNames(bundles);
-  warnOfMissingExports(app, bundles, onProblem);
+/** The error of one build for all does not say whose function has failed. So each is built alone. */
+async function throwIfOtherFails(app: App, bundle: (app: App) => Promise<Bundles>): Promise<void> {
+  for (const one of app.otherComponents ?? []) {
+    await bundle({ ...app, ...one, otherComponents: [] }).catch((cause: unknown) => {
+      throw new OtherComponentFailed(nameOf(one), cause);
+    });
+  }
+}
 
-  const routes = own(await openRoutes(app.routes ?? {}, onProblem, settings.routePort));
-  const sources: Sources = Object.assign(
-    Object.fromEntries(Object.entries(routes.urls).map(([name, url]) => [`route.${name}`, url])),
+const sourcesOf = (urls: System["routes"], prepared: readonly PreparedComponent[]): Sources =>
+  Object.assign(
+    Object.fromEntries(Object.entries(urls).map(([name, url]) => [`route.${name}`, url])),
     ...prepared.map((one) => messagingSources(nameOf(one.component), one.aws.messaging)),
   );
+
+/** Provides Postgres, if the app needs it. The `app` of the result has the values of `sources` too. */
+async function startDatabase(
+  { app, settings, state, own }: Starting,
+  sources: Sources,
+  bundles: Bundles,
+): ReturnType<typeof providePostgres> {
   const postgres = own(
     await providePostgres({
       ...settings,
@@ -231,36 +349,27 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const unknown = describeLateValues(
     [functionsOf(postgres.app), postgres.app.routes ?? {}].flatMap(Object.values),
   );
-  if (unknown) onProblem(unknown);
+  if (unknown) settings.onProblem(unknown);
   state.rememberSources(sources);
   state.rememberDatabase(postgres.database);
+  return postgres;
+}
+
+function linksOf(
+  prepared: readonly PreparedComponent[],
+): Record<string, ReturnType<typeof componentLink>> {
   const links = prepared.map(({ component, aws, names }) => [
     nameOf(component),
     componentLink(aws.messaging, component, names.tables),
   ]);
-  const functions = createFunctions({
-    bundles,
-    aws,
-    clock,
-    bundleDirectory,
-    onProblem,
-    app: postgres.app,
-    links: Object.fromEntries(links),
-    async bundleAgain() {
-      const built = await bundle();
-      warnOfTableNames(built);
-      for (const one of prepared) one.onBundled();
-      return built;
-    },
-    onDeployed(built) {
-      for (const { functionNames, lambdaApi } of prepared) {
-        const consumer = built[functionNames.consumer];
-        if (consumer) lambdaApi.deployed(consumer.file);
-      }
-    },
-    onLog: log.write,
-  });
+  return Object.fromEntries(links);
+}
 
+async function startComponents(
+  app: App,
+  prepared: readonly PreparedComponent[],
+  functions: Functions,
+): Promise<RunningComponent[]> {
   const running: RunningComponent[] = [];
   for (const one of prepared) {
     try {
@@ -270,6 +379,15 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
       throw new OtherComponentFailed(nameOf(one.component), error);
     }
   }
+  return running;
+}
+
+/** Checks the subscribers' handlers. With `watch`, it reloads changed functions, and checks them again. */
+function checkAndWatch(
+  { app, settings, own }: Starting,
+  running: readonly RunningComponent[],
+  functions: Functions,
+): void {
   // `--once` checks the other subscribers at its end. Scripts read its log, and a subscriber that is
   // already running could log the first event before the consumer does.
   const checkAtStart = () => {
@@ -283,55 +401,30 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   if (settings.watch) {
     own(functions.watch(checkAtStart));
     const askForRestart = async () =>
-      onProblem("The configuration or a .env file has changed. Restart to apply that.");
+      settings.onProblem("The configuration or a .env file has changed. Restart to apply that.");
     own(watchFiles(() => new Set(app.configurationFiles), askForRestart));
   }
+}
 
-  routes.serve({
-    concurrency: settings.concurrency,
-    async bundle(name) {
-      const route = app.routes?.[name];
-      const key = routeFunction(name);
-      const built = route && (await bundler({ [key]: route }, bundleDirectory))[key];
-      if (!built) throw new Error(`The app has no route ${name}`);
-      warnOfTableNames({ [key]: built });
-      return built;
-    },
-    createProcess: functions.createRouteProcess,
-    log: (name, line) => log.write(line, routeFunction(name)),
-  });
-  // No request may arrive while the database stops.
-  own(routes);
+/** What is the same for each component. */
+type Common = Omit<System, keyof LocalAws | keyof RunningComponent | "components" | "killed"> &
+  Pick<System, "stop">;
 
-  const started = cleanup.move();
-  const whole = { aws, components: running, tables, clock, cloudWatch, killAll: functions.killAll };
+function viewOfFirst(running: readonly RunningComponent[], common: Common): System {
   const views: System[] = running.map((one) => ({
     ...one.aws,
     ...one,
+    ...common,
     get components() {
       return views;
     },
-    settings,
-    state,
-    tables,
-    clock,
-    moveClock(seconds) {
-      clock.advance(seconds * 1_000);
-      for (const { passTime } of running) passTime(seconds);
-    },
-    routes: routes.urls,
-    cloudWatch,
-    deploy: functions.deploy,
-    log: log.write,
     get killed() {
       return one.countKilled();
     },
-    expire: () => expire(whole),
     reset() {
       one.faults.clear();
-      return reset(whole);
+      return common.reset();
     },
-    stop: () => messaging.withShortPolls(started.disposeAsync()),
   }));
   // The app itself is always the first component.
   return views[0] as System;
