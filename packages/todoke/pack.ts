@@ -10,7 +10,7 @@ import {
 } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
-import { build as bundle, type InlineConfig } from "tsdown";
+import { build as bundle, type InlineConfig, type Rolldown } from "tsdown";
 import { build as buildPage } from "vite";
 import { licensesOf } from "./licenses.ts";
 import { copyManual } from "./manual.ts";
@@ -54,6 +54,22 @@ const BUNDLED = [
 /** What those import. */
 const BUNDLED_WITH_THEM = ["@asteasolutions/zod-to-openapi", "@hono/zod-validator"];
 
+/**
+ * Leaves out Zod's translations, which Todoke never selects. The bundler cannot see that, because
+ * `@hono/zod-openapi` passes all of `z` to a function. Zod imports its English messages directly, and
+ * an app's own Zod keeps all languages.
+ */
+const onlyEnglish: Rolldown.Plugin = {
+  name: "only-english",
+  resolveId: {
+    filter: { id: /^\.\.\/locales\/index\.js$/ },
+    handler(_, importer = "") {
+      const isZod = /node_modules[\\/]zod[\\/].*\.js$/.test(importer);
+      return isZod ? this.resolve("../locales/en.js", importer) : null;
+    },
+  },
+};
+
 /** Builds the package into a folder: code with declarations, sweeper, API, page and manual. */
 export async function build(folder: string): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
@@ -74,6 +90,7 @@ export async function build(folder: string): Promise<void> {
     logLevel: "error",
     report: false,
     define: { TODOKE_VERSION: JSON.stringify(version) },
+    plugins: [onlyEnglish],
     deps: {
       neverBundle: installed.map((name) => new RegExp(`^${name.replace("@types/", "")}(/|$)`)),
       // The build fails if the code imports a library that neither this nor the root manifest lists.
