@@ -70,6 +70,16 @@ test("a deploy that only moves a throw to another line neither fixes nor causes 
   expect(deploys).toEqual([undefined, undefined]);
 });
 
+test.each([
+  ["with other words", "No definition has the type order.placed", { unknown_type: "order.placed" }],
+  ["of 0.6", '"order.placed" is not registered. Registered types: none', undefined],
+])("a group %s names a type that a deploy has removed", async (_, detail, facts) => {
+  const { fail, succeed, groups } = startDay();
+  await succeed(0, 5);
+  await fail(2, { reason: "unknown_type", eventType: undefined, detail, facts });
+  expect(await groups(3, "viewer")).toMatchObject([{ event_type: "order.placed" }]);
+});
+
 test("a failure during the rollout is of the old code, once the type has succeeded", async () => {
   const { time, deploy, fail, succeed, groups } = startDay();
   await fail(0, thrown());

@@ -46,6 +46,13 @@ test("invalid events reach the dead-letter queue, and become one row each from t
   expect((await world.ask(`GET /dead-letters/${messages[0]?.MessageId}`)).status).toBe(200);
 });
 
+test("the facts of an error reach its row through the queue", async () => {
+  await world.process(probing({ id: "thrown", breaks: "notify" }));
+  await world.runImport();
+  const rows = (await world.rows.all("TodokeDeadLetters")).filter(({ sk }) => sk === "row");
+  expect(rows).toMatchObject([{ error_facts: { function: "notify()", class: "Error" } }]);
+});
+
 test("a redelivery sends a second copy, but there is one row", async () => {
   const record = message("not JSON");
   for (const _ of [1, 2]) await world.processor.process([record], () => 30_000);

@@ -180,7 +180,9 @@ test("a notification that keeps crashing is retrying and has a card, beside heal
   await expect.poll(app.rows, PATIENCE).toEqual({ "Mail B": 1 });
   await expect
     .poll(() => app.causes("subscriber_failing"), PATIENCE)
-    .toMatchObject([{ subscriber: "Mail", error: expect.stringContaining("ProcessEndedError") }]);
+    .toMatchObject([
+      { subscriber: "Mail", error_case: "crashed", error: expect.stringContaining("crashed") },
+    ]);
   await app.deploy({ Mail: 'on: { crashes: counts("Mail"), works: counts("Mail") }' });
   await expect.poll(app.rows, PATIENCE).toEqual({ "Mail A": 1, "Mail B": 1 });
   await expect.poll(app.retrying, PATIENCE).toEqual([]);

@@ -1,6 +1,8 @@
 // The step in Postgres: one SQL transaction for each event. Afterwards the caller records the events
 // in DynamoDB. After a crash in between, SQS redelivers the event. Its receipt exists, so its rows
 // are not written again, but it must still go on to DynamoDB and be published.
+
+import { factsOfThrown } from "@todoke/core/base/error-facts";
 import { assertNotReturned, NotYet, RetryAfter } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
@@ -226,8 +228,12 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
           });
         }
         if (error instanceof RetryAfter) {
-          const text = `transaction() failed: ${sql.describeError(error)}`;
-          return end({ ...retry("load_failed", text), thrown: { error } });
+          const text = sql.describeError(error);
+          return end({
+            ...retry("load_failed", `transaction() failed: ${text}`),
+            facts: factsOfThrown(text, "transaction()"),
+            thrown: { error },
+          });
         }
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;
         if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.()) {

@@ -148,13 +148,16 @@ describe.each(clients)("$name", ({ open }) => {
           );
         }),
     });
-    expect(await consumer(event)(randomUUID())).toMatchObject([
+    const id = randomUUID();
+    expect(await consumer(event)(id)).toMatchObject([
       {
         kind: "given-back",
         why: "load_failed",
         error: expect.stringMatching(/^transaction\(\) failed: RetryAfter: .* 60 s/),
       },
     ]);
+    const rows = (await world.aws.rows.all("Ops")).filter(({ event_id }) => event_id === id);
+    expect(rows).toMatchObject([{ error_facts: { function: "transaction()" } }]);
     expect([await changes(), await world.receipts()]).toEqual([0, 0]);
   });
 });

@@ -8,8 +8,7 @@ const orders = {
   core: "base hooks diagnostics values dynamodb messages definition inbox ops upgrades retrying recording publishing telemetry dead-letters consumer sweeper sending webhooks subscriber wiring",
   api: "contract base activity events retrying dead-letters figures jobs erasing lookup health scheduled http",
   local: "base faults engines lambda system web commands",
-  dashboard:
-    "words upgrades sentences styles settings api text state elements forms frame rows pages",
+  dashboard: "words sentences styles settings api text state elements forms frame rows pages",
 };
 
 test.each(Object.entries(orders))("imports in %s point one way", (name, order) => {

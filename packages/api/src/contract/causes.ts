@@ -365,3 +365,9 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   not_yet:
     "events of one type wait on purpose, in the consumer or in `subscriber`. Its `reason` is `not_yet`, `not_committed` or `row_missing`. It is a `warning` when several have used half of their time",
 };
+
+/** What viewers and alerts get of an error of the app's function, such as `write() failed: TypeError`. */
+export const shortError = (fields: {
+  readonly error_function?: unknown;
+  readonly error_class?: unknown;
+}): string => `${fields.error_function} failed: ${fields.error_class ?? ""}`.trimEnd();

@@ -1,7 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { deployReasons } from "@todoke/core/base/reasons";
 import { deadLetterKinds, deadLetterStatuses, historyActions } from "@todoke/core/dead-letters/row";
-import { functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import {
   IdIsGuessed,
   Instant,
@@ -12,8 +11,9 @@ import {
   Time,
   Whole,
 } from "./common.ts";
+import { ErrorFields, toFunctionAndClass } from "./error-facts.ts";
 import { EventState } from "./events.ts";
-import { markError, markPayload, PayloadText, PublicText, type Shorten } from "./visibility.ts";
+import { markError, markPayload, PayloadText, PublicText } from "./visibility.ts";
 
 const DeadLetterReason = PublicText.describe("docs/dead-letters.md lists the reasons.");
 const Kind = z
@@ -39,18 +39,15 @@ export const DeadLetters = z
   .openapi("DeadLetters");
 export type DeadLetters = z.infer<typeof DeadLetters>;
 
-/** The text of `NotYet` is all the app's own, also if it looks like a function and a class. */
-const shortenGroupError: Shorten = (error, { reason }) =>
-  reason === "not_yet" ? undefined : functionAndClassOf(error);
-
 export const DeadLetterGroup = z
   .object({
     id: PublicText,
     kind: Kind,
     reason: DeadLetterReason,
-    error: markError(shortenGroupError)
+    error: markError(toFunctionAndClass)
       .optional()
       .describe("Without ids and numbers. Viewers get at most the function and the error's class."),
+    ...ErrorFields.shape,
     example: PayloadText.optional().describe(
       "The error of one open dead letter of the group, with its ids and numbers. For operators.",
     ),
@@ -134,6 +131,7 @@ export const DeadLetter = z
     group: PublicText,
     reason: DeadLetterReason,
     detail: PayloadText.optional().describe("For operators."),
+    ...ErrorFields.shape,
     event_id: markPayload(z.string(), isIdFromBody)
       .optional()
       .describe("If the event failed before its id was known, operators get an id from the body."),

@@ -1,7 +1,7 @@
 import { z } from "@hono/zod-openapi";
 import { isWait } from "@todoke/core/retrying/rows";
-import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { CountedAt, EventId, Instant, nextCursor, PageQuery, Time, Whole } from "./common.ts";
+import { ErrorFields, toClass, toFunctionAndClass } from "./error-facts.ts";
 import { markError, markPublic, PayloadText, PublicText, type Shorten } from "./visibility.ts";
 
 export const RetryReason = z
@@ -46,8 +46,10 @@ const Reader = z
 const WAITS: readonly unknown[] = RetryReason.options.filter(isWait);
 
 /** The error of a wait has no class, and can name the missing row. */
-const shortenRetryError: Shorten = (error, { reason }) =>
-  WAITS.includes(reason) ? undefined : (functionAndClassOf(error) ?? classOfError(error));
+const shortenRetryError: Shorten = (error, siblings) =>
+  WAITS.includes(siblings.reason)
+    ? undefined
+    : (toFunctionAndClass(error, siblings) ?? toClass(error, siblings));
 
 export const RetryingEvent = z
   .object({
@@ -61,6 +63,7 @@ export const RetryingEvent = z
     error: markError(shortenRetryError)
       .optional()
       .describe("The last error. Viewers get only its class."),
+    ...ErrorFields.shape,
     waits_for: PayloadText.optional().describe("The text of `NotYet`. For operators."),
     attempts: Whole.describe("SQS's receives of the message."),
     first_at: Instant.describe("The first attempt that is known."),

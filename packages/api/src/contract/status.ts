@@ -1,8 +1,8 @@
 import { z } from "@hono/zod-openapi";
-import { classOfError, functionAndClassOf } from "@todoke/core/upgrades/stored-errors";
 import { type CauseCode, type CauseRow, causeMeanings, causeTable } from "./causes.ts";
 import { Count, CountedAt, Instant, Time, Whole } from "./common.ts";
 import { DeadLetterGroup, DeadLetters } from "./dead-letters.ts";
+import { ErrorFields, toClass, toFunctionAndClass } from "./error-facts.ts";
 import { Pause, Sweeper, SweepRun } from "./sweeper.ts";
 import {
   AwsError,
@@ -105,7 +105,8 @@ export const Subscriber = z
         since: Instant,
         failed_at: Instant,
         failures: Whole,
-        error: markError(classOfError),
+        error: markError(toClass),
+        ...ErrorFields.shape,
       })
       .optional()
       .describe("Known only for subscribers made with `subscribe` and `createSubscriber`."),
@@ -138,12 +139,13 @@ const AWS_SOURCES: readonly unknown[] = ["lambda", "dynamodb", "dead_letters", "
 const causeRows: ReadonlyMap<unknown, CauseRow> = new Map(Object.entries(causeTable));
 
 /** An error can quote a payload unless it is known to be AWS's. So a new cause shows only its class. */
-const shortenCauseError: Shorten = (error, { code, source }) => {
+const shortenCauseError: Shorten = (error, siblings) => {
+  const { code, source } = siblings;
   const kind = causeRows.get(code)?.error;
   if (kind === "payload") return undefined;
-  if (kind === "load") return functionAndClassOf(error);
+  if (kind === "load") return toFunctionAndClass(error, siblings);
   const isOfAws = AWS_SOURCES.includes(source) || kind === "aws";
-  return isOfAws ? withoutAwsMessage(error) : classOfError(error);
+  return isOfAws ? withoutAwsMessage(error) : toClass(error, siblings);
 };
 
 /** One problem. Its figures are in the rest of the overview, such as `backlog` or `groups`. */
@@ -168,6 +170,7 @@ export const Cause = z
       .describe(
         "Viewers get only the error's class. For `not_yet`: the text of `NotYet`, for operators.",
       ),
+    ...ErrorFields.shape,
     event_types: z
       .array(PublicText)
       .optional()

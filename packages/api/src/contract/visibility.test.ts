@@ -49,9 +49,14 @@ test("viewers get no text without a mark, and no role gets a field that the sche
   expect(forRole(Unmarked, value, "operator")).toStrictEqual(known);
 });
 
-test.each<[Pick<Cause, "code" | "source">, string, string | undefined]>([
+test.each<[Omit<Cause, "severity">, string, string | undefined]>([
   [{ code: "not_yet" }, "TypeError: Sato", undefined],
-  [{ code: "load_failing" }, "load() failed: TypeError: Sato", "load() failed: TypeError"],
+  [
+    { code: "load_failing", error_function: "load()", error_class: "TypeError" },
+    "Sato",
+    "load() failed: TypeError",
+  ],
+  [{ code: "subscriber_failing", error_case: "crashed" }, "It crashed", "It crashed"],
   [{ code: "not_recording", source: "consumer" }, "Sato: no config", "Error"],
   [{ code: "not_recording", source: "postgres" }, "Postgres 53300 for Sato", "Postgres 53300"],
   [{ code: "not_recording", source: "dynamodb" }, "ServiceUnavailable: arn", "ServiceUnavailable"],

@@ -1,9 +1,6 @@
+import type { ErrorFacts } from "@todoke/core/base/error-facts";
 import { codeReasons, deployReasons } from "@todoke/core/base/reasons";
-import {
-  placeOfError,
-  unknownTypeOf,
-  withoutLineNumber,
-} from "@todoke/core/upgrades/stored-errors";
+import { placeOfError } from "@todoke/core/dead-letters/text";
 import { deployBefore } from "../activity/deploys.ts";
 import type * as c from "../contract.ts";
 import type { CountSuccesses, Span } from "./traffic.ts";
@@ -15,6 +12,7 @@ type Group = c.DeadLetterGroup;
 export interface Surroundings {
   /** All open groups, with their errors as stored. */
   readonly groups: readonly Group[];
+  readonly factsOf: (group: Pick<Group, "id">) => ErrorFacts;
   /** Newest first. */
   readonly deploys: readonly c.Deploy[];
   readonly countSuccesses: CountSuccesses;
@@ -39,21 +37,24 @@ const spanOf = ({ first_at, last_at }: Group): Span => ({
 });
 
 /** A deploy can move a `throw` to another line, and its failures to another group. */
-function mayBeSameThrow(a: Group, b: Group): boolean {
-  const fileOf = ({ reason, error = "" }: Group) =>
-    withoutLineNumber(placeOfError(reason, error) ?? error);
+function mayBeSameThrow(a: Group, b: Group, { factsOf }: Surroundings): boolean {
+  const fileOf = (group: Group) =>
+    (placeOfError(group.reason, factsOf(group)) ?? group.error)?.replace(/:\d+\)$/, ")");
   return a.event_type === b.event_type && a.reason === b.reason && fileOf(a) === fileOf(b);
 }
 
 /** The first deploy of new code after a time, unless the failures may continue in another group. */
-function deployAfter(time: number, group: Group, { groups, deploys }: Surroundings) {
+function deployAfter(time: number, group: Group, surroundings: Surroundings) {
+  const { groups, deploys } = surroundings;
   // New settings, or a restart of the local system, leave the code as it failed.
   const failedCode = deploys.find((deploy) => Date.parse(deploy.at) <= time)?.code_sha256;
   const at = deploys.findLast(
     (deploy) => Date.parse(deploy.at) > time && deploy.code_sha256 !== failedCode,
   )?.at;
   if (at === undefined || at <= group.first_at || !dependsOnCode(group)) return undefined;
-  return groups.some((one) => one.first_at > at && mayBeSameThrow(one, group)) ? undefined : at;
+  return groups.some((one) => one.first_at > at && mayBeSameThrow(one, group, surroundings))
+    ? undefined
+    : at;
 }
 
 const withQuietSince = (group: Group, at: string | undefined): Group =>
@@ -78,8 +79,8 @@ export async function withTraffic(stored: Group, surroundings: Surroundings): Pr
 }
 
 /** An unknown type can be any text. It is shown to viewers and in alerts only if the app has recorded it. */
-async function removedType(group: Group, { countSuccesses }: Surroundings) {
-  const type = unknownTypeOf(group.reason, group.error);
+async function removedType(group: Group, { factsOf, countSuccesses }: Surroundings) {
+  const type = factsOf(group).unknown_type;
   if (type === undefined) return undefined;
   const to = spanOf(group).from;
   return (await countSuccesses(type, { from: to - DAY_MILLISECONDS, to }, "outer"))
@@ -110,11 +111,13 @@ function shareWithin(part: Span, whole: Span): number {
   return overlap < 0 ? 0 : (overlap + 1) / (part.to - part.from + 1);
 }
 
-async function likelyDeploy(group: Group, { groups, deploys, countSuccesses }: Surroundings) {
+async function likelyDeploy(group: Group, surroundings: Surroundings) {
+  const { groups, deploys, countSuccesses } = surroundings;
   const { event_type, count, out_of = count } = group;
   const at = deployBefore(deploys, group.first_at)?.at;
   if (at === undefined || !dependsOnCode(group) || out_of > count * RARE_ONE_IN) return undefined;
-  if (groups.some((one) => one.first_at < at && mayBeSameThrow(one, group))) return undefined;
+  if (groups.some((one) => one.first_at < at && mayBeSameThrow(one, group, surroundings)))
+    return undefined;
   const between = { from: Date.parse(at), to: spanOf(group).from };
   const isOfCode = codeReasons.includes(group.reason);
   if (isOfCode && between.to - between.from < SOON_MILLISECONDS) return at;

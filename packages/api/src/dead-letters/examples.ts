@@ -2,7 +2,7 @@ import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { type GroupCounter, groupShard } from "@todoke/core/dead-letters/items";
 import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letters/table";
-import { withoutAdvice } from "@todoke/core/upgrades/stored-errors";
+import { withoutAdvice } from "@todoke/core/dead-letters/text";
 import pMap from "p-map";
 import { messageIdOf } from "./query.ts";
 

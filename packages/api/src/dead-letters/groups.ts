@@ -1,10 +1,12 @@
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
+import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
 import { listDeploys } from "../activity/deploys.ts";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
+import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { withLaterDeploy, withTraffic } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
@@ -39,6 +41,8 @@ export async function readGroups(
   const now = context.clock();
   const stored = await readCounters(kind, context);
   const byGroup = Map.groupBy(stored, ({ group }) => group);
+  const facts = new Map(stored.map((one) => [one.group, readFacts(one, one.error)]));
+  const factsOf = ({ id }: Pick<c.DeadLetterGroup, "id">) => facts.get(id) ?? {};
   const groups = Array.from(byGroup, ([id, counters]): c.DeadLetterGroup => {
     const { reason, error, event_type, subscriber, first } = earliest(counters);
     const { latest } = latestOf(counters);
@@ -47,6 +51,7 @@ export async function readGroups(
       kind,
       reason,
       error,
+      ...toErrorFields(factsOf({ id })),
       event_type,
       subscriber,
       count: sumOf(counters),
@@ -60,7 +65,13 @@ export async function readGroups(
   // Deploys and counters are those of the consumer. They say nothing about a subscriber.
   const isOfConsumer = kind === "dead_letter";
   const deploys = isOfConsumer && groups.length > 0 ? await listDeploys(context) : [];
-  const surroundings = { groups, deploys, now, countSuccesses: successCounter(cache, context) };
+  const surroundings = {
+    groups,
+    factsOf,
+    deploys,
+    now,
+    countSuccesses: successCounter(cache, context),
+  };
 
   async function show(shown: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]> {
     const counters = shown.map(({ id }) => latestOf(byGroup.get(id) ?? []));

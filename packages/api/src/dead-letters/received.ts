@@ -1,4 +1,6 @@
 import type { Message } from "@aws-sdk/client-sqs";
+import { errorCases, factsOfThrown } from "@todoke/core/base/error-facts";
+import { parseJson } from "@todoke/core/base/json";
 import type { KnownReason, UndeliveredReason } from "@todoke/core/base/reasons";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { rowOf } from "@todoke/core/dead-letters/send";
@@ -15,6 +17,7 @@ import { opsKey } from "@todoke/core/ops/store";
 import { retryRow } from "@todoke/core/retrying/rows";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
+import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import type { Subscription } from "../base/subscriptions.ts";
@@ -48,6 +51,16 @@ const arrivalOf = ({ Attributes = {} }: Message, isMoved: boolean, { clock }: Op
   isMoved && Attributes.SequenceNumber === undefined ? clock() : Number(Attributes.SentTimestamp);
 
 const labelOf = (message: Message) => readLabel(toQueueMessage(message).messageAttributes);
+
+const LabelledFacts = z
+  .object({
+    case: z.enum(errorCases),
+    function: z.string(),
+    class: z.string(),
+    location: z.string(),
+    unknown_type: z.string(),
+  })
+  .partial();
 
 const readNamedRows = (messages: readonly Message[], context: OperationsContext) =>
   readDeadLetters(
@@ -140,6 +153,7 @@ export async function readDeadLetterMessages(
       kind: "dead_letter",
       reason: (!isMoved && reason?.stringValue) || ("too_many_receives" satisfies KnownReason),
       detail: isMoved ? undefined : detail?.stringValue,
+      facts: LabelledFacts.safeParse(parseJson(label?.error_facts ?? "")).data,
       eventId: label?.event_id,
       eventType: label?.event_type,
       jobId: label?.job_id,
@@ -205,7 +219,8 @@ export async function readUndeliveredMessages(
       eventType: notification?.eventType,
       at: arrivalOf(message, isMoved, context),
     };
-    return { message, failure, isCopy, isMoved, retryRow: attempt?.row };
+    const facts = factsOfThrown(failure.detail ?? "");
+    return { message, failure: { ...failure, facts }, isCopy, isMoved, retryRow: attempt?.row };
   });
 }
 

@@ -4,11 +4,13 @@ import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { bodyTtl, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { findReceipts, readOptions } from "@todoke/core/inbox/reads";
+import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import { deployBefore, listDeploys } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
+import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { readRows, stateOf } from "../events/events.ts";
 import { countMatches, queryRows } from "./query.ts";
@@ -70,6 +72,7 @@ export async function toDeadLetters(
       id_from_body: row.event_id_guessed,
       event_id_guessed: isGuess(row) || undefined,
       detail: row.detail,
+      ...toErrorFields(readFacts(row, row.detail)),
       corrected: row.corrected !== undefined,
       body_expires_at: ttl === undefined || row.erased_at ? undefined : isoTime(ttl * 1_000),
       erased_at: row.erased_at,

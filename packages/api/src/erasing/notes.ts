@@ -98,6 +98,8 @@ export function noteWrites(
   const replaced = paths
     .filter((path) => !removed.includes(path))
     .map((path) => `${path} = :erased`);
+  // The facts of an error can hold a part of its text.
+  if (note.error_facts && paths.includes("#error")) removed.push("error_facts");
   const clauses = [
     ...(replaced.length > 0 ? [`SET ${replaced.join(", ")}`] : []),
     ...(removed.length > 0 ? [`REMOVE ${removed.join(", ")}`] : []),

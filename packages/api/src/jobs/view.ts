@@ -1,8 +1,8 @@
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { isGuess } from "@todoke/core/dead-letters/row";
+import { withoutAdvice } from "@todoke/core/dead-letters/text";
 import { kinds } from "@todoke/core/ops/kinds";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
-import { withoutAdvice } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
 import { countRows, listNewest } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";

@@ -20,6 +20,7 @@ export const COLUMNS = [
   "reason",
   "dependency",
   "error",
+  "error_facts",
   "waits_for",
   "attempts",
   "sent_at",

@@ -1,3 +1,4 @@
+import type { ErrorFacts } from "./error-facts.ts";
 import { limits } from "./limits.ts";
 import type { DeadLetterReason } from "./reasons.ts";
 import { describeRequestedPause, type RequestedPause, readRequestedPause } from "./retry-after.ts";
@@ -8,6 +9,8 @@ export type { DeadLetterReason };
 export interface Refusal {
   readonly reason: DeadLetterReason;
   readonly detail: string;
+  /** Needed if `detail` has a sentence of ours around something that a card uses. */
+  readonly facts?: ErrorFacts | undefined;
   readonly thrown?: Thrown | undefined;
 }
 

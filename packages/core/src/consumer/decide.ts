@@ -1,5 +1,6 @@
 // From a valid event to a prepared one: runs the app's load(), notify() and write(), in this order.
 import { isDeepStrictEqual } from "node:util";
+import { factsOfThrown } from "../base/error-facts.ts";
 import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { createGetter, RowInvalid, RowUnread } from "../definition/get.ts";
@@ -123,8 +124,11 @@ function outcomeOfError(error: unknown, cause: unknown, run: Run): NotRecorded {
   if (error instanceof OutOfTime) return retry("out_of_time");
   if (error instanceof RowUnread) return retry("unavailable", error.message);
   const isFinal = cause instanceof DefinitionFault || cause instanceof GiveUp;
-  if ((error instanceof LoadFailed && !isFinal) || cause instanceof RowInvalid)
-    return { ...retry("load_failed", `load() failed: ${describe(cause, run)}`), thrown };
+  if ((error instanceof LoadFailed && !isFinal) || cause instanceof RowInvalid) {
+    const text = describe(cause, run);
+    const facts = factsOfThrown(text, "load()");
+    return { ...retry("load_failed", `load() failed: ${text}`), facts, thrown };
+  }
   return refused(refuseAfter(cause, run));
 }
 

@@ -1,4 +1,6 @@
 // One run of the app's definition on one event: what it needs, and how its failure is reported.
+
+import { factsOfThrown } from "../base/error-facts.ts";
 import {
   type DeadLetterReason,
   GiveUp,
@@ -152,8 +154,10 @@ export const redacted = ({ reason, detail, quoted = [] }: Quoting, run: Run): Re
  * retry would fail again. The event becomes a dead letter at once.
  */
 export function refuseAfter(error: unknown, run: Run): RefusedEvent {
-  const detail = `${run.step} failed: ${adviceFor(error)}${describe(error, run)}`;
-  return { ...refuse(reasonOf(error), detail, run), thrown: { error } };
+  const text = describe(error, run);
+  const detail = `${run.step} failed: ${adviceFor(error)}${text}`;
+  const facts = factsOfThrown(text, run.step);
+  return { ...refuse(reasonOf(error), detail, run), facts, thrown: { error } };
 }
 
 function reasonOf(error: unknown): DeadLetterReason {

@@ -49,7 +49,8 @@ export function findType(run: Run): EventType | EventContent {
   if (typeof name === "string" && onlyWildcardIgnores(name, registry)) {
     return ignoreByWildcard(name, registry, run.warn);
   }
-  return refuse("unknown_type", unknownType(name, name === stated, registry), run);
+  const facts = { unknown_type: typeof name === "string" ? printable(name, 100) : undefined };
+  return { ...refuse("unknown_type", unknownType(name, name === stated, registry), run), facts };
 }
 
 /**

@@ -133,7 +133,8 @@ function prepareEvent(input: Input): EventContent {
   const parsed = trySteps({ ...input, unwrapped: { ...unwrapped, ...unwrapped.parsed } });
   if (!isUnread(parsed) || parsed.detail === asSent.detail) return parsed;
   const detail = `With data parsed as JSON: ${parsed.detail}. As sent: ${asSent.detail}`;
-  return { ...asSent, detail, identified: asSent.identified ?? parsed.identified };
+  // These are two errors, so the facts of one do not describe it.
+  return { ...asSent, detail, facts: {}, identified: asSent.identified ?? parsed.identified };
 }
 
 /** The type is known, but the schema or `eventId()` failed. */

@@ -213,6 +213,7 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   const outcome = entry.published ?? unpublishedOutcome(entry);
   const ignored = outcome.kind === "ignored" && content.kind === "ignored" && content.counted;
   const thrown = thrownBy(entry);
+  const facts = entry.outcome?.kind === "given-back" && entry.outcome.facts;
   // An ordinary first delivery has no retry row, so it does not pay for the hash.
   const mayHaveRow = outcome.kind === "given-back" || receiveCount(record) > 1;
   return {
@@ -225,6 +226,7 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
     ...(ignored && { ignored }),
     ...(wait && { wait }),
     ...(sentIn && { sentIn }),
+    ...(facts && { facts }),
     ...(thrown && { thrown, isRefused: hadItsTurn }),
   };
 }
@@ -241,7 +243,7 @@ function unpublishedOutcome({ outcome }: Entry): Outcome {
       return { ...outcome, kind: "skipped" };
     case "given-back": {
       // An outcome is logged, and the app's error can quote the payload.
-      const { thrown, ...loggable } = outcome;
+      const { thrown, facts, ...loggable } = outcome;
       return { ...loggable, recorded: false };
     }
     case "dead-letter": {

@@ -1,4 +1,6 @@
 // What the consumer reports about a batch, for SQS, logs and metrics. Only `thrown` can hold payload.
+
+import type { ErrorFacts } from "../base/error-facts.ts";
 import type { Refusal, RetryReason, Thrown } from "../base/errors.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { IgnoredEvent } from "../telemetry/ignored-columns.ts";
@@ -27,6 +29,8 @@ export interface EventResult {
   readonly thrown?: Thrown;
   /** With `thrown`: the error makes it a dead letter, also if its message is delivered again. */
   readonly isRefused?: boolean;
+  /** Of the error of a retry, for its row. */
+  readonly facts?: ErrorFacts;
 }
 
 /**

@@ -18,14 +18,25 @@ export function endOfBatch(
   const finished: EventResult[] = [];
   const hasRoom = countRows();
   for (const event of events) {
-    const { outcome, eventId, eventType, thrown, wait } = event;
+    const { outcome, eventId, eventType, facts, thrown, wait } = event;
     const record = byId.get(event.messageId);
     if (record && outcome.kind === "given-back" && isOpen(event, record)) {
       const { why: reason, dependency, error } = outcome;
       // A wait is counted in its row, and would never end without one.
       if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
       const row = rowOf(event);
-      retrying.push({ row, record, eventId, eventType, reason, dependency, error, thrown, wait });
+      retrying.push({
+        row,
+        record,
+        eventId,
+        eventType,
+        reason,
+        dependency,
+        error,
+        facts,
+        thrown,
+        wait,
+      });
     } else if (mayHaveRow(event)) finished.push(event);
   }
   return {

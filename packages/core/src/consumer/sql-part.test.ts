@@ -57,7 +57,10 @@ const mayBeCommitted = expect.stringMatching(/^An earlier delivery has probably 
 
 test.each([
   [withoutSql, { kind: "refused", reason: "definition_failed" }],
-  [{ kind: "refused", detail: "taken" }, { detail: mayBeCommitted }],
+  [
+    { kind: "refused", detail: "taken" },
+    { detail: mayBeCommitted, facts: { case: "may_be_committed" } },
+  ],
   [retry("not_yet", "taken"), { why: "not_yet", error: mayBeCommitted }],
   [retry("load_failed", "taken"), { why: "load_failed", error: "taken" }],
   [withSql, withSql],

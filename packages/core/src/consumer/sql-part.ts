@@ -149,8 +149,10 @@ export async function checkEarlierCommit(
   } catch (error) {
     return decision(retryAfterError(error));
   }
-  if (result.kind === "refused")
-    return decision({ ...result, detail: MAY_BE_COMMITTED + result.detail });
+  if (result.kind === "refused") {
+    const facts = { ...result.facts, case: "may_be_committed" } as const;
+    return decision({ ...result, detail: MAY_BE_COMMITTED + result.detail, facts });
+  }
   if (result.kind === "given-back")
     return decision({ ...result, error: MAY_BE_COMMITTED + result.error });
   return decision(SQL_LEFT_OUT);

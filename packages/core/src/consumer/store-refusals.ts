@@ -74,8 +74,8 @@ function deadLetterOf(entry: Entry): DeadLetter[] {
   if (refusal === undefined) return [];
   const place = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
   const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
-  const { reason, detail } = refusal;
-  return [{ ...place, eventId, uncheckedId, eventType, committedStamp, reason, detail }];
+  const { reason, detail, facts } = refusal;
+  return [{ ...place, eventId, uncheckedId, eventType, committedStamp, reason, detail, facts }];
 }
 
 const refusalOf = ({ outcome }: Entry): Refusal | undefined =>

@@ -6,7 +6,7 @@ import { sha256Hex } from "../messages/fingerprint.ts";
 import type { JobResultColumns } from "../ops/columns.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
 import { opsItem, opsKey, opsTtl } from "../ops/store.ts";
-import { placeOfError } from "../upgrades/stored-errors.ts";
+import { readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
 import {
   bodyTtl,
   type DeadLetterKind,
@@ -17,7 +17,7 @@ import {
   rowTtl,
   type StoredBody,
 } from "./row.ts";
-import { foldText, searchableText } from "./text.ts";
+import { foldText, placeOfError, searchableText } from "./text.ts";
 
 // The items of dead letters, and the writes that follow from a change of a row.
 //
@@ -61,7 +61,7 @@ export const counterKey = (row: DeadLetterRow): Item =>
 export interface GroupCounter
   extends Pick<
     DeadLetterRow,
-    "group" | "shard" | "reason" | "error" | "event_type" | "subscriber"
+    "group" | "shard" | "reason" | "error" | "error_facts" | "event_type" | "subscriber"
   > {
   readonly count: number;
   readonly first: { readonly at: string; readonly version?: string | undefined };
@@ -194,13 +194,11 @@ export function counterWrites(
         return [{ Delete: { TableName, Key, ...condition } }];
       }
       const { group, shard, reason, event_type, subscriber } = first;
-      // The counter outlives this row, so it must not keep the message of its error.
-      const error = placeOfError(reason, first.detail) ?? first.error;
       const columns: Omit<GroupCounter, "count"> = {
         group,
         shard,
         reason,
-        error,
+        ...errorOfCounter(first),
         event_type,
         subscriber,
         first:
@@ -225,6 +223,21 @@ export function counterWrites(
       return [{ Update: { ...Update, ...someRemain } }];
     },
   );
+}
+
+/** The counter outlives this row. So it keeps only those texts of the row that the whole group has. */
+function errorOfCounter(row: DeadLetterRow): Pick<GroupCounter, "error" | "error_facts"> {
+  const facts = readFacts(row, row.detail);
+  const error = placeOfError(row.reason, facts) ?? row.error;
+  const ifShared = (text: string | undefined) => (text && error?.includes(text) ? text : undefined);
+  const shared = {
+    case: facts.case,
+    function: facts.function,
+    class: ifShared(facts.class),
+    location: ifShared(facts.location),
+    unknown_type: ifShared(facts.unknown_type),
+  };
+  return { error, error_facts: toStoredFacts(shared, error) };
 }
 
 /** A job's result for one dead letter, as Ops stores it. */

@@ -1,3 +1,4 @@
+import type { StoredFacts } from "../base/error-facts.ts";
 import { daysToSeconds, limits } from "../base/limits.ts";
 
 /** An event that cannot be recorded as it is, or a notification that a subscriber did not get. */
@@ -93,6 +94,8 @@ export interface DeadLetterRow {
   readonly detail?: string | undefined;
   /** `detail` without ids and numbers. */
   readonly error?: string | undefined;
+  /** Of `detail`. Read it with `readFacts`. Since 0.7. */
+  readonly error_facts?: StoredFacts | undefined;
   readonly event_id?: string | undefined;
   /** The id was taken from an unchecked body. It is payload: hidden from viewers, and erased. */
   readonly event_id_guessed: boolean;

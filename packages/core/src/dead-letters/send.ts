@@ -1,6 +1,7 @@
+import { factsOfThrown } from "../base/error-facts.ts";
 import { errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import { deadLetterReasons } from "../base/reasons.ts";
+import { deadLetterReasons, thrownReasons } from "../base/reasons.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { version } from "../base/version.ts";
 import { isReference, originalMessage, readLabel } from "../messages/attributes.ts";
@@ -9,6 +10,7 @@ import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { SendOutcome } from "../messages/queue.ts";
 import { type LazySqs, loadSqs } from "../retrying/client.ts";
 import { isDenied } from "../upgrades/old-role.ts";
+import { readFacts } from "../upgrades/stored-errors.ts";
 import { saveCopyIds } from "./copy-ids.ts";
 import {
   decidesForCopies,
@@ -208,7 +210,8 @@ function earlierRefusalOf(row: DeadLetterRow, event: EventInMessage): EarlierRef
     return followUpHashOf(event) && stopsCopies(row) ? "settled" : undefined;
   if (row.status === "resolved") return "settled";
   const reason = deadLetterReasons.find((one) => one === row.reason);
-  return reason && { reason, detail: row.detail ?? "", committedStamp: row.committed_stamp };
+  const facts = readFacts(row, row.detail);
+  return reason && { reason, detail: row.detail ?? "", facts, committedStamp: row.committed_stamp };
 }
 
 /** @returns the id of the dead letter that an operator has redriven, if it holds several events */
@@ -293,6 +296,7 @@ function toFailure(deadLetter: DeadLetter, known: Known, at: number): FailedMess
     kind: "dead_letter",
     reason,
     detail,
+    facts: deadLetter.facts ?? (thrownReasons.includes(reason) ? factsOfThrown(detail) : {}),
     eventId,
     uncheckedId,
     eventType,
@@ -332,8 +336,9 @@ function toCopyWithoutRow(deadLetter: DeadLetter, { tables, clock }: DeadLetterT
   const redrive = failure.id === record.messageId ? readLabel(record.messageAttributes) : undefined;
   const copy = toCopy({ ...failure, id: redrive?.message_id ?? failure.id });
   const { job_id, stored_body } = redrive ?? {};
+  const error_facts = JSON.stringify(failure.facts);
   return {
     ...copy,
-    label: { ...copy.label, job_id, stored_body, store_in: tables.TodokeDeadLetters },
+    label: { ...copy.label, job_id, stored_body, error_facts, store_in: tables.TodokeDeadLetters },
   };
 }

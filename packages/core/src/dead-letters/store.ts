@@ -1,9 +1,10 @@
+import type { ErrorFacts } from "../base/error-facts.ts";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { eventIdWarning } from "../definition/event-id.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
-import { placeOfError } from "../upgrades/stored-errors.ts";
+import { readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
 import { packMessage, searchColumns } from "./items.ts";
 import {
   closed,
@@ -15,7 +16,7 @@ import {
   withResult,
 } from "./row.ts";
 import { type DeadLetterTable, type Decide, updateDeadLetters } from "./table.ts";
-import { guessEventId, normalizeError, usableId } from "./text.ts";
+import { guessEventId, normalizeError, placeOfError, usableId } from "./text.ts";
 
 /** One failure of a message. The first creates the row; the failure of a redrive updates it. */
 export interface FailedMessage {
@@ -31,6 +32,8 @@ export interface FailedMessage {
   /** Epoch milliseconds. */
   readonly at: number;
   readonly detail?: string | undefined;
+  /** Of `detail`. A copy that an older version has queued has only the text. */
+  readonly facts?: ErrorFacts | undefined;
   readonly eventId?: string | undefined;
   /**
    * What `eventId()` returns for a payload that the schema has refused. If the schema changes that
@@ -145,12 +148,14 @@ function failureColumns(failure: FailedMessage) {
   const event_type = failure.eventType && printable(failure.eventType, 200);
   const detail = failure.detail && printable(failure.detail, 2_000);
   const error = detail && normalizeError(reason, detail);
-  const cause = placeOfError(reason, detail) ?? error;
+  const error_facts = toStoredFacts(failure.facts, detail);
+  const cause = placeOfError(reason, readFacts({ reason, error_facts }, detail)) ?? error;
   return {
     group: sha256Hex(JSON.stringify([kind, event_type, subscriber, reason, cause])).slice(0, 16),
     reason,
     detail,
     error,
+    error_facts,
     event_type,
     subscriber,
     version,

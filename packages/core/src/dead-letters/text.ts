@@ -1,12 +1,32 @@
+import type { ErrorFacts } from "../base/error-facts.ts";
 import { isJsonObject, type Json, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
-import { adviceReasons } from "../base/reasons.ts";
+import { adviceReasons, thrownReasons } from "../base/reasons.ts";
 import { lineFault, printable, utf8Bytes } from "../base/text.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { unwrap } from "../messages/message.ts";
-import { withoutAdvice } from "../upgrades/stored-errors.ts";
 
 // The texts by which dead letters are grouped and found.
+
+/**
+ * Names the `throw` that an error came from. Its message is left out: it can hold any text, such as
+ * a customer's name. The ids of stored groups are hashes of the result, so keep its form.
+ *
+ * @returns e.g. `notify() failed: TypeError (at src/events.ts:12)`; undefined if the app's code did
+ *   not throw the error, or its location is unknown
+ */
+export function placeOfError(reason: string, facts: ErrorFacts): string | undefined {
+  const name = reason === "not_yet" ? "NotYet" : facts.class;
+  if (!thrownReasons.includes(reason) || !name || !facts.location) return undefined;
+  const thrower = facts.function ? `${facts.function} failed: ${name}` : name;
+  // These must not be discarded, so they get a group of their own.
+  const warning = facts.case === "may_be_committed" ? "May be committed. " : "";
+  return `${warning}${thrower} (at ${facts.location})`;
+}
+
+/** The first sentence of an error whose others are advice. The dashboard gives that in its own words. */
+export const withoutAdvice = (reason: string, detail: string): string =>
+  adviceReasons.includes(reason) ? detail.replace(/[.;] .*/, "") : detail;
 
 /** An error without the ids and numbers of one event, so that one cause has one text. */
 export function normalizeError(reason: string, detail: string): string {

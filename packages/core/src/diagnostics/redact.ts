@@ -1,5 +1,6 @@
 // Error texts go to logs and to viewers, who must not see payloads.
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { withLocation } from "../base/error-facts.ts";
 import { DefinitionFault, errorText, NotYet, type Refusal } from "../base/errors.ts";
 import { isJsonObject, type Json } from "../base/json.ts";
 import { printable } from "../base/text.ts";
@@ -55,7 +56,7 @@ export function definitionErrorText(error: unknown, payload: Json, definedAt?: E
   // Shortened here, so that a dead letter's own limit never cuts off the location.
   const text = quoted ? redacted : printable(redacted, 350);
   const location = (quoted ? undefined : sourceLocation(error)) ?? sourceLocation(definedAt);
-  return location === undefined ? text : `${text} (at ${location})`;
+  return withLocation(text, location);
 }
 
 type Issue = StandardSchemaV1.Issue;

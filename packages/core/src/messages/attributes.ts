@@ -42,6 +42,8 @@ export interface Label {
   readonly stored_body?: string | undefined;
   /** Set if the consumer may not write to the table of this name. Its sweeper stores the row. */
   readonly store_in?: string | undefined;
+  /** With `store_in`: the facts of the error, as JSON. Since 0.7. */
+  readonly error_facts?: string | undefined;
   /** Set if a subscriber has thrown `GiveUp`: the ARN of its queue. The sweeper stores the row. */
   readonly given_up_in?: string | undefined;
 }
@@ -68,6 +70,7 @@ export function readLabel(attributes: Attributes): Label | undefined {
     job_id: field("job_id"),
     stored_body: field("stored_body"),
     store_in: field("store_in"),
+    error_facts: field("error_facts"),
     given_up_in: field("given_up_in"),
   };
 }

@@ -1,5 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { gunzipSync } from "node:zlib";
+import { factsOfThrown } from "../base/error-facts.ts";
 import type { Refusal } from "../base/errors.ts";
 import { parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
@@ -59,7 +60,12 @@ export function decodeBody(
       context.sns?.subject ?? null,
     ]);
     const detail = error instanceof SyntaxError ? cause.replace(/".*"/s, '"…"') : cause;
-    return { reason: "definition_failed", detail: `decode() failed: ${detail}`, thrown: { error } };
+    return {
+      reason: "definition_failed",
+      detail: `decode() failed: ${detail}`,
+      facts: factsOfThrown(detail, "decode()"),
+      thrown: { error },
+    };
   }
 }
 

@@ -1,4 +1,5 @@
 import { isUtf8 } from "node:buffer";
+import { factsOfThrown } from "../base/error-facts.ts";
 import type { Refusal } from "../base/errors.ts";
 import {
   isJsonObject,
@@ -247,11 +248,11 @@ export function setupMessage({ body }: Pick<Message, "body">): NoEvent | undefin
   if (body.Type !== "SubscriptionConfirmation" || typeof body.SubscribeURL !== "string") {
     return undefined;
   }
-  return refuse(
-    "unknown_type",
+  const detail =
     "SNS subscription is not confirmed. The topic delivers nothing until its link is opened. " +
-      `If you expect this topic, open the link, then discard this dead letter: ${body.SubscribeURL.slice(0, 800)}`,
-  );
+    `If you expect this topic, open the link, then discard this dead letter: ${body.SubscribeURL.slice(0, 800)}`;
+  const facts = { case: "unconfirmed_subscription" } as const;
+  return { kind: "refused", reason: "unknown_type", detail, facts };
 }
 
 function readEnvelope(
@@ -327,7 +328,8 @@ function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped 
     const values = [payload, message.body, attributes, sns?.subject ?? null];
     const cause = definitionErrorText(error, values);
     const detail = `split() failed: ${cause}`;
-    return { kind: "refused", reason: "definition_failed", detail, thrown: { error } };
+    const facts = factsOfThrown(cause, "split()");
+    return { kind: "refused", reason: "definition_failed", detail, facts, thrown: { error } };
   }
 }
 

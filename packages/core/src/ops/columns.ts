@@ -1,5 +1,7 @@
 // The columns of the kinds that have too many to stand in kinds.ts. Times are ISO 8601, unless a
 // comment says otherwise. Where the API or the dead letters define the values, a column is a string.
+
+import type { StoredFacts } from "../base/error-facts.ts";
 import type { RetryReason } from "../base/errors.ts";
 import type { InboxRow } from "../inbox/row.ts";
 
@@ -24,6 +26,8 @@ export interface RetryColumns extends Partial<WaitColumns> {
   readonly dependency?: "postgres" | undefined;
   /** The last error, without the event's values. An attempt that has no error keeps it. */
   readonly error?: string | undefined;
+  /** Of `error`. Read it with `readFacts`. Since 0.7. */
+  readonly error_facts?: StoredFacts | undefined;
   /** The text of `NotYet`, as the app wrote it. It can hold personal data: it is only for operators. */
   readonly waits_for?: string | undefined;
   /** SQS's receives of the message. */

@@ -1,3 +1,4 @@
+import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText, type Refusal, type RetryReason, type Thrown } from "../base/errors.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { InboxRow } from "../inbox/row.ts";
@@ -32,6 +33,7 @@ export interface Retry {
   readonly kind: "given-back";
   readonly why: RetryReason;
   readonly error?: string;
+  readonly facts?: ErrorFacts | undefined;
   /** Set if Postgres is what is `unavailable`. */
   readonly dependency?: "postgres";
   /** Set for `not_yet`: how long the event may wait in all. */
@@ -49,9 +51,10 @@ export const retry = (why: RetryReason, error?: string): Retry => ({
 export const retryAfterError = (error: unknown): Retry => retry("unavailable", errorText(error));
 
 /** Takes only the fields of a refusal. Others must not reach the log. */
-export const refused = ({ reason, detail, thrown }: Refusal): Refused => ({
+export const refused = ({ reason, detail, facts, thrown }: Refusal): Refused => ({
   kind: "refused",
   reason,
   detail,
+  ...(facts && { facts }),
   ...(thrown && { thrown }),
 });

@@ -1,5 +1,7 @@
 // The end of a batch with failures, for the consumer and for subscribers: the failed messages get
 // their pause, each retrying event gets its row, and the rows of finished events are removed.
+
+import type { ErrorFacts } from "../base/error-facts.ts";
 import { NotYet, requestedPauseOf, type Thrown } from "../base/errors.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { readLabel } from "../messages/attributes.ts";
@@ -18,6 +20,7 @@ export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency
   readonly record: QueueRecord;
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
+  readonly facts?: ErrorFacts | undefined;
   readonly thrown?: Thrown | undefined;
   /** Set if the consumer has counted a wait. `endsAt` is epoch milliseconds. */
   readonly wait?: { readonly columns: WaitColumns; readonly endsAt: number } | undefined;
@@ -92,5 +95,6 @@ function toUpdate(
     expires_at: isoTime(nextAt + graceSeconds * 1_000),
     ...wait?.columns,
   };
-  return { row, columns };
+  // Empty facts are stored too. Without the column, the row would be read as one of an older version.
+  return { row, columns, facts: event.facts ?? {} };
 }

@@ -2,6 +2,7 @@
 // explain the overview's states. An event is retried also if its row cannot be written.
 import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
+import type { ErrorFacts } from "../base/error-facts.ts";
 import { limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { abortBefore, type Clock, isoTime, type TimeLeft } from "../base/time.ts";
@@ -10,6 +11,7 @@ import { sha256Hex } from "../messages/fingerprint.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type OpsRow, type QueueReader } from "../ops/kinds.ts";
 import { deleteOpsRow, opsKey, opsTableOf, opsTtl } from "../ops/store.ts";
+import { toStoredFacts } from "../upgrades/stored-errors.ts";
 
 /** One partition takes 1,000 writes a second. Stored rows depend on this number. */
 const SHARDS = 4;
@@ -46,7 +48,9 @@ export const isConflict = (reason: RetryColumns["reason"]): boolean =>
 /** What one attempt writes. */
 export interface RetryUpdate {
   readonly row: OpsRow<RetryColumns>;
-  readonly columns: Omit<RetryColumns, "first_at" | "failing_since">;
+  readonly columns: Omit<RetryColumns, "first_at" | "failing_since" | "error_facts">;
+  /** Of `columns.error`. */
+  readonly facts?: ErrorFacts | undefined;
 }
 
 /** Neither method throws. */
@@ -110,14 +114,16 @@ async function writeEach<One>(
  * An update and not a put, because columns outlive an attempt. A wait keeps its count through an
  * outage, and a subscriber's last error is still known if its last attempt only meets a claim.
  */
-function toCommand({ row, columns }: RetryUpdate, TableName: string): UpdateItemCommand {
-  const { reason, error, waits_for, event_type, last_at } = columns;
+function toCommand({ row, columns, facts }: RetryUpdate, TableName: string): UpdateItemCommand {
+  const { reason, waits_for, event_type, last_at } = columns;
+  const error = columns.error && printable(columns.error, 500);
   const given = Object.entries({
     ...columns,
     // Notifications come from a topic, to which any program may have published.
     event_id: isKey(columns.event_id) ? columns.event_id : undefined,
     event_type: event_type && printable(event_type, 200),
-    error: error && printable(error, 500),
+    error,
+    error_facts: toStoredFacts(facts, error),
     waits_for: waits_for && printable(waits_for, 200),
     ttl: opsTtl(row, Date.parse(last_at)),
   }).filter(([, value]) => value !== undefined);

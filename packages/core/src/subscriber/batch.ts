@@ -38,12 +38,10 @@ interface Delivery extends Pick<Handled, "notification">, Pick<Carrier, "depth">
   readonly record: QueueRecord;
 }
 
-/** It starts with a class, because viewers and alerts get only that part of an error. */
 const CRASHED = {
   kind: "given-back",
   why: "handler_failed",
-  error:
-    "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines",
+  error: "The function crashed or timed out during the last attempt. Read its last log lines",
 } as const;
 
 /**
@@ -196,6 +194,7 @@ export function endOfBatch(
       reason,
       // The row keeps the last real error, for the case that the notification becomes undelivered.
       error: reason === "claimed" ? undefined : error,
+      facts: outcome === CRASHED ? { case: "crashed" } : undefined,
       thrown,
     };
   });

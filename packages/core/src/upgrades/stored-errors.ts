@@ -1,42 +1,51 @@
-// Dead letters and signals store an error only as a text, in every released version. So the parts of
-// a stored error can only be found by their wording. This file has the server's patterns for them,
-// and the dashboard has a file of the same name. If a message gets new words, keep the old pattern.
-import { adviceReasons, thrownReasons } from "../base/reasons.ts";
+// Versions up to 0.6 store an error only as a text, so its facts must be found by its wording. The
+// patterns here are for the words of those versions. Do not adapt them when a message changes.
+import { type ErrorFacts, factsOfThrown, type StoredFacts } from "../base/error-facts.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
 
-/** An error as it was, but without advice that the dashboard gives in its own words. */
-export const withoutAdvice = (reason: string, detail: string): string =>
-  adviceReasons.includes(reason) ? detail.replace(/[.;] .*/, "") : detail;
-
-/** The type that a message stated, from the error of `unknown_type`. It is any text that a producer sent. */
-export const unknownTypeOf = (reason: string, detail = ""): string | undefined =>
-  reason === "unknown_type" ? /^"([^"]+)" is not registered/.exec(detail)?.[1] : undefined;
-
-/** `notify() failed: TypeError: `. The error of a subscriber or of SQL starts with its class. */
-const THROWER = /^(?:[^:]*\(\) failed: )?[A-Za-z_$][\w$.]*(?=: )/;
-const LOCATION = / \((?:at )?([^()]+)\)$/;
+const hashOf = (text: string): string => sha256Hex(text).slice(0, 8);
 
 /**
- * Names the `throw` that an error came from. Its message is left out: it can hold any text, such as
- * a customer's name.
+ * After a rollback, version 0.6 replaces the text of a row, and keeps the columns that it does not
+ * know. The hash then shows that the facts are those of an earlier error.
  *
- * @returns e.g. `notify() failed: TypeError (at src/events.ts:12)`; undefined if the app's code did
- *   not throw the error, or its location is unknown
+ * @param text exactly as the row stores it
  */
-export function placeOfError(reason: string, detail = ""): string | undefined {
-  const location = LOCATION.exec(detail)?.[1] ?? "";
-  if (!thrownReasons.includes(reason) || !/\.[cm]?[jt]sx?(:\d+)?$/.test(location)) return undefined;
-  const thrower = reason === "not_yet" ? "NotYet" : THROWER.exec(detail)?.[0];
-  return thrower && `${thrower} (at ${location})`;
+export const toStoredFacts = (
+  facts: ErrorFacts | undefined,
+  text: string | undefined,
+): StoredFacts | undefined => (facts && text ? { ...facts, text_hash: hashOf(text) } : undefined);
+
+/** The facts of a row's error, whichever version has written it. */
+export function readFacts(
+  row: { readonly reason: string; readonly error_facts?: StoredFacts | undefined },
+  text: string | undefined,
+): ErrorFacts {
+  if (text === undefined) return {};
+  const { text_hash, ...facts } = row.error_facts ?? {};
+  return text_hash === hashOf(text) ? facts : factsOfOldText(row.reason, text);
 }
 
-/** Reduces an error to its function and class, such as `write() failed: TypeError`. */
-export const functionAndClassOf = (error: string | undefined): string | undefined =>
-  error?.match(/^[\w ]+\(\) (failed|threw):?( ([A-Z][a-z]+)*Error\b)?/)?.[0];
+const CRASHED =
+  "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines";
+const FUNCTION = /^(An earlier delivery [^:]* redrive\. )?([\w ]+\(\)) (?:failed|threw):? ?/;
 
-/** Reduces an error to its class, such as `TypeError` or `Postgres 23505`. */
-export const classOfError = (error: string): string =>
-  /^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ??
-  "Error";
-
-/** A deploy can move a `throw` to another line. */
-export const withoutLineNumber = (error: string): string => error.replace(/:\d+\)$/, ")");
+function factsOfOldText(reason: string, text: string): ErrorFacts {
+  if (text === CRASHED) return { case: "crashed" };
+  if (text.startsWith("SNS subscription is not confirmed"))
+    return { case: "unconfirmed_subscription" };
+  if (reason === "unknown_type")
+    return { unknown_type: /^"([^"]+)" is not registered/.exec(text)?.[1] };
+  // The text of `NotYet` is all the app's own, also if it looks like a function.
+  const start = reason === "not_yet" ? null : FUNCTION.exec(text);
+  if (start === null) return factsOfThrown(text);
+  const [prefix, earlierDelivery, appFunction] = start;
+  const rest = text.slice(prefix.length);
+  const facts = factsOfThrown(rest, appFunction);
+  return {
+    ...facts,
+    // The counter of a group has the class without a message.
+    class: facts.class ?? /^\w*Error\b/.exec(rest)?.[0],
+    case: earlierDelivery ? "may_be_committed" : undefined,
+  };
+}

@@ -336,6 +336,7 @@ describe("rows", () => {
         event_type: "asked",
         reason: "load_failed",
         error: expect.stringMatching(/^load\(\) failed: Error: 503 for … \(at /),
+        error_facts: expect.objectContaining({ function: "load()", class: "Error" }),
         attempts: 2,
         first_at: at(0),
         failing_since: at(0),

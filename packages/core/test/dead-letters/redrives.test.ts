@@ -185,7 +185,8 @@ test("a refusal counts only for redeliveries of its own message, and an outage i
     body: "?",
   }));
   const find = () => world.processor.deadLetters.find(events, timeLeft);
-  expect(await find()).toEqual([{ reason: "unknown_type", detail: "" }, undefined, undefined]);
+  const refusal = { reason: "unknown_type", detail: "", facts: {} };
+  expect(await find()).toEqual([refusal, undefined, undefined]);
   world.faults.add({ fault: { kind: "refuse" } });
   await expect(find()).rejects.toThrow();
 });

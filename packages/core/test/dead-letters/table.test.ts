@@ -97,6 +97,7 @@ test("a dead letter is stored as a row, a body and a count", async () => {
       sk: `${group} 4`,
       count: 1,
       ...cause,
+      error_facts: { text_hash: "73d65b0b" },
       first: { at, version: "v" },
       latest: { at, message_id: "m" },
     },

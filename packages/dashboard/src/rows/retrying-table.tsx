@@ -4,7 +4,6 @@ import { now } from "../api/client.ts";
 import { Pill } from "../elements/pill.tsx";
 import { EventLink, Id, Moment } from "../elements/values.tsx";
 import { number, t } from "../text/text.ts";
-import { isOfSqlFunction } from "../upgrades/stored-errors.ts";
 import { ListTable } from "./list-table.tsx";
 
 /** @param reader as in the API: `consumer`, or `subscriber:NAME` */
@@ -12,9 +11,10 @@ export const readerName = (reader: string): string =>
   reader === "consumer" ? t().retrying.consumer : reader.replace("subscriber:", "");
 
 /** A newer API may have reasons that this page does not know. */
-export function retryReasonText({ reason, dependency, error }: RetryingEvent): string {
+export function retryReasonText({ reason, dependency, error_function }: RetryingEvent): string {
   if (dependency === "postgres") return t().retrying.postgres;
-  if (reason === "load_failed" && isOfSqlFunction(error)) return t().retrying.transaction;
+  if (reason === "load_failed" && error_function === "transaction()")
+    return t().retrying.transaction;
   return t().retrying.reasons[reason] ?? reason;
 }
 

@@ -80,21 +80,40 @@ test.each<Omit<Cause, "severity">>([
 });
 
 test.each([
-  ["ResourceNotFoundException: Requested resource not found", "hard-coded"],
-  ["AccessDeniedException", "hard-coded"],
-  ["InternalServerError", "AWS Health"],
-])("DynamoDB's error %s gets the advice %s", (error, advice) => {
-  const cause = { code: "not_recording", source: "dynamodb", error } as const;
+  ["table_inaccessible", "hard-coded"],
+  [undefined, "AWS Health"],
+] as const)("an error of DynamoDB with the case %s gets the advice %s", (error_case, advice) => {
+  const cause = { code: "not_recording", source: "dynamodb", error_case } as const;
   for (const one of [cause, { ...cause, failed_minutes: 5 }])
     expect(cardOf(one).advice?.match(/hard-coded|AWS Health/g)).toEqual([advice]);
 });
 
-test.each([
-  ["load() failed: RetryAfter", "load()"],
-  ["transaction() failed: RetryAfter", "transaction()"],
-])("the card for %s names only %s", (error, name) => {
-  const { title, advice } = cardOf({ code: "load_failing", event_types: ["paid"], error });
+test.each(["load()", "transaction()"])("the card for %s names only that function", (name) => {
+  const { title, advice } = cardOf({
+    code: "load_failing",
+    error: "transaction() failed",
+    error_function: name,
+  });
   expect(`${title} ${advice}`.match(/\w+\(\)/g)).toEqual([name, name]);
+});
+
+test("an unconfirmed subscription gets its advice by its case, and not by its words", () => {
+  const { unconfirmed } = en.deadLetters;
+  const reason = "unknown_type";
+  const error_case = "unconfirmed_subscription";
+  expect(linesOfGroup({ reason, error: "Other words", error_case })).toContain(unconfirmed);
+  const error = "SNS subscription is not confirmed";
+  expect(linesOfGroup({ reason, error })).not.toContain(unconfirmed);
+});
+
+test.each([
+  ["load() failed:", undefined, false],
+  ["load() failed: Error", "Error", false],
+  ["load() failed: TypeError", "TypeError", true],
+  ["load() failed: Error: No price", "Error", true],
+])("the error %s with the class %s is shown: %s", (error, error_class, isShown) => {
+  const card = cardOf({ code: "load_failing", error, error_function: "load()", error_class });
+  expect(card.error).toBe(isShown ? error : undefined);
 });
 
 test("an error that only repeats the name of the service is left out", () => {

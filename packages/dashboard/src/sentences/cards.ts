@@ -1,8 +1,7 @@
 // The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
-import { causeTable } from "@todoke/api/contract/causes";
-import { isInaccessibleTable, isOfSqlFunction, isWithoutClass } from "../upgrades/stored-errors.ts";
+import { causeTable, shortError } from "@todoke/api/contract/causes";
 import type { Format } from "./format.ts";
 import { describeHeldGroups } from "./held-groups.ts";
 import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
@@ -59,7 +58,7 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
       [describe(cause, overview, format)].flat().map((wording) => ({
         cause,
         effect: "",
-        error: addsToTitle(cause.error, wording.title) ? cause.error : undefined,
+        error: addsToTitle(cause, wording.title) ? cause.error : undefined,
         notes: [],
         href: pageOf(cause, overview),
         ...wording,
@@ -76,8 +75,12 @@ function pageOf({ code }: Cause, overview: Overview): string {
 }
 
 /** A viewer's error can be cut down to "Postgres", which the title has said, or to no class at all. */
-const addsToTitle = (error: string | undefined, title: string): boolean =>
-  error !== undefined && !title.includes(error) && !isWithoutClass(error);
+function addsToTitle(cause: Cause, title: string): boolean {
+  const { error, error_class = "Error" } = cause;
+  if (error === undefined || title.includes(error)) return false;
+  const isOnlyClass = error === error_class || error === shortError(cause);
+  return !isOnlyClass || error_class !== "Error";
+}
 
 function adviceForWait({ reason, subscriber }: Cause, { t }: Format): string {
   const { advice } = t().overview.cards;
@@ -142,7 +145,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
           advice: cards.advice.stalled,
         };
       }
-      const isTable = source === "dynamodb" && isInaccessibleTable(cause.error);
+      const isTable = cause.error_case === "table_inaccessible";
       const advice = cards.advice[isTable ? "table" : source];
       if (cause.failed_minutes) {
         return {
@@ -167,7 +170,7 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
     case "subscriber_slow":
       return { ...ofSubscriber, title: cards.slow(subscriber, waited), advice: cards.advice.slow };
     case "load_failing": {
-      const isSql = isOfSqlFunction(cause.error);
+      const isSql = cause.error_function === "transaction()";
       const name = isSql ? cards.transactionOf(types) : cards.loadOf(types);
       const advice = isSql ? cards.advice.transaction : cards.advice.load;
       return {
@@ -441,8 +444,9 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       : cards.failed(count, type);
   };
   const text = group.example ?? group.error;
-  // The title names a crash. For a viewer, nothing may be left after "write() failed:".
-  const error = isCrash || text?.endsWith(":") ? undefined : text;
+  // The title names a crash. For a viewer, only the name of the function may be left.
+  const isOnlyFunction = group.error_class === undefined && text === shortError(group);
+  const error = isCrash || isOnlyFunction ? undefined : text;
   const isSaid = isCrash || (error && !hasOwnText(reason));
   const sinceNote = cards.since(moment(group.first_at));
   return {

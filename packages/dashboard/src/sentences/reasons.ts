@@ -1,9 +1,8 @@
 import type { DeadLetterGroup, OwnTextReason } from "@todoke/api/contract";
-import { isUnconfirmedSubscription } from "../upgrades/stored-errors.ts";
 import type { ReasonWords } from "../words/en/dead-letters.ts";
 import type { Format } from "./format.ts";
 
-export type Advised = Pick<DeadLetterGroup, "reason" | "error" | "quiet_since_deploy_at">;
+export type Advised = Pick<DeadLetterGroup, "reason" | "error_case" | "quiet_since_deploy_at">;
 
 /** @returns undefined for a reason that this version does not know */
 function textsOf(reason: string, { t }: Format) {
@@ -31,12 +30,12 @@ export const titleOfReason = (reason: string, format: Format): string =>
  * @param isBrief only what to do, for a place that has said the cause
  */
 export function adviceOf(
-  { reason, error, quiet_since_deploy_at }: Advised,
+  { reason, error_case, quiet_since_deploy_at }: Advised,
   format: Format,
   { isBrief }: { readonly isBrief?: boolean } = {},
 ): string {
   const words = format.t().deadLetters;
-  if (isUnconfirmedSubscription(error)) return words.unconfirmed;
+  if (error_case === "unconfirmed_subscription") return words.unconfirmed;
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = textsOf(reason, format);
   if (texts === undefined) return "";

@@ -101,7 +101,7 @@ interface Accepted<Notification = TriedNotification> {
 
 export type TriedEvent<Notification = TriedNotification> =
   | Accepted<Notification>
-  | ({ readonly outcome: "refused" } & Refusal)
+  | ({ readonly outcome: "refused" } & Omit<Refusal, "facts">)
   | { readonly outcome: "ignored" };
 
 type AnyTried = TriedEvent<TriedNotification | null>;

@@ -45,6 +45,8 @@ const RESUME_SECONDS = 60 + limits.consumerTimeoutSeconds;
 const LATE_COUNT_MILLISECONDS = 60_000;
 const TRANSIENT =
   /Throttl|TooManyRequests|Unavailable|Internal|Timeout|Abort|ECONN|EPIPE|ENOTFOUND/i;
+/** DynamoDB's names for them. It has answered, so it is no outage. */
+const INACCESSIBLE_TABLE = /\b(ResourceNotFound|AccessDenied)Exception\b/;
 const SEVERITIES = ["critical", "warning", "info"];
 
 /** The current causes, the most urgent first. One that only follows from another is left out. */
@@ -118,11 +120,13 @@ function recordingOutages(situation: Situation): Explained[] {
     // show that an outage explains a stall: it can keep them from being written.
     const isCritical =
       probed.failing.some((one) => one.source === source) || (outage && state === "stalled");
+    const isTable = source === "dynamodb" && INACCESSIBLE_TABLE.test(outage?.error ?? "");
     const usual = recurs ? "warning" : severityOfFailures(failures, queue);
     const cause: c.Cause = {
       code: "not_recording",
       severity: isCritical ? "critical" : usual,
       ...outage,
+      ...(isTable && { error_case: "table_inaccessible" }),
       ...recurs,
       ...describeHeldGroups(failures, queue),
       // The first probe can come long after the stall has begun.
@@ -324,6 +328,7 @@ function subscriberCauses(queue: JudgedQueue, failing: c.Subscriber["failing"]):
   const details = {
     failed_at: failing?.failed_at,
     error: failing?.error,
+    error_case: failing?.error_case,
     ...describeHeldGroups(errors, queue),
   };
   if (state === "stalled" && severity === "critical")

@@ -1,5 +1,7 @@
 // Sorts the retrying events into failures and waits.
 import { isWait } from "@todoke/core/retrying/rows";
+import { readFacts } from "@todoke/core/upgrades/stored-errors";
+import { type ErrorFields, toErrorFields } from "../../contract/error-facts.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 
 export type FailedRetry = RetryRow & { readonly failing_since: string };
@@ -26,7 +28,7 @@ export const isOverdue = (
 ): boolean => Date.parse(last_at) - Date.parse(failing_since) >= behindSeconds * 1_000;
 
 /** Since when some events have failed, and their last error. Times are ISO 8601. */
-export interface Failing {
+export interface Failing extends ErrorFields {
   readonly since: string;
   readonly failed_at: string;
   readonly error: string;
@@ -35,11 +37,12 @@ export interface Failing {
 /** @param failures at least one */
 export function failingOf(failures: readonly FailedRetry[]): Failing {
   const first = failures.reduce((a, b) => (a.failing_since <= b.failing_since ? a : b));
-  const { error, reason } = lastTried(withTexts(failures));
+  const example = lastTried(withTexts(failures));
   return {
     since: first.failing_since,
     failed_at: lastTried(failures).last_at,
-    error: error ?? reason,
+    error: example.error ?? example.reason,
+    ...toErrorFields(readFacts(example, example.error)),
   };
 }
 

@@ -25,7 +25,7 @@ const paramOf = (id: string) => ({ param: { message_id: encodeURIComponent(id) }
 
 /** A producer controls the text of an error, so only SNS's own confirmation URL becomes a link. */
 const CONFIRMATION_URL =
-  /https:\/\/sns\.[a-z]{2}(-[a-z]+)+-\d\.amazonaws\.com\/\?Action=ConfirmSubscription&\S+$/;
+  /https:\/\/sns\.[a-z]{2}(-[a-z]+)+-\d\.amazonaws\.com\/\?Action=ConfirmSubscription&\S+/;
 
 /** One dead letter: why it failed, its message, its history, and the actions on it. */
 export function DeadLetterPage(): JSX.Element {
@@ -138,9 +138,14 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
     <Panel title={reasonTitle(props.of.reason)} note={props.of.reason}>
       <p class="mono">{props.of.detail}</p>
       <Show when={props.of.status === "open"}>
-        <Advice reason={props.of.reason} error={props.of.detail} />
+        <Advice reason={props.of.reason} error_case={props.of.error_case} />
       </Show>
-      <Show when={props.of.detail?.match(CONFIRMATION_URL)}>
+      <Show
+        when={
+          props.of.error_case === "unconfirmed_subscription" &&
+          props.of.detail?.match(CONFIRMATION_URL)
+        }
+      >
         {(url) => (
           <a href={url()[0]} target="_blank" rel="noreferrer">
             {words().confirmSubscription}

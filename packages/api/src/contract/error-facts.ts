@@ -1,0 +1,41 @@
+// The facts of an error that every role gets. Cards and alerts decide by these, and not by its text.
+import { z } from "@hono/zod-openapi";
+import { classOfError, type ErrorFacts, errorCases } from "@todoke/core/base/error-facts";
+import { shortError } from "./causes.ts";
+import { PublicText, type Shorten } from "./visibility.ts";
+
+export const ErrorFields = z.object({
+  error_case: z
+    .enum([...errorCases, "table_inaccessible"])
+    .optional()
+    .describe(
+      "`unconfirmed_subscription`: the message is SNS's request to confirm a subscription. " +
+        "`may_be_committed`: an earlier delivery has probably committed the rows in Postgres. " +
+        "`crashed`: the subscriber crashed or timed out. " +
+        "`table_inaccessible`: a table does not exist, or access to it is denied.",
+    ),
+  error_function: PublicText.optional().describe(
+    "The function of the app that has failed, such as `load()` or `transaction()`.",
+  ),
+  error_class: PublicText.optional().describe(
+    "With `error_function`: the error's class, if it has a name such as `TypeError`.",
+  ),
+});
+export type ErrorFields = z.infer<typeof ErrorFields>;
+
+/** The app can give an error any name, such as a customer's. */
+const PUBLIC_CLASS = /^([A-Z][a-z]+)*Error\b/;
+
+export const toErrorFields = (facts: ErrorFacts): ErrorFields => ({
+  error_case: facts.case,
+  error_function: facts.function,
+  error_class: facts.function && facts.class?.match(PUBLIC_CLASS)?.[0],
+});
+
+/** Viewers get the function and the class, or nothing if no function has failed. */
+export const toFunctionAndClass: Shorten = (_, siblings) =>
+  siblings.error_function === undefined ? undefined : shortError(siblings);
+
+/** Viewers get the class. The text of a crash is all ours, so they get the whole of it. */
+export const toClass: Shorten = (error, { error_case }) =>
+  error_case === "crashed" ? error : classOfError(error);

@@ -1,0 +1,140 @@
+import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
+import { order, probing } from "@todoke/testing/domain";
+import { failure, putRetries, putRows, retry } from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
+import { describe, expect, test } from "vitest";
+import { startErasingWorld } from "./erasing-world.ts";
+
+// A failure without `facts` is stored as version 0.6 stores it.
+
+const world = useWorld(startErasingWorld);
+
+const groups = async () => (await world.get("/dead-letters/groups", "viewer")).items;
+async function causeOf(code: string) {
+  // Retry rows count only while their queue has messages.
+  await world.put(world.messaging.events.url, "{}");
+  await world.receive(world.messaging.events.url, 600);
+  const { causes } = await world.get("/overview", "viewer");
+  return causes.find((one: { code: string }) => one.code === code);
+}
+const store = (...changes: Partial<FailedMessage>[]) =>
+  storeFailures(
+    changes.map((change) => ({ ...failure("O-1"), ...change })),
+    () => 60_000,
+    { ...world.owner, random: () => 0 },
+  );
+
+describe("a retry row", () => {
+  const facts = { function: "transaction()", class: "RangeError" };
+  const OLD = "transaction() failed: RangeError: Sato";
+  const save = (error: string | undefined, more = {}) =>
+    putRetries(world.direct, [{ ...retry("O-1", { message_id: "m", error }), ...more }]);
+  const listed = async () => (await world.get("/retrying", "viewer")).items[0];
+
+  test.each([
+    ["with other words", "The SQL for Sato went wrong", { facts }],
+    ["of 0.6", OLD, {}],
+  ])("%s names its function and class", async (_, error, more) => {
+    await save(error, more);
+    // An attempt without an error keeps the last one.
+    await save(undefined, { facts: {} });
+    const shown = { error: "transaction() failed: RangeError", error_function: "transaction()" };
+    expect([await causeOf("load_failing"), await listed()]).toMatchObject([shown, shown]);
+  });
+
+  test("of today is not read by its words", async () => {
+    await save(OLD, { facts: {} });
+    expect(await listed()).toMatchObject({ error: "Error" });
+  });
+
+  test("that 0.6 has updated does not show the facts of the earlier error", async () => {
+    await save(OLD, { facts });
+    await save("load() failed: TypeError: Sato");
+    expect(await causeOf("load_failing")).toMatchObject({ error: "load() failed: TypeError" });
+  });
+
+  test("of a crash in 0.6 is a crash", async () => {
+    const error =
+      "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines";
+    await save(error);
+    expect(await listed()).toMatchObject({ error, error_case: "crashed" });
+  });
+
+  test("hides a class that can be a name, and loses it with its error", async () => {
+    await save("load() failed: Sato: unknown", { facts: { function: "load()", class: "Sato" } });
+    expect(JSON.stringify(await listed())).not.toContain("Sato");
+    expect(await world.erase(await world.search("Sato"), { value: "Sato" })).toEqual(["erased"]);
+    expect((await world.scanTables()).filter((item) => item.includes("sato"))).toEqual([]);
+  });
+});
+
+describe("a dead letter", () => {
+  const UNCONFIRMED = "SNS subscription is not confirmed. The topic delivers nothing";
+  const unconfirmed = { case: "unconfirmed_subscription" } as const;
+  const cases = async () =>
+    [...(await groups()), ...(await world.list())].map((one) => one.error_case);
+
+  test.each([
+    [{ Type: "SubscriptionConfirmation", SubscribeURL: "https://sns.example/" }, unconfirmed],
+    [{ type: "order.lost", data: {} }, { unknown_type: "order.lost" }],
+    [probing({ id: "P-1", breaks: "write" }), { function: "write()", class: "Error" }],
+  ])("for %j and its counter get the facts %j", async (body, error_facts) => {
+    await world.process(body);
+    const rows = (await world.rows.all("TodokeDeadLetters")).filter(({ reason }) => reason);
+    expect(rows).toMatchObject([{ error_facts }, { error_facts }]);
+  });
+
+  test.each([
+    ["with other words", "Open the link", unconfirmed, unconfirmed.case],
+    ["of 0.6", UNCONFIRMED, undefined, unconfirmed.case],
+    ["of today that only has the words", UNCONFIRMED, {}, undefined],
+  ])("%s has the right case", async (_, detail, facts, expected) => {
+    await store({ reason: "unknown_type", detail, facts });
+    expect(await cases()).toEqual([expected, expected]);
+  });
+
+  test("that 0.6 has updated does not show the facts of the earlier error", async () => {
+    await store({ reason: "unknown_type", detail: UNCONFIRMED, facts: unconfirmed });
+    const rows = (await world.rows.all("TodokeDeadLetters")).filter(({ reason }) => reason);
+    const error = '"order.lost" is not registered';
+    const updated = rows.map((row) => ({ ...row, error, detail: error }));
+    await putRows(world.direct, "TodokeDeadLetters", updated);
+    expect(await cases()).toEqual([undefined, undefined]);
+  });
+
+  test("with other words joins the group that 0.6 has for its throw", async () => {
+    const reason = "definition_failed";
+    const facts = { function: "write()", class: "TypeError", location: "src/a.ts:7" };
+    await store({ reason, detail: "write() failed: TypeError: Sato (at src/a.ts:7)" });
+    await store({ reason, detail: "Ito broke it", facts });
+    expect(await groups()).toMatchObject([
+      { id: "1dd2063268e13ac9", count: 2, error: "write() failed: TypeError" },
+    ]);
+    await store({ reason, detail: "Ito broke it", facts: { ...facts, case: "may_be_committed" } });
+    expect(await groups()).toMatchObject([{ count: 2 }, { error_case: "may_be_committed" }]);
+  });
+
+  test("leaves none of its own facts in the counter when it is erased", async () => {
+    await world.process({ type: "Mr. Ito", data: {} }, { type: "Mr. Sato", data: {} });
+    const hits = (await world.search("Sato")).map((hit) => ({ ...hit, force: true }));
+    expect(await world.erase(hits)).toEqual(["erased"]);
+    expect((await world.scanTables()).filter((item) => item.includes("sato"))).toEqual([]);
+  });
+});
+
+test.each([
+  ["ResourceNotFoundException", "table_inaccessible"],
+  ["AccessDeniedException", "table_inaccessible"],
+  ["InternalServerError", undefined],
+])("DynamoDB's %s has the case %s", async (name, expected) => {
+  const error = `Any words of ours: ${name}: No`;
+  await putRetries(world.direct, [retry("O-1", { reason: "unavailable", error })]);
+  expect((await causeOf("not_recording")).error_case).toBe(expected);
+});
+
+test("the consumer stores facts also with an error that has none", async () => {
+  world.faults.add({ operation: "TransactWriteItems", fault: { kind: "unavailable" } });
+  await world.process(order("O-1"));
+  const rows = (await world.rows.all("Ops")).filter(({ reason }) => reason === "unavailable");
+  expect(rows).toMatchObject([{ error_facts: { text_hash: expect.any(String) } }]);
+});

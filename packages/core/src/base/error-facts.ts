@@ -1,0 +1,50 @@
+// What cards, alerts and groups need to know about an error. The code that writes the error's text also
+// states these facts, and a row stores both. So our sentences can change without changing a card.
+
+export const errorCases = [
+  // The message is SNS's request to confirm a subscription.
+  "unconfirmed_subscription",
+  // An earlier delivery has probably committed the event's rows in Postgres.
+  "may_be_committed",
+  // A subscriber's process ended during its last attempt.
+  "crashed",
+] as const;
+
+/** The names are stored, in the column `error_facts`. */
+export interface ErrorFacts {
+  readonly case?: (typeof errorCases)[number] | undefined;
+  /** The function of the app that has failed, such as `load()`. */
+  readonly function?: string | undefined;
+  /** The app chooses this name, so it can be personal data. */
+  readonly class?: string | undefined;
+  /** Of the `throw`, such as `src/events.ts:12`. */
+  readonly location?: string | undefined;
+  /** The event type that is not registered. A producer has sent it, so it can be personal data. */
+  readonly unknown_type?: string | undefined;
+}
+
+export interface StoredFacts extends ErrorFacts {
+  /** Of the text that these facts belong to. See upgrades/stored-errors.ts. */
+  readonly text_hash: string;
+}
+
+/**
+ * The facts of an error of the app. They are taken from its redacted text, because the error itself
+ * can have a value of the payload as its name.
+ *
+ * @param text such as `TypeError: No city (at src/events.ts:12)`, without a sentence of ours before it
+ */
+export const factsOfThrown = (text: string, appFunction?: string): ErrorFacts => ({
+  function: appFunction,
+  class: /^[A-Za-z_$][\w$.]*(?=: )/.exec(text)?.[0],
+  location: / \((?:at )?([^()]+\.[cm]?[jt]sx?(:\d+)?)\)$/.exec(text)?.[1],
+});
+
+/** Adds the location as {@link factsOfThrown} reads it. */
+export const withLocation = (text: string, location: string | undefined): string =>
+  location === undefined ? text : `${text} (at ${location})`;
+
+/** Reduces an error that begins with its class or its SQLSTATE to that: `TypeError`, `Postgres 23505`. */
+export const classOfError = (error: string): string =>
+  /^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ??
+  "Error";
