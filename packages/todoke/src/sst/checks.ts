@@ -1,6 +1,6 @@
 // Refuses settings that would fail in the middle of a deploy, or at the first event.
 import { existsSync, readFileSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { resolve } from "node:path";
 import { limits } from "@todoke/core/base/limits";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
@@ -91,11 +91,10 @@ function tablesFault({ tables = [] }: Pick<TodokeArgs, "tables">): string | unde
 }
 
 export function checkArgs(name: string, args: TodokeArgs): void {
-  const version = readFileSync(join($cli.paths.platform, "version"), "utf8");
-  // The sweeper's schedule is a `CronV2`, which 4.1 does not have. pnpm only warns of a peer's version.
-  if (/^\d/.test(version) && (!version.startsWith("4.") || /^4\.[01]\./.test(version))) {
+  // pnpm only warns of a peer's version, so an app can have an SST that the manifest does not allow.
+  if (!sst.aws.CronV2) {
     throw new VisibleError(
-      `Todoke needs SST 4.2 or a later version 4, and this is SST ${version}. Install sst@4.`,
+      "This SST has no sst.aws.CronV2, so Todoke cannot schedule its sweeper. Install the newest sst@4.",
     );
   }
   const fault =

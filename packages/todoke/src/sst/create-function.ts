@@ -16,8 +16,10 @@ import { hiddenLinkWarning } from "../args/mistakes.ts";
 import { isTooShort, scheduleWarning, shortTimeoutWarning } from "../args/settings.ts";
 import { warn } from "./checks.ts";
 import { define } from "./functions.ts";
+import { afterGlobalTransforms } from "./global-transforms.ts";
+import { warnOfInsides } from "./insides.ts";
 import { warnOfLayers, withUsableRuntime } from "./lambda-settings.ts";
-import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
+import { inOrder, type Transform } from "./transform.ts";
 import { transformLast } from "./tree.ts";
 import { type OwnVariables, placeVariables } from "./variables.ts";
 
@@ -75,11 +77,19 @@ export function createFunction(
     Object.assign(args, withNeeds(name, args, needs, placed), timeoutOf(name, args, given));
   });
   const created = new sst.aws.Function(name, args, { ...opts });
+  let isCorrected = false;
   // SST declares the Lambda function later, when it has built the code.
   transformLast<aws.lambda.FunctionArgs>(created, "aws:lambda/function:Function", (lambda) => {
+    isCorrected = true;
     if (!withChosenArchitecture.has(name)) warnOfLayers(name, lambda);
     const fitted = placed?.fit(lambda) ?? lambda;
     return withUsableRuntime(name, needs.complete?.(fitted) ?? fitted, needs.keepsRuntime);
+  });
+  created.nodes.function.apply(() => {
+    if (isCorrected) return;
+    warnOfInsides(
+      "Todoke cannot check or correct its functions after your transforms. Check their runtime, timeout, layers and variables yourself.",
+    );
   });
   return created;
 }

@@ -7,6 +7,7 @@ import {
   visibilityFault,
 } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
+import { warnOfInsides } from "./insides.ts";
 import { readDeployed } from "./state.ts";
 
 type Args = aws.lambda.FunctionArgs;
@@ -49,7 +50,13 @@ export function withTimeoutFor(queue: sst.aws.Queue, name: string, lambda: Args)
  * timeout was raised later does run, and may need that time.
  */
 function readsQueueWith(name: string, timeoutSeconds: number): boolean {
-  const deployed = readDeployed() ?? [];
+  const deployed = readDeployed();
+  if (deployed === undefined) {
+    warnOfInsides(
+      "Todoke cannot read the stage's state, so it shortens no function's timeout. If Lambda refuses a timeout, shorten it yourself.",
+    );
+    return true;
+  }
   const lambda = deployed.find(({ urn }) => urn.endsWith(`/function:Function::${name}Function`));
   return (
     lambda?.inputs.timeout === timeoutSeconds &&

@@ -4,8 +4,9 @@
 // A stage may already have one of these on another provider, usually the default one. It stays
 // there, because a change of provider can replace it, and an inbox would lose its receipts.
 import { VisibleError, warn } from "./checks.ts";
+import { insidesText, warnOfInsides } from "./insides.ts";
 import { type DeployedResource, readDeployed } from "./state.ts";
-import { isProtected, nameOf } from "./tree.ts";
+import { protectionOf } from "./tree.ts";
 
 type Opts = $util.ComponentResourceOptions;
 
@@ -28,19 +29,23 @@ const SUBSCRIPTION = /LambdaSubscriber\$aws:\w+\/(topicSubscription|eventSourceM
 export function createPartOptions(
   name: string,
   component: $util.ComponentResource,
-  { retainOnDelete }: Opts = {},
+  { protect, retainOnDelete }: Opts = {},
 ): PartOptions {
   const provider = component.getProvider("aws:dynamodb/table:Table");
   const deployed = provider ? readDeployed() : [];
   if (deployed === undefined) {
     throw new VisibleError(
-      `${name}: Todoke cannot read the stage's state in this version of SST. It needs that for the option provider, so that no inbox is replaced. Use the version of SST that you had before.`,
+      insidesText(
+        `Todoke cannot read the stage's state. ${name} has a provider, so the deploy could replace an inbox, and is refused.`,
+      ),
     );
   }
   // If the app gives the component another provider, the parts that had the old one move with it.
   // The schedule depends on nearly everything, so it also has the old one after a failed deploy.
   const schedule = deployed.find((one) => one.urn.endsWith(`${SCHEDULE}::${name}SweeperSchedule`));
-  const ofComponent = [provider && nameOf(provider), schedule?.provider].filter(Boolean);
+  const ofComponent = [provider && $util.resourceName(provider), schedule?.provider].filter(
+    Boolean,
+  );
   const stays = (matches: (one: DeployedResource) => boolean): boolean =>
     deployed.some((one) => matches(one) && !ofComponent.includes(one.provider));
   if ($dev && provider) uploadStubWith(provider, (stub) => stays((one) => one.name === stub));
@@ -53,14 +58,35 @@ export function createPartOptions(
     },
     ofSubscriberInbox(part) {
       const urn = `::${TABLE}::${part}Table`;
+      const protection = protectionOf(component);
+      if (protection === "unknown" && protect === undefined) checkUnprotected(name, part, urn);
+      const isProtected = protection === "unknown" ? protect : protection === "protected";
       return {
         provider: stays((one) => one.urn.endsWith(urn)) ? undefined : provider,
-        protect: isProtected(component) || undefined,
+        protect: isProtected || undefined,
         // `false` would override the app's `removal`, which retains tables.
         retainOnDelete: retainOnDelete || undefined,
       };
     },
   };
+}
+
+/**
+ * For a component whose protection is unknown. It may have it from its parent, or from a transform.
+ *
+ * @param urn the end of the inbox's URN
+ * @throws VisibleError unless the state shows that the inbox has no protection to lose
+ */
+function checkUnprotected(name: string, inbox: string, urn: string): void {
+  const cause = `Todoke cannot see whether ${name} is protected`;
+  const fix = "Set protect to true or false in the third argument of new Todoke.";
+  const deployed = readDeployed();
+  if (!deployed || deployed.some((one) => one.urn.endsWith(urn) && one.isProtected)) {
+    throw new VisibleError(
+      insidesText(`${cause}. The deploy could unprotect ${inbox}, and is refused. ${fix}`),
+    );
+  }
+  warnOfInsides(`${cause}, so the inboxes of its subscribers do not inherit that. ${fix}`);
 }
 
 /**

@@ -17,7 +17,7 @@ const reserved = new Map<string, boolean>();
  * @param resource any resource of the app
  * @throws VisibleError if a function has that name. A later function with it throws too
  */
-export function reserveName(name: string, resource: object): void {
+export function reserveName(name: string, resource: $util.Resource): void {
   if (reserved.has(folder(name))) throw new VisibleError(repeatedNameFault(name));
   const other = declaredBeside(resource).find(
     (one) =>

@@ -2,6 +2,7 @@
 // domain, or neither has one, SST's router serves only one of them, and reports no error.
 import { sharedRouteFault } from "../args/function-names.ts";
 import { VisibleError } from "./checks.ts";
+import { warnOfInsides } from "./insides.ts";
 import { declaredBeside } from "./tree.ts";
 
 /** What SST writes into a router's key-value store. */
@@ -15,6 +16,9 @@ interface Route {
 /** SST adds a dashboard's route late, so two dashboards would not find each other in Pulumi's tree. */
 const dashboards: Route[] = [];
 
+const unreadRoutes = (name: string): string =>
+  `Todoke cannot read the routes on the router of ${name}. Check yourself that no site has the dashboard's address, or the name of its function.`;
+
 /**
  * Refuses a route whose address or name another one on the router already has.
  *
@@ -26,6 +30,7 @@ export function checkRoute(
   { instance, domain = "" }: { instance: sst.aws.Router; domain?: string },
   declared: $util.Output<unknown>,
 ): $util.Output<void> {
+  if (!("_kvStoreArn" in instance)) return $output(warnOfInsides(unreadRoutes(name)));
   const own = { name: `${name}'s dashboard`, store: instance._kvStoreArn };
   const earlier = [...dashboards];
   dashboards.push({ ...own, entry: $interpolate`url,,${domain},` });
@@ -41,6 +46,20 @@ export function checkRoute(
       );
     },
   );
+}
+
+/**
+ * `checkRoute` passes if it finds no route. So this tests the search with the dashboard's own route.
+ *
+ * @param url the dashboard's. SST has declared the route when that is known
+ */
+export function warnOfUnreadRoutes(name: string, router: sst.aws.Router, url: string): void {
+  // A transform has taken the dashboard off the router.
+  if (url.includes(".lambda-url.")) return;
+  const own = routesBeside(router).find((route) => route.name === `${name}Api`);
+  $output({ store: own?.store, entry: own?.entry }).apply(({ store, entry = "" }) => {
+    if (!store || !/^url(,[^,]*){3}$/.test(entry)) warnOfInsides(unreadRoutes(name));
+  });
 }
 
 /** A route with the path "/" always wins. It hides the dashboard, and never the app's own site. */

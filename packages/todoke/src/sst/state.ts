@@ -1,7 +1,8 @@
 // What the stage's previous deploy has created. Neither SST nor Pulumi tells a program that. But SST
 // downloads the stage's state before it runs the configuration, and names the folder in a variable.
-import { existsSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
+import { asObject } from "@todoke/core/base/object";
 
 export interface DeployedResource {
   /** It ends with the types of its parents, its own type, and its name. */
@@ -9,50 +10,87 @@ export interface DeployedResource {
   readonly name: string;
   /** Its provider's name. A default provider has one such as `default_7_20_0`. */
   readonly provider: string | undefined;
+  readonly isProtected: boolean;
   readonly inputs: Readonly<Record<string, unknown>>;
   /** Their URNs. */
   readonly dependencies: readonly string[];
 }
 
 /** @see https://github.com/pulumi/pulumi/blob/master/sdk/go/common/apitype/core.go */
-interface StateFile {
-  readonly checkpoint?: {
-    readonly latest?: {
-      readonly resources?: readonly {
-        urn: string;
-        provider?: string;
-        delete?: boolean;
-        inputs?: Record<string, unknown>;
-        dependencies?: string[];
-      }[];
-    };
-  };
+interface StoredResource {
+  readonly urn: string;
+  readonly provider?: string;
+  readonly protect?: boolean;
+  readonly delete?: boolean;
+  readonly external?: boolean;
+  readonly inputs?: Record<string, unknown>;
+  readonly dependencies?: string[];
 }
 
-let deployed: readonly DeployedResource[] | undefined;
+const deployedByFile = new Map<string, readonly DeployedResource[] | undefined>();
 
 /**
  * It reads the state once, because the running deploy changes it.
  *
- * @returns an empty list for a new stage, and undefined if this SST keeps its state elsewhere
+ * @returns an empty list for a new stage, and undefined if the state is elsewhere or has another form
  */
 export function readDeployed(): readonly DeployedResource[] | undefined {
-  if (deployed) return deployed;
   // SST puts the path after `file://` as it is, so this is no valid URL.
   const folder = process.env.PULUMI_BACKEND_URL?.replace(/^file:\/\//, "") ?? "";
   const file = join(folder, ".pulumi/stacks", $app.name, `${$app.stage}.json`);
-  if (!existsSync(file)) return undefined;
-  const state: StateFile = JSON.parse(readFileSync(file, "utf8"));
-  // An entry with `delete` was replaced, and waits for its removal.
-  deployed = (state.checkpoint?.latest?.resources ?? [])
-    .filter((one) => !one.delete)
-    .map(({ urn, provider, inputs = {}, dependencies = [] }) => ({
-      urn,
-      inputs,
-      dependencies,
-      name: urn.slice(urn.lastIndexOf("::") + 2),
-      // The reference is `URN::ID`.
-      provider: provider?.split("::").at(-2),
-    }));
-  return deployed;
+  if (!deployedByFile.has(file)) {
+    // An entry with `delete` was replaced, and waits for its removal.
+    const current = resourcesIn(readJson(file))?.filter((one) => !one.delete);
+    deployedByFile.set(file, current?.map(toDeployed));
+  }
+  return deployedByFile.get(file);
 }
+
+function readJson(file: string): unknown {
+  try {
+    return JSON.parse(readFileSync(file, "utf8"));
+  } catch {
+    return undefined;
+  }
+}
+
+/** A state of another form must not look like a new stage, or like one without providers. */
+function resourcesIn(state: unknown): StoredResource[] | undefined {
+  const { checkpoint } = asObject(state);
+  if (!(checkpoint instanceof Object)) return undefined;
+  const { resources } = asObject(asObject(checkpoint).latest);
+  if (!Array.isArray(resources)) return namesResource(state) ? undefined : [];
+  if (!resources.every(isStoredResource)) return undefined;
+  const ofAws = resources.filter(({ urn, external }) => !external && /(::|\$)aws:\w+\//.test(urn));
+  return ofAws.length === 0 || ofAws.some(({ provider }) => provider) ? resources : undefined;
+}
+
+/** Pulumi leaves out an empty list. After an interrupted first deploy, there may be only operations. */
+const namesResource = (state: unknown): boolean =>
+  JSON.stringify(state, (key, value) =>
+    key === "pending_operations" ? undefined : value,
+  ).includes("urn:pulumi:");
+
+const isUrn = (value: unknown): boolean =>
+  typeof value === "string" && value.startsWith("urn:pulumi:");
+
+function isStoredResource(value: unknown): value is StoredResource {
+  const { urn, provider } = asObject(value);
+  return isUrn(urn) && (!provider || isUrn(provider));
+}
+
+const toDeployed = ({
+  urn,
+  provider,
+  protect,
+  inputs,
+  dependencies,
+}: StoredResource): DeployedResource => ({
+  urn,
+  name: urn.slice(urn.lastIndexOf("::") + 2),
+  // The reference is `URN::ID`.
+  provider: provider?.split("::").at(-2),
+  isProtected: Boolean(protect),
+  inputs: inputs ?? {},
+  dependencies: dependencies ?? [],
+});

@@ -5,9 +5,11 @@ import type { Table } from "@todoke/core/dynamodb/tables";
 import { createPartTransform, watchForLostDefault } from "../args/part-transform.ts";
 import { keyForSnsFault, queueTypeFault } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
+import { afterGlobalTransforms } from "./global-transforms.ts";
+import { warnOfInsides } from "./insides.ts";
 import type { OptionsOf } from "./part-options.ts";
 import type { Preflight } from "./preflight.ts";
-import { afterGlobalTransforms, inOrder, type Transform } from "./transform.ts";
+import { inOrder, type Transform } from "./transform.ts";
 import { transformLast } from "./tree.ts";
 
 /**
@@ -85,12 +87,13 @@ export function createQueue(
 ): sst.aws.Queue {
   const args: sst.aws.QueueArgs = { ...given };
   const target = asObject(given.dlq).queue;
+  let canCompleteLast = false;
   const first: Transform<aws.sqs.QueueArgs> = (ofSst, { parent }) => {
     ofSst.messageRetentionSeconds = daysToSeconds(limits.queueRetentionDays);
     // SQS's own default, but the provider's is 256 KiB.
     ofSst.maxMessageSize = limits.queueMessageBytes;
     const { fifoQueue, redrivePolicy } = ofSst;
-    transformLast<aws.sqs.QueueArgs>(parent, "aws:sqs/queue:Queue", (queue) => {
+    canCompleteLast = transformLast<aws.sqs.QueueArgs>(parent, "aws:sqs/queue:Queue", (queue) => {
       const keepsType = args.fifo === given.fifo && queue.fifoQueue === fifoQueue;
       const keepsTarget =
         asObject(args.dlq).queue === target && queue.redrivePolicy === redrivePolicy;
@@ -100,8 +103,20 @@ export function createQueue(
       return completeQueue(queue, tags);
     });
   };
-  setTransform(sst.aws.Queue, name, args, "queue", transform, { first, after: encryptByDefault });
-  return new sst.aws.Queue(name, args, withProtection(optionsOf(name)));
+  const after: Transform<aws.sqs.QueueArgs> = (queue) => {
+    encryptByDefault(queue);
+    // The permissions of the sweeper and the API depend on the tags.
+    if (!canCompleteLast) queue.tags = completeQueue(queue, tags).tags;
+  };
+  setTransform(sst.aws.Queue, name, args, "queue", transform, { first, after });
+  const created = new sst.aws.Queue(name, args, withProtection(optionsOf(name)));
+  if (!plans.has(created)) {
+    plans.set(created, { isAsGiven: false, key: undefined });
+    warnOfInsides(
+      'Todoke cannot check or correct its queues after your transforms. Check their type and encryption yourself, and that the queue of each subscriber keeps its "todoke:" tags.',
+    );
+  }
+  return created;
 }
 
 /**

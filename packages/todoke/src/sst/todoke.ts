@@ -35,6 +35,7 @@ import { createChildTransformation } from "./children.ts";
 import { createFunction, createScheduledFunction, transformFunction } from "./create-function.ts";
 import { warnOfRegionWithoutUrls } from "./function-urls.ts";
 import { onLambda, ownCode, ownHandler, ownPage } from "./functions.ts";
+import { skippedTransformFault } from "./global-transforms.ts";
 import { createPartOptions, type PartOptions, warnOfDistantInbox } from "./part-options.ts";
 import {
   apiPermissions,
@@ -50,7 +51,7 @@ import { createPreflight, type Preflight } from "./preflight.ts";
 import { createReader, type QueueFunction } from "./reader.ts";
 import { reserveName } from "./reserved-names.ts";
 import { retriesOf } from "./retries.ts";
-import { checkRoute } from "./routes.ts";
+import { checkRoute, warnOfUnreadRoutes } from "./routes.ts";
 import {
   checkKeyForSns,
   checkQueueTypes,
@@ -58,6 +59,7 @@ import {
   createTable,
   createTopic,
 } from "./storage.ts";
+import { removeDependenciesOfUrn } from "./tree.ts";
 
 export type {
   TodokeAlertsArgs,
@@ -159,7 +161,7 @@ export class Todoke extends $util.ComponentResource {
     const preflight = createPreflight();
     super(Todoke.__pulumiType, name, inputs, preflight.hold({ ...opts, transformations }));
     if (Object.keys(inputs).length > 0) warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
-    Object.assign(this, { urn: withoutDependencies(this.urn) });
+    removeDependenciesOfUrn(this);
     const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
     const component = `${$app.name}/${name}`;
     const child = { parent: this };
@@ -243,6 +245,7 @@ export class Todoke extends $util.ComponentResource {
     const subscribers = consumer.function.arn.apply(() => this.subscriberStorage);
     const api = dashboard ? createApi(dashboard) : undefined;
     const sweeper = createSweeper();
+    preflight.refuse(skippedTransformFault());
 
     this.component = component;
     this.quickRetries = quickRetries;
@@ -390,7 +393,9 @@ export class Todoke extends $util.ComponentResource {
         ownLinks: OWN_LINKS.api,
         permissions: apiPermissions(resources, consumer, subscribers, tables),
       };
-      return createFunction(`${name}Api`, apiArgs, apiOpts, needs);
+      const created = createFunction(`${name}Api`, apiArgs, apiOpts, needs);
+      if (router) created.url.apply((url) => warnOfUnreadRoutes(name, router.instance, url));
+      return created;
     }
 
     function createRouter(): sst.aws.Router {
@@ -548,14 +553,6 @@ export class Todoke extends $util.ComponentResource {
     return reader.function;
   }
 }
-
-/**
- * A link reads the component's URN, and Pulumi then waits for all children of the component. A
- * subscriber is one of them, so it could not link the component, or anything that links it. A
- * function with the link still waits for the resources that the link names.
- */
-const withoutDependencies = (urn: $util.Output<string>): $util.Output<string> =>
-  $output(new Promise<string>((resolve) => urn.apply(resolve)));
 
 const propertiesOf = ({ queue, deadLetterQueue, topic, alarmTopic, nodes, url }: Todoke) => ({
   queue: queue.url,

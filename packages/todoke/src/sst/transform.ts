@@ -14,17 +14,3 @@ export const inOrder = <Args extends object>(
   ...transforms: readonly (Transform<Args> | undefined)[]
 ): ((args: Args, opts: $util.CustomResourceOptions, name: string) => undefined) =>
   applyInOrder(...transforms);
-
-/**
- * Lets `complete` change the arguments of one component, after each `$transform` of the app. SST
- * applies those in place and in the order of their calls, so call this right before the constructor.
- */
-export function afterGlobalTransforms<Args>(
-  component: new (name: string, args: Args) => unknown,
-  args: Args,
-  complete: () => void,
-): void {
-  $transform(component, (given) => {
-    if (given === args) complete();
-  });
-}

@@ -1,13 +1,16 @@
 // What neither SST nor Pulumi offers, such as a list of the declared resources. This uses private fields
-// of Pulumi. If a later Pulumi renames them, the deploy tests fail.
+// of Pulumi. A later Pulumi may change them, so each function checks what it finds.
+import { asObject } from "@todoke/core/base/object";
+import { warnOfInsides } from "./insides.ts";
 
 interface TreeNode {
-  readonly __name?: string;
-  readonly __protect?: boolean;
+  readonly __protect?: unknown;
   readonly __transformations?: $util.ResourceTransformation[];
-  readonly __parentResource?: TreeNode;
-  readonly __childResources?: ReadonlySet<TreeNode>;
+  readonly __parentResource?: $util.Resource;
+  readonly __childResources?: ReadonlySet<$util.Resource>;
 }
+
+const nodeOf = (resource: unknown): TreeNode => asObject(resource);
 
 export interface Declared {
   readonly name: string;
@@ -15,25 +18,35 @@ export interface Declared {
 }
 
 /** Everything that the app has declared so far. @param resource any resource of the app */
-export function declaredBeside(resource: object): Declared[] {
-  const { __parentResource: parent }: TreeNode = resource;
-  return parent ? declaredBeside(parent) : declaredIn(resource);
+export function declaredBeside(resource: $util.Resource): Declared[] {
+  const all = descendantsOf(rootOf(resource));
+  // The root is Pulumi's stack, so a complete list has the resource itself.
+  if (!all.includes(resource)) {
+    warnOfInsides(
+      "Todoke cannot list the app's resources. Check yourself that none of your functions has the name of one of Todoke's, and that no site has the dashboard's address.",
+    );
+  }
+  return all.map((one) => ({ name: $util.resourceName(one), resource: one }));
 }
 
-function declaredIn(resource: TreeNode): Declared[] {
-  const { __name: name = "", __childResources: children = [] } = resource;
-  return [{ name, resource }, ...[...children].flatMap(declaredIn)];
+function rootOf(resource: $util.Resource): $util.Resource {
+  const parent = nodeOf(resource).__parentResource;
+  return parent ? rootOf(parent) : resource;
 }
 
-export function nameOf(resource: object): string | undefined {
-  const { __name }: TreeNode = resource;
-  return __name;
+function descendantsOf(resource: $util.Resource): $util.Resource[] {
+  const children = nodeOf(resource).__childResources;
+  if (!(children instanceof Set)) return [];
+  return [...children].flatMap((child) => [child, ...descendantsOf(child)]);
 }
 
-/** Also if it has that option from its parent, or from a transform. */
-export function isProtected(resource: object): boolean {
-  const { __protect }: TreeNode = resource;
-  return __protect === true;
+/** It is also protected if it has that option from its parent, or from a transform. */
+export function protectionOf(resource: object): "protected" | "unprotected" | "unknown" {
+  // Without the option, the field exists and is undefined.
+  if (!("__protect" in resource)) return "unknown";
+  const { __protect = false } = nodeOf(resource);
+  if (__protect === true) return "protected";
+  return __protect ? "unknown" : "unprotected";
 }
 
 /**
@@ -41,22 +54,45 @@ export function isProtected(resource: object): boolean {
  * The option `transformations` would come before those.
  *
  * @param type such as `aws:sqs/queue:Queue`
+ * @returns false if Pulumi has no place for the change. The caller must warn if `change` is never called
  */
 export function transformLast<Args extends object>(
   parent: object | undefined,
   type: string,
   change: (args: Args) => Args,
-): void {
-  const { __transformations }: TreeNode = parent ?? {};
-  if (!__transformations) throw new Error("Todoke does not work with this version of Pulumi.");
+): boolean {
+  const { __transformations } = nodeOf(parent);
+  if (!Array.isArray(__transformations)) return false;
   __transformations.push((child) =>
     // The type says which arguments it has.
     child.type === type ? { props: change(child.props as Args), opts: child.opts } : undefined,
   );
+  return true;
 }
 
 /** For `sst diff`, which does not know the outputs of new resources */
 export function knownOrEmpty(list: $util.Output<object[]>): $util.Output<object[]> {
-  const isKnown: Promise<boolean> = Reflect.get(list, "isKnown");
+  const isKnown: unknown = Reflect.get(list, "isKnown");
+  // An output answers an unknown name with another output. Taken for false, it would empty the list.
+  if (!(isKnown instanceof Promise)) {
+    warnOfInsides(
+      "Todoke cannot tell which values are known, so sst diff may show its functions as removed. A deploy keeps them.",
+    );
+    return list;
+  }
   return $output(isKnown).apply((known) => (known ? list : $output<object[]>([])));
+}
+
+/**
+ * A link reads the component's URN, and Pulumi then waits for all children of the component. A
+ * subscriber is one of them, so it could not link the component, or anything that links it. A
+ * function with the link still waits for the resources that the link names.
+ */
+export function removeDependenciesOfUrn(component: $util.Resource): void {
+  const urn = $output(new Promise<string>((resolve) => component.urn.apply(resolve)));
+  Reflect.set(component, "urn", urn);
+  if (component.urn === urn) return;
+  warnOfInsides(
+    "The deploy may not finish if a subscriber links its own component, or anything that links it. Remove such a link.",
+  );
 }

@@ -4,6 +4,7 @@
 import { LINK_PREFIX, linkVariables, type Variables } from "@todoke/functions/variables";
 import { isPlain } from "../args/function-args.ts";
 import { VisibleError, warn } from "./checks.ts";
+import { warnOfInsides } from "./insides.ts";
 import { knownOrEmpty } from "./tree.ts";
 
 const LAMBDA_BYTES = 4_096;
@@ -97,10 +98,17 @@ const textsOf = (environment: Environment): Variables =>
 /** It grants no permission. SST takes the type and the name from the end of the URN. */
 function toLink(variable: string, all: Variables): object {
   const { type = "sst.sst.Linkable", ...properties } = JSON.parse(all[variable] ?? "{}");
-  return {
+  const link = {
     urn: `${type}::${variable.slice(LINK_PREFIX.length)}`,
     getSSTLink: () => ({ properties }),
   };
+  sst.Linkable.env([link]).apply((read) => {
+    if (variable in read) return;
+    warnOfInsides(
+      "A function may lack the links that do not fit into Lambda's variables. Send a test event after the deploy.",
+    );
+  });
+  return link;
 }
 
 const sharedBundleFault = (name: string, variable: string): string =>

@@ -1,0 +1,31 @@
+// Applies Todoke's settings after the app's `$transform`, and notices if SST skips that.
+import { insidesText } from "./insides.ts";
+
+/** The arguments for which SST has not called `complete` yet. */
+const incomplete = new Set<unknown>();
+
+/**
+ * Lets `complete` change the arguments of one component, after each `$transform` of the app. SST
+ * applies those in place and in the order of their calls, so call this right before the constructor.
+ */
+export function afterGlobalTransforms<Args>(
+  component: new (name: string, args: Args) => unknown,
+  args: Args,
+  complete: () => void,
+): void {
+  incomplete.add(args);
+  $transform(component, (given) => {
+    if (given !== args) return;
+    incomplete.delete(args);
+    complete();
+  });
+}
+
+/** Ask after the constructors. It covers the components since the last call. */
+export function skippedTransformFault(): string | undefined {
+  if (incomplete.size === 0) return undefined;
+  incomplete.clear();
+  return insidesText(
+    "Its $transform has not applied Todoke's settings. Without them, the deploy could replace a table, a queue or the topic, so it is refused.",
+  );
+}
