@@ -1,3 +1,4 @@
+import { DefinitionFault } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import type { Pool } from "pg";
 import { currentCaller } from "./attempt.ts";
@@ -5,6 +6,7 @@ import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
+import { mistakes } from "./messages.ts";
 import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
 import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
@@ -60,6 +62,7 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   const isSingleClient = "connectionParameters" in client;
   // The Data API, and the driver that comes with Drizzle 1.0. Its bulk writes would not pass the gate.
   const isUnsupported = "send" in client || "bulkInsert" in primary;
+  const isSupported = !isUnsupported && (isPgPool(client) || isSingleClient || isPostgresJs);
   return connect<Tx>(db, {
     transaction(body, isolationLevel) {
       // On a single Client, all transactions would share one session, and so one gate.
@@ -76,7 +79,15 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
       // Each driver returns its rows in one of these two ways.
       return Array.isArray(result) ? result : (asObject(result).rows as unknown[]);
     },
-    gate: gateTransaction,
+    gate(tx, gate) {
+      if (canGate(tx)) return gateTransaction(tx, gate);
+      // On these drivers, apps rely on the gate to stop a COMMIT or a late query.
+      if (isSupported) throw new DefinitionFault(mistakes.unknownInsides("Drizzle"));
+      if (!isUnsupported) currentCaller()?.attempt.warn({ code: "unsupported_driver" });
+      // The gate cannot see this driver's queries, so it must not report that there were none.
+      gate.admit("");
+      return tx;
+    },
     needsOwnCommit: isPostgresJs,
     warning: isSingleClient
       ? { code: "single_client" }
@@ -88,15 +99,16 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   });
 }
 
+/** `session` and its `client` are private fields of Drizzle. */
+function canGate(tx: DrizzleTransaction): boolean {
+  const client = asObject(asObject(asObject(tx).session).client);
+  return !("bulkInsert" in tx) && ("unsafe" in client || "query" in client);
+}
+
 /** All builders of a transaction, also nested and relational ones, use the client of its session. */
 function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction {
   const { session } = asObject(tx);
   const client = asObject(asObject(session).client);
-  if ("bulkInsert" in tx || !("unsafe" in client || "query" in client)) {
-    // The gate cannot see this driver's queries, so it must not report that there were none.
-    gate.admit("");
-    return tx;
-  }
   const gated =
     "unsafe" in client ? gateSql(client, gate, { isLazy: false }) : gateClient(client, gate);
   Object.defineProperty(session, "client", {

@@ -1,9 +1,11 @@
+import { DefinitionFault } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { CompiledQuery, type Kysely, type Transaction } from "kysely";
 import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
+import { mistakes } from "./messages.ts";
 import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
 
 /**
@@ -48,7 +50,11 @@ function databaseOf<Tables>(db: Kysely<Tables>): Database {
         transformQuery: ({ node }) => node,
         transformResult: async ({ result }) => result,
       });
-      gateExecutor(copy.getExecutor(), gate);
+      // Kysely marks this method as private.
+      const executor = asObject(copy.getExecutor?.());
+      if (typeof executor.executeQuery !== "function")
+        throw new DefinitionFault(mistakes.unknownInsides("Kysely"));
+      gateExecutor(executor, gate);
       return watchWrites(copy, gate);
     },
     warning: { code: "pool_not_guarded" },

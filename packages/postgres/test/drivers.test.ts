@@ -97,6 +97,54 @@ test("a client like the Data API's gets a warning, and its SQL errors are no out
   expect([...deliver.warnings]).toEqual(["unsupported_driver"]);
 });
 
+describe("a client whose private fields have changed", () => {
+  const refusal = (library: string) => ({
+    reason: "definition_failed",
+    detail: expect.stringContaining(`cannot see the queries of this ${library}`),
+  });
+
+  /** Its transactions have no `session`. */
+  function addWithDrizzle($client: object) {
+    type Body = (tx: { execute(text: string): PromiseLike<unknown> }) => Promise<void>;
+    const real = drizzle1OnPg({ client: pool });
+    const transaction = (body: Body) =>
+      real.transaction((tx) => body({ execute: (text) => tx.execute(text) }));
+    const db = { $client, transaction };
+    return world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
+  }
+
+  test("Drizzle on a supported driver writes nothing", async () => {
+    expect(await addWithDrizzle(pool)([invoice()])).toMatchObject([refusal("Drizzle")]);
+    expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
+  });
+
+  test("Drizzle on an unknown driver works, with a warning", async () => {
+    const deliver = addWithDrizzle({});
+    expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+    expect([await world.balance(), ...deliver.warnings]).toEqual([1, "unsupported_driver"]);
+  });
+
+  test.each([
+    ["no executor", undefined],
+    ["another executor", () => ({})],
+  ])("Kysely with %s writes nothing", async (_, getExecutor) => {
+    const real = new Kysely<{ balances: { yen: number } }>({
+      dialect: new PostgresDialect({ pool }),
+    });
+    const execute = (body: (tx: object) => Promise<void>) =>
+      real.transaction().execute((tx) => {
+        const copy = Object.assign(tx.withoutPlugins(), { getExecutor });
+        return body(Object.assign(tx, { withPlugin: () => copy }));
+      });
+    const db: typeof real = Object({ transaction: () => ({ execute }) });
+    const deliver = world.consumer(() =>
+      withKysely(db, (tx) => tx.updateTable("balances").set({ yen: 1 }).execute()),
+    );
+    expect(await deliver([invoice()])).toMatchObject([refusal("Kysely")]);
+    expect([await world.balance(), await world.receipts()]).toEqual([0, 0]);
+  });
+});
+
 describe.each(drizzles)("$name", ({ onPg, core }) => {
   test("tx.rollback() is a rule of the app", async () => {
     const db = onPg({ client: pool });
