@@ -4,11 +4,12 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { block, writeInto } from "@todoke/testing/manual";
 import { installPackages, shell, TSC } from "@todoke/testing/shell";
+import pg from "pg/package.json" with { type: "json" };
 
 const VERSION = "8.0.1";
 const PACKAGES = ["postgres", "framework", "family-sql", "target-postgres", "toolchain"]
   .map((name) => `@prisma/orm-${name}@${VERSION}`)
-  .concat("pg@8.23.1", "@types/pg@8.23.1", "zod@4.6.7");
+  .concat(`pg@${pg.version}`, "@types/pg@8.23.1", "zod@4.6.7");
 const folder = join(import.meta.dirname, "../../../.todoke", `prisma-${VERSION}`);
 
 const models = `// use prisma-8

@@ -3,9 +3,10 @@
 import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installPackages, shell, TSC } from "@todoke/testing/shell";
+import pg from "pg/package.json" with { type: "json" };
 
 const VERSION = "7.10.1";
-const PACKAGES = `prisma@${VERSION} @prisma/client@${VERSION} @prisma/adapter-pg@${VERSION}`;
+const PACKAGES = `prisma@${VERSION} @prisma/client@${VERSION} @prisma/adapter-pg@${VERSION} pg@${pg.version}`;
 // Several test files install and generate at the same time, so each worker has its own folder.
 const worker = process.env.VITEST_POOL_ID ?? "0";
 const folder = join(import.meta.dirname, "../../../.todoke", `prisma-${VERSION}-${worker}`);

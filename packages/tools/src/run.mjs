@@ -31,6 +31,7 @@ const commands = {
   "test:all": [["packages/tools/src/tests/command.ts", "--part", "all"]],
   "test:quick": [["packages/tools/src/tests/command.ts", "--part", "quick"]],
   "test:mutations": [["packages/tools/src/mutations/command.ts"]],
+  "test:newest": [["packages/tools/src/newest/command.ts"]],
   format: [["node_modules/@biomejs/biome/bin/biome", "check", "--write"]],
   check: [
     ["node_modules/@biomejs/biome/bin/biome", "check"],

@@ -1,0 +1,62 @@
+// The libraries that `npm run test:newest` raises, and the tests that meet them.
+
+/** A place that sets a version. The pattern matches only that version. */
+type Pin = readonly [file: string, version: RegExp];
+
+export interface Library {
+  /** Its folder in `node_modules`. */
+  readonly name: string;
+  /** Its name in the registry, if `name` is an alias. */
+  readonly aliasOf?: string;
+  /** The first one has the exact version that the other test commands use. */
+  readonly pins: readonly [Pin, ...Pin[]];
+}
+
+const inCatalog = (name: string): Pin => [
+  "pnpm-workspace.yaml",
+  new RegExp(`(?<=^  ${name}: (npm:.+@)?)\\d\\S*`, "m"),
+];
+
+/** The tests install Prisma themselves. */
+const inTest = (file: string): Pin => [
+  `packages/postgres/test/${file}`,
+  /(?<=const VERSION = ")[^"]+/,
+];
+
+export const libraries: readonly Library[] = [
+  { name: "sst", pins: [inCatalog("sst"), ["package.json", /(?<="sst": ")\d[^"]*/]] },
+  { name: "drizzle-orm", pins: [inCatalog("drizzle-orm")] },
+  { name: "drizzle-orm1", aliasOf: "drizzle-orm", pins: [inCatalog("drizzle-orm1")] },
+  { name: "kysely", pins: [inCatalog("kysely")] },
+  { name: "@prisma/client", pins: [inTest("prisma.ts")] },
+  { name: "@prisma/orm-postgres", pins: [inTest("prisma-8.ts")] },
+  { name: "pg", pins: [inCatalog("pg")] },
+  // The manifest has a range, but the lockfile would keep the old version for it.
+  {
+    name: "electrodb",
+    pins: [inCatalog("electrodb"), ["package.json", /(?<="electrodb": ")[^"]+/]],
+  },
+];
+
+/** None of them may need the git history, or install a version that is not pinned above. */
+export const testsOfLibraries: readonly string[] = [
+  // SST
+  "packages/todoke/test/insides.test.ts",
+  "packages/todoke/test/same-as-deploy.test.ts",
+  "packages/todoke/test/sst-dev.test.ts",
+  "packages/todoke/test/wiring.test.ts",
+  // Drizzle, Kysely, Prisma and pg
+  "packages/postgres/test/clients.test.ts",
+  "packages/postgres/test/commits-clients.test.ts",
+  "packages/postgres/test/drivers.test.ts",
+  "packages/postgres/test/prisma-8.test.ts",
+  // ElectroDB
+  "packages/core/src/recording/plan.test.ts",
+  "packages/core/test/consumer/electrodb.test.ts",
+  "packages/core/test/consumer/guards.test.ts",
+  "packages/core/test/consumer/mergeable.test.ts",
+  "packages/core/test/consumer/recipes.test.ts",
+  "packages/core/test/consumer/stored-values.test.ts",
+  "packages/core/test/inbox/entities.test.ts",
+  "packages/todoke/src/try/try-event.test.ts",
+];
