@@ -1,4 +1,3 @@
-import { DefinitionFault } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import type { Pool } from "pg";
 import { currentCaller } from "./attempt.ts";
@@ -6,7 +5,6 @@ import { type SenderDatabase, senderDatabase } from "./commits.ts";
 import { connect } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
-import { mistakes } from "./messages.ts";
 import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
 import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
@@ -62,7 +60,6 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   const isSingleClient = "connectionParameters" in client;
   // The Data API, and the driver that comes with Drizzle 1.0. Its bulk writes would not pass the gate.
   const isUnsupported = "send" in client || "bulkInsert" in primary;
-  const isSupported = !isUnsupported && (isPgPool(client) || isSingleClient || isPostgresJs);
   return connect<Tx>(db, {
     transaction(body, isolationLevel) {
       // On a single Client, all transactions would share one session, and so one gate.
@@ -81,8 +78,7 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
     },
     gate(tx, gate) {
       if (canGate(tx)) return gateTransaction(tx, gate);
-      // On these drivers, apps rely on the gate to stop a COMMIT or a late query.
-      if (isSupported) throw new DefinitionFault(mistakes.unknownInsides("Drizzle"));
+      // Not refused: an app may wrap its transactions, and correct code works without the gate.
       if (!isUnsupported) currentCaller()?.attempt.warn({ code: "unsupported_driver" });
       // The gate cannot see this driver's queries, so it must not report that there were none.
       gate.admit("");

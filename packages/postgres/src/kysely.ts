@@ -53,7 +53,7 @@ function databaseOf<Tables>(db: Kysely<Tables>): Database {
       // Kysely marks this method as private.
       const executor = asObject(copy.getExecutor?.());
       if (typeof executor.executeQuery !== "function")
-        throw new DefinitionFault(mistakes.unknownInsides("Kysely"));
+        throw new DefinitionFault(mistakes.unknownKysely);
       gateExecutor(executor, gate);
       return watchWrites(copy, gate);
     },

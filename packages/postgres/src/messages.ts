@@ -26,7 +26,7 @@ export const mistakes = {
     'Pass { isolationLevel: "serializable" }, or another level, as the third argument of transaction()',
   oldDrizzle: "This version of Drizzle cannot send a plain text. Use drizzle-orm 0.36 or later",
   prisma8: `This is a client of Prisma 8, and todoke/prisma works only with Prisma 7. Use todoke/pg with a Pool. ${PRISMA_8_RECIPE}`,
-  unknownInsides: (library: string): string =>
-    `Todoke cannot see the queries of this ${library}, so a write could run outside its transaction. Nothing was written. Upgrade Todoke or use an earlier ${library}, and redrive this event`,
+  unknownKysely:
+    "Todoke cannot see the queries of this Kysely, so a write could run outside its transaction. Nothing was written. Upgrade Todoke or use an earlier Kysely, and redrive this event",
   noTransactions: `This driver cannot keep a transaction open, so Todoke cannot work with it. ${WORKING_DRIVER}`,
 };

@@ -299,7 +299,7 @@ const postgres = {
     `Drizzle has a single Client, which cannot reconnect. After a lost connection, events wait until Lambda replaces this instance. ${WORKING_DRIVER}`,
   /** For example the RDS Data API. */
   unsupported_driver: () =>
-    `Todoke does not support this driver, and cannot check its queries or limit their time. ${WORKING_DRIVER}`,
+    `Todoke does not support this driver or this version of Drizzle, and cannot check its queries or limit their time. ${WORKING_DRIVER}`,
   /** No event is affected. A later batch tries again. */
   old_notifications_not_deleted: ({ cause }: Parts<"cause">) =>
     `Old rows of todoke_notifications were not deleted. ${cause}`,
