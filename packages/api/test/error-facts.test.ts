@@ -3,11 +3,15 @@ import { order, probing } from "@todoke/testing/domain";
 import { failure, putRetries, putRows, retry } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
+import { readUndeliveredMessages } from "../src/dead-letters/received.ts";
 import { startErasingWorld } from "./erasing-world.ts";
 
 // A failure without `facts` is stored as version 0.6 stores it.
 
 const world = useWorld(startErasingWorld);
+
+const OLD_CRASH =
+  "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines";
 
 const groups = async () => (await world.get("/dead-letters/groups", "viewer")).items;
 async function causeOf(code: string) {
@@ -54,10 +58,8 @@ describe("a retry row", () => {
   });
 
   test("of a crash in 0.6 is a crash", async () => {
-    const error =
-      "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines";
-    await save(error);
-    expect(await listed()).toMatchObject({ error, error_case: "crashed" });
+    await save(OLD_CRASH);
+    expect(await listed()).toMatchObject({ error: OLD_CRASH, error_case: "crashed" });
   });
 
   test("hides a class that can be a name, and loses it with its error", async () => {
@@ -111,7 +113,26 @@ describe("a dead letter", () => {
       { id: "1dd2063268e13ac9", count: 2, error: "write() failed: TypeError" },
     ]);
     await store({ reason, detail: "Ito broke it", facts: { ...facts, case: "may_be_committed" } });
-    expect(await groups()).toMatchObject([{ count: 2 }, { error_case: "may_be_committed" }]);
+    const detail =
+      "An earlier delivery has probably committed its rows in Postgres, so do not discard it. Decide inside transaction(), then redrive. write() failed: TypeError: Sato (at src/a.ts:7)";
+    await store({ reason, detail });
+    expect(await groups()).toContainEqual(
+      expect.objectContaining({ id: "23fa6af993d255a4", count: 2, error_case: "may_be_committed" }),
+    );
+  });
+
+  test("of a subscriber that crashed says so, and joins the group of 0.6", async () => {
+    const queueArn = "arn:aws:sqs:ap-northeast-1:000000000000:Mailer";
+    const crash = (message_id: string, error: string) =>
+      retry("O-1", { message_id, error, reason: "handler_failed" }, { reader: { queueArn } });
+    const today = { ...crash("today", "It is gone"), facts: { case: "crashed" } } as const;
+    await putRetries(world.direct, [today, crash("old", OLD_CRASH)]);
+    const Attributes = { DeadLetterQueueSourceArn: queueArn };
+    const moved = ["today", "old"].map((MessageId) => ({ MessageId, Body: "{}", Attributes }));
+    const read = await readUndeliveredMessages(moved, [], world.context);
+    await store(...read.map((one) => one.failure));
+    const { items } = await world.get("/dead-letters/groups?kind=undelivered", "viewer");
+    expect(items).toMatchObject([{ id: "87647621f3e3db70", count: 2, error_case: "crashed" }]);
   });
 
   test("leaves none of its own facts in the counter when it is erased", async () => {

@@ -1,5 +1,5 @@
 import type { Message } from "@aws-sdk/client-sqs";
-import { errorCases, factsOfThrown } from "@todoke/core/base/error-facts";
+import { type ErrorFacts, errorCases, factsOfThrown } from "@todoke/core/base/error-facts";
 import { parseJson } from "@todoke/core/base/json";
 import type { KnownReason, UndeliveredReason } from "@todoke/core/base/reasons";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
@@ -12,11 +12,13 @@ import {
   toQueueAttributes,
 } from "@todoke/core/messages/attributes";
 import { RESENT_ATTRIBUTE } from "@todoke/core/messages/resent";
+import type { RetryColumns } from "@todoke/core/ops/columns";
 import { kinds, type OpsRow } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
+import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import { retryRow } from "@todoke/core/retrying/rows";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
+import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
@@ -219,7 +221,8 @@ export async function readUndeliveredMessages(
       eventType: notification?.eventType,
       at: arrivalOf(message, isMoved, context),
     };
-    const facts = factsOfThrown(failure.detail ?? "");
+    const errorCase = failure.detail === attempt?.error ? attempt?.errorCase : undefined;
+    const facts = errorCase ? { case: errorCase } : factsOfThrown(failure.detail ?? "");
     return { message, failure: { ...failure, facts }, isCopy, isMoved, retryRow: attempt?.row };
   });
 }
@@ -228,6 +231,7 @@ interface LastAttempt {
   readonly row: OpsRow;
   readonly queueArn: string | undefined;
   readonly error: string | undefined;
+  readonly errorCase: ErrorFacts["case"];
 }
 
 /** SQS keeps the id when it moves a message, so the subscriber's retry row has its last error. */
@@ -253,8 +257,11 @@ async function readLastAttempts(
   const attempts = new Map<Message, LastAttempt>();
   for (const { message, queueArn, row } of places) {
     const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
-    const error = item?.error?.S ?? attempts.get(message)?.error;
-    if (item) attempts.set(message, { row, queueArn: queueArn ?? item.queue_arn?.S, error });
+    if (item === undefined) continue;
+    const error = item.error?.S ?? attempts.get(message)?.error;
+    const { error_facts } = readOpsItem<Pick<RetryColumns, "error" | "error_facts">>(row, item);
+    const errorCase = readFacts({ reason: "handler_failed", error_facts }, error).case;
+    attempts.set(message, { row, queueArn: queueArn ?? item.queue_arn?.S, error, errorCase });
   }
   return attempts;
 }

@@ -155,8 +155,10 @@ export const redacted = ({ reason, detail, quoted = [] }: Quoting, run: Run): Re
  */
 export function refuseAfter(error: unknown, run: Run): RefusedEvent {
   const text = describe(error, run);
-  const detail = `${run.step} failed: ${adviceFor(error)}${text}`;
-  const facts = factsOfThrown(text, run.step);
+  const advice = adviceFor(error);
+  const detail = `${run.step} failed: ${advice}${text}`;
+  // The text of NotYet has no class. Without one, the group is that of the text, and shows the advice.
+  const facts = advice ? { function: run.step } : factsOfThrown(text, run.step);
   return { ...refuse(reasonOf(error), detail, run), facts, thrown: { error } };
 }
 

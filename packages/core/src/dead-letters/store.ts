@@ -4,7 +4,7 @@ import { isoTime, type TimeLeft } from "../base/time.ts";
 import { eventIdWarning } from "../definition/event-id.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
-import { readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
+import { OLD_CRASHED, readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
 import { packMessage, searchColumns } from "./items.ts";
 import {
   closed,
@@ -149,7 +149,8 @@ function failureColumns(failure: FailedMessage) {
   const detail = failure.detail && printable(failure.detail, 2_000);
   const error = detail && normalizeError(reason, detail);
   const error_facts = toStoredFacts(failure.facts, detail);
-  const cause = placeOfError(reason, readFacts({ reason, error_facts }, detail)) ?? error;
+  const facts = readFacts({ reason, error_facts }, detail);
+  const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   return {
     group: sha256Hex(JSON.stringify([kind, event_type, subscriber, reason, cause])).slice(0, 16),
     reason,

@@ -5,6 +5,7 @@ import { adviceReasons, thrownReasons } from "../base/reasons.ts";
 import { lineFault, printable, utf8Bytes } from "../base/text.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { unwrap } from "../messages/message.ts";
+import { OLD_MAY_BE_COMMITTED } from "../upgrades/stored-errors.ts";
 
 // The texts by which dead letters are grouped and found.
 
@@ -20,7 +21,7 @@ export function placeOfError(reason: string, facts: ErrorFacts): string | undefi
   if (!thrownReasons.includes(reason) || !name || !facts.location) return undefined;
   const thrower = facts.function ? `${facts.function} failed: ${name}` : name;
   // These must not be discarded, so they get a group of their own.
-  const warning = facts.case === "may_be_committed" ? "May be committed. " : "";
+  const warning = facts.case === "may_be_committed" ? OLD_MAY_BE_COMMITTED : "";
   return `${warning}${thrower} (at ${facts.location})`;
 }
 

@@ -26,12 +26,16 @@ export function readFacts(
   return text_hash === hashOf(text) ? facts : factsOfOldText(row.reason, text);
 }
 
-const CRASHED =
+// The ids of stored groups are hashes of these two texts, so today's rows are grouped by them too.
+export const OLD_MAY_BE_COMMITTED =
+  "An earlier delivery has probably committed its rows in Postgres, so do not discard it. Decide inside transaction(), then redrive. ";
+export const OLD_CRASHED =
   "ProcessEndedError: The function crashed or timed out during the last attempt. Read its last log lines";
+
 const FUNCTION = /^(An earlier delivery [^:]* redrive\. )?([\w ]+\(\)) (?:failed|threw):? ?/;
 
 function factsOfOldText(reason: string, text: string): ErrorFacts {
-  if (text === CRASHED) return { case: "crashed" };
+  if (text === OLD_CRASHED) return { case: "crashed" };
   if (text.startsWith("SNS subscription is not confirmed"))
     return { case: "unconfirmed_subscription" };
   if (reason === "unknown_type")

@@ -272,6 +272,8 @@ describe("RetryAfter", () => {
     expect(await deadLetters()).toMatchObject([
       { reason: "definition_failed", detail: expect.stringMatching(detail) },
     ]);
+    // With a class, its group would be that of the throw, and would not show the advice.
+    expect((await deadLetters())[0]).not.toHaveProperty("error_facts.class");
     expect(changes).toEqual([]);
   });
 
