@@ -21,11 +21,12 @@ export function afterGlobalTransforms<Args>(
   });
 }
 
-/** Ask after the constructors. It covers the components since the last call. */
-export function skippedTransformFault(): string | undefined {
-  if (incomplete.size === 0) return undefined;
+/** Call it before the constructors. @returns a function that gives the fault after them, if there is one */
+export function watchGlobalTransforms(): () => string | undefined {
+  // A `$transform` of the app may have thrown in an earlier component.
   incomplete.clear();
-  return insidesText(
+  const fault = insidesText(
     "Its $transform has not applied Todoke's settings. Without them, the deploy could replace a table, a queue or the topic, so it is refused.",
   );
+  return () => (incomplete.size > 0 ? fault : undefined);
 }

@@ -35,7 +35,7 @@ import { createChildTransformation } from "./children.ts";
 import { createFunction, createScheduledFunction, transformFunction } from "./create-function.ts";
 import { warnOfRegionWithoutUrls } from "./function-urls.ts";
 import { onLambda, ownCode, ownHandler, ownPage } from "./functions.ts";
-import { skippedTransformFault } from "./global-transforms.ts";
+import { watchGlobalTransforms } from "./global-transforms.ts";
 import { createPartOptions, type PartOptions, warnOfDistantInbox } from "./part-options.ts";
 import {
   apiPermissions,
@@ -162,6 +162,7 @@ export class Todoke extends $util.ComponentResource {
     super(Todoke.__pulumiType, name, inputs, preflight.hold({ ...opts, transformations }));
     if (Object.keys(inputs).length > 0) warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
     removeDependenciesOfUrn(this);
+    const skippedTransformFault = watchGlobalTransforms();
     const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
     const component = `${$app.name}/${name}`;
     const child = { parent: this };
