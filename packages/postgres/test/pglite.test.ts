@@ -2,6 +2,7 @@
 // file on PGlite, and the part `postgres` runs the clients' other tests on a server.
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { clients } from "./clients.ts";
+import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
 import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
 
 let world: SqlWorld;
@@ -22,4 +23,18 @@ test.each(clients)("$name commits once, and continues after an SQL error", async
   expect(summary(outcomes)).toEqual(["sent", "write_refused", "sent"]);
   expect(summary(await deliver([first, last]))).toEqual(["skipped", "skipped"]);
   expect(await world.balance()).toBe(200);
+});
+
+test.each(clients)("$name sends with a commit, and not with a rollback", async ({ open }) => {
+  const client = await open(world.relay.url);
+  onTestFinished(client.end);
+  const { send, deliver } = createQueue(world);
+  await client.begin((tx) => send(tx, invoice()));
+  await rolledBack(
+    client.begin(async (tx) => {
+      await send(tx, invoice());
+      throw ROLL_BACK;
+    }),
+  );
+  expect((await deliver(client.database)).summary).toEqual(["sent", "rolled-back"]);
 });

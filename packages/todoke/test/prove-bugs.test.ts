@@ -52,6 +52,9 @@ test.for([
   expect(namesWith("held", report), said).toEqual(
     expect.arrayContaining([...holds, "sst remove deletes the stage"]),
   );
+  // Only that bug changes the order, and only in the subscriber.
+  if (bugs.includes(overtaking))
+    expect(report).toMatch(/^failed +isolation +handled out of order/m);
   // The removal deletes the logs, so the report must have their errors.
   expect(report).toMatch(/^Log of StandardConsumer:\n {2}\{"level":"(WARN|ERROR)"/m);
   expect(report).not.toContain("Not read");
