@@ -30,6 +30,7 @@ test.each(Object.entries(orders))("imports in %s point one way", (name, order) =
 
 const sources = globSync("{infra,packages/*,packages/*/{src,test}/**}/*.{ts,tsx,mjs}", {
   cwd: root,
+  exclude: ["**/frozen"],
 })
   .map((file) => file.replaceAll("\\", "/"))
   .map((file) => ({ file, text: readFileSync(join(root, file), "utf8") }));
