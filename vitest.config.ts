@@ -29,7 +29,7 @@ export const links = {
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const order = [
-      /todoke\/test\/(install-|prove|start)|postgres\/test\/clients/,
+      /todoke\/test\/(install-|prove|start|released\/.*programs)|postgres\/test\/clients/,
       /dashboard\/test\//,
       // These wait for SST's components, which are installed meanwhile.
       /todoke\/test\//,
@@ -58,6 +58,17 @@ export const real = {
   // Only for a test that hangs. The longest takes two minutes, and five beside other work.
   testTimeout: 600_000,
   hookTimeout: 600_000,
+};
+
+export const deploy = {
+  ...real,
+  name: "deploy",
+  // One deploy can take a minute when all workers are busy, and a test may make several.
+  testTimeout: 900_000,
+  hookTimeout: 900_000,
+  include: ["packages/todoke/test/*.test.ts", "packages/todoke/test/released/*/*.test.ts"],
+  globalSetup: ["packages/todoke/test/setup.ts"],
+  ...shared,
 };
 
 export default defineConfig({
@@ -101,18 +112,7 @@ export default defineConfig({
           ...shared,
         },
       },
-      {
-        test: {
-          ...real,
-          name: "deploy",
-          // One deploy can take a minute when all workers are busy, and a test may make several.
-          testTimeout: 900_000,
-          hookTimeout: 900_000,
-          include: ["packages/todoke/test/*.test.ts"],
-          globalSetup: ["packages/todoke/test/setup.ts"],
-          ...shared,
-        },
-      },
+      { test: deploy },
     ],
   },
 });

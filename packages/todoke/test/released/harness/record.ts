@@ -1,0 +1,100 @@
+// Writes the files that a new release freezes. They go to `.todoke/frozen`, so no frozen file changes.
+import { globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { DatabaseSync } from "node:sqlite";
+import { WARNING_TEXTS } from "@todoke/core/diagnostics/warning-table";
+import { root } from "@todoke/testing/root";
+import { shell } from "@todoke/testing/shell";
+import { expect } from "vitest";
+import { type App, expectStatus } from "./app.ts";
+import type { Fields, Json } from "./frozen.ts";
+import type { SystemProcess } from "./process.ts";
+import type { System } from "./system.ts";
+
+function outputOf({ release }: App, name: string): string {
+  const folder = join(root, ".todoke/frozen", release);
+  mkdirSync(folder, { recursive: true });
+  return join(folder, name);
+}
+
+/** @param depth at which a value gets one line */
+export function recordJson(app: App, name: string, whole: Fields, depth: number): void {
+  function format(value: Json, indent: string): string {
+    const hasFields = value?.constructor === Object && Object.keys(value).length > 0;
+    if (!hasFields || indent.length === depth) return JSON.stringify(value);
+    const lines = Object.keys(value).map(
+      (key) => `${indent} ${JSON.stringify(key)}: ${format(value[key], `${indent} `)}`,
+    );
+    return `{\n${lines.join(",\n")}\n${indent}}`;
+  }
+  writeFileSync(outputOf(app, name), `${format(JSON.parse(JSON.stringify(whole)), "")}\n`);
+}
+
+/** Without the descriptions, because wording is not frozen. */
+export async function recordOpenapi({ app, address }: SystemProcess): Promise<void> {
+  const text = await (await fetch(`${address()}/api/openapi.json`)).text();
+  const { openapi, paths, components } = JSON.parse(text, (name, value) =>
+    ["description", "summary"].includes(name) && typeof value === "string" ? undefined : value,
+  );
+  recordJson(app, "openapi.json", { openapi, paths, components }, 3);
+}
+
+export function recordWarningCodes(app: App): void {
+  writeFileSync(outputOf(app, "warning-codes.txt"), `${Object.keys(WARNING_TEXTS).join("\n")}\n`);
+}
+
+/** @param schema creates the app's own tables */
+export async function recordPostgres(
+  { app, query }: System,
+  schema: string,
+  tables: readonly string[],
+): Promise<void> {
+  const literal = (value: unknown) =>
+    value === null ? "null" : `'${String(value).replaceAll("'", "''")}'`;
+  const statements = [expectStatus(0, await app.todoke(["sql"])), schema];
+  for (const table of tables) {
+    const rows = await query(`select to_json(one) as found from ${table} one`);
+    expect(rows, table).not.toEqual([]);
+    for (const { found } of rows) {
+      const values = Object.values(found).map(literal).join(", ");
+      statements.push(
+        `insert into ${table} (${Object.keys(found).join(", ")}) values (${values});`,
+      );
+    }
+  }
+  writeFileSync(outputOf(app, "postgres.sql"), `${statements.join("\n")}\n`);
+}
+
+/** Each start makes these again, or they name this machine. PGlite's folder is too large. */
+const LEFT_OUT = [
+  "bundles",
+  "functions.log",
+  "environment.json",
+  "local.env",
+  "database.json",
+  "sources.json",
+  "aws-config",
+  "engine",
+  "lock",
+  "pglite",
+];
+
+/** Stops the system, and packs its state folder. @param expected what the API has shown of it */
+export async function recordState({ app, stop }: System, expected: Fields): Promise<void> {
+  expect(await stop()).toBe(0);
+  const madeAt = new Date();
+  const stoppedAt = new Date(madeAt.getTime() + Number(app.read("state/clock")));
+  recordJson(app, "expected.json", { madeAt, stoppedAt, ...expected }, 3);
+  for (const name of LEFT_OUT) rmSync(app.path("state", name), { recursive: true, force: true });
+  for (const file of globSync(app.path("state/**/*.db"))) {
+    const database = new DatabaseSync(file);
+    database.exec("vacuum");
+    database.close();
+  }
+  const withPaths = readdirSync(app.path("state"), { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => join(parentPath, name))
+    .filter((file) => [app.folder, root].some((path) => readFileSync(file).includes(path)));
+  expect(withPaths, "files that name a folder of this machine").toEqual([]);
+  await shell(app.folder, `tar czf "${outputOf(app, "state.tar.gz")}" --owner=0 --group=0 state`);
+}
