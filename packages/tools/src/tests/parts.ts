@@ -113,6 +113,10 @@ export const parts = {
     content: "installs of the package, `sst deploy`, `sst dev`, `npx todoke` and `npm run prove`",
     files: ["todoke/test/**"],
   },
+  released: {
+    content: "the programs and data of released versions",
+    files: ["todoke/test/released/**"],
+  },
 } satisfies Record<string, Part>;
 
 export type PartName = keyof typeof parts;
@@ -125,9 +129,9 @@ export const defaultParts: readonly PartName[] = ["quick", "system"];
 
 export const partOf = (name: PartName): Part => parts[name];
 
-/** All test files, by their path from the root. */
+/** All test files, by their path from the root. A frozen app runs its own tests. */
 export const testFiles = (): string[] =>
-  globSync("packages/*/{src,test}/**/*.test.*", { cwd: root })
+  globSync("packages/*/{src,test}/**/*.test.*", { cwd: root, exclude: ["**/frozen"] })
     .map((file) => file.replaceAll("\\", "/"))
     .sort();
 
