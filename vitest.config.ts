@@ -30,6 +30,9 @@ class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const order = [
       /todoke\/test\/(install-|prove|start|released\/.*programs)|postgres\/test\/clients/,
+      /todoke\/test\/(wiring|procedures|upgrade|settings|oldest-sst)/,
+      /dashboard\/test\/(dead-letters|page|pipeline|polling|send-again|waiting)/,
+      /merg(ing|ed-total)\.test|subscriber-model|system\/progress|functions\/test\/(alerts|changes)/,
       /dashboard\/test\//,
       // These wait for SST's components, which are installed meanwhile.
       /todoke\/test\//,

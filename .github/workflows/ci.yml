@@ -34,6 +34,8 @@ jobs:
         with:
           # A test builds an earlier release from the history.
           fetch-depth: 0
+      # The folder belongs to the runner's user, and git runs as root.
+      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - run: .ci/run ${{ matrix.part }}
 
   # One result for a branch rule to require. GitHub counts a skipped job as passed, so it always runs.

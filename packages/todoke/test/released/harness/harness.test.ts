@@ -10,6 +10,16 @@ test("the packed file has no file of these tests", async () => {
   expect(listed).not.toMatch(/\/(released|frozen)\//);
 });
 
+// The apps get their libraries by links, so no package manager would report a narrower range.
+test("the package accepts each library that 0.6 accepts, and requires only SST", async () => {
+  const manifest = await shell(root, `tar xzOf "${await packedFile()}" package/package.json`);
+  const { peerDependencies, peerDependenciesMeta } = JSON.parse(manifest);
+  const { sst, ...others } = peerDependencies;
+  expect(sst.split(" || ")).toContain("^4.2.0");
+  for (const [name, range] of Object.entries(others))
+    expect([range, peerDependenciesMeta[name]], name).toEqual(["*", { optional: true }]);
+});
+
 test.each([
   [{ a: { b: 2 } }, { a: { b: 1 } }],
   [{}, { a: null }],

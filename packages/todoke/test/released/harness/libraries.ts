@@ -1,4 +1,4 @@
-import { globSync, mkdirSync, rmSync, symlinkSync } from "node:fs";
+import { globSync, mkdirSync, readFileSync, rmSync, symlinkSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { root } from "@todoke/testing/root";
 import { installPackages } from "@todoke/testing/shell";
@@ -7,7 +7,7 @@ import { frozenJson } from "./frozen.ts";
 
 /**
  * Installs today's package, and the libraries of a release's app. For an exact version, the app gets
- * that version. For a range, it gets this repository's.
+ * that version. For a range, it gets this repository's, unless that has another major version.
  */
 export async function installLibraries(folder: string, release: string): Promise<void> {
   const { dependencies, devDependencies } = frozenJson(release, "app/package.json");
@@ -18,13 +18,18 @@ export async function installLibraries(folder: string, release: string): Promise
     folder,
     Object.keys(libraries).filter((name) => !isExact(name)),
   );
-  for (const name of Object.keys(libraries).filter(isExact)) {
+  for (const name of Object.keys(libraries)) {
     const link = join(folder, "node_modules", name);
+    if (!isExact(name) && majorOf(versionIn(link)) === majorOf(libraries[name])) continue;
     rmSync(link, { force: true });
     mkdirSync(dirname(link), { recursive: true });
     symlinkSync(await findLibrary(folder, name, libraries[name]), link);
   }
 }
+
+const majorOf = (version: string) => /\d+/.exec(version)?.[0];
+const versionIn = (folder: string): string =>
+  JSON.parse(readFileSync(join(folder, "package.json"), "utf8")).version;
 
 /** @returns the folder of this version. It is downloaded only if this repository does not have it. */
 export async function findLibrary(app: string, name: string, version: string): Promise<string> {
