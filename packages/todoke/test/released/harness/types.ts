@@ -7,7 +7,12 @@ import { findLibrary } from "./libraries.ts";
 /** Compiles the app with its own version of TypeScript. */
 export async function typeErrors(app: App): Promise<string[]> {
   const { typescript } = frozenJson(app.release, "app/package.json").devDependencies;
-  return compile(app, await findLibrary(app.folder, "typescript", typescript), "-p", "tsconfig.json");
+  return compile(
+    app,
+    await findLibrary(app.folder, "typescript", typescript),
+    "-p",
+    "tsconfig.json",
+  );
 }
 
 /** With this repository's compiler, which reads SST's sources much faster. It needs an account. */
