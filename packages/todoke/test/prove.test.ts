@@ -191,6 +191,8 @@ test("after SIGKILL, the next run prints a command that removes the stage", slow
   expect(refused.said).toContain("is in the account 000000000000, and these credentials are for 1");
   expect(refused.status).toBe(2);
 
+  // The user signs in again. The SDK rewrites its token in place, so the kill can leave that file empty.
+  rehearsal.signIn.ways["aws login"]();
   const newShell = { ...login, AWS_PROFILE: undefined, AWS_REGION: undefined };
   const { status, said } = await rehearsal.run(removal, newShell).ended;
   expect(status, said).toBe(0);
