@@ -26,6 +26,13 @@ const overtaking = {
   wrong: "if (false)",
 };
 
+/** No bug here concerns steady follow-ups. prove.test.ts sends all of them. */
+const fewOrders = {
+  file: "prove/src/scenario.ts",
+  right: "MOST_STEADY_SECONDS = 180",
+  wrong: "MOST_STEADY_SECONDS = 5",
+};
+
 // A rehearsal takes minutes, so two bugs that break different guarantees share one.
 test.for([
   {
@@ -43,7 +50,7 @@ test.for([
   },
 ])("$title", { timeout: 1_500_000 }, async ({ bugs, fails, holds }) => {
   using changes = new DisposableStack();
-  for (const { file, right, wrong } of bugs)
+  for (const { file, right, wrong } of [...bugs, fewOrders])
     changes.use(withChange(clone, `packages/${file}`, right, wrong));
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run("npm run prove -- --yes").ended;
