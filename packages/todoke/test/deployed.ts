@@ -136,7 +136,8 @@ export async function runDeployed(
     if (caller.endsWith("Api") && !existsSync(page)) {
       symlinkSync(join(app, "node_modules/todoke/page"), page);
     }
-    return [caller, createPool({ size: 2, create, onProblem })] as const;
+    // Lambda keeps an idle environment for minutes.
+    return [caller, createPool({ size: 2, staysWarm: true, create, onProblem })] as const;
   }
 
   function startMapping(mapping: Resource) {
