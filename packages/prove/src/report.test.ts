@@ -280,6 +280,16 @@ test.for<[string, (run: Open) => unknown]>([
   expect(namesWith("failed", evidence)).toContain(name);
 });
 
+test("a doubled write is not reported as a loss, and a lost notification not as a doubled write", () => {
+  const [doubled, lost] = [calmRun(), calmRun()];
+  written(doubled).n = 2;
+  withoutCopies(lost);
+  const before = namesWith("failed", calmRun());
+  const added = (run: Open) => namesWith("failed", run).filter((name) => !before.includes(name));
+  expect(added(doubled)).toEqual(["one effect"]);
+  expect(added(lost)).toEqual(["no loss", "sent means acknowledged"]);
+});
+
 /** Each fault has happened, and each event that threw was delivered again after two seconds. */
 function struckRun(): Open {
   const run = calmRun();

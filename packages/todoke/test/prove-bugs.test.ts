@@ -26,42 +26,21 @@ const overtaking = {
   wrong: "if (false)",
 };
 
-/** No bug here concerns steady follow-ups. prove.test.ts sends all of them. */
-const fewOrders = {
-  file: "prove/src/scenario.ts",
-  right: "MOST_STEADY_SECONDS = 180",
-  wrong: "MOST_STEADY_SECONDS = 5",
-};
-
-// A rehearsal takes minutes, so two bugs that break different guarantees share one.
-test.for([
-  {
-    title: "the inbox row and the receipt are written without their condition",
-    bugs: [withoutCondition],
-    fails: ["one effect"],
-    holds: ["atomic", "no loss", "no ghosts", "sent means acknowledged"],
-  },
-  {
-    title:
-      "a publish without an answer counts as sent, and a subscriber passes a failure in its group",
-    bugs: [silenceAsAnswer, overtaking],
-    fails: ["no loss", "sent means acknowledged", "isolation"],
-    holds: ["one effect", "atomic", "no ghosts"],
-  },
-])("$title", { timeout: 1_500_000 }, async ({ bugs, fails, holds }) => {
+// A rehearsal takes minutes, so the bugs share one. Each breaks other guarantees.
+test("three planted bugs fail their guarantees, and the others hold", {
+  timeout: 1_500_000,
+}, async () => {
+  const fails = ["one effect", "no loss", "sent means acknowledged", "isolation"];
+  const holds = ["atomic", "no ghosts", "sst remove deletes the stage"];
   using changes = new DisposableStack();
-  for (const { file, right, wrong } of [...bugs, fewOrders])
+  for (const { file, right, wrong } of [withoutCondition, silenceAsAnswer, overtaking])
     changes.use(withChange(clone, `packages/${file}`, right, wrong));
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run("npm run prove -- --yes").ended;
   console.log(report.match(/^failed .+/gm)?.join("\n"));
   expect(namesWith("failed", report), said).toEqual(expect.arrayContaining(fails));
-  expect(namesWith("held", report), said).toEqual(
-    expect.arrayContaining([...holds, "sst remove deletes the stage"]),
-  );
-  // Only that bug changes the order, and only in the subscriber.
-  if (bugs.includes(overtaking))
-    expect(report).toMatch(/^failed +isolation +handled out of order/m);
+  expect(namesWith("held", report), said).toEqual(expect.arrayContaining(holds));
+  expect(report).toMatch(/^failed +isolation +handled out of order/m);
   // The removal deletes the logs, so the report must have their errors.
   expect(report).toMatch(/^Log of StandardConsumer:\n {2}\{"level":"(WARN|ERROR)"/m);
   expect(report).not.toContain("Not read");
