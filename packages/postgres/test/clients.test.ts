@@ -5,6 +5,7 @@ import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import { Client as PgClient } from "pg";
 import { afterAll, beforeAll, beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { type Client, clients, openPrisma, type Query } from "./clients.ts";
+import { checkPrismaTypes } from "./prisma.ts";
 import {
   type Invoice,
   invoice,
@@ -409,6 +410,10 @@ for (const isPooled of [false, true]) {
     });
   });
 }
+
+test("Prisma: tx has the types of the generated client", async () => {
+  expect(await checkPrismaTypes()).toBe("");
+});
 
 test("Prisma: guardPool refuses an extension that writes outside the transaction", async () => {
   const client = await openPrisma(world.postgres.url, true, 2);

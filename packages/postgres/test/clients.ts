@@ -217,11 +217,8 @@ interface PrismaClient extends Client {
   addNested(): SqlTransaction;
 }
 
-let prismaModule: Promise<string> | undefined;
-
 export async function openPrisma(url: string, isGuarded: boolean, max = 1): Promise<PrismaClient> {
-  prismaModule ??= installPrisma();
-  return (await import(await prismaModule)).open({ connectionString: url, max }, isGuarded);
+  return (await import(await installPrisma())).open({ connectionString: url, max }, isGuarded);
 }
 
 interface ClientKind {

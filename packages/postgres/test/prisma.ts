@@ -1,15 +1,13 @@
 // Prisma's client must be generated, and its packages are larger than all other dependencies
 // together. So they are installed only when this test runs, and then kept.
-import { existsSync, writeFileSync } from "node:fs";
+import { hash, randomUUID } from "node:crypto";
+import { existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { installPackages, shell, TSC } from "@todoke/testing/shell";
 import pg from "pg/package.json" with { type: "json" };
 
 const VERSION = "7.10.1";
 const PACKAGES = `prisma@${VERSION} @prisma/client@${VERSION} @prisma/adapter-pg@${VERSION} pg@${pg.version}`;
-// Several test files install and generate at the same time, so each worker has its own folder.
-const worker = process.env.VITEST_POOL_ID ?? "0";
-const folder = join(import.meta.dirname, "../../../.todoke", `prisma-${VERSION}-${worker}`);
 
 const schema = `generator client {
   provider            = "prisma-client"
@@ -73,8 +71,32 @@ export function open(config: PoolConfig, isGuarded: boolean) {
 }
 `;
 
-/** @returns a module that exports `open`, after checking its types */
+const id = hash("sha256", PACKAGES + schema + client).slice(0, 8);
+const shared = join(import.meta.dirname, "../../../.todoke", `prisma-${VERSION}-${id}`);
+
+/** @returns a module that exports `open` */
 export async function installPrisma(): Promise<string> {
+  const module = join(shared, "client.ts");
+  if (existsSync(module)) return module;
+  const own = `${shared}-${randomUUID()}`;
+  try {
+    await generateIn(own);
+    renameSync(own, shared);
+  } catch (error) {
+    rmSync(own, { recursive: true, force: true });
+    // Another test file may have been faster.
+    if (!existsSync(module)) throw error;
+  }
+  return module;
+}
+
+/** @throws Error with the compiler's messages */
+export async function checkPrismaTypes(): Promise<string> {
+  await installPrisma();
+  return shell(shared, TSC);
+}
+
+async function generateIn(folder: string): Promise<void> {
   // Generating needs no schema engine. With this variable set, Prisma does not download one.
   const env = {
     ...process.env,
@@ -82,10 +104,9 @@ export async function installPrisma(): Promise<string> {
     PRISMA_SCHEMA_ENGINE_BINARY: process.execPath,
   };
   const tsconfig = { extends: "../../tsconfig.json", include: ["client.ts"] };
-  if (!existsSync(join(folder, "generated"))) await installPackages(folder, PACKAGES);
+  await installPackages(folder, PACKAGES);
   writeFileSync(join(folder, "schema.prisma"), schema);
   writeFileSync(join(folder, "client.ts"), client);
   writeFileSync(join(folder, "tsconfig.json"), JSON.stringify(tsconfig));
-  await shell(folder, `node node_modules/prisma/build/index.js generate; ${TSC}`, env);
-  return join(folder, "client.ts");
+  await shell(folder, "node node_modules/prisma/build/index.js generate", env);
 }
