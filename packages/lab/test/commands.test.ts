@@ -1,13 +1,7 @@
 import { tmpdir } from "node:os";
 import { expect, test } from "vitest";
-import { measureBusyRow } from "../src/bench/busy-row/measured.ts";
 import { modelBusyRow } from "../src/bench/busy-row/model.ts";
-import type { Benchmark } from "../src/bench/measure.ts";
-import { benchmarks, runParts } from "../src/bench/parts.ts";
-import { recovery } from "../src/bench/recovery.ts";
-import { sendWithTx } from "../src/bench/send.ts";
-import { loadBatches, warmBatches } from "../src/bench/warm.ts";
-import { run, SLOW, temporaryFolder } from "./run.ts";
+import { run, SLOW } from "./run.ts";
 
 test.each([
   [
@@ -51,38 +45,14 @@ test("a short soak test keeps every guarantee", SLOW, async () => {
   expect(status).toBe(0);
 });
 
-test("the bench counts three calls for ten events", async () => {
-  expect.hasAssertions();
-  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
-  for await (const { figures } of warmBatches(settings)) {
-    expect(figures.slice(0, 3)).toMatchObject([
-      { name: "Todoke", callsPerBatch: 3, callsPerEvent: 0.3 },
-      { name: "The pattern by hand", callsPerBatch: 30, callsPerEvent: 3 },
-      { name: "Todoke with plain items", callsPerBatch: 3, callsPerEvent: 0.3 },
-    ]);
-    // The other tables run the same code with other batches.
-    break;
-  }
-});
-
-test("the bench counts five calls for ten events that read, and one without a notification", async () => {
-  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
-  const tables = await Array.fromAsync(loadBatches(settings));
-  expect(tables.map(({ figures }) => figures.map(({ callsPerBatch }) => callsPerBatch))).toEqual([
-    [5, 40],
-    [23, 40],
-    [1, 3],
-  ]);
-});
-
-test("the bench counts three calls for ten mergeable events on one row", async () => {
-  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
-  expect((await measureBusyRow(settings)).figures).toMatchObject([
-    { name: "one row, mergeable", calls: 3 },
-    { name: "ten rows, not mergeable", calls: 3, ratio: 1 },
-    { name: "one row, not mergeable", calls: 12 },
-    { name: "one row, the pattern by hand", calls: 30 },
-  ]);
+test("the bench prints the tables of the part that --only names", async () => {
+  const flags = ["--only=single", "--rounds=1", "--batches=1", "--latency=0"];
+  const { status, output } = await run("bench", ...flags);
+  expect(output).toMatch(
+    /batches of 1 .*plain items +3 +3 .*cold start.*plain items( +[1-9]\d*){6}\n/s,
+  );
+  expect(output).toMatch(/cold start.*\nTodoke( +[1-9]\d*){6}\n/);
+  expect(status).toBe(0);
 });
 
 test("in the model, a row takes hundreds of mergeable events a second", SLOW, async () => {
@@ -107,43 +77,6 @@ test("in the model, a row takes hundreds of mergeable events a second", SLOW, as
   // More consumers have more conflicts, and a cancelled transaction is charged too.
   expect(figures[3]?.unitsPerEvent).toBeGreaterThan(2 * Number(figures[0]?.unitsPerEvent));
   expect((await modelBusyRow(settings)).figures, "a second run").toEqual(figures);
-});
-
-test("the bench counts one more SQL round trip for send with tx, and no more AWS calls", async () => {
-  const [one, ten, ops] = await Array.fromAsync(sendWithTx({ folder: temporaryFolder() }));
-  expect(one?.figures.map(Object.values)).toEqual([
-    ["commit, then send", 3, 1, 0, 3],
-    ["send with tx", 4, 1, 3, 3],
-    ["send with tx, rolled back", 4, 1, 5, 2],
-  ]);
-  expect(ten?.figures).toEqual(one?.figures);
-  const { writes, seconds } = ops?.figures[0] ?? {};
-  expect(writes).toBeGreaterThan(0);
-  expect(writes).toBeLessThanOrEqual(1 + Number(seconds) / 10);
-});
-
-test("all parts of the bench run together", SLOW, async () => {
-  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: temporaryFolder() };
-  // The pattern by hand would take more than three minutes to recover.
-  const quickRecovery: Benchmark = (own) => recovery(own, ["todoke"]);
-  const parts = Object.entries({ ...benchmarks, recovery: quickRecovery });
-  const tables = await Array.fromAsync(runParts(parts, settings));
-  const figuresOf = (title: string) => tables.find((one) => one.title === title)?.figures;
-  expect(figuresOf("after a fault of 5 s")).toMatchObject([{ name: "Todoke", events: 5 }]);
-  expect(figuresOf("ten times the events")).toHaveLength(7);
-  expect(tables.at(-1)?.title).toBe("with 10,000 retrying events");
-});
-
-test.each([
-  ["single", /batches of 1 .*plain items +3 +3 .*cold start.*plain items( +[1-9]\d*){6}\n/s],
-  ["cold", /cold start.*\nTodoke( +[1-9]\d*){6}\n/],
-  ["busy-row", /\none row, mergeable +3 .*\na model: .*\nbacklog on one row: mergeable +2 +[1-9]/s],
-  ["postgres", /4 consumers on 3 rows.*\nTodoke +[1-9]/],
-])("the bench measures Todoke with --only %s", async (name, expected) => {
-  const flags = ["--rounds=1", "--batches=1", "--latency=0"];
-  const { status, output } = await run("bench", "--only", name, ...flags);
-  expect(output).toMatch(expected);
-  expect(status).toBe(0);
 });
 
 test.each([

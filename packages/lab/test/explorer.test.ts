@@ -11,10 +11,11 @@ prepareSimulation();
 
 const counterexampleOf = ({ found }: SearchResult) => found && shorten(found);
 
-test("every guarantee holds in each scenario and in 200 random histories", async () => {
+// merging.test.ts has the next 150.
+test("every guarantee holds in each scenario and in 50 random histories", async () => {
   for (const [name, scenario] of Object.entries(scenarios))
     expect(await counterexampleOf(await searchAll(scenario, 0, {})), name).toBeUndefined();
-  expect(await counterexampleOf(await searchRandomly(1, 200, {}))).toBeUndefined();
+  expect(await counterexampleOf(await searchRandomly(1, 50, {}))).toBeUndefined();
 });
 
 test("the explorer finds every planted bug, by the guarantee that it breaks", async () => {

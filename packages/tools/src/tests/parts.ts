@@ -91,6 +91,7 @@ export const parts = {
   lab: {
     content: "the explorer's search for faults, the soak test and the benchmarks",
     files: [
+      "lab/test/bench.test.ts",
       "lab/test/commands.test.ts",
       "lab/test/costs.test.ts",
       "lab/test/end-of-batch.test.ts",
@@ -102,6 +103,7 @@ export const parts = {
   postgres: {
     content: "the Postgres tests on an installed server and PgBouncer",
     files: [
+      "lab/test/postgres-kills.test.ts",
       "postgres/test/batch-independence.test.ts",
       "postgres/test/clients.test.ts",
       "postgres/test/commits-clients.test.ts",
@@ -119,7 +121,6 @@ export const parts = {
     ],
     // `npm test` runs these on PGlite, because it has a test for each guarantee.
     repeats: [
-      "lab/test/kills.test.ts",
       "postgres/test/commits.test.ts",
       "postgres/test/model/model.test.ts",
       "postgres/test/recorder.test.ts",

@@ -1,0 +1,68 @@
+import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { beforeAll, expect, test } from "vitest";
+import type { Benchmark, ResultTable } from "../src/bench/measure.ts";
+import { benchmarks, runParts } from "../src/bench/parts.ts";
+import { recovery } from "../src/bench/recovery.ts";
+
+// The parts run together and once, as in `npm run bench`. costs.test.ts has the part `costs`.
+let tables: ResultTable[];
+beforeAll(async () => {
+  const directory = await scratchDirectory();
+  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: directory.path };
+  // The pattern by hand would take more than three minutes to recover.
+  const quickRecovery: Benchmark = (own) => recovery(own, ["todoke"]);
+  const { costs, ...others } = benchmarks;
+  const parts = Object.entries({ ...others, recovery: quickRecovery });
+  tables = await Array.fromAsync(runParts(parts, settings)).finally(directory.remove);
+});
+
+const allOf = (title: RegExp) =>
+  tables.filter((one) => title.test(one.title)).map(({ figures }) => figures);
+const figuresOf = (title: RegExp) => allOf(title)[0] ?? expect.unreachable(`No table has ${title}`);
+
+test("ten events need three calls", () => {
+  expect(figuresOf(/every event new/).slice(0, 3)).toMatchObject([
+    { name: "Todoke", callsPerBatch: 3, callsPerEvent: 0.3 },
+    { name: "The pattern by hand", callsPerBatch: 30, callsPerEvent: 3 },
+    { name: "Todoke with plain items", callsPerBatch: 3, callsPerEvent: 0.3 },
+  ]);
+});
+
+test("ten events that read need five calls, and one without a notification needs one", () => {
+  const all = allOf(/^(load|no notification):/);
+  expect(all.map((figures) => figures.map(({ callsPerBatch }) => callsPerBatch))).toEqual([
+    [5, 40],
+    [23, 40],
+    [1, 3],
+  ]);
+});
+
+test("ten mergeable events on one row need three calls", () => {
+  expect(figuresOf(/^measured:/)).toMatchObject([
+    { name: "one row, mergeable", calls: 3 },
+    { name: "ten rows, not mergeable", calls: 3, ratio: 1 },
+    { name: "one row, not mergeable", calls: 12 },
+    { name: "one row, the pattern by hand", calls: 30 },
+  ]);
+});
+
+test("send with tx needs one more SQL round trip, and no more AWS calls", () => {
+  const [one, ten] = allOf(/^A transaction that sends/);
+  expect(one?.map(Object.values)).toEqual([
+    ["commit, then send", 3, 1, 0, 3],
+    ["send with tx", 4, 1, 3, 3],
+    ["send with tx, rolled back", 4, 1, 5, 2],
+  ]);
+  expect(ten).toEqual(one);
+  const { writes, seconds } = figuresOf(/finds commits/)[0] ?? {};
+  expect(writes).toBeGreaterThan(0);
+  expect(writes).toBeLessThanOrEqual(1 + Number(seconds) / 10);
+});
+
+test("the other parts have figures", () => {
+  expect(figuresOf(/^a model:/)[0]?.eventsPerSecond).toBeGreaterThan(0);
+  expect(figuresOf(/^cold start/)[0]?.sentMilliseconds).toBeGreaterThan(0);
+  expect(figuresOf(/4 consumers on 3 rows/)[0]?.callsPerBatch).toBeGreaterThan(0);
+  expect(figuresOf(/^after a fault of 5 s/)).toMatchObject([{ name: "Todoke", events: 5 }]);
+  expect(figuresOf(/^ten times the events/)).toHaveLength(7);
+});
