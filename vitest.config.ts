@@ -29,7 +29,7 @@ export const links = {
 class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const order = [
-      /todoke\/test\/(install-|prove|start|released\/.*programs)|postgres\/test\/clients/,
+      /todoke\/test\/(install-|prove|start|released\/.*programs)|postgres\/test\/clients|bench\.test/,
       /todoke\/test\/(wiring|procedures|upgrade|settings|oldest-sst)/,
       /dashboard\/test\/(dead-letters|page|pipeline|polling|send-again|waiting)/,
       /merg(ing|ed-total)\.test|subscriber-model|system\/progress|functions\/test\/(alerts|changes)/,
@@ -53,7 +53,8 @@ const native = { experimental: { viteModuleRunner: false, nodeLoader: false } };
 const shared = { ...native, isolate: false };
 
 export const real = {
-  expect: { poll: { timeout: 60_000, interval: 100 } },
+  // Many polls read a page or the overview. More of them would slow down what they wait for.
+  expect: { poll: { timeout: 60_000, interval: 250 } },
   // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
   env: { GOGC: "400" },
   // The same for Node. All cores are busy, so more threads would only add work.

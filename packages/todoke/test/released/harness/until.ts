@@ -15,7 +15,7 @@ export async function until<T>(
     return isWanted(last) && last !== undefined && last !== null ? { answer: last } : undefined;
   }
   try {
-    return (await vi.waitUntil(attempt, { timeout: 180_000, interval: 200 })).answer;
+    return (await vi.waitUntil(attempt, { timeout: 180_000, interval: 400 })).answer;
   } catch (cause) {
     const shown = JSON.stringify(last)?.slice(0, 300);
     throw new Error(`Waited until ${what}. The last answer: ${shown}`, { cause });
