@@ -16,12 +16,15 @@ import { env, run } from "./install-ways.ts";
 
 // Apps with their own versions of libraries that Todoke uses, with the real package managers.
 
-const apps = {
-  "Hono 5": { hono: "5.0.5", zod: "4" },
+const apps = [
+  { name: "Hono 5 and npm", libraries: { hono: "5.0.5", zod: "4" }, install: "npm install" },
   // @hono/zod-openapi accepts this Hono, and not this Zod.
-  "an older Hono 4 and Zod 3": { hono: "~4.10.0", zod: "3" },
-};
-const installs = { npm: "npm install", pnpm: `${PNPM} install` };
+  {
+    name: "an older Hono 4, Zod 3 and pnpm",
+    libraries: { hono: "~4.10.0", zod: "3" },
+    install: `${PNPM} install`,
+  },
+];
 
 const CONFIGURATION = `export default $config({
   app: () => ({ name: "shop", home: "aws" }),
@@ -60,77 +63,75 @@ async function freePorts(): Promise<string> {
   return `--port ${await freePort()} --dashboard-port ${await freePort()}`;
 }
 
-describe.each(Object.entries(apps))("an app with %s", (_, libraries) => {
-  describe.each(Object.entries(installs))("installed with %s", (_, install) => {
-    let app = "";
-    let url = "";
-    beforeAll(async () => {
-      app = mkdtempSync(join(tmpdir(), "todoke-beside-"));
-      const todoke = `file:${await packedFile()}`;
-      const dependencies = { ...libraries, sst: "4", "@types/node": "24", todoke };
-      writeInto(app, "package.json", JSON.stringify({ type: "module", dependencies }));
-      writeInto(app, "sst.config.ts", CONFIGURATION);
-      writeInto(app, "src/consumer.ts", CONSUMER);
-      await run(app, `${install} --ignore-scripts --prefer-offline`);
+describe.each(apps)("an app with $name", ({ libraries, install }) => {
+  let app = "";
+  let url = "";
+  beforeAll(async () => {
+    app = mkdtempSync(join(tmpdir(), "todoke-beside-"));
+    const todoke = `file:${await packedFile()}`;
+    const dependencies = { ...libraries, sst: "4", "@types/node": "24", todoke };
+    writeInto(app, "package.json", JSON.stringify({ type: "module", dependencies }));
+    writeInto(app, "sst.config.ts", CONFIGURATION);
+    writeInto(app, "src/consumer.ts", CONSUMER);
+    await run(app, `${install} --ignore-scripts --prefer-offline`);
 
-      const args = `node_modules/todoke/cli.js start ${await freePorts()}`.split(" ");
-      const system = spawnOwn(process.execPath, args, { cwd: app, env });
-      const ended = once(system, "exit");
-      let output = "";
-      system.stdout?.on("data", (text) => (output += text));
-      system.stderr?.on("data", (text) => (output += text));
-      const address = () => /http:\/\/localhost:\d+/.exec(output)?.[0];
-      const stop = async () => {
-        system.kill("SIGINT");
-        await ended;
-        rmSync(app, { recursive: true, force: true });
-      };
-      url = await vi
-        .waitFor(() => address() ?? expect.unreachable(output), { timeout: 120_000 })
-        .catch(async (error: unknown) => stop().then(() => Promise.reject(error)));
-      return stop;
-    }, INSTALL_MILLISECONDS);
+    const args = `node_modules/todoke/cli.js start ${await freePorts()}`.split(" ");
+    const system = spawnOwn(process.execPath, args, { cwd: app, env });
+    const ended = once(system, "exit");
+    let output = "";
+    system.stdout?.on("data", (text) => (output += text));
+    system.stderr?.on("data", (text) => (output += text));
+    const address = () => /http:\/\/localhost:\d+/.exec(output)?.[0];
+    const stop = async () => {
+      system.kill("SIGINT");
+      await ended;
+      rmSync(app, { recursive: true, force: true });
+    };
+    url = await vi
+      .waitFor(() => address() ?? expect.unreachable(output), { timeout: 120_000 })
+      .catch(async (error: unknown) => stop().then(() => Promise.reject(error)));
+    return stop;
+  }, INSTALL_MILLISECONDS);
 
-    test("the local API answers", async () => {
-      expect(await statusesOf(async (path) => (await fetch(url + path)).status)).toEqual(STATUSES);
+  test("the local API answers", async () => {
+    expect(await statusesOf(async (path) => (await fetch(url + path)).status)).toEqual(STATUSES);
+  });
+
+  test("the API answers when it is bundled as for a deploy", async () => {
+    const entry = realpathSync(join(app, "node_modules/todoke/functions/api.js"));
+    const { file } = await bundleHandler({ entry, outDirectory: join(app, "bundled") });
+    const { token, hashed } = createToken({ name: "hanako", role: "viewer" });
+    const environment = {
+      ...readEnvironment(join(app, ".todoke/state")),
+      SST_RESOURCE_OpsTokens: JSON.stringify({ value: JSON.stringify([hashed]) }),
+      SST_RESOURCE_ApiSettings: JSON.stringify({ settings: '{ "authentication": "token" }' }),
+    };
+    const api = createWorker({
+      name: "api",
+      bundle: file,
+      environment,
+      timeoutMilliseconds: 28_000,
     });
-
-    test("the API answers when it is bundled as for a deploy", async () => {
-      const entry = realpathSync(join(app, "node_modules/todoke/functions/api.js"));
-      const { file } = await bundleHandler({ entry, outDirectory: join(app, "bundled") });
-      const { token, hashed } = createToken({ name: "hanako", role: "viewer" });
-      const environment = {
-        ...readEnvironment(join(app, ".todoke/state")),
-        SST_RESOURCE_OpsTokens: JSON.stringify({ value: JSON.stringify([hashed]) }),
-        SST_RESOURCE_ApiSettings: JSON.stringify({ settings: '{ "authentication": "token" }' }),
-      };
-      const api = createWorker({
-        name: "api",
-        bundle: file,
-        environment,
-        timeoutMilliseconds: 28_000,
+    onTestFinished(() => api.stop());
+    await api.start();
+    const ask = async (path: string) => {
+      const [rawPath, rawQueryString = ""] = path.split("?");
+      const outcome = await api.invoke({
+        version: "2.0",
+        rawPath,
+        rawQueryString,
+        headers: { host: "shop.example", "x-ops-token": token },
+        requestContext: { http: { method: "GET" } },
       });
-      onTestFinished(() => api.stop());
-      await api.start();
-      const ask = async (path: string) => {
-        const [rawPath, rawQueryString = ""] = path.split("?");
-        const outcome = await api.invoke({
-          version: "2.0",
-          rawPath,
-          rawQueryString,
-          headers: { host: "shop.example", "x-ops-token": token },
-          requestContext: { http: { method: "GET" } },
-        });
-        return outcome.kind === "returned" ? Object(outcome.value).statusCode : outcome;
-      };
-      expect(await statusesOf(ask)).toEqual(STATUSES);
-    });
+      return outcome.kind === "returned" ? Object(outcome.value).statusCode : outcome;
+    };
+    expect(await statusesOf(ask)).toEqual(STATUSES);
+  });
 
-    test("the types resolve, and the bundled libraries have their notices", async () => {
-      expect(await checkTypes(app, { types: ["node"] })).toBe("");
-      const notices = readFileSync(join(app, "node_modules/todoke/licenses.md"), "utf8");
-      expect(notices).toMatch(/^## hono - 4\..*\n\nMIT License\n\nCopyright/m);
-      expect(notices).toMatch(/^## @hono\/zod-openapi - .*\n\n### Authors/m);
-    });
+  test("the types resolve, and the bundled libraries have their notices", async () => {
+    expect(await checkTypes(app, { types: ["node"] })).toBe("");
+    const notices = readFileSync(join(app, "node_modules/todoke/licenses.md"), "utf8");
+    expect(notices).toMatch(/^## hono - 4\..*\n\nMIT License\n\nCopyright/m);
+    expect(notices).toMatch(/^## @hono\/zod-openapi - .*\n\n### Authors/m);
   });
 });

@@ -85,7 +85,6 @@ test("rolling back a deploy removes nothing and keeps the pause", severalDeploys
   edit("src/events.ts", ".add({ yen })", ".add({ yen: 2 * yen })");
   edit("src/events.ts", "z.int()", "z.int().max(1)");
   edit("src/events.ts", 'type: "invoice.paid",', '$& aliases: ["invoice.settled"],');
-  const configuration = read("sst.config.ts");
   writeInto(stage.app, "src/audit.ts", AUDIT);
   edit(
     "sst.config.ts",
@@ -114,12 +113,8 @@ test("rolling back a deploy removes nothing and keeps the pause", severalDeploys
   expect(await openReasons()).toEqual(["unknown_type"]);
   await stage.api("/jobs", { action: "dead_letters.discard", letters: { reason: "unknown_type" } });
 
-  // The earlier configuration would delete the new subscriber's queue. With --dev, SST builds nothing.
-  const today = read("sst.config.ts");
-  writeInto(stage.app, "sst.config.ts", configuration);
-  const { said } = await stage.aws.deploy("--stage", "production", "--dev");
-  writeInto(stage.app, "sst.config.ts", today);
-  expect(said).toContain("AuditQueueQueue cannot be deleted");
+  // The earlier configuration cannot delete the new queue. The last test has such a refused deploy.
+  expect(find(stage.resources, "sqs/queue:Queue", "AuditQueueQueue").protect).toBe(true);
 });
 
 /** @returns what AWS's restore to this moment does, for one of these tables */
@@ -302,9 +297,9 @@ describe("removing a subscriber", () => {
     await leaveUndelivered(invoice("undelivered", "S", 10));
     await stage.sweep();
 
-    // One deploy cannot both unprotect and delete. With --dev, SST builds nothing.
+    // One deploy cannot both unprotect and delete.
     writeInto(stage.app, "sst.config.ts", withNone.replace("protect: true", "protect: false"));
-    const { said } = await stage.aws.deploy("--stage", "production", "--dev");
+    const { said } = await stage.aws.deploy("--stage", "production");
     expect(said).toContain("StatisticsQueueQueue cannot be deleted");
 
     // Step 1.

@@ -192,7 +192,7 @@ test("a transform that gives a queue another type than its dead-letter queue is 
     stage.app,
     'new Todoke("Orders", { ...base, transform: { deadLetterQueue: { fifoQueue: true } } });',
   );
-  const { said } = await stage.aws.deploy("--stage", "mixed", "--dev");
+  const { said } = await stage.aws.deploy("--stage", "mixed");
   expect(said).toContain("OrdersQueue would be a standard queue with a FIFO dead-letter queue");
 });
 

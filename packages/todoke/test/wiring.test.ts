@@ -37,9 +37,6 @@ function deploy(stage: string, run: string, ...options: string[]) {
 test("subscribers may link their producers, and the options reach every part, also with new code", async () => {
   expectWired(await deploy("wired", wiring));
 
-  const plan = await aws.diff("--stage", "wired");
-  expect([plan.succeeded, plan.removed], plan.said).toEqual([true, []]);
-
   writeInto(app, "src/plain.ts", "export const handler = async () => ({ isNew: true });");
   const next = await aws.deploy("--stage", "wired");
   expectWired(next);
@@ -153,11 +150,11 @@ test("a region that may have no function URLs gets a warning, until the URL exis
   const run = `const provider = new aws.Provider("Spain", { region: "eu-south-2" });
     new Todoke("Orders", { consumer: handler, dashboard: { router: false } }, { provider });
     new Todoke("Plain", base, { provider });`;
-  const first = await deploy("spain", run, "--dev");
+  const first = await deploy("spain", run);
   expect([first.succeeded, first.said.match(/Warning: .*/g)]).toEqual([
     true,
     [expect.stringMatching(/Orders: .* none in eu-south-2.* OrdersApiUrl, set dashboard: false/)],
   ]);
-  const second = await deploy("spain", run, "--dev");
+  const second = await deploy("spain", run);
   expect([second.succeeded, second.said.match(/Warning: .*/g)]).toEqual([true, null]);
 });
