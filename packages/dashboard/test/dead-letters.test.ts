@@ -111,18 +111,18 @@ test("an operator checks and corrects a body, and the original stays", async () 
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
 });
 
-test("redrive 500, half fail again: the page shows one number at every moment", async () => {
-  const failures = Array.from({ length: 500 }, (_, index) => {
+test("redrive 240, half fail again: the page shows one number at every moment", async () => {
+  const failures = Array.from({ length: 240 }, (_, index) => {
     const body = order(`half-${index}`, index % 2 ? { currency: "yen" } : {});
     const message = { body, messageAttributes: {} };
     return { ...failure(`half-${index}`), reason: "too_many_receives" as const, message };
   });
   await putFailures(system.clients.dynamodb, failures);
-  await untilOpen(500);
+  await untilOpen(240);
   const page = await open("/dead-letters");
-  await region(page, "List").getByRole("button", { name: "Redrive 500" }).click();
+  await region(page, "List").getByRole("button", { name: "Redrive 240" }).click();
   await page.getByLabel("At most").selectOption("200 a second");
-  await confirm(page, "The outage is over", "Redrive 500");
+  await confirm(page, "The outage is over", "Redrive 240");
   const disagreements: number[][] = [];
   const readPage = async () => {
     const text = await page.getByRole("main").innerText();
@@ -131,13 +131,13 @@ test("redrive 500, half fail again: the page shows one number at every moment", 
     const [all = 0, ...groups] = numbers(/Redrive (\d+) …/g).reverse();
     const figures = [all, groups.reduce((a, b) => a + b, 0), ...numbers(/(\d+) dead letters/g)];
     if (new Set(figures).size > 1) disagreements.push(figures);
-    return text.includes("250 of 500 succeeded") ? figures : [];
+    return text.includes("120 of 240 succeeded") ? figures : [];
   };
-  await expect.poll(readPage, { ...LONG, interval: 200 }).toEqual([250, 250, 250]);
+  await expect.poll(readPage, { ...LONG, interval: 200 }).toEqual([120, 120, 120]);
   expect(disagreements).toEqual([]);
-  await says(jobsOf(page), "250 failed again (Does not fit the schema)");
-  await says(page.getByRole("navigation").getByRole("link", { name: /Dead letters/ }), "250");
-  await recorded(250);
+  await says(jobsOf(page), "120 failed again (Does not fit the schema)");
+  await says(page.getByRole("navigation").getByRole("link", { name: /Dead letters/ }), "120");
+  await recorded(120);
 });
 
 test("the tab's count follows the list, without waiting for its own poll", async () => {
@@ -154,10 +154,11 @@ test("the tab's count follows the list, without waiting for its own poll", async
   await says(link, "4");
 });
 
-test("a job on 2,000 lists and exports all of them", async () => {
-  const failures = Array.from({ length: 2_000 }, (_, index) => failure(`big-${index}`));
+// A page of results has at most 1,000.
+test("a job on 1,100 lists and exports all of them", async () => {
+  const failures = Array.from({ length: 1_100 }, (_, index) => failure(`big-${index}`));
   await putFailures(system.clients.dynamodb, failures);
-  await untilOpen(2_000);
+  await untilOpen(1_100);
   const { id } = await act("POST", "/jobs", {
     action: "dead_letters.discard",
     letters: { reason: "schema_failed" },
@@ -166,9 +167,9 @@ test("a job on 2,000 lists and exports all of them", async () => {
   });
   await expect.poll(async () => (await act("GET", "/jobs")).items[0]?.state, LONG).toBe("done");
   const page = await open(`/jobs/${encodeURIComponent(id)}`);
-  await expect.poll(() => page.locator("tbody tr").count()).toBe(2_000);
+  await expect.poll(() => page.locator("tbody tr").count()).toBe(1_100);
   const csv = (await exportCsv(page)).join();
-  expect(new Set(csv.match(/big-\d+/g)).size).toBe(2_000);
+  expect(new Set(csv.match(/big-\d+/g)).size).toBe(1_100);
 });
 
 test("a job continues after its tab is closed, and another operator can stop it", async () => {

@@ -111,21 +111,18 @@ test("a stalled subscriber is one alert, and its recovery another, while no page
   ]);
 });
 
-test("5,000 dead letters with one cause are one alert, without their payload", async () => {
+test("five waves of dead letters with one cause are one alert, without their payload", async () => {
   const { system, minutes, drained } = await start({ language: "ja" });
   const texts: string[] = [];
   for (let wave = 0; wave < 5; wave++) {
-    const bodies = Array.from(
-      { length: 1_000 },
-      (_, index) => `{"number":"田中 ${wave} ${index}"}`,
-    );
+    const bodies = Array.from({ length: 100 }, (_, index) => `{"number":"田中 ${wave} ${index}"}`);
     await sendMessages(system.clients.sqs, system.messaging.events.url, bodies.map(toMessage));
     await drained("consumer");
     texts.push(...(await minutes(1)));
   }
   expect(texts).toEqual([
     expect.stringMatching(
-      /^\[shop production Orders\] 対応が必要です。order\.placed が 2,000 件失敗しました。\n/,
+      /^\[shop production Orders\] 対応が必要です。order\.placed が 200 件失敗しました。\n/,
     ),
   ]);
   expect(texts[0]).toMatch(

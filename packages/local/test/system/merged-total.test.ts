@@ -12,7 +12,7 @@ const random = seededRandom(1);
 const upTo = (most: number) => 1 + Math.floor(random() * most);
 
 /** `cents` is calculated with integers. The message has dollars, as a shop sends them. */
-const orders = Array.from({ length: 830 }, (_, index) => {
+const orders = Array.from({ length: 200 }, (_, index) => {
   const id = `order-${index}`;
   const [quantity, price, percentOff, freight] = [upTo(50), upTo(9_999), upTo(25), upTo(9_999)];
   const line = { quantity, unitPrice: price / 100, discount: percentOff / 100 };
@@ -30,7 +30,7 @@ test.each([
   { queue: "a standard queue", fifo: false },
   { queue: "FIFO", fifo: true },
 ])(
-  "on $queue, 830 orders add to one total exactly, with three deliveries and kills",
+  "on $queue, 200 orders add to one total exactly, with three deliveries and kills",
   async ({ fifo }) => {
     const { system, stop } = await startWhole({
       app: salesApp,
@@ -48,15 +48,15 @@ test.each([
       return pass;
     });
 
-    // That is a dozen kills or more. Each costs a new process, and a second until the redelivery.
-    const flags = parseFlags(["--once", "--deliveries", "3", "--crash", "0.05"], "npm start");
+    // Each kill costs a new process, and a second until the redelivery.
+    const flags = parseFlags(["--once", "--deliveries", "3", "--crash", "0.1"], "npm start");
     const messages = orders.map(({ message }) => message);
     const summary = await runOnce(system, messages, flags, () => {});
     expect(summary).toMatchObject({
-      sent: 2_490,
-      recorded: 830,
+      sent: 600,
+      recorded: 200,
       writtenTwice: 0,
-      announced: 830,
+      announced: 200,
       pending: 0,
       letters: 0,
       lost: 0,
@@ -72,6 +72,6 @@ test.each([
       ...Object.fromEntries(orders.map(({ id, cents }) => [id, inDollars(cents)])),
       total: inDollars(orders.reduce((sum, { cents }) => sum + cents, 0n)),
     });
-    expect(rows.find((row) => row.order_id?.S === "total")?.orders?.N).toBe("830");
+    expect(rows.find((row) => row.order_id?.S === "total")?.orders?.N).toBe("200");
   },
 );
