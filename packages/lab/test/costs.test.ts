@@ -1,16 +1,23 @@
 import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { page } from "@todoke/testing/manual";
-import { expect, onTestFinished, test } from "vitest";
-import { ALARMS, costs } from "../src/bench/costs.ts";
-import { longListCosts } from "../src/bench/long-list.ts";
+import { beforeAll, expect, test } from "vitest";
+import { ALARMS } from "../src/bench/costs.ts";
+import type { ResultTable } from "../src/bench/measure.ts";
+import { benchmarks, runParts } from "../src/bench/parts.ts";
 
-test("the manual has the calls, units and dollars that `npm run bench -- --only costs` counts", async () => {
+/** The last one is that of the long list. */
+let tables: ResultTable[];
+beforeAll(async () => {
   const directory = await scratchDirectory();
-  onTestFinished(directory.remove);
-  const tables = await Array.fromAsync(costs({ folder: directory.path }));
-  const rows = tables.flatMap(({ figures }) =>
-    figures.map((row) => `| ${Object.values(row).join(" | ")} |`),
-  );
+  const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: directory.path };
+  const parts = Object.entries(benchmarks).filter(([name]) => name === "costs");
+  tables = await Array.fromAsync(runParts(parts, settings)).finally(directory.remove);
+});
+
+test("the manual has the calls, units and dollars that `npm run bench -- --only costs` counts", () => {
+  const rows = tables
+    .slice(0, -1)
+    .flatMap(({ figures }) => figures.map((row) => `| ${Object.values(row).join(" | ")} |`));
   expect(rows).toHaveLength(18);
   const manual = ["limits.md", "../packages/lab/README.md"].flatMap((name) =>
     page(name).split("\n"),
@@ -21,10 +28,8 @@ test("the manual has the calls, units and dollars that `npm run bench -- --only 
   ).toEqual([]);
 });
 
-test("with 10,000 retrying events, only the sweeper and a filter read more than 300 rows", async () => {
-  const directory = await scratchDirectory();
-  onTestFinished(directory.remove);
-  const { figures } = await longListCosts({ folder: directory.path });
+test("with 10,000 retrying events, only the sweeper and a filter read more than 300 rows", () => {
+  const figures = tables.at(-1)?.figures ?? [];
   expect(figures.filter(({ rows }) => Number(rows) > 300).map(({ name }) => name)).toEqual([
     "a run of the sweeper",
     "a filter of retrying events",

@@ -16,13 +16,15 @@ import { env, run } from "./install-ways.ts";
 
 // Apps with their own versions of libraries that Todoke uses, with the real package managers.
 
+const hono5 = { hono: "5.0.5", zod: "4" };
 const apps = [
-  { name: "Hono 5 and npm", libraries: { hono: "5.0.5", zod: "4" }, install: "npm install" },
-  // @hono/zod-openapi accepts this Hono, and not this Zod.
+  { name: "Hono 5 and npm", libraries: hono5, install: "npm install" },
+  { name: "Hono 5 and pnpm", libraries: hono5, install: `${PNPM} install` },
+  // @hono/zod-openapi accepts this Hono, and not this Zod. npm would then give it another Hono.
   {
-    name: "an older Hono 4, Zod 3 and pnpm",
+    name: "an older Hono 4, Zod 3 and npm",
     libraries: { hono: "~4.10.0", zod: "3" },
-    install: `${PNPM} install`,
+    install: "npm install",
   },
 ];
 

@@ -37,6 +37,9 @@ function deploy(stage: string, run: string, ...options: string[]) {
 test("subscribers may link their producers, and the options reach every part, also with new code", async () => {
   expectWired(await deploy("wired", wiring));
 
+  const plan = await aws.diff("--stage", "wired");
+  expect([plan.succeeded, plan.removed], plan.said).toEqual([true, []]);
+
   writeInto(app, "src/plain.ts", "export const handler = async () => ({ isNew: true });");
   const next = await aws.deploy("--stage", "wired");
   expectWired(next);

@@ -84,7 +84,7 @@ test.each([
     );
     system.moveClock(900);
     await expect
-      .poll(() => [delayed(), running(), problems])
+      .poll(() => [delayed(), running(), problems], { interval: 100 })
       .toEqual([Math.min(round, step.last - 1), false, []]);
   }
 });

@@ -48,8 +48,8 @@ test.each([
       return pass;
     });
 
-    // Each kill costs a new process, and a second until the redelivery.
-    const flags = parseFlags(["--once", "--deliveries", "3", "--crash", "0.1"], "npm start");
+    // That is about a dozen kills. Each costs a new process, and a second until the redelivery.
+    const flags = parseFlags(["--once", "--deliveries", "3", "--crash", "0.2"], "npm start");
     const messages = orders.map(({ message }) => message);
     const summary = await runOnce(system, messages, flags, () => {});
     expect(summary).toMatchObject({
