@@ -10,6 +10,18 @@ export const errorCases = [
   "crashed",
 ] as const;
 
+/** What has become of the stored refusal that a subscriber's failed attempt has got. */
+export const storedRefusalStates = [
+  // `once` throws it in each later attempt.
+  "kept",
+  // It is kept until Postgres has committed or refused the handler's fallback.
+  "kept_for_fallback",
+  // The next attempt tries the rows again.
+  "removed",
+  // An admin has erased it, so `once` can never succeed.
+  "erased",
+] as const;
+
 /** The names are stored, in the column `error_facts`. */
 export interface ErrorFacts {
   readonly case?: (typeof errorCases)[number] | undefined;
@@ -21,6 +33,9 @@ export interface ErrorFacts {
   readonly location?: string | undefined;
   /** The event type that is not registered. A producer has sent it, so it can be personal data. */
   readonly unknown_type?: string | undefined;
+  readonly stored_refusal?: (typeof storedRefusalStates)[number] | undefined;
+  /** A subscriber's `remember` has returned the result of an earlier attempt. */
+  readonly stored_result?: true | undefined;
 }
 
 export interface StoredFacts extends ErrorFacts {
