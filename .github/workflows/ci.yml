@@ -22,7 +22,7 @@ jobs:
       fail-fast: false
       matrix:
         # The parts of packages/tools/src/tests/parts.ts.
-        part: [quick, system, long, lab, postgres, browser, deploy, released]
+        part: [quick, system, long, lab, postgres, browser, deploy, released, rehearsals]
     runs-on: ubuntu-latest
     timeout-minutes: 60
     # .ci/run installs Debian's packages as root. --init reaps the processes that tests kill.

@@ -27,7 +27,7 @@ const overtaking = {
 };
 
 // A rehearsal takes minutes, so the bugs share one. Each breaks other guarantees.
-test("three planted bugs fail their guarantees, and the others hold", {
+test("three planted bugs fail their guarantees, and the stage is removed", {
   timeout: 1_500_000,
 }, async () => {
   const fails = ["one effect", "no loss", "sent means acknowledged", "isolation"];

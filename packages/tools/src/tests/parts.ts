@@ -128,12 +128,29 @@ export const parts = {
   },
   browser: { content: "the dashboard in Chromium", files: ["dashboard/test/**"] },
   deploy: {
-    content: "installs of the package, `sst deploy`, `sst dev`, `npx todoke` and `npm run prove`",
+    content: "installs of the package, `sst deploy`, `sst dev` and `npx todoke`",
     files: ["todoke/test/**"],
   },
   released: {
     content: "the programs and data of released versions",
     files: ["todoke/test/released/**"],
+  },
+  // GitHub runs this as a job of its own. On one small machine, `.ci/run` has no time for it.
+  rehearsals: {
+    content: "`npm run prove`, the manual's procedures, the oldest SST, and rare setups",
+    files: [
+      "todoke/test/first-deploy.test.ts",
+      "todoke/test/global-transform.test.ts",
+      "todoke/test/install-beside.test.ts",
+      "todoke/test/oldest-sst.test.ts",
+      "todoke/test/procedures.test.ts",
+      "todoke/test/prove-bugs.test.ts",
+      "todoke/test/prove.test.ts",
+      "todoke/test/settings.test.ts",
+      "todoke/test/upgrade-settings.test.ts",
+      "todoke/test/upgrade-wiring.test.ts",
+      "todoke/test/wiring.test.ts",
+    ],
   },
 } satisfies Record<string, Part>;
 

@@ -8,7 +8,7 @@ const model = "packages/postgres/test/model/model.test.ts";
 test("without arguments, one run uses PGlite, and the other parts are named", () => {
   expect(plan([])).toMatchObject({
     runs: [{ args: expect.arrayContaining([model]), usesPglite: true }],
-    leftOut: ["long", "lab", "postgres", "browser", "deploy", "released"],
+    leftOut: ["long", "lab", "postgres", "browser", "deploy", "released", "rehearsals"],
   });
 });
 
