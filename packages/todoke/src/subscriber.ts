@@ -4,7 +4,8 @@ export type { FailedEvent, OnError } from "@todoke/core/diagnostics/on-error";
 export type { Trace } from "@todoke/core/messages/trace";
 export { SendRefused } from "@todoke/core/sending/outgoing-event";
 export { SendFailed } from "@todoke/core/sending/send";
-export { type JsonCopy, ResultRefused } from "@todoke/core/subscriber/remember";
+export type { JsonCopy } from "@todoke/core/subscriber/remember";
+export { ResultRefused } from "@todoke/core/subscriber/step-errors";
 export {
   type HandlerContext,
   type Notice,

@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import * as z from "zod";
 import { defineEvent } from "../definition/event.ts";
-import type { Steps } from "../subscriber/handler.ts";
+import type { HandlerContext } from "../subscriber/handler-types.ts";
 import {
   type EventShape,
   payloadOf,
@@ -152,7 +152,7 @@ test("a shape with a declared type keeps its payload's type", () => {
   // @ts-expect-error: a missing field
   void send(defined, {});
 
-  const inSubscriber = (context: Steps) => [
+  const inSubscriber = (context: HandlerContext) => [
     context.send(shape, { id: "7" }),
     // @ts-expect-error: a wrong field
     context.send(shape, { id: 7 }),

@@ -16,22 +16,22 @@ import {
   type WriteInput,
 } from "../definition/business-write.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
-import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
+import { type Warning, warningText } from "../diagnostics/warnings.ts";
 import { isOpen, needsSql, type SlotOutcome, toSlot } from "../recording/order.ts";
-import { type Refused, type Retry, retry } from "../recording/outcome.ts";
+import { type Refused, retry } from "../recording/outcome.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
-import type { NotificationClaim } from "./claim.ts";
+import type { Attempt, Rows } from "./attempt.ts";
 import { type EventName, subscriberKeys } from "./key.ts";
+import { isFinalRefusal, OnceInterrupted, ofSqlFunction } from "./step-errors.ts";
 import {
-  isFinalRefusal,
+  errorOfStored,
   isSameRefusal,
-  isStored,
-  type Refusals,
   type StoredRefusal,
-} from "./refusals.ts";
+  toStoredRefusal,
+} from "./stored-refusal.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
 
@@ -41,56 +41,37 @@ export interface OnceOptions extends PlanOptions {
   readonly recorder: Pick<Recorder, "record"> & Pick<SqlRecorder, "commitSql">;
 }
 
-/**
- * A database has asked for a retry, or the claim is lost. The writes may be committed all the same, if
- * an answer was lost.
- */
-export class OnceInterrupted extends Error {
-  readonly why: Retry["why"];
-
-  /** Only an error that a SQL function has thrown becomes its `cause`. */
-  constructor({ why, error, thrown }: Retry) {
-    super(error ?? (why === "out_of_time" ? NO_TIME : why), thrown && { cause: thrown.error });
-    this.why = why;
-  }
-}
-
 /** The receipt is one item of the transaction. */
 const MAX_WRITES = limits.transactionItems - 1;
 
-const NO_TIME =
-  "out_of_time: too little of the timeout was left for once(). Raise the subscriber's timeout";
-
 type SplitWrites = ReturnType<typeof splitWrites>;
 
-/** The `once` of one delivery. */
 export function createOnce(
+  attempt: Attempt,
   notification: EventName & { readonly body: unknown },
-  claim: NotificationClaim,
-  refusals: Refusals,
   timeLeft: TimeLeft,
   { name, recorder, tableKeys }: OnceOptions,
-  warn: Warn,
-) {
-  let hasReceipt = false;
-  let calls = 0;
-  let running = 0;
+): Once {
+  const { claim, warn } = attempt;
+  return (writes) => attempt.step("once", () => attempt.write((call) => once(writes, call)));
 
-  const once: Once = async (writes) => {
-    calls += 1;
-    const call = calls;
-    refusals.keep();
+  async function once(writes: readonly WriteInput[], call: number): Promise<Rows> {
     const given = toBusinessWrites(writes);
     if (given.some(isMarkedMergeable))
       warn({ code: "not_mergeable", write: "A write of once()", why: "only the consumer merges" });
     const parts = splitWrites(given);
-    const stored = refusals.storedFor(call);
-    if (stored) throw refusals.repeat(stored, await findCause(stored, parts.sqlWrite));
-    await commit(parts).catch((error: unknown) => {
-      if (isFinalRefusal(error)) refusals.add(call, error);
+    const stored = attempt.state.refusals.find((one) => one.call === call);
+    if (stored) {
+      const cause = await findCause(stored, parts.sqlWrite);
+      attempt.note({ kind: "refused", refusal: stored });
+      throw errorOfStored(stored, cause);
+    }
+    return commit(parts).catch((error: unknown) => {
+      if (isFinalRefusal(error))
+        attempt.note({ kind: "refused", refusal: toStoredRefusal(call, error) });
       throw error;
     });
-  };
+  }
 
   /**
    * Runs a SQL function again, and rolls it back. While its refusal still holds, the handler then gets
@@ -104,7 +85,7 @@ export function createOnce(
     const event = toEvent({ business: [], sqlWrite: sqlWrite.endingWith(rollback) });
     // Postgres may have the receipt of a later call. Only that call may copy it to DynamoDB.
     const onlySql = { commitSql: recorder.commitSql, record: async () => {} };
-    const outcome = await refusals.withoutSending(rollback, () =>
+    const outcome = await attempt.withoutSending(rollback, () =>
       recordUnderFreeKey(event, subscriberKeys(name, notification), timeLeft, onlySql),
     );
     if (outcome.kind !== "refused" || outcome.thrown?.error === rollback) return undefined;
@@ -141,31 +122,30 @@ export function createOnce(
     };
   }
 
-  async function commit(writes: SplitWrites): Promise<void> {
+  async function commit(writes: SplitWrites): Promise<Rows> {
     const event = toEvent(writes);
     const { sql } = event;
     const repeated = repeatedRowFault(event.writes);
     if (repeated !== undefined) throw new WriteRefused(repeated, { isFinal: false });
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
     const keys = sql ? subscriberKeys(name, notification) : [claim.key];
-    running += 1;
-    const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder).finally(() => {
-      running -= 1;
-    });
+    const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder);
     switch (outcome.kind) {
       case "recorded":
-        hasReceipt = true;
-        return;
-      // In these two cases a condition has failed, and the receipt follows when the handler returns.
+        return "committed";
       case "superseded":
-        return;
+        return "skipped";
       case "already-applied":
-        return outcome.warning && warn(outcome.warning);
+        if (outcome.warning) warn(outcome.warning);
+        return "skipped";
       case "refused":
         throw errorOfRefusal(outcome, sql !== undefined);
       case "duplicate": {
+        const { rows, writing } = attempt.state;
         const warning: Warning =
-          hasReceipt || running > 0 ? { code: "once_repeated" } : { code: "once_taken_over" };
+          rows === "committed" || writing > 1
+            ? { code: "once_repeated" }
+            : { code: "once_taken_over" };
         warn(warning);
         throw new OnceInterrupted(retry("unavailable", warningText(warning)));
       }
@@ -178,7 +158,6 @@ export function createOnce(
         throw new OnceInterrupted(NO_RESULT);
     }
   }
-  return { once, hasReceipt: () => hasReceipt, wasCalled: () => calls > 0 };
 }
 
 const NO_RESULT = retry("unavailable", "once() got no result from the database");
@@ -193,19 +172,6 @@ function errorOfRefusal({ reason, detail, thrown, isRule }: Refused, isSql: bool
   const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
   if (!isFinal && reason === "definition_failed" && thrown && !isOurs) ofSqlFunction.add(error);
   return error;
-}
-
-const ofSqlFunction = new WeakSet<object>();
-
-/** @returns why a retry follows that the handler may not expect, and what to do */
-export function adviceOnRetry(error: unknown): string | undefined {
-  if (!(error instanceof WriteRefused)) return undefined;
-  // Todoke cannot tell an error class of the app from a bug, so it retries both.
-  if (ofSqlFunction.has(error))
-    return "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function";
-  return isStored(error)
-    ? "This refusal stays, because an earlier attempt has acted on it. Catch it by isFinal or cause.code, and not by the class of its cause. A handler that has declined nothing can throw NotYet to try the rows again"
-    : undefined;
 }
 
 /** Uses the first key that no other type has taken. The writes run at most once. */

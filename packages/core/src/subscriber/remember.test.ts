@@ -1,19 +1,12 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { createMemory } from "./remember.ts";
+import { Attempt } from "./attempt.ts";
+import { createRemember } from "./remember.ts";
 
 function memory(store: () => Promise<void>, timeLeft = 30_000) {
   const warn = vi.fn();
   const pauses = { sleep: async () => {}, random: () => 0 };
-  return {
-    warn,
-    ...createMemory(
-      { store } as never,
-      { store: () => undefined, keep() {} },
-      () => timeLeft,
-      pauses,
-      warn,
-    ),
-  };
+  const attempt = new Attempt({ store } as never, warn);
+  return { warn, remember: createRemember(attempt, () => timeLeft, pauses) };
 }
 
 test.each([

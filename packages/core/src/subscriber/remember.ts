@@ -4,10 +4,11 @@ import { limits } from "../base/limits.ts";
 import { printable, utf8Bytes } from "../base/text.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
+import { runInsideRemember } from "../hooks/inside-remember.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
 import { ContentLost } from "../values/plain-data.ts";
-import type { NotificationClaim } from "./claim.ts";
-import type { Refusals } from "./refusals.ts";
+import type { Attempt } from "./attempt.ts";
+import { ResultNotStored, ResultRefused } from "./step-errors.ts";
 
 /**
  * A value after a round trip through JSON: a date becomes a string, and methods are left out. The
@@ -35,19 +36,6 @@ type DataName<Name, Value> = unknown extends Value ? Name : [Value] extends [Met
 
 export type Remember = <Result>(call: () => Result) => Promise<JsonCopy<Awaited<Result>>>;
 
-/** The call has succeeded, but DynamoDB has not stored its result. The handler must not go on. */
-export class ResultNotStored extends Error {
-  override readonly name = "ResultNotStored";
-}
-
-/** The call has succeeded, but its result can never be stored. It is not made again. */
-export class ResultRefused extends Error {
-  override readonly name = "ResultRefused";
-}
-
-/** The second call was not made. The handler must not go on without it. */
-export class CalledTwice extends TypeError {}
-
 /** Replaces a result that an admin erases. `remember` then throws, and does not repeat the call. */
 export const ERASED_RESULT = JSON.stringify({ fault: "was erased" });
 
@@ -58,33 +46,27 @@ const MAX_RESULT_BYTES = 390 * 1_024;
 const STORE_ATTEMPTS = 5;
 const RETRY = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 
-/** The `remember` of one delivery. */
-export function createMemory(
-  claim: NotificationClaim,
-  refusals: Pick<Refusals, "store" | "keep">,
+export function createRemember(
+  attempt: Attempt,
   timeLeft: TimeLeft,
   { sleep, random }: { readonly sleep: Sleep; readonly random: Random },
-  warn: Warn,
-) {
-  let wasCalled = false;
-  let unstored: string | undefined;
-  let result = claim.remembered;
+): Remember {
+  const { claim, warn } = attempt;
 
   async function store(text: string): Promise<void> {
-    unstored = text;
-    for (let attempt = 1; ; attempt += 1) {
+    attempt.noteResult({ text, state: "unstored" });
+    for (let tries = 1; ; tries += 1) {
       try {
         await claim.store(text);
-        unstored = undefined;
-        return;
+        return attempt.noteResult({ text, state: "stored" });
       } catch (error) {
         if (error instanceof ConditionalCheckFailedException) {
           throw new ResultNotStored("remember() stored nothing: another delivery took over");
         }
-        if (attempt === STORE_ATTEMPTS || timeLeft() < limits.stopStartingMilliseconds) {
+        if (tries === STORE_ATTEMPTS || timeLeft() < limits.stopStartingMilliseconds) {
           throw new ResultNotStored(`remember() could not store its result. ${errorText(error)}`);
         }
-        await sleep(backoffMilliseconds(RETRY, attempt, random));
+        await sleep(backoffMilliseconds(RETRY, tries, random));
       }
     }
   }
@@ -95,14 +77,7 @@ export function createMemory(
         "remember() got no function. Pass a function that makes the call, or each delivery makes it",
       );
     }
-    // It would get the result of the first call.
-    if (wasCalled) {
-      throw new CalledTwice(
-        "remember() was called twice. It stores one result: give the second call a subscriber of its own",
-      );
-    }
-    wasCalled = true;
-    const storing = refusals.store();
+    const storing = attempt.beforeRemember();
     if (storing) await storing;
     const callOnce = async () => {
       const value = await call();
@@ -113,10 +88,9 @@ export function createMemory(
     const text =
       claim.remembered ??
       (await callOnce().catch((error: unknown) => {
-        refusals.keep();
+        attempt.note({ kind: "remember-failed" });
         throw error;
       }));
-    result = text;
     if (claim.remembered === undefined) await store(text);
     // The first run also gets the copy, so that it behaves like a retry.
     const { value, fault } = JSON.parse(text);
@@ -126,13 +100,7 @@ export function createMemory(
     );
   };
 
-  return {
-    remember,
-    /** A result that DynamoDB has not acknowledged. Releasing the claim is its last chance. */
-    unstored: () => unstored,
-    /** The JSON of the call's result, once there is one. */
-    result: () => result,
-  };
+  return (call) => attempt.step("remember", () => runInsideRemember(attempt, () => remember(call)));
 }
 
 /** @returns the JSON of `{ value }`, which can also hold undefined, or of `{ fault }` */

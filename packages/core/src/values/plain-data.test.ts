@@ -10,8 +10,9 @@ import { fromBusinessWrite } from "../definition/write.ts";
 import { type Warn, warningText } from "../diagnostics/warnings.ts";
 import { toUnrounded } from "../dynamodb/attribute-value.ts";
 import { payloadOf, toOutgoingEvents } from "../sending/outgoing-event.ts";
+import { Attempt } from "../subscriber/attempt.ts";
 import type { NotificationClaim } from "../subscriber/claim.ts";
-import { createMemory } from "../subscriber/remember.ts";
+import { createRemember } from "../subscriber/remember.ts";
 import { readNotification } from "../subscriber/subscriber.ts";
 import { copyOf } from "./copy.ts";
 
@@ -179,8 +180,7 @@ const boundaries: [name: string, Cross, Forms][] = [
         store: async () => {},
       } as unknown as NotificationClaim;
       const time = { sleep: async () => {}, random: Math.random };
-      const refusals = { store: () => undefined, keep() {} };
-      return createMemory(claim, refusals, () => 30_000, time, warn).remember(() => value);
+      return createRemember(new Attempt(claim, warn), () => 30_000, time)(() => value);
     },
     { hasDateTexts: true },
   ],

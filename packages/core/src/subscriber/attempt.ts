@@ -1,0 +1,243 @@
+// The state of one attempt: one call of a handler, under one claim. The steps `once`, `send` and
+// `remember` keep no state. They ask here what is allowed, and report what has happened.
+import { setImmediate } from "node:timers/promises";
+import { errorText } from "../base/errors.ts";
+import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
+import { isInsideRemember } from "../hooks/inside-remember.ts";
+import type { FollowUp } from "../sending/follow-up.ts";
+import type { NotificationClaim } from "./claim.ts";
+import { type History, type HistoryEntry, refusalsToStore } from "./refusals.ts";
+import { CalledTwice, isFinalRefusal, RefusalNotStored, ResultNotStored } from "./step-errors.ts";
+import { readRefusals, type StoredRefusal } from "./stored-refusal.ts";
+
+/** An attempt passes through each of them, in this order. */
+type Phase =
+  /** The handler runs, and can catch the errors of its steps. */
+  | "running"
+  /** It has returned or thrown. The steps that it did not await go on, and each error counts. */
+  | "returned"
+  /** No step may start. Todoke writes the receipt, or releases the claim. */
+  | "closing"
+  /** The outcome is known. The handler's timers and promises can still fire. */
+  | "ended";
+
+type StepName = "once" | "send" | "remember";
+
+/** How a `once` has succeeded. After `skipped`, the receipt follows when the handler returns. */
+export type Rows = "committed" | "skipped";
+
+/** The JSON of what `remember` has got. */
+export interface Result {
+  readonly text: string;
+  readonly state: "unstored" | "stored";
+}
+
+/** The errors that fail the attempt even if the handler catches them. A receipt would prevent the retry. */
+const PREVENTS_RECEIPT: Record<StepName, (error: unknown) => boolean> = {
+  once: (error) => !isFinalRefusal(error),
+  send: () => true,
+  remember: (error) =>
+    [ResultNotStored, RefusalNotStored, CalledTwice].some((kind) => error instanceof kind),
+};
+
+export class Attempt {
+  readonly claim: NotificationClaim;
+  readonly warn: Warn;
+
+  #phase: Phase = "running";
+  /** The first one decides the outcome. */
+  readonly #errors: unknown[] = [];
+  /** The steps that have not ended. None of these promises rejects. */
+  readonly #steps = new Map<Promise<unknown>, StepName>();
+  /** Without these two, the attempt need not wait for a turn of the event loop. */
+  #hasSendOrRemember = false;
+  #hasFailedStep = false;
+
+  /** The calls of `once` that are at a database now. */
+  #writing = 0;
+  #rows: Rows | undefined;
+  #result: Result | undefined;
+  readonly #sent: FollowUp[] = [];
+  /** Set while a SQL function runs only to be rolled back. */
+  #rollback: Error | undefined;
+
+  readonly #history: HistoryEntry[] = [];
+  /** As the claim has them when `#storing` has resolved. */
+  #refusals: readonly StoredRefusal[];
+  #storing: Promise<unknown> | undefined;
+
+  constructor(claim: NotificationClaim, warn: Warn) {
+    this.claim = claim;
+    this.warn = warn;
+    this.#refusals = readRefusals(claim.refusals);
+  }
+
+  get state() {
+    const history: History = this.#history;
+    const sent: readonly FollowUp[] = this.#sent;
+    return {
+      phase: this.#phase,
+      failure: this.#errors.length > 0 ? { error: this.#errors[0] } : undefined,
+      writing: this.#writing,
+      rows: this.#rows,
+      result: this.#result,
+      /** Without the events that were sent with `tx`. After a rollback, their ids may be new. */
+      sent,
+      history,
+      refusals: this.#refusals,
+    };
+  }
+
+  /** Steps may start, and an error still changes the outcome. */
+  get isOpen(): boolean {
+    return this.#phase === "running" || this.#phase === "returned";
+  }
+
+  /** A `once` is writing, or has succeeded. */
+  get hasOnce(): boolean {
+    return this.#writing > 0 || this.#rows !== undefined;
+  }
+
+  // The phases
+
+  fail(error: unknown): void {
+    this.#errors.push(error);
+  }
+
+  /** The handler has returned. This waits for all steps, also for those that it did not await. */
+  async close(): Promise<void> {
+    this.#phase = "returned";
+    if (this.#steps.size > 0 || this.#hasSendOrRemember || this.#hasFailedStep)
+      await this.#waitFor(["once", "send", "remember"]);
+    this.#phase = "closing";
+  }
+
+  end(): void {
+    this.#phase = "ended";
+  }
+
+  // What is allowed
+
+  /** Runs a step, if the phase and the earlier steps allow it. */
+  async step<Value>(name: StepName, work: () => Promise<Value>): Promise<Value> {
+    if (!this.isOpen) {
+      if (this.#errors.length > 0) this.#forbid({ code: "step_after_failure", name });
+      if (name === "once") this.#forbid({ code: "once_after_return" });
+      this.#forbid({ code: "step_after_return", name });
+    }
+    // A fallback in `catch` must not run. Its `once` would write the receipt without the first rows, and
+    // its `send` would report a refusal that the retry may not meet.
+    this.#assertNotFailed();
+    // The `once` that is writing can still fail. So this error is one of the step, and prevents the receipt.
+    const start = async () =>
+      name !== "once" && this.hasOnce ? this.#forbid({ code: "step_after_once", name }) : work();
+    const started = start();
+    const ended: Promise<unknown> = started
+      .catch((error) => {
+        this.#hasFailedStep = true;
+        if (this.#phase === "returned" || PREVENTS_RECEIPT[name](error)) this.fail(error);
+      })
+      .finally(() => this.#steps.delete(ended));
+    this.#steps.set(ended, name);
+    if (name !== "once") this.#hasSendOrRemember = true;
+    await ended;
+    return started;
+  }
+
+  /** Writes the rows of a `once`, when each `send` and `remember` has ended. @param work gets the call's number */
+  async write(work: (call: number) => Promise<Rows>): Promise<void> {
+    // It would wait for itself until the timeout.
+    if (isInsideRemember(this)) this.#forbid({ code: "once_inside_remember" });
+    // Lets steps start that stand behind it in one `Promise.all`.
+    await undefined;
+    if (this.#hasSendOrRemember) await this.#waitFor(["send", "remember"]);
+    this.#assertNotFailed();
+    this.note({ kind: "once" });
+    this.#writing += 1;
+    try {
+      const rows = await work(this.#history.filter(({ kind }) => kind === "once").length);
+      if (this.#rows !== "committed") this.#rows = rows;
+    } finally {
+      this.#writing -= 1;
+    }
+  }
+
+  /** Nothing may be sent unless this succeeds. @param isStamped it is sent with `tx` */
+  beforeSend(isStamped: boolean): Promise<unknown> | undefined {
+    if (this.#rollback && !isStamped) throw this.#rollback;
+    // A handler can send thousands of events.
+    if (this.#history.at(-1)?.kind !== "send") this.note({ kind: "send" });
+    return this.#storeRefusals();
+  }
+
+  /** The call of `remember` may not be made unless this succeeds. */
+  beforeRemember(): Promise<unknown> | undefined {
+    // It would get the result of the first call.
+    if (this.#history.some(({ kind }) => kind === "remember")) {
+      throw new CalledTwice(
+        "remember() was called twice. It stores one result: give the second call a subscriber of its own",
+      );
+    }
+    this.note({ kind: "remember" });
+    return this.#storeRefusals();
+  }
+
+  /** A SQL function that only runs to be rolled back must not send that its rows are written. */
+  async withoutSending<Value>(rollback: Error, work: () => Promise<Value>): Promise<Value> {
+    this.#rollback = rollback;
+    try {
+      return await work();
+    } finally {
+      this.#rollback = undefined;
+    }
+  }
+
+  // What has happened
+
+  note(entry: HistoryEntry): void {
+    this.#history.push(entry);
+  }
+
+  noteResult(result: Result): void {
+    this.#result = result;
+  }
+
+  noteSent(followUp: FollowUp, isStamped: boolean): void {
+    this.claim.addFollowUp(followUp);
+    if (!isStamped) this.#sent.push(followUp);
+  }
+
+  /** @returns undefined if this attempt has had nothing to store. Otherwise it can throw RefusalNotStored. */
+  #storeRefusals(): Promise<unknown> | undefined {
+    const refusals = refusalsToStore(this.#refusals, this.#history);
+    if (refusals === this.#refusals) return this.#storing;
+    this.#refusals = refusals;
+    const write = () =>
+      this.claim.storeRefusals(JSON.stringify(refusals)).catch((error: unknown) => {
+        throw new RefusalNotStored(`The refusal of once() was not stored. ${errorText(error)}`);
+      });
+    // One after another, so that a shorter list cannot replace a longer one.
+    this.#storing = this.#storing?.then(write) ?? write();
+    return this.#storing;
+  }
+
+  #assertNotFailed(): void {
+    if (this.#errors.length > 0) throw this.#errors[0];
+  }
+
+  #forbid(warning: Warning): never {
+    this.warn(warning);
+    throw new Error(warningText(warning));
+  }
+
+  /** The end of one step can start another. */
+  async #waitFor(names: readonly StepName[]): Promise<void> {
+    const running = () =>
+      [...this.#steps].flatMap(([ended, name]) => (names.includes(name) ? ended : []));
+    do {
+      await Promise.all(running());
+      // Node also reports a rejection as unhandled only after all waiting promises have run.
+      await setImmediate();
+    } while (running().length > 0);
+  }
+}

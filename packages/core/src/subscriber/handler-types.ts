@@ -1,0 +1,119 @@
+// What a handler gets: the notification and its context. Apps import these types.
+import type { WriteInput } from "../definition/business-write.ts";
+import type { EventType } from "../definition/event.ts";
+import type { Trace } from "../messages/trace.ts";
+import type { Send } from "../sending/send.ts";
+import type { Remember } from "./remember.ts";
+
+/** The notification of one event, as a subscriber receives it. */
+export interface ReceivedNotification<Body = unknown> {
+  /** The same in every copy, including one that is republished much later. */
+  readonly eventId: string;
+  readonly eventType: string;
+  readonly subject: string | undefined;
+  /**
+   * The body that `notify()` returned: a text, or an object with `event_id` and `event_type` added. A
+   * text that is a JSON object or array is parsed.
+   */
+  readonly body: Body;
+  /** The trace of the producer's message, if it had a valid `traceparent`. */
+  readonly trace?: Trace;
+}
+
+export interface NotificationContext {
+  /**
+   * `NAME/EVENT_ID`, the same in every attempt. If another component has published that id with
+   * another type before, `#type=TYPE` follows. It can be long and hold any character, so send
+   * `idempotencyUuid` to other services.
+   */
+  readonly idempotencyKey: string;
+  /**
+   * Writes rows exactly once, in one transaction with the subscriber's receipt. Call it last: after it
+   * succeeds, the handler is never called again for this event.
+   *
+   * @throws WriteRefused with `isFinal`, if a condition or a constraint has failed. Catch it to finish
+   *   without these rows. You can then still call `send`, or `once` with other rows. After a `send` or
+   *   `remember` the refusal stays: the same call of `once` throws it in each later attempt. To wait
+   *   for the rows instead, throw `NotYet`.
+   * @throws WriteRefused without `isFinal`, or another error, if a write is invalid, a SQL function
+   *   has a bug, or a database is unavailable. The notification is delivered again even if you catch
+   *   the error or throw `GiveUp`. Each later `once`, `send` or `remember` throws the same error.
+   */
+  once(writes: readonly WriteInput[]): Promise<void>;
+}
+
+/** A handler's context without `idempotencyUuid`. */
+export interface SubscriberContext extends NotificationContext {
+  /**
+   * Makes a slow or paid call and stores its result, so that a retry gets the result without the
+   * call. A call that throws stores nothing. A crash during the call, or before its result is
+   * stored, repeats it. Call `remember` at most once in a handler, before `once`.
+   *
+   * Return only what you need, because each attempt pays write units for it. The result is kept until
+   * the notification is done, also while it is undelivered. So after a deploy, a retry can get a result
+   * that the previous code has stored.
+   *
+   * @returns the JSON copy of the result, also in the first run
+   * @throws ResultRefused if the result is not JSON or is over 390 KiB. The call is not repeated.
+   */
+  readonly remember: Remember;
+  /**
+   * Sends events to the component, before the receipt is written. A retry sends them again, and the
+   * consumer skips the copies. Call it before `once`. Use neither the clock nor a random value: a copy
+   * would become a dead letter or a second event.
+   *
+   * @throws SendRefused or SendFailed. The notification is delivered again even if you catch it.
+   */
+  readonly send: Send;
+}
+
+/**
+ * The second argument of a handler. Apps' tests build it and the two smaller types by hand, so they must
+ * not get new required members.
+ */
+export interface HandlerContext extends SubscriberContext {
+  /**
+   * A UUID that is derived from `idempotencyKey`, so it is the same in every attempt. Pass it to
+   * services that accept an idempotency key, such as Stripe. It is valid in an HTTP header.
+   *
+   * Change the key that a handler sends only while none of its notifications is retrying or undelivered.
+   * The service would take such a retry for a new request.
+   */
+  readonly idempotencyUuid: string;
+  /** SQS's receive count. Todoke always sets it, and a test may leave it out. */
+  readonly attempt?: number;
+}
+
+/** What a handler really gets, and the type of its context if it is written inline. */
+export interface DeliveredContext extends HandlerContext {
+  /**
+   * How often SQS has delivered the message, from 1. Without a queue, it is always 1. It can skip numbers,
+   * and restarts when the notification is sent again. So it must not decide ids or rows.
+   */
+  readonly attempt: number;
+}
+
+/** To use `remember`, `send`, `idempotencyUuid` or `attempt`, pass `HandlerContext` as `Context`. */
+export type NotificationHandler<Body = unknown, Context = NotificationContext> = (
+  notification: ReceivedNotification<Body>,
+  context: Context,
+) => Promise<unknown>;
+
+/** Handlers by event type. Each `body` has the type that the event's `notify()` returns. */
+export type NotificationHandlers<
+  Events extends readonly EventType[],
+  Context = NotificationContext,
+> = {
+  readonly [Event in Events[number] as Event["type"]]?: NotificationHandler<
+    NonNullable<Event["body"]>,
+    Context
+  >;
+};
+
+// The names of version 0.1.
+export type {
+  NotificationContext as NoticeContext,
+  NotificationHandler as NoticeHandler,
+  NotificationHandlers as NoticeHandlers,
+  ReceivedNotification as Notice,
+};

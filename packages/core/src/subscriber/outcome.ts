@@ -1,0 +1,140 @@
+// From the state of an attempt to its outcome: a receipt, a retry, or the undelivered queue.
+import { GiveUp, NotYet, type Thrown } from "../base/errors.ts";
+import type { Warning } from "../diagnostics/warnings.ts";
+import type { Depth } from "../messages/depth.ts";
+import type { RetryColumns } from "../ops/columns.ts";
+import { SendFailed } from "../sending/send.ts";
+import type { Attempt } from "./attempt.ts";
+import { ReceiptNotWritten } from "./claim.ts";
+import { describeError } from "./error-text.ts";
+import { typesWithChangedIds } from "./follow-ups.ts";
+import type { GiveUpReason, NotMoved } from "./give-up.ts";
+import type { ReceivedNotification } from "./handler-types.ts";
+import { refusalsAfter } from "./refusals.ts";
+import { OnceInterrupted, RefusalNotStored, ResultNotStored } from "./step-errors.ts";
+
+/** All but `thrown` is logged. */
+export type SubscriberOutcome =
+  /** `warning`: the handler failed after `once` had committed. */
+  (
+    | { readonly kind: "done"; readonly warning?: Warning }
+    /** An earlier delivery handled it. */
+    | { readonly kind: "skipped" }
+    /** The message is now in the undelivered queue: the handler threw `GiveUp`, or was removed. */
+    | { readonly kind: "given-up"; readonly error: string }
+    /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
+    | {
+        readonly kind: "given-back";
+        readonly why: RetryColumns["reason"];
+        readonly error: string;
+        /** Another transaction wrote one of its rows at the same time. That is part of normal work. */
+        readonly conflict?: true;
+        /** Another process has claimed it, so this copy waits. That is no failure of the subscriber. */
+        readonly claimed?: true;
+      }
+  ) & { readonly thrown?: Thrown | undefined };
+
+/** The message that has brought a notification. */
+export interface Carrier {
+  readonly messageId: string;
+  /** SQS's receive count. A function without a queue has none. @default 1 */
+  readonly attempt?: number;
+  /** Not a field of the notification, which a handler may hash or copy into a follow-up. @default 1 */
+  readonly depth?: Depth | undefined;
+  /** @returns why it could not be moved to the undelivered queue, if it could not */
+  moveToUndelivered(error: string, reason: GiveUpReason): Promise<NotMoved | undefined>;
+  /** SQS has delivered it before, or an operator has sent it again. */
+  readonly isRepeated?: boolean;
+  /** The last attempt has crashed. This one may too, and could then report nothing. It never throws. */
+  reportCrash?(): Promise<void>;
+}
+
+/** Takes the attempt from the phase `closing` to `ended`. It never throws. */
+export async function toOutcome(
+  attempt: Attempt,
+  notification: ReceivedNotification,
+  carrier: Carrier | undefined,
+): Promise<SubscriberOutcome> {
+  const { claim } = attempt;
+  const { rows, failure } = attempt.state;
+  if (rows !== "committed") {
+    const thrown =
+      failure ??
+      (await claim.writeReceipt().then(
+        () => undefined,
+        (error: unknown) => ({ error }),
+      ));
+    if (thrown)
+      return withoutReceipt(thrown, attempt, notification, carrier).finally(() => attempt.end());
+  }
+  warnOfChangedIds(attempt);
+  attempt.end();
+  // They are only for the dashboard, so a failure changes no result.
+  if (rows === "committed") await claim.storeLateFollowUps().catch(() => undefined);
+  if (failure === undefined) return { kind: "done" };
+  const cause = describeError(failure.error, notification, attempt);
+  return { kind: "done", warning: { code: "failed_after_once", cause }, thrown: failure };
+}
+
+async function withoutReceipt(
+  thrown: Thrown,
+  attempt: Attempt,
+  notification: ReceivedNotification,
+  carrier: Carrier | undefined,
+): Promise<SubscriberOutcome> {
+  const { error } = thrown;
+  const text = describeError(error, notification, attempt);
+  const isGivenUp = error instanceof GiveUp && (await giveUp(text, attempt, carrier));
+  const { result, refusals, history } = attempt.state;
+  const kept = refusalsAfter(error, refusals, history);
+  // If this fails too, the claim expires by itself.
+  await attempt.claim
+    .release(
+      result?.state === "unstored" ? result.text : undefined,
+      kept.length < refusals.length ? JSON.stringify(kept) : undefined,
+    )
+    .catch(() => undefined);
+  if (isGivenUp) return { kind: "given-up", error: text, thrown };
+  const why = reasonOf(error);
+  return {
+    kind: "given-back",
+    why,
+    error: text,
+    // A failed step can be a mistake of the app, such as a misspelled table. The receipt cannot.
+    ...(!(error instanceof ReceiptNotWritten) && { thrown }),
+    ...(why === "transaction_conflict" && { conflict: true }),
+  };
+}
+
+function warnOfChangedIds({ claim, state, warn }: Attempt): void {
+  // An earlier attempt has acted on a refusal and then waited, so this one may send other events.
+  if (claim.refusals === "[]") return;
+  for (const type of typesWithChangedIds(claim.sentBefore, state.sent))
+    warn({ code: "follow_up_id_changed", type });
+}
+
+/** A call that Todoke makes has failed. */
+const isOwnFailure = (error: unknown): boolean =>
+  error instanceof ReceiptNotWritten ||
+  error instanceof ResultNotStored ||
+  error instanceof RefusalNotStored ||
+  error instanceof SendFailed;
+
+function reasonOf(error: unknown): RetryColumns["reason"] {
+  if (error instanceof OnceInterrupted) return error.why;
+  if (isOwnFailure(error)) return "unavailable";
+  return error instanceof NotYet ? "not_yet" : "handler_failed";
+}
+
+/** @returns false if the notification must be retried instead */
+async function giveUp(
+  error: string,
+  { claim, warn }: Attempt,
+  carrier: Carrier | undefined,
+): Promise<boolean> {
+  if (carrier === undefined) return true;
+  const notMoved = await carrier.moveToUndelivered(error, "subscriber_gave_up");
+  if (notMoved === undefined) return claim.addGivenUp(carrier.messageId).then(Boolean, () => false);
+  warn({ code: "give_up_failed", cause: notMoved.cause });
+  return false;
+}

@@ -1,0 +1,31 @@
+// A handler's `send`. Events of `todoke/send` reach the attempt too, through its `HandlerRun`.
+import type { TimeLeft } from "../base/time.ts";
+import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
+import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
+import type { Send } from "../sending/send.ts";
+import type { Attempt } from "./attempt.ts";
+
+export interface Sender {
+  /** Delivers the events of `send`. @param to the option of that name */
+  readonly sendEvents?: (
+    events: readonly OutgoingEvent[],
+    timeLeft: TimeLeft,
+    to: string | undefined,
+  ) => Promise<void>;
+}
+
+export const createSend =
+  (attempt: Attempt, handlerRun: HandlerRun, timeLeft: TimeLeft, { sendEvents }: Sender): Send =>
+  (definition, payloads, options) =>
+    attempt.step("send", async () => {
+      if (options && "tx" in options) {
+        throw new SendRefused(
+          "A subscriber's send takes no tx. Call it before once(), or import send from todoke/send",
+        );
+      }
+      const events = toOutgoingEvents(definition, payloads, options, attempt.warn);
+      if (!sendEvents) throw new SendRefused("This subscriber has no queue to send to");
+      if (events.length > 0) await attempt.beforeSend(false);
+      // A queue of tasks that several handlers share can call this from the context of another one.
+      await runInHandler(handlerRun, () => sendEvents(events, timeLeft, options?.to));
+    });

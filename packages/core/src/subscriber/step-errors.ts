@@ -1,0 +1,47 @@
+// The errors of a handler's steps, beside those that apps throw too, which are in base/errors.ts.
+import { GiveUp, WriteRefused } from "../base/errors.ts";
+import type { Retry } from "../recording/outcome.ts";
+
+/** A handler may catch these, and still finish. A `GiveUp` is from its own SQL function. */
+export type FinalRefusal = WriteRefused | GiveUp;
+
+export const isFinalRefusal = (error: unknown): error is FinalRefusal =>
+  error instanceof GiveUp || (error instanceof WriteRefused && error.isFinal);
+
+/** The refusals that follow from another error of a SQL function, such as a class of the app. */
+export const ofSqlFunction = new WeakSet<WriteRefused>();
+
+/**
+ * A database has asked for a retry, or the claim is lost. The writes may be committed all the same, if
+ * an answer was lost.
+ */
+export class OnceInterrupted extends Error {
+  readonly why: Retry["why"];
+
+  /** Only an error that a SQL function has thrown becomes its `cause`. */
+  constructor({ why, error, thrown }: Retry) {
+    super(error ?? (why === "out_of_time" ? NO_TIME : why), thrown && { cause: thrown.error });
+    this.why = why;
+  }
+}
+
+const NO_TIME =
+  "out_of_time: too little of the timeout was left for once(). Raise the subscriber's timeout";
+
+/** The handler must not act on the refusal, because a retry might not get it. */
+export class RefusalNotStored extends Error {
+  override readonly name = "RefusalNotStored";
+}
+
+/** The call has succeeded, but DynamoDB has not stored its result. The handler must not go on. */
+export class ResultNotStored extends Error {
+  override readonly name = "ResultNotStored";
+}
+
+/** The call has succeeded, but its result can never be stored. It is not made again. */
+export class ResultRefused extends Error {
+  override readonly name = "ResultRefused";
+}
+
+/** The second call of `remember` was not made. The handler must not go on without it. */
+export class CalledTwice extends TypeError {}
