@@ -724,6 +724,64 @@ describe("a subscriber's once()", () => {
     expect([rebuilt?.constructor, again?.constructor]).toEqual([Error, original?.constructor]);
   });
 
+  test.each([
+    ["a unique key", "business_conflict", running(TARO_AGAIN)],
+    ["a foreign key", "row_missing", running("insert into invoices values ('a', 'unknown', 1)")],
+    ["a check", "write_refused", breaking("funds")],
+    [
+      "Kysely's NoResultError",
+      "row_missing",
+      throwing(new NoResultError({ kind: "UpdateQueryNode" })),
+    ],
+    [
+      "the function's own rule",
+      "no_funds",
+      throwing(new WriteRefused("No", { reason: "no_funds" })),
+    ],
+    ["a rule without one", undefined, throwing(new WriteRefused("No"))],
+  ])("the reason of %s is %s in each attempt", async (id, reason, first) => {
+    const reasons: unknown[] = [];
+    for (const work of [
+      first,
+      throwing(new WriteRefused("Other", { reason: "other" })),
+      running("select 1"),
+    ]) {
+      await notify("reasons", id, (_, { once, remember }) =>
+        once(work()).catch((error) => {
+          reasons.push(error.reason);
+          return remember(() => Promise.reject(new Error("503")));
+        }),
+      );
+    }
+    expect(reasons).toEqual([reason, reason, reason]);
+  });
+
+  test("a decline that tests the class of its cause is not charged when that class is lost", async () => {
+    const attempt = (work: () => ReturnType<typeof client.run>) =>
+      notify("declining", "lost class", (_, { once, remember }) =>
+        once(work()).catch(async (error) => {
+          if (!(error.cause instanceof NoFunds)) throw error;
+          await remember(() => "mailed");
+          throw new Error("503");
+        }),
+      );
+    await attempt(throwing(new NoFunds("Too little")));
+    await attempt(running("select 1"));
+    expect(await attempt(running("select 1"))).toMatchObject({
+      error: expect.stringContaining("Catch it by its reason"),
+    });
+  });
+
+  test("a lost race of 'update, or else insert' names the upsert and NotYet", async () => {
+    const outcome = await notify("members", "race", (_, { once, remember }) =>
+      once(throwing(new WriteRefused("No member"))()).catch(async () => {
+        await remember(() => "welcomed");
+        await once(running(TARO_AGAIN)());
+      }),
+    );
+    expect(outcome).toMatchObject({ error: expect.stringMatching(/throw NotYet.*use an upsert/) });
+  });
+
   test("a fallback that an async function has built, and that is not needed, is only logged", async () => {
     const warned: string[] = [];
     const build = async () => client.run((query) => query("select 1"));

@@ -55,11 +55,22 @@ export class WriteRefused extends Error {
    * then delivered again even if you catch the error, so that a deploy can still write the rows.
    */
   readonly isFinal: boolean;
+  /**
+   * Why it was refused. A stored refusal keeps its reason, so decide by it, and never by reading the
+   * row again. Todoke sets `row_missing`, `business_conflict` or `write_refused` in a final refusal.
+   * For a rule of your own, it is what your SQL function has passed.
+   */
+  declare readonly reason?: string | undefined;
 
   /** @param options `isFinal` is true by default, for a rule of your own in a SQL function */
-  constructor(message?: string, options?: ErrorOptions & { readonly isFinal?: boolean }) {
+  constructor(
+    message?: string,
+    options?: ErrorOptions & { readonly isFinal?: boolean; readonly reason?: string | undefined },
+  ) {
     super(message, options);
     this.isFinal = options?.isFinal ?? true;
+    // A subclass of the app may have a getter of this name.
+    if (options?.reason !== undefined && !Reflect.has(this, "reason")) this.reason = options.reason;
     optionsOfErrors.set(this, options);
   }
 }

@@ -43,7 +43,7 @@ const NOT_YET = { waitSeconds: true } satisfies KnownNames<
   NonNullable<ConstructorParameters<typeof NotYet>[1]>
 >;
 
-const WRITE_REFUSED = { isFinal: true, cause: true } satisfies KnownNames<
+const WRITE_REFUSED = { isFinal: true, reason: true, cause: true } satisfies KnownNames<
   NonNullable<ConstructorParameters<typeof WriteRefused>[1]>
 >;
 

@@ -185,7 +185,7 @@ const subscribers = {
   /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
   handler_removed: () =>
     "A notification was tried and not finished, and is skipped because its handler is gone. Add the handler again, and send it the event",
-  /** It compares with the first 20 events that were sent, and not after a wait for refused rows. See [chains](subscribers.md#chains). */
+  /** It compares with the first 20 events that were sent. See [chains](subscribers.md#chains). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
   /** See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
@@ -221,10 +221,7 @@ const subscribers = {
   /** The notification is done, and is not retried. */
   handler_returned_writes: () =>
     "The handler returned writes, which are not run. Pass them to once()",
-  /**
-   * It failed after `once` had begun, or after the handler had returned, so it is not retried. An
-   * earlier failure is. Await it.
-   */
+  /** It failed after the handler had returned, so it causes no retry. An earlier failure does. */
   handler_work_failed: ({ cause }: Parts<"cause">) =>
     `Work that the handler did not await has failed: ${cause}`,
   /** Also outside a subscriber. */
@@ -318,7 +315,8 @@ export const WARNING_TEXTS = {
 
 /**
  * These mean that work is lost or doubled. They are a problem on the overview, with an alert. Add no
- * warning that correct code can give: split it instead. Viewers get the text, except its `cause`.
+ * warning that correct code can give: split it, or set `isOnlyLogged` in those cases. Viewers get the
+ * text, except its `cause`.
  */
 export const LOST_WORK: ReadonlySet<string> = new Set<keyof typeof WARNING_TEXTS>([
   "unstable_id",
@@ -333,6 +331,7 @@ export const LOST_WORK: ReadonlySet<string> = new Set<keyof typeof WARNING_TEXTS
   "step_after_once",
   "step_after_return",
   "handler_returned_writes",
+  "handler_work_failed",
   "transaction_awaited",
   "sql_late_query",
   "sql_nested_transaction",

@@ -9,6 +9,8 @@ export type Warning = {
 }[WarningCode] & {
   /** Its stack gives the file and line, in place of those of the definition. */
   readonly calledAt?: Error;
+  /** Its code has an alert, but correct code can give this case of it. */
+  readonly isOnlyLogged?: boolean;
 };
 
 type PartsOf<Code extends WarningCode> = (typeof WARNING_TEXTS)[Code] extends (

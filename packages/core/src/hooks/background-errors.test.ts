@@ -41,3 +41,16 @@ test("an app's listeners miss the errors of a definition, except for the monitor
   expect(stdout).toMatch(/definition failed: Error: rejected/);
   expect(stdout.match(/^(monitor|tracker).*/gm)).toEqual(["monitor: too late"]);
 });
+
+test("after a handler's receipt, a rejection has an alert, and an exception has none", {
+  timeout: 60_000,
+}, () => {
+  const { stdout } = run(`
+    const folder = ${JSON.stringify(new URL("../subscriber/", import.meta.url))};
+    const { Attempt } = await import(folder + "attempt.ts");
+    const { runHandler } = await import(folder + "handler.ts");
+    const attempt = new Attempt({}, ({ isOnlyLogged }) => console.log(isOnlyLogged ? "log" : "alert"));
+    await runHandler(() => void [setTimeout(async () => fail(), 1), setTimeout(fail, 2)], attempt, String);
+    attempt.end(true);`);
+  expect(stdout).toBe("alert\nlog\n");
+});

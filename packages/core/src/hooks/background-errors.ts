@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
-type OnError = (error: unknown) => void;
+type OnError = (error: unknown, origin: NodeJS.UncaughtExceptionOrigin) => void;
 
 let owner: AsyncLocalStorage<OnError> | undefined;
 let hasCaughtException = false;
@@ -36,10 +36,10 @@ function interceptErrors(): AsyncLocalStorage<OnError> {
     apply(emit, self, event: [name: unknown, error?: unknown]) {
       const [name, error] = event;
       const isError = name === "unhandledRejection" || name === "uncaughtException";
-      const onError = isError ? storage.getStore() : undefined;
-      if (onError === undefined) return Reflect.apply(emit, self, event);
+      const onError = storage.getStore();
+      if (!isError || onError === undefined) return Reflect.apply(emit, self, event);
       hasCaughtException ||= name === "uncaughtException";
-      onError(error);
+      onError(error, name);
       return true;
     },
   });

@@ -1,6 +1,8 @@
 import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText, type Refusal, type RetryReason, type Thrown } from "../base/errors.ts";
+import type { Write } from "../definition/write.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
 import type { InboxRow } from "../inbox/row.ts";
 
 /** How recording has ended for one event, in one delivery. */
@@ -25,6 +27,14 @@ export interface Refused extends Refusal {
   readonly kind: "refused";
   /** Postgres has refused it by a rule of the app, such as a constraint. Not set for a wrong statement. */
   readonly isRule?: true;
+  /** Only with `wantsFailedConditions`. They hold the app's rows, which must not reach the log. */
+  readonly failedConditions?: readonly FailedCondition[];
+}
+
+export interface FailedCondition {
+  readonly write: Write;
+  /** Undefined if the row does not exist. */
+  readonly stored: Item | undefined;
 }
 
 /** SQS must redeliver the event. It may be recorded all the same, if an answer was lost. */

@@ -26,6 +26,8 @@ export interface PreparedEvent extends IdentifiedEvent, Pick<Plan, "writes"> {
    * whole text, and what the handler throws is redacted.
    */
   readonly redact?: (text: string) => string;
+  /** A subscriber needs to know which rows DynamoDB has refused. */
+  readonly wantsFailedConditions?: true;
 
   // Subscribers leave these out. They publish nothing, and their inbox row is their receipt.
   readonly digest?: string;

@@ -8,10 +8,13 @@ import { type Receipt, readReceipt } from "../inbox/receipt.ts";
 import { type InboxRow, readRow } from "../inbox/row.ts";
 import type { StoredContent } from "../messages/fingerprint.ts";
 import { appliedWithoutReceipt } from "../upgrades/without-receipt.ts";
-import type { FinalVerdict, Refused } from "./outcome.ts";
+import type { FailedCondition, FinalVerdict, Refused } from "./outcome.ts";
 import type { IdentifiedEvent, PreparedEvent } from "./prepared-event.ts";
 
-type PlannedEvent = Pick<PreparedEvent, "eventId" | "mismatch" | "writes" | "receipt" | "redact">;
+type PlannedEvent = Pick<
+  PreparedEvent,
+  "eventId" | "mismatch" | "writes" | "receipt" | "redact" | "wantsFailedConditions"
+>;
 
 export type Verdict =
   | FinalVerdict
@@ -62,7 +65,11 @@ export function verdictOf(
     const write = event.writes[index];
     return write && reason.kind === "condition-failed" ? [{ write, stored: reason.item }] : [];
   });
-  if (failed.length > 0) return businessVerdict(event, failed);
+  if (failed.length > 0) {
+    const verdict = businessVerdict(event, failed);
+    const isWanted = verdict.kind === "refused" && event.wantsFailedConditions;
+    return isWanted ? { ...verdict, failedConditions: failed } : verdict;
+  }
   return reasons.find((reason) => reason.kind === "contended") ?? { kind: "unaffected" };
 }
 
@@ -136,11 +143,6 @@ export const copyVerdict = (event: IdentifiedEvent, recorded: StoredContent): Fi
 function mismatchOf(event: IdentifiedEvent, stored: StoredContent): FinalVerdict | undefined {
   const detail = event.mismatch(stored);
   return detail === undefined ? undefined : { kind: "refused", reason: "payload_mismatch", detail };
-}
-
-interface FailedCondition {
-  readonly write: Write;
-  readonly stored: Item | undefined;
 }
 
 function businessVerdict(

@@ -6,9 +6,21 @@ import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts
 import { isInsideRemember } from "../hooks/inside-remember.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
 import type { NotificationClaim } from "./claim.ts";
-import { type History, type HistoryEntry, refusalsToStore } from "./refusals.ts";
-import { CalledTwice, isFinalRefusal, RefusalNotStored, ResultNotStored } from "./step-errors.ts";
-import { readRefusals, type StoredRefusal } from "./stored-refusal.ts";
+import {
+  type History,
+  type HistoryEntry,
+  refusalsBeforeAction,
+  refusalsBeforeSql,
+} from "./refusals.ts";
+import {
+  CalledTwice,
+  isFinalRefusal,
+  RefusalErased,
+  RefusalNotStored,
+  ResultNotStored,
+  StepForbidden,
+} from "./step-errors.ts";
+import { ERASED_TEXT, readRefusals, type StoredRefusal } from "./stored-refusal.ts";
 
 /** An attempt passes through each of them, in this order. */
 type Phase =
@@ -29,7 +41,8 @@ export type Rows = "committed" | "skipped";
 /** The JSON of what `remember` has got. */
 export interface Result {
   readonly text: string;
-  readonly state: "unstored" | "stored";
+  /** `earlier`: an earlier attempt has stored it. */
+  readonly state: "unstored" | "stored" | "earlier";
 }
 
 /** The errors that fail the attempt even if the handler catches them. A receipt would prevent the retry. */
@@ -45,6 +58,7 @@ export class Attempt {
   readonly warn: Warn;
 
   #phase: Phase = "running";
+  readonly #end = Promise.withResolvers<{ readonly hasReceipt: boolean }>();
   /** The first one decides the outcome. */
   readonly #errors: unknown[] = [];
   /** The steps that have not ended. None of these promises rejects. */
@@ -112,8 +126,13 @@ export class Attempt {
     this.#phase = "closing";
   }
 
-  end(): void {
+  end(hasReceipt: boolean): void {
     this.#phase = "ended";
+    this.#end.resolve({ hasReceipt });
+  }
+
+  get ended(): Promise<{ readonly hasReceipt: boolean }> {
+    return this.#end.promise;
   }
 
   // What is allowed
@@ -162,12 +181,24 @@ export class Attempt {
     }
   }
 
+  /** @returns what this call of `once` must throw, instead of writing */
+  storedRefusal(call: number): StoredRefusal | undefined {
+    if (this.#refusals.some(({ isErased }) => isErased)) throw new RefusalErased(ERASED_TEXT);
+    return this.#refusals.find((one) => one.call === call);
+  }
+
+  /** No transaction of `once` may start in Postgres unless this succeeds. */
+  beforeSql(database: object): Promise<unknown> | undefined {
+    this.note({ kind: "sql" });
+    return this.#store(refusalsBeforeSql(this.#refusals, this.#history, database));
+  }
+
   /** Nothing may be sent unless this succeeds. @param isStamped it is sent with `tx` */
   beforeSend(isStamped: boolean): Promise<unknown> | undefined {
     if (this.#rollback && !isStamped) throw this.#rollback;
     // A handler can send thousands of events.
     if (this.#history.at(-1)?.kind !== "send") this.note({ kind: "send" });
-    return this.#storeRefusals();
+    return this.#store(refusalsBeforeAction(this.#refusals, this.#history));
   }
 
   /** The call of `remember` may not be made unless this succeeds. */
@@ -179,7 +210,7 @@ export class Attempt {
       );
     }
     this.note({ kind: "remember" });
-    return this.#storeRefusals();
+    return this.#store(refusalsBeforeAction(this.#refusals, this.#history));
   }
 
   /** A SQL function that only runs to be rolled back must not send that its rows are written. */
@@ -208,9 +239,8 @@ export class Attempt {
   }
 
   /** @returns undefined if this attempt has had nothing to store. Otherwise it can throw RefusalNotStored. */
-  #storeRefusals(): Promise<unknown> | undefined {
-    const refusals = refusalsToStore(this.#refusals, this.#history);
-    if (refusals === this.#refusals) return this.#storing;
+  #store(refusals: readonly StoredRefusal[] | undefined): Promise<unknown> | undefined {
+    if (refusals === undefined) return this.#storing;
     this.#refusals = refusals;
     const write = () =>
       this.claim.storeRefusals(JSON.stringify(refusals)).catch((error: unknown) => {
@@ -227,7 +257,7 @@ export class Attempt {
 
   #forbid(warning: Warning): never {
     this.warn(warning);
-    throw new Error(warningText(warning));
+    throw new StepForbidden(warningText(warning));
   }
 
   /** The end of one step can start another. */

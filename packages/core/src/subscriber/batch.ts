@@ -89,8 +89,8 @@ export function createBatchHandler(given: BatchContext) {
         attempt: receiveCount(record) || 1,
         depth,
         isRepeated: receiveCount(record) > 1 || isResent(record),
-        moveToUndelivered: (error, reason) =>
-          moveToUndelivered(record, error, timeLeft, context.sqs, reason),
+        moveToUndelivered: (error, reason, facts) =>
+          moveToUndelivered(record, error, timeLeft, context.sqs, reason, facts),
         reportCrash() {
           hasCrashRow = true;
           const crashed = endOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
@@ -186,6 +186,7 @@ export function endOfBatch(
   const retrying = handled.flatMap(({ record, notification, outcome }): RetryingEvent | [] => {
     if (outcome.kind !== "given-back") return [];
     const { why: reason, error, thrown } = outcome;
+    const facts = "facts" in outcome ? outcome.facts : undefined;
     return {
       row: rowOf(record),
       record,
@@ -194,7 +195,7 @@ export function endOfBatch(
       reason,
       // The row keeps the last real error, for the case that the notification becomes undelivered.
       error: reason === "claimed" ? undefined : error,
-      facts: outcome === CRASHED ? { case: "crashed" } : undefined,
+      facts: outcome === CRASHED ? { case: "crashed" } : facts,
       thrown,
     };
   });

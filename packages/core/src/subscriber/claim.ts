@@ -32,6 +32,8 @@ export interface NotificationClaim {
   readonly refusals: string | undefined;
   /** The events that earlier deliveries have sent. Those of a delivery that crashed are missing. */
   readonly sentBefore: FollowUps;
+  /** An earlier delivery has sent events and then waited on purpose. So this one may send others. */
+  readonly hasWaited: boolean;
   /** The delivery before this one has not released its claim: it crashed or timed out. */
   readonly followsCrash: boolean;
   /** The SQS messages that were moved to the undelivered queue after `GiveUp`. */
@@ -48,7 +50,14 @@ export interface NotificationClaim {
   storeRefusals(refusals: string): Promise<unknown>;
   addGivenUp(messageId: string): Promise<unknown>;
   /** Lets the next delivery start at once. */
-  release(remembered?: string, refusals?: string): Promise<unknown>;
+  release(columns?: ReleaseColumns): Promise<unknown>;
+}
+
+/** A column that is undefined does not change. */
+interface ReleaseColumns {
+  readonly remembered: string | undefined;
+  readonly refusals: string | undefined;
+  readonly waited: true | undefined;
 }
 
 /** The handler has finished, but DynamoDB has not confirmed the receipt. */
@@ -169,7 +178,8 @@ async function claimItem(
   const receipt = () => {
     countInReceipt = followUps.length;
     // Without `claimed_until`, the condition of every later claim fails.
-    return set({ done_at: now }, " REMOVE claim, claimed_until, remembered, refusals");
+    const waited = item?.waited ? ", waited" : "";
+    return set({ done_at: now }, ` REMOVE claim, claimed_until, remembered, refusals${waited}`);
   };
   // The receipt has removed the claim. DynamoDB refuses a value that no expression uses.
   const HAS_RECEIPT = { ConditionExpression: "attribute_exists(done_at) OR claim = :claim" };
@@ -180,6 +190,8 @@ async function claimItem(
     remembered: item?.remembered?.S,
     refusals: item?.refusals?.S,
     sentBefore,
+    // Version 0.6 shows it only by a list from which `NotYet` has removed the refusals.
+    hasWaited: item?.waited !== undefined || item?.refusals?.S === "[]",
     followsCrash,
     givenUp: item?.given_up?.SS ?? [],
     addFollowUp: (followUp) => void followUps.push(followUp),
@@ -196,6 +208,6 @@ async function claimItem(
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
     storeRefusals: (text) => update(change("SET refusals = :text", { ":text": text })),
     addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),
-    release: (remembered, refusals) => update(set({ claimed_until: 0, remembered, refusals })),
+    release: (columns) => update(set({ claimed_until: 0, ...columns })),
   };
 }

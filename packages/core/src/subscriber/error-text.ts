@@ -1,4 +1,5 @@
-// The text of a handler's error, for the log, the dashboard and an undelivered notification.
+// What the log, the dashboard and an undelivered notification say about a handler's error.
+import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText, WriteRefused } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { printable } from "../base/text.ts";
@@ -7,37 +8,119 @@ import { sourceLocation } from "../diagnostics/source-location.ts";
 import { SendFailed } from "../sending/send.ts";
 import type { Attempt } from "./attempt.ts";
 import type { ReceivedNotification } from "./handler-types.ts";
-import { ofSqlFunction, ResultRefused } from "./step-errors.ts";
-import { isStored } from "./stored-refusal.ts";
+import { refusedCalls } from "./refusals.ts";
+import { ofSqlFunction, RefusalErased, RefusalNotStored, ResultRefused } from "./step-errors.ts";
+import { readRefusals, type StoredRefusal } from "./stored-refusal.ts";
 
-/** Without the values of the notification and of the result of `remember`. */
-export function describeError(
+type AttemptFacts = Pick<ErrorFacts, "stored_refusal" | "stored_result">;
+
+export interface Explanation {
+  /** With how to go on. */
+  readonly error: string;
+  /** For the log, if the app's text was cut to make room for that. */
+  readonly whole_error?: string;
+  readonly facts?: AttemptFacts;
+}
+
+/** A retry row keeps so many characters, and the advice and the location must be among them. */
+const ROW_CHARACTERS = 500;
+const MIN_APP_CHARACTERS = 80;
+
+export const describeError = (
   error: unknown,
   notification: ReceivedNotification,
   attempt: Attempt,
-): string {
-  const { eventId, eventType, subject = null, body } = notification;
-  const result = attempt.state.result?.text ?? attempt.claim.remembered ?? null;
-  // The body was parsed from JSON, or is a text.
-  const redact = (text: string) =>
-    withoutPayload(text, [subject, body as Json, result], [eventId, eventType]);
-  const location = sourceLocation(error);
-  // These name an item or event ids that an operator needs, and hold no payload.
-  const isOurs = error instanceof ResultRefused || error instanceof SendFailed;
-  const text = isOurs ? errorText(error) : redact(errorText(error));
-  const advice = adviceOnRetry(error);
-  // A retry row keeps 500 characters, and the advice must be among them.
-  const whole = advice === undefined ? text : `${printable(text, 250)}. ${advice}`;
-  return whole + (location ? ` (${location})` : "");
+): string => redactedText(error, notification, attempt) + locationOf(error);
+
+/** For an attempt without a receipt. @param kept the refusals that stay stored after it */
+export function explainFailure(
+  error: unknown,
+  notification: ReceivedNotification,
+  attempt: Attempt,
+  kept: readonly StoredRefusal[],
+): Explanation {
+  const stored_refusal = stateOfRefusals(error, attempt, kept);
+  const hasStoredResult = attempt.state.result?.state === "earlier";
+  const facts: AttemptFacts = {
+    ...(stored_refusal && { stored_refusal }),
+    ...(hasStoredResult && { stored_result: true }),
+  };
+  const advice = adviceOn(error, attempt, facts);
+  const text = redactedText(error, notification, attempt);
+  const end = advice.map((sentence) => `. ${sentence}`).join("") + locationOf(error);
+  const room = Math.max(MIN_APP_CHARACTERS, ROW_CHARACTERS - end.length);
+  const isCut = advice.length > 0 && text.length > room;
+  return {
+    error: (isCut ? printable(text, room) : text) + end,
+    ...(isCut && { whole_error: text }),
+    ...((stored_refusal || hasStoredResult) && { facts }),
+  };
 }
 
-/** @returns why a retry follows that the handler may not expect, and what to do */
-function adviceOnRetry(error: unknown): string | undefined {
-  if (!(error instanceof WriteRefused)) return undefined;
+/** Also for a refusal that this attempt has stored, because it may be the last attempt. */
+function stateOfRefusals(
+  error: unknown,
+  { claim, state }: Attempt,
+  kept: readonly StoredRefusal[],
+): AttemptFacts["stored_refusal"] {
+  if (error instanceof RefusalErased) return "erased";
+  const calls = refusedCalls(state.history).map(({ refusal }) => refusal.call);
+  const isThrown = ({ call }: StoredRefusal) => calls.includes(call);
+  const earlier = readRefusals(claim.refusals).filter(isThrown);
+  const staying = error instanceof RefusalNotStored ? earlier : kept.filter(isThrown);
+  if (staying.length === 0) return earlier.length > 0 ? "removed" : undefined;
+  return staying.every((one) => one.isForFallback) ? "kept_for_fallback" : "kept";
+}
+
+function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): string[] {
+  const advice: string[] = [];
   // Todoke cannot tell an error class of the app from a bug, so it retries both.
-  if (ofSqlFunction.has(error))
-    return "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function";
-  return isStored(error)
-    ? "This refusal stays, because an earlier attempt has acted on it. Catch it by isFinal or cause.code, and not by the class of its cause. A handler that has declined nothing can throw NotYet to try the rows again"
-    : undefined;
+  if (error instanceof WriteRefused && ofSqlFunction.has(error))
+    advice.push(
+      "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function",
+    );
+  if (facts.stored_refusal === "removed")
+    advice.push(
+      "This removes the stored refusal of once(), so the next attempt tries the rows again",
+    );
+  if (facts.stored_refusal === "kept_for_fallback")
+    advice.push(
+      "once() throws a stored refusal until Postgres has committed or refused the fallback",
+    );
+  if (facts.stored_refusal === "kept") {
+    advice.push(
+      "once() throws a stored refusal in each retry. If the handler has declined nothing, throw NotYet after it to try the rows again",
+    );
+    const last = refusedCalls(state.history).at(-1);
+    if (last?.database && last.refusal.call > 1 && last.refusal.reason === "business_conflict")
+      advice.push('For "update, or else insert", use an upsert');
+    else if (last?.isCauseRebuilt && last.error === error)
+      advice.push("Catch it by its reason, and not by the class of its cause");
+  }
+  // The text of `ResultRefused` says it already.
+  if (facts.stored_result && !(error instanceof ResultRefused))
+    advice.push(
+      "remember() returned the stored result of an earlier attempt. Fix the later step, or repeat the call by removing the attribute remembered from its inbox item",
+    );
+  return advice;
+}
+
+/** Without the values of the notification and of the result of `remember`. */
+function redactedText(
+  error: unknown,
+  notification: ReceivedNotification,
+  { state, claim }: Attempt,
+): string {
+  const text = errorText(error);
+  // These hold no payload, and can name an item or event ids that an operator needs.
+  if ([ResultRefused, RefusalErased, SendFailed].some((kind) => error instanceof kind)) return text;
+  const { eventId, eventType, subject = null, body } = notification;
+  const result = state.result?.text ?? claim.remembered ?? null;
+  // The body was parsed from JSON, or is a text.
+  return withoutPayload(text, [subject, body as Json, result], [eventId, eventType]);
+}
+
+function locationOf(error: unknown): string {
+  const location = sourceLocation(error);
+  return location ? ` (${location})` : "";
 }

@@ -1,5 +1,6 @@
 // After `GiveUp`, or if its handler was removed, a subscriber moves a message to where SQS would move
 // it after the last attempt.
+import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText } from "../base/errors.ts";
 import { isJsonObject, parseJson } from "../base/json.ts";
 import type { UndeliveredReason } from "../base/reasons.ts";
@@ -32,6 +33,7 @@ export async function moveToUndelivered(
   timeLeft: TimeLeft,
   sqs: LazySqs,
   reason: GiveUpReason = "subscriber_gave_up",
+  facts?: ErrorFacts,
 ): Promise<NotMoved | undefined> {
   try {
     const { client, commands } = await loadSqs(sqs);
@@ -45,7 +47,11 @@ export async function moveToUndelivered(
     if (typeof target !== "string")
       return { cause: "Its queue has no dead-letter queue", hasNoQueue: true };
 
-    const label = { source_message_id: record.messageId, given_up_in: record.eventSourceARN };
+    const label = {
+      source_message_id: record.messageId,
+      given_up_in: record.eventSourceARN,
+      error_facts: facts && JSON.stringify(facts),
+    };
     const copy = {
       ...withLabel(originalMessage(record), label, { reason, detail: error }),
       groupId: messageGroupOf(record),

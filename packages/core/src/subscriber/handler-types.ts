@@ -34,7 +34,7 @@ export interface NotificationContext {
    * @throws WriteRefused with `isFinal`, if a condition or a constraint has failed. Catch it to finish
    *   without these rows. You can then still call `send`, or `once` with other rows. After a `send` or
    *   `remember` the refusal stays: the same call of `once` throws it in each later attempt. To wait
-   *   for the rows instead, throw `NotYet`.
+   *   for the rows instead, throw `NotYet`, or the same refusal. Its `reason` says why it was refused.
    * @throws WriteRefused without `isFinal`, or another error, if a write is invalid, a SQL function
    *   has a bug, or a database is unavailable. The notification is delivered again even if you catch
    *   the error or throw `GiveUp`. Each later `once`, `send` or `remember` throws the same error.

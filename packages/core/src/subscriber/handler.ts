@@ -5,6 +5,7 @@ import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { wasAwaited, watchTransactions } from "../hooks/unused-transactions.ts";
 import type { SqlWrite } from "../recording/sql.ts";
 import type { Attempt } from "./attempt.ts";
+import { StepForbidden } from "./step-errors.ts";
 
 /** Takes the attempt to the phase `closing`. It never throws: the attempt gets each error. */
 export async function runHandler(
@@ -13,10 +14,21 @@ export async function runHandler(
   describe: (error: unknown) => string,
 ): Promise<void> {
   const { warn } = attempt;
-  const onError = (error: unknown) => {
+  function onError(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): void {
     if (attempt.isOpen) attempt.fail(error);
-    else warn({ code: "handler_work_failed", cause: describe(error) });
-  };
+    else void warnOfLateError(error, origin);
+  }
+  async function warnOfLateError(
+    error: unknown,
+    origin: NodeJS.UncaughtExceptionOrigin,
+  ): Promise<void> {
+    const { hasReceipt } = await attempt.ended;
+    // Without a receipt, the retry does the work again. An exception can be the `error` event of a cached
+    // client, which loses nothing.
+    const isLost = hasReceipt && origin === "unhandledRejection";
+    const isOnlyLogged = !isLost || error instanceof StepForbidden;
+    warn({ code: "handler_work_failed", cause: describe(error), isOnlyLogged });
+  }
   async function call(): Promise<void> {
     const result = await catchBackgroundErrors(async () => handler(), onError);
     if (isMeantToBeThrown(result)) throw result;

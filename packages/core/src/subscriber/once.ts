@@ -1,14 +1,8 @@
 // `once`: a handler's writes, in one transaction with the subscriber's receipt.
 import { inspect } from "node:util";
-import {
-  DefinitionFault,
-  errorText,
-  GiveUp,
-  NotYet,
-  RetryAfter,
-  WriteRefused,
-} from "../base/errors.ts";
+import { DefinitionFault, errorText, GiveUp, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { asObject } from "../base/object.ts";
 import type { TimeLeft } from "../base/time.ts";
 import {
   isMarkedMergeable,
@@ -25,12 +19,14 @@ import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import type { Attempt, Rows } from "./attempt.ts";
 import { type EventName, subscriberKeys } from "./key.ts";
-import { isFinalRefusal, OnceInterrupted, ofSqlFunction } from "./step-errors.ts";
+import { isFinalRefusal, isRequestToWait, OnceInterrupted, ofSqlFunction } from "./step-errors.ts";
 import {
   errorOfStored,
   isSameRefusal,
+  reasonIn,
   type StoredRefusal,
   toStoredRefusal,
+  withMissingRow,
 } from "./stored-refusal.ts";
 
 export type Once = (writes: readonly WriteInput[]) => Promise<void>;
@@ -60,17 +56,26 @@ export function createOnce(
     if (given.some(isMarkedMergeable))
       warn({ code: "not_mergeable", write: "A write of once()", why: "only the consumer merges" });
     const parts = splitWrites(given);
-    const stored = attempt.state.refusals.find((one) => one.call === call);
-    if (stored) {
-      const cause = await findCause(stored, parts.sqlWrite);
-      attempt.note({ kind: "refused", refusal: stored });
-      throw errorOfStored(stored, cause);
-    }
-    return commit(parts).catch((error: unknown) => {
-      if (isFinalRefusal(error))
-        attempt.note({ kind: "refused", refusal: toStoredRefusal(call, error) });
-      throw error;
+    const stored = attempt.storedRefusal(call);
+    return stored ? repeat(stored, parts) : commit(call, parts);
+  }
+
+  async function repeat(
+    stored: StoredRefusal,
+    { business, sqlWrite }: SplitWrites,
+  ): Promise<never> {
+    const cause = await findCause(stored, sqlWrite);
+    const error = errorOfStored(stored, cause);
+    attempt.note({
+      kind: "refused",
+      refusal: withMissingRow(stored, () =>
+        business.map((one) => fromBusinessWrite(one, tableKeys)),
+      ),
+      error,
+      database: sqlWrite?.database,
+      isCauseRebuilt: sqlWrite !== undefined && error !== cause && (stored.isGiveUp || !cause),
     });
+    throw error;
   }
 
   /**
@@ -92,7 +97,7 @@ export function createOnce(
     const error = errorOfRefusal(outcome, true);
     if (!isFinalRefusal(error)) return undefined;
     if (error instanceof GiveUp) return stored.isGiveUp && error;
-    return isSameRefusal(stored, error.message, error.cause) ? error.cause : undefined;
+    return isSameRefusal(stored, error) ? error.cause : undefined;
   }
 
   function toEvent({ business, sqlWrite }: SplitWrites): Omit<PreparedEvent, "eventId"> {
@@ -119,17 +124,21 @@ export function createOnce(
         ...business.map((write) => fromBusinessWrite(write, tableKeys, warn)),
       ],
       redelivered: false,
+      wantsFailedConditions: true,
     };
   }
 
-  async function commit(writes: SplitWrites): Promise<Rows> {
+  async function commit(call: number, writes: SplitWrites): Promise<Rows> {
     const event = toEvent(writes);
     const { sql } = event;
     const repeated = repeatedRowFault(event.writes);
     if (repeated !== undefined) throw new WriteRefused(repeated, { isFinal: false });
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
     const keys = sql ? subscriberKeys(name, notification) : [claim.key];
+    const database = sql?.write.database;
+    if (database) await attempt.beforeSql(database);
     const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder);
+    if (database && isRolledBack(outcome)) attempt.note({ kind: "sql-rolled-back" });
     switch (outcome.kind) {
       case "recorded":
         return "committed";
@@ -138,8 +147,14 @@ export function createOnce(
       case "already-applied":
         if (outcome.warning) warn(outcome.warning);
         return "skipped";
-      case "refused":
-        throw errorOfRefusal(outcome, sql !== undefined);
+      case "refused": {
+        const error = errorOfRefusal(outcome, sql !== undefined);
+        if (!isFinalRefusal(error)) throw error;
+        const { failedConditions } = outcome;
+        const refusal = toStoredRefusal(call, error, failedConditions);
+        attempt.note({ kind: "refused", refusal, error, database, failedConditions });
+        throw error;
+      }
       case "duplicate": {
         const { rows, writing } = attempt.state;
         const warning: Warning =
@@ -151,7 +166,7 @@ export function createOnce(
       }
       case "given-back": {
         const error = outcome.thrown?.error;
-        if (error instanceof NotYet || error instanceof RetryAfter) throw error;
+        if (isRequestToWait(error)) throw error;
         throw new OnceInterrupted(outcome);
       }
       default:
@@ -162,16 +177,35 @@ export function createOnce(
 
 const NO_RESULT = retry("unavailable", "once() got no result from the database");
 
-function errorOfRefusal({ reason, detail, thrown, isRule }: Refused, isSql: boolean): unknown {
+/** Whether a SQL function has run, and has not committed. After an outage, that is unknown. */
+const isRolledBack = (outcome: SlotOutcome): boolean =>
+  outcome.kind === "refused"
+    ? outcome.isRule === true || outcome.thrown !== undefined
+    : outcome.kind === "given-back" && isRequestToWait(outcome.thrown?.error);
+
+function errorOfRefusal(refused: Refused, isSql: boolean): unknown {
+  const { reason, detail, thrown, isRule } = refused;
   if (reason === "given_up") return thrown?.error;
   // In DynamoDB, only a failed condition has these reasons. In Postgres, the reason does not tell.
   const isFinal = isSql
     ? isRule === true
     : reason === "business_conflict" || reason === "row_missing";
-  const error = new WriteRefused(detail, { isFinal, ...(thrown && { cause: thrown.error }) });
+  const error = new WriteRefused(detail, {
+    isFinal,
+    reason: reasonIn(thrown?.error) ?? (isFinal ? reasonOfRule(refused) : undefined),
+    ...(thrown && { cause: thrown.error }),
+  });
   const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
   if (!isFinal && reason === "definition_failed" && thrown && !isOurs) ofSqlFunction.add(error);
   return error;
+}
+
+/** @returns undefined if the SQL function itself has refused, because only the app knows why */
+function reasonOfRule({ reason, thrown }: Refused): string | undefined {
+  if (reason !== "definition_failed") return reason;
+  // Kysely's NoResultError. The consumer has another reason for it, because it does not wait for that row.
+  const { message, node } = asObject(thrown?.error);
+  return message === "no result" && node !== undefined ? "row_missing" : undefined;
 }
 
 /** Uses the first key that no other type has taken. The writes run at most once. */

@@ -6,12 +6,17 @@ import type { RetryColumns } from "../ops/columns.ts";
 import { SendFailed } from "../sending/send.ts";
 import type { Attempt } from "./attempt.ts";
 import { ReceiptNotWritten } from "./claim.ts";
-import { describeError } from "./error-text.ts";
+import { describeError, type Explanation, explainFailure } from "./error-text.ts";
 import { typesWithChangedIds } from "./follow-ups.ts";
 import type { GiveUpReason, NotMoved } from "./give-up.ts";
 import type { ReceivedNotification } from "./handler-types.ts";
 import { refusalsAfter } from "./refusals.ts";
-import { OnceInterrupted, RefusalNotStored, ResultNotStored } from "./step-errors.ts";
+import {
+  isRequestToWait,
+  OnceInterrupted,
+  RefusalNotStored,
+  ResultNotStored,
+} from "./step-errors.ts";
 
 /** All but `thrown` is logged. */
 export type SubscriberOutcome =
@@ -32,7 +37,7 @@ export type SubscriberOutcome =
         /** Another process has claimed it, so this copy waits. That is no failure of the subscriber. */
         readonly claimed?: true;
       }
-  ) & { readonly thrown?: Thrown | undefined };
+  ) & { readonly thrown?: Thrown | undefined } & Omit<Explanation, "error">;
 
 /** The message that has brought a notification. */
 export interface Carrier {
@@ -42,7 +47,11 @@ export interface Carrier {
   /** Not a field of the notification, which a handler may hash or copy into a follow-up. @default 1 */
   readonly depth?: Depth | undefined;
   /** @returns why it could not be moved to the undelivered queue, if it could not */
-  moveToUndelivered(error: string, reason: GiveUpReason): Promise<NotMoved | undefined>;
+  moveToUndelivered(
+    error: string,
+    reason: GiveUpReason,
+    facts?: Explanation["facts"],
+  ): Promise<NotMoved | undefined>;
   /** SQS has delivered it before, or an operator has sent it again. */
   readonly isRepeated?: boolean;
   /** The last attempt has crashed. This one may too, and could then report nothing. It never throws. */
@@ -65,10 +74,12 @@ export async function toOutcome(
         (error: unknown) => ({ error }),
       ));
     if (thrown)
-      return withoutReceipt(thrown, attempt, notification, carrier).finally(() => attempt.end());
+      return withoutReceipt(thrown, attempt, notification, carrier).finally(() =>
+        attempt.end(false),
+      );
   }
   warnOfChangedIds(attempt);
-  attempt.end();
+  attempt.end(true);
   // They are only for the dashboard, so a failure changes no result.
   if (rows === "committed") await claim.storeLateFollowUps().catch(() => undefined);
   if (failure === undefined) return { kind: "done" };
@@ -83,23 +94,28 @@ async function withoutReceipt(
   carrier: Carrier | undefined,
 ): Promise<SubscriberOutcome> {
   const { error } = thrown;
-  const text = describeError(error, notification, attempt);
-  const isGivenUp = error instanceof GiveUp && (await giveUp(text, attempt, carrier));
-  const { result, refusals, history } = attempt.state;
+  const { claim } = attempt;
+  const { result, refusals, history, sent } = attempt.state;
   const kept = refusalsAfter(error, refusals, history);
+  const explanation = explainFailure(error, notification, attempt, kept);
+  const isGivenUp = error instanceof GiveUp && (await giveUp(explanation, attempt, carrier));
+
+  const isAnyRemoved = kept.length < refusals.length;
+  const hasSent = sent.length > 0 || claim.sentBefore.sent_count > 0;
+  const released = claim.release({
+    remembered: result?.state === "unstored" ? result.text : undefined,
+    refusals: isAnyRemoved ? JSON.stringify(kept) : undefined,
+    waited: (hasSent && (isRequestToWait(error) || isAnyRemoved)) || undefined,
+  });
   // If this fails too, the claim expires by itself.
-  await attempt.claim
-    .release(
-      result?.state === "unstored" ? result.text : undefined,
-      kept.length < refusals.length ? JSON.stringify(kept) : undefined,
-    )
-    .catch(() => undefined);
-  if (isGivenUp) return { kind: "given-up", error: text, thrown };
+  await released.catch(() => undefined);
+
+  if (isGivenUp) return { kind: "given-up", ...explanation, thrown };
   const why = reasonOf(error);
   return {
     kind: "given-back",
     why,
-    error: text,
+    ...explanation,
     // A failed step can be a mistake of the app, such as a misspelled table. The receipt cannot.
     ...(!(error instanceof ReceiptNotWritten) && { thrown }),
     ...(why === "transaction_conflict" && { conflict: true }),
@@ -107,10 +123,8 @@ async function withoutReceipt(
 }
 
 function warnOfChangedIds({ claim, state, warn }: Attempt): void {
-  // An earlier attempt has acted on a refusal and then waited, so this one may send other events.
-  if (claim.refusals === "[]") return;
   for (const type of typesWithChangedIds(claim.sentBefore, state.sent))
-    warn({ code: "follow_up_id_changed", type });
+    warn({ code: "follow_up_id_changed", type, ...(claim.hasWaited && { isOnlyLogged: true }) });
 }
 
 /** A call that Todoke makes has failed. */
@@ -128,12 +142,12 @@ function reasonOf(error: unknown): RetryColumns["reason"] {
 
 /** @returns false if the notification must be retried instead */
 async function giveUp(
-  error: string,
+  { error, facts }: Explanation,
   { claim, warn }: Attempt,
   carrier: Carrier | undefined,
 ): Promise<boolean> {
   if (carrier === undefined) return true;
-  const notMoved = await carrier.moveToUndelivered(error, "subscriber_gave_up");
+  const notMoved = await carrier.moveToUndelivered(error, "subscriber_gave_up", facts);
   if (notMoved === undefined) return claim.addGivenUp(carrier.messageId).then(Boolean, () => false);
   warn({ code: "give_up_failed", cause: notMoved.cause });
   return false;

@@ -92,6 +92,7 @@ export function createRemember(
         throw error;
       }));
     if (claim.remembered === undefined) await store(text);
+    else attempt.noteResult({ text, state: "earlier" });
     // The first run also gets the copy, so that it behaves like a retry.
     const { value, fault } = JSON.parse(text);
     if (fault === undefined) return value;

@@ -1,5 +1,5 @@
 // The errors of a handler's steps, beside those that apps throw too, which are in base/errors.ts.
-import { GiveUp, WriteRefused } from "../base/errors.ts";
+import { GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
 import type { Retry } from "../recording/outcome.ts";
 
 /** A handler may catch these, and still finish. A `GiveUp` is from its own SQL function. */
@@ -7,6 +7,9 @@ export type FinalRefusal = WriteRefused | GiveUp;
 
 export const isFinalRefusal = (error: unknown): error is FinalRefusal =>
   error instanceof GiveUp || (error instanceof WriteRefused && error.isFinal);
+
+export const isRequestToWait = (error: unknown): error is NotYet | RetryAfter =>
+  error instanceof NotYet || error instanceof RetryAfter;
 
 /** The refusals that follow from another error of a SQL function, such as a class of the app. */
 export const ofSqlFunction = new WeakSet<WriteRefused>();
@@ -32,6 +35,14 @@ const NO_TIME =
 export class RefusalNotStored extends Error {
   override readonly name = "RefusalNotStored";
 }
+
+/** It is no `WriteRefused`, which a handler would take for a reason to decline or to wait. */
+export class RefusalErased extends Error {
+  override readonly name = "RefusalErased";
+}
+
+/** A step was called at the wrong time, and has had its own warning. */
+export class StepForbidden extends Error {}
 
 /** The call has succeeded, but DynamoDB has not stored its result. The handler must not go on. */
 export class ResultNotStored extends Error {

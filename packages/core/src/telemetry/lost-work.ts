@@ -55,7 +55,7 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     kinds.lostWork.row(subscriber, code, typeLabel(type));
 
   function note(warning: Warning, source: WarningSource = {}): void {
-    if (!LOST_WORK.has(warning.code)) return;
+    if (!LOST_WORK.has(warning.code) || warning.isOnlyLogged) return;
     const { id } = rowOf(warning, source);
     const now = clock();
     const first = unsaved.get(id) ?? { warning, source, firstAt: now };

@@ -1,10 +1,11 @@
 import { defineEvent } from "@todoke/core";
-import { NotYet, WriteRefused } from "@todoke/core/base/errors";
+import { GiveUp, NotYet, RetryAfter, WriteRefused } from "@todoke/core/base/errors";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { sendEvents } from "@todoke/core/sending/send";
+import { readRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
 import { handleNotification, type SubscriberContext } from "@todoke/core/subscriber/subscriber";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -123,27 +124,227 @@ test.each(Object.entries(acts))("after %s, NotYet asks for another try", async (
 
 const decline: Act = ({ send }) => send(declined, {});
 
-test("a stored refusal that is thrown on says how to try again, and that works", async () => {
-  const throwing: Act = (context) =>
+/** @param toError gets the refusal of the charge */
+const failing =
+  (toError: (refusal: unknown) => unknown, act = decline): Act =>
+  (context) =>
     context.once(charge()).catch(async (error) => {
-      await decline(context);
-      throw error;
+      await act(context);
+      throw await toError(error);
     });
-  await deliver(throwing);
+const same = (error: unknown) => error;
+
+const item = () => world.rows.get("Inbox", { event_id: `charge/${id}` });
+const putRefusals = (refusals: object[]) =>
+  world.rows.put("Inbox", {
+    event_id: `charge/${id}`,
+    claimed_until: 0,
+    refusals: JSON.stringify(refusals),
+  });
+
+test.each(Object.entries(acts))(
+  "after %s, throwing the same refusal asks for another try",
+  async (_, act) => {
+    expect(await deliver(failing(same, act))).not.toHaveProperty("facts");
+    await topUp();
+    expect(await deliver(failing(same, act))).toEqual({ kind: "done" });
+    expect(await yenOf("wallet")).toBe(0);
+  },
+);
+
+test.each([
+  ["thrown again", same],
+  ["answered with NotYet", () => new NotYet("No funds")],
+])(
+  "the refusal of an earlier attempt is removed if it is %s, and the error says so",
+  async (_, toError) => {
+    await deliver(declining(decline, true));
+    await topUp();
+    expect(await deliver(failing(toError))).toMatchObject({
+      error: expect.stringContaining("This removes the stored refusal"),
+      facts: { stored_refusal: "removed" },
+    });
+    await deliver(failing(toError));
+    expect(await yenOf("wallet")).toBe(0);
+  },
+);
+
+test.each([
+  ["an error", () => new Error("Out of stock")],
+  ["an error with the refusal as its cause", (cause: unknown) => new Error("503", { cause })],
+  ["another WriteRefused", () => new WriteRefused("No funds")],
+  ["RetryAfter", () => new RetryAfter(60)],
+  ["GiveUp", () => new GiveUp("Out of stock")],
+  ["a text", () => "Out of stock"],
+])("after %s the refusal stays, and each failure says how to go on", async (_, toError) => {
+  const explained = {
+    error: expect.stringMatching(/stored refusal in each retry.*throw NotYet/),
+    facts: { stored_refusal: "kept" },
+  };
+  expect(await deliver(failing(toError))).toMatchObject(explained);
   await topUp();
-  const { error } = Object(await deliver(throwing));
-  expect(error.slice(0, 500)).toMatch(/This refusal stays.*throw NotYet to try the rows again/);
-  expect(await deliver(waiting(decline))).toMatchObject({ why: "not_yet" });
-  expect(await deliver(waiting(decline))).toEqual({ kind: "done" });
-  expect(await yenOf("wallet")).toBe(0);
+  expect(await deliver(failing(toError))).toMatchObject(explained);
+  expect(await yenOf("wallet")).toBe(100);
 });
 
-test("NotYet after a refused fallback tries the first rows again too", async () => {
+test("a retry row has room for a stored refusal and a stored result, and the log for the whole error", async () => {
+  const handler = failing(() => new Error(`${"long ".repeat(200)}end`), acts.remember);
+  expect(await deliver(handler)).not.toHaveProperty("facts.stored_result");
+  const { error, whole_error, facts } = Object(await deliver(handler));
+  expect(facts).toEqual({ stored_refusal: "kept", stored_result: true });
+  expect(error.slice(0, 500)).toMatch(/^Error: long.*stored refusal.*stored result.*inbox item/);
+  expect(whole_error).toMatch(/long end$/);
+});
+
+test("the reason is that of the first attempt, although the row has changed", async () => {
+  const errors: unknown[] = [];
+  await deliver(declining(decline, true, errors));
+  await topUp();
+  await deliver(declining(decline, true, errors));
+  expect(errors).toMatchObject([{ reason: "row_missing" }, { reason: "row_missing" }]);
+});
+
+const create = (pk: string) => [
+  {
+    Put: {
+      TableName: "Wallets",
+      Item: { pk: `${id}/${pk}`, yen: -100 },
+      ConditionExpression: "attribute_not_exists(pk)",
+    },
+  },
+];
+
+/** Another notification creates the wallet and the debtor just before the fallback. */
+const losingRace =
+  (pk: string, toError = same, first = charge): Act =>
+  (context) =>
+    context.once(first()).catch(async () => {
+      await decline(context);
+      await topUp();
+      await world.rows.put("Wallets", { pk: `${id}/debtor` });
+      await context.once(create(pk)).catch((error) => Promise.reject(toError(error)));
+    });
+
+test.each([
+  ["finds the missing row", 0, losingRace("wallet")],
+  [
+    "finds it, and the error is wrapped",
+    0,
+    losingRace("wallet", (cause) => new Error("No", { cause })),
+  ],
+  [
+    "finds it, but the handler fails for another cause",
+    100,
+    losingRace("wallet", () => new Error("503")),
+  ],
+  ["finds another row", 100, losingRace("debtor")],
+  ["finds another row, and NotYet follows", 0, losingRace("debtor", () => new NotYet("Again"))],
+])("if the fallback %s, the wallet has %i yen after the retry", async (_, yen, handler) => {
+  await deliver(handler);
+  await deliver(handler);
+  expect(await yenOf("wallet")).toBe(yen);
+});
+
+test("a fallback that finds a row which was not missing removes nothing", async () => {
+  await world.rows.put("Wallets", { pk: `${id}/wallet` });
+  const handler = losingRace("wallet", same, () => add("wallet", -100, "attribute_exists(yen)"));
+  await deliver(handler);
+  expect(await deliver(handler)).toMatchObject({
+    thrown: { error: { reason: "business_conflict" } },
+  });
+  expect(await yenOf("wallet")).toBe(100);
+});
+
+const MISSING = "The row of Wallets that this event would change does not exist";
+
+test.each([
+  ["one condition", 0, charge],
+  ["two conditions", 100, () => [...charge(), ...add("debtor", 1, "attribute_exists(pk)")]],
+])(
+  "after a race that was lost in version 0.6, a call with %s leaves %i yen",
+  async (_, yen, first) => {
+    await putRefusals([{ call: 1, message: MISSING }]);
+    await deliver(losingRace("wallet", same, first));
+    await deliver(losingRace("wallet", same, first));
+    expect(await yenOf("wallet")).toBe(yen);
+  },
+);
+
+test.each([
+  ["row_missing", MISSING],
+  [
+    "business_conflict",
+    "The row of Wallets that this event would change does not match its where() or ConditionExpression",
+  ],
+  ["business_conflict", 'Postgres 23505: duplicate key value violates unique constraint "a"'],
+  [
+    "row_missing",
+    'Postgres 23503: insert or update on table "a" violates foreign key constraint "b"',
+  ],
+  ["write_refused", "Postgres P0001: Over the limit"],
+  ["row_missing", "Error: no result"],
+  ["row_missing", "PrismaClientKnownRequestError: No record was found", "P2025"],
+  [undefined, `WriteRefused: ${MISSING}`],
+])("a refusal of version 0.6 has the reason %s: %s", async (reason, message, code = undefined) => {
+  await putRefusals([{ call: 1, message, cause: { code } }]);
+  const errors: WriteRefused[] = [];
+  await deliver(declining(decline, true, errors));
+  expect(errors.map((error) => error.reason)).toEqual([reason]);
+});
+
+test("after an erasure, no handler can finish or charge", async () => {
+  await deliver(declining(decline, true));
+  await putRefusals(readRefusals(String((await item())?.refusals)).map(toErased));
+  await topUp();
+  acted.mockClear();
+  const nothing = async () => {};
+  const ignoring: Act = ({ once }) => once(charge()).catch(nothing);
+  for (const handler of [
+    waiting(nothing),
+    failing(same, nothing),
+    ignoring,
+    declining(nothing, false),
+    declining(decline, false),
+  ]) {
+    expect(await deliver(handler)).toMatchObject({
+      why: "handler_failed",
+      error: expect.stringContaining("Finish the work by hand"),
+      facts: { stored_refusal: "erased" },
+    });
+  }
+  expect([await yenOf("wallet"), await yenOf("declines"), acted.mock.calls]).toEqual([
+    100,
+    undefined,
+    [],
+  ]);
+});
+
+test("a second stored refusal joins the first", async () => {
+  const twice: Act = (context) =>
+    failing(
+      () => new Error("503"),
+      async () => {
+        await decline(context);
+        await context.once(add("other", 1, "attribute_exists(pk)")).catch(() => decline(context));
+      },
+    )(context);
+  await deliver(declining(decline, true));
+  await deliver(twice);
+  await topUp();
+  await world.rows.put("Wallets", { pk: `${id}/other`, yen: 0 });
+  await deliver(twice);
+  expect([await yenOf("wallet"), await yenOf("other")]).toEqual([100, 0]);
+});
+
+test.each([
+  ["NotYet", () => new NotYet("No funds")],
+  ["the same refusal", same],
+])("%s after a refused fallback tries the first rows again too", async (_, toError) => {
   const twoWallets: Act = (context) =>
     context.once(charge()).catch(() =>
-      context.once(add("other", -100, "attribute_exists(pk)")).catch(async () => {
+      context.once(add("other", -100, "attribute_exists(pk)")).catch(async (error) => {
         await decline(context);
-        throw new NotYet("No funds");
+        throw toError(error);
       }),
     );
   await deliver(twoWallets);
@@ -152,7 +353,12 @@ test("NotYet after a refused fallback tries the first rows again too", async () 
   expect(await yenOf("wallet")).toBe(0);
 });
 
-test("another follow-up after such a wait is no changed id", async () => {
+test.each([
+  ["NotYet", true, () => new NotYet("Later")],
+  ["RetryAfter", true, () => new RetryAfter(60)],
+  ["a removed refusal", true, same],
+  ["another error", undefined, () => new Error("503")],
+])("a changed id after %s is only logged: %s", async (_, isOnlyLogged, toError) => {
   const mail = defineEvent({
     type: "mail",
     schema: z.object({ id: z.string() }),
@@ -161,9 +367,15 @@ test("another follow-up after such a wait is no changed id", async () => {
   const queue = { ...world.host, random: Math.random, queueUrl: world.messaging.events.url };
   const sending = (id: string) => () =>
     sendEvents(toOutgoingEvents(mail, { id }, undefined), () => 10_000, queue);
-  await deliver(waiting(sending("waiting")));
+  // A wait before anything was sent explains no other id.
+  await deliver(closed);
+  await deliver(failing(toError, sending("waiting")));
+  await deliver(declining(sending("waiting"), true));
   expect(await deliver(declining(sending("cancelled"), false))).toEqual({ kind: "done" });
-  expect(warn).not.toHaveBeenCalled();
+  expect(warn.mock.calls.map(([one]) => one)).toEqual([
+    { code: "follow_up_id_changed", type: "mail", isOnlyLogged },
+  ]);
+  expect(await item()).not.toHaveProperty("waited");
 });
 
 const closed = () => Promise.reject(new NotYet("The mail service is closed"));
@@ -173,10 +385,6 @@ const waitsForSomethingElse: Record<string, Act> = {
   "after remember has failed": waiting(({ remember }) =>
     remember(() => Promise.reject(new Error("503"))).catch(() => {}),
   ),
-  "after a second once was refused": waiting(async (context) => {
-    await decline(context);
-    await context.once(add("missing", 1, "attribute_exists(pk)")).catch(() => {});
-  }),
   "in a second once": waiting(async (context) => {
     await decline(context);
     const params = () => {

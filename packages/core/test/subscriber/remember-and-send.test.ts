@@ -67,7 +67,7 @@ test("one call is made although the next step fails ten times, and the receipt r
     const outcome = await deliver(async ({ remember }) => {
       throw new Error(`no mail for ${await remember(buy)}`);
     });
-    expect(outcome).toEqual(failed(/no mail for …/));
+    expect(outcome).toMatchObject(failed(/no mail for …/));
   }
   expect(await recalled()).toBe("label-1");
   expect(buy).toHaveBeenCalledTimes(1);
@@ -155,7 +155,7 @@ test.each([
     why,
     /^ResultRefused.*remove the attribute remembered from the item "ship/,
   ]) {
-    expect(await deliver(({ remember }) => remember(call))).toEqual(failed(expected));
+    expect(await deliver(({ remember }) => remember(call))).toMatchObject(failed(expected));
   }
   expect(call).toHaveBeenCalledTimes(1);
 });

@@ -295,7 +295,35 @@ test("once() after the end of the handler is refused with warnings", async () =>
   await expect
     .poll(() => warn.mock.calls.map(([{ code }]) => code))
     .toEqual(["once_after_return", "handler_work_failed"]);
+  expect(warn.mock.lastCall?.[0].isOnlyLogged).toBe(true);
   expect(await pieces("urn")).toBeUndefined();
+});
+
+const noStamp = (): never => {
+  throw new Error("no stamp");
+};
+
+test.each([
+  [
+    "a rejection while the receipt is written",
+    false,
+    async () => void Promise.resolve().then(noStamp),
+  ],
+  ["a later rejection", false, async (ended: Promise<void>) => void ended.then(noStamp)],
+  [
+    "a rejection of a failed attempt",
+    true,
+    async (ended: Promise<void>) => [ended.then(noStamp), noStamp()],
+  ],
+])("%s is only logged: %s", async (id, isOnlyLogged, handler) => {
+  const ended = Promise.withResolvers<void>();
+  await deliver(id, () => handler(ended.promise));
+  ended.resolve();
+  await expect
+    .poll(() => warn.mock.calls.map(([one]) => one))
+    .toEqual([
+      { code: "handler_work_failed", cause: expect.stringContaining("no stamp"), isOnlyLogged },
+    ]);
 });
 
 test("a notification whose write is superseded gets its receipt", async () => {
