@@ -4,7 +4,7 @@
 // SQS's receive count and the message's age cannot tell. Suppose that an order and its payment wait
 // during an outage. Afterwards both have many receives, and the payment may arrive first. It would
 // become a dead letter on its first real try. So the waits are counted in the event's retry row.
-import { behindSeconds, limits } from "../base/limits.ts";
+import { behindSeconds, daysToSeconds, limits } from "../base/limits.ts";
 import { abortBefore, isoTime, type TimeLeft } from "../base/time.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
@@ -69,11 +69,13 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
       const time = { now, clockAhead: clockAhead() };
       return places.map(({ one, row, oldRow }) => {
         const [stored, old] = [read(row), read(oldRow)];
-        // An event that has waited for an hour with `NotYet` still gets its tries for a missing row.
-        if (stored?.wait_reason === one.reason) return addWait(stored, one, time, policy);
+        const wait_seconds = stored?.wait_seconds;
+        if (stored && (stored.wait_reason === one.reason || one.reason in (wait_seconds ?? {})))
+          return addWait(stored, one, time, policy);
+        // A new reason starts a new wait. After a missing row, `NotYet` still gets its whole hour.
         const since = old && isoTime(old.since ?? now);
         const earlier = { waits: old?.receives, waiting_since: since, waited_at: since };
-        return addWait(earlier, one, time, policy);
+        return addWait({ ...earlier, wait_seconds }, one, time, policy);
       });
     },
   };
@@ -86,10 +88,7 @@ function rowsOf({ event, reason }: Waiting) {
   return { row: retryRow("consumer", id), oldRow: oldKind.row(id) };
 }
 
-type Earlier = { readonly [Name in keyof WaitColumns]?: WaitColumns[Name] | undefined } & {
-  /** Of the last delivery. */
-  readonly reason?: RetryColumns["reason"];
-};
+type Earlier = { readonly [Name in keyof RetryColumns]?: RetryColumns[Name] | undefined };
 
 /** In milliseconds. */
 interface Time {
@@ -99,6 +98,16 @@ interface Time {
 
 /** Locally a pause is a second, and a slow delivery must not look like a gap. */
 const MIN_GAP_SECONDS = 60;
+
+/**
+ * How many milliseconds `RetryAfter` has added to the last pause. Another event of the message has thrown
+ * it, and the consumer has worked meanwhile. If the event itself has failed, that may be an outage.
+ */
+function addedPause(earlier: Earlier, pauseSeconds: number): number {
+  const { reason, wait_reason, last_at, next_at } = earlier;
+  if (reason !== wait_reason || last_at === undefined || next_at === undefined) return 0;
+  return Math.max(0, Date.parse(next_at) - Date.parse(last_at) - pauseSeconds * 1_000);
+}
 
 /**
  * A gap is a time in which the event was not tried: the consumer was paused, or had an outage. What the
@@ -111,17 +120,38 @@ function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: n
   const { waits, waiting_since, waited_at, gaps = 0, clock_ahead_ms } = earlier;
   if (waiting_since === undefined || waited_at === undefined) return earlier;
   const passed = now - Date.parse(waited_at);
-  const isLate = passed > Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000;
+  const usualLimit = Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000;
+  const isLate = passed > usualLimit + addedPause(earlier, pauseSeconds);
   // If only writes fail, the event is tried as usual. The outage shows when its dead letter fails too.
   if (!isLate && earlier.reason !== "not_dead_lettered") return earlier;
   // A user moves the local clock to see a wait end, so that time counts. Older versions have not stored
   // what is needed to tell, and their time counts as it did.
   const moved = clock_ahead_ms === undefined ? passed : Math.max(0, clockAhead - clock_ahead_ms);
+  // Only the usual pause counts. The outage may have begun early in a longer one.
   const gap = Math.max(0, passed - moved - pauseSeconds * 1_000);
   return {
     waits: gaps < limits.maxGaps ? 0 : waits,
     waiting_since: isoTime(Date.parse(waiting_since) + gap),
   };
+}
+
+/**
+ * The event is back at a reason that it had before. Its time goes on, and its tries start again: after
+ * an hour of `NotYet`, another row may be missing. Two reasons could alternate forever in that way. So
+ * once the longest of their times is over, each change counts as a gap, and gaps have a limit.
+ */
+function afterChange(stored: Earlier, resumed: Earlier, longestSeconds: number, now: number) {
+  const { waiting_since = isoTime(now) } = resumed;
+  const isGap = now - Date.parse(waiting_since) >= longestSeconds * 1_000;
+  const getsNewTries = !isGap || (stored.gaps ?? 0) < limits.maxGaps;
+  const earlier: Earlier = getsNewTries ? { waiting_since } : resumed;
+  return { earlier, isGap };
+}
+
+/** An app can pass Infinity or NaN, which DynamoDB refuses. Both wait as long as SQS keeps the message. */
+function storableSeconds(seconds: number): number {
+  const most = daysToSeconds(limits.queueRetentionDays);
+  return seconds < most ? Math.max(0, Math.ceil(seconds)) : most;
 }
 
 /**
@@ -136,7 +166,13 @@ function addWait(
 ): Wait {
   const { now, clockAhead: clock_ahead_ms } = time;
   const pause = pauseSeconds * 1_000;
-  const earlier = withoutGap(stored, time, pauseSeconds);
+  const wait_seconds = { ...stored.wait_seconds, [reason]: storableSeconds(waitSeconds) };
+  const longestSeconds = Math.max(...Object.values(wait_seconds));
+  const resumed = withoutGap(stored, time, pauseSeconds);
+  const hasChanged = (stored.wait_reason ?? reason) !== reason;
+  const { earlier, isGap } = hasChanged
+    ? afterChange(stored, resumed, longestSeconds, now)
+    : { earlier: resumed, isGap: false };
   const { waiting_since = isoTime(now), waited_at: lastAt } = earlier;
   // A pause starts at the receive, and one delivery can reach this point sooner than another.
   const isQuickRetry = isQuick && lastAt !== undefined && now - Date.parse(lastAt) < 0.75 * pause;
@@ -144,21 +180,22 @@ function addWait(
   const waited_at = isQuickRetry ? lastAt : isoTime(now);
   const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
   const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
-  const hadGap = earlier !== stored;
+  const hadGap = resumed !== stored || isGap;
   const isTimeOver = waitedSeconds >= waitSeconds;
   // Only a wait that still has time forgets its gaps. Otherwise late and timely tries could alternate forever.
   const forgetsGaps = !hadGap && triesLeft === 0 && !isTimeOver;
   const gaps = forgetsGaps ? 0 : (stored.gaps ?? 0) + Number(hadGap);
   const times = { waiting_since, waited_at, clock_ahead_ms };
   return {
-    columns: { wait_reason: reason, waits, gaps, after_gap: hadGap, ...times },
+    columns: { wait_reason: reason, wait_seconds, waits, gaps, after_gap: hadGap, ...times },
     isOver: triesLeft === 0 && isTimeOver,
     wasOver:
       (stored.waits ?? 0) >= limits.missingRowMaxReceives &&
       Date.parse(stored.waited_at ?? "") - Date.parse(stored.waiting_since ?? "") >=
         waitSeconds * 1_000,
     endsAt: Math.max(
-      Date.parse(waiting_since) + waitSeconds * 1_000,
+      // Otherwise the deadline would jump at each change, and the alert would come and go.
+      Date.parse(waiting_since) + (hasChanged ? longestSeconds : waitSeconds) * 1_000,
       Date.parse(waited_at) + triesLeft * pause,
     ),
   };

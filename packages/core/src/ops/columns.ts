@@ -50,9 +50,11 @@ export interface RetryColumns extends Partial<WaitColumns> {
 /** How long an event has waited for another one. Only the consumer counts it: see consumer/waits.ts. */
 export interface WaitColumns {
   readonly wait_reason: "row_missing" | "not_yet" | "commit_unknown";
+  /** Each reason that the event has had, and how long that lets it wait. Since 0.7. */
+  readonly wait_seconds: Readonly<Record<string, number>>;
   /** The tries that count. */
   readonly waits: number;
-  /** The first try. Each gap between two tries moves it later. */
+  /** The first try with the newest of its reasons. Each gap between two tries moves it later. */
   readonly waiting_since: string;
   /** The last try that counts. */
   readonly waited_at: string;

@@ -1,6 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { ReceiveMessageCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
 import { defineEvent, GiveUp, NotYet, RetryAfter } from "@todoke/core";
+import { createWaits } from "@todoke/core/consumer/waits";
 import { createRegistry } from "@todoke/core/definition/event";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { retryLater } from "@todoke/core/retrying/retry-later";
@@ -76,11 +77,15 @@ function startConsumer({
   random = 0.5,
   events = [asked],
   clockAhead = (): number => 0,
+  settings = {},
 } = {}) {
-  const send = (command: never, options: never) =>
-    Object(command).constructor.name.startsWith("ChangeMessage")
-      ? change(command)
-      : world.host.sqs.send(command, options);
+  const send = (command: never, options: never) => {
+    const { name } = Object(command).constructor;
+    if (name.startsWith("ChangeMessage")) return change(command);
+    if (name.startsWith("GetQueueAttributes") && "RedrivePolicy" in settings)
+      return Promise.resolve({ Attributes: settings });
+    return world.host.sqs.send(command, options);
+  };
   const consumer = wireConsumer({
     ...world.host,
     sqs: Object.create(world.host.sqs, { send: { value: send } }),
@@ -484,6 +489,106 @@ describe("no wait ends sooner because of quick retries", () => {
     world.faults.add({ operation: "BatchGetItem", match, fault: { kind: "refuse" } });
     expect(await deliver(message("a", { receiveCount: 2 }))).toEqual(["not_yet"]);
     expect(await retryRows()).toMatchObject([{ attempts: 2, waits: 1, waiting_since: at(0) }]);
+  });
+});
+
+describe("a wait whose reason changes", () => {
+  const missing = () => NEEDS_ROW;
+  const endWith = async (planAt: (seconds: number) => () => string) => {
+    const plan = (seconds: number) => plans.set("a", planAt(seconds));
+    const { seconds, outcome } = await follow(startConsumer({ isQuick: false }), plan);
+    return [seconds.at(-1), outcome];
+  };
+
+  test("it ends after its longest time, ten changes and its last tries", async () => {
+    // The hour lasts from 200 to 3,800. The tenth change after that is at 5,600.
+    const inTurns = (seconds: number) => (seconds % 400 === 0 ? missing : wait());
+    expect(await endWith(inTurns)).toEqual([6_000, "row_missing"]);
+  });
+
+  test("its row keeps one start and one deadline, which the overview judges", async () => {
+    const deliver = startConsumer({ isQuick: false });
+    for (const [index, plan] of [missing, wait(), missing, wait(), missing].entries()) {
+      plans.set("a", plan);
+      await deliver(message("a", { receiveCount: index + 1 }));
+      if (index > 0)
+        expect(await retryRows()).toMatchObject([{ waiting_since: at(200), deadline: at(3_800) }]);
+      world.time.now += 200_000;
+    }
+  });
+
+  test("after a missing row, NotYet gets its whole time", async () => {
+    const plan = (seconds: number) => (seconds < 400 ? missing : wait(800));
+    expect(await endWith(plan)).toEqual([1_200, "not_yet"]);
+  });
+
+  test("a row that is missing again at the end of NotYet gets three new tries", async () => {
+    const plan = (seconds: number) => (seconds < 400 || seconds >= 1_200 ? missing : wait(800));
+    expect(await endWith(plan)).toEqual([1_600, "row_missing"]);
+  });
+
+  test("an outage between two reasons does not count", async () => {
+    const first = [wait(1_000), missing, fail, fail, fail];
+    const plan = (seconds: number) => first[seconds / 200] ?? wait(1_000);
+    expect(await endWith(plan)).toEqual([1_800, "not_yet"]);
+  });
+
+  test("it also ends if an unchecked commit is one of three reasons", async () => {
+    const policy = { isQuick: false, pauseSeconds: 200, maxAttempts: 1_000 };
+    const waits = createWaits({ ...world.host, tableName: "Ops" }, policy);
+    const event = { record: message("a"), body: "" };
+    const { kind, id } = retryRow("consumer", "m-a");
+    const round = [
+      { event, reason: "not_yet", waitSeconds: 10 },
+      { event, reason: "row_missing", waitSeconds: 0 },
+      { event, reason: "commit_unknown", waitSeconds: 600 },
+    ] as const;
+    const tries = Array.from({ length: 6 }, () => round).flat();
+    const areOver: unknown[] = [];
+    for (const [index, one] of tries.entries()) {
+      const [counted] = await waits.count([one], now + index * 200_000, () => 30_000);
+      await world.rows.put("Ops", { kind, id, ...counted?.columns });
+      areOver.push(counted?.isOver);
+    }
+    expect(areOver.indexOf(true) * 200).toBe(3_200);
+  });
+});
+
+describe("a wait in a message that RetryAfter pauses", () => {
+  const busy = () => Promise.reject(new RetryAfter(900));
+  const settings = {
+    VisibilityTimeout: "200",
+    MessageRetentionPeriod: "1209600",
+    RedrivePolicy: '{"maxReceiveCount":1000}',
+  };
+  async function endWith(before: (seconds: number) => unknown) {
+    plans.set("a", wait()).set("b", busy);
+    const deliver = startConsumer({ settings });
+    const body = JSON.stringify(["a", "b"].map(bodyOf));
+    const withOther = (record: QueueRecord) =>
+      deliver({ ...record, body, attributes: { ...record.attributes, SentTimestamp: `${now}` } });
+    await follow(withOther, before);
+    return (world.time.now - now) / 1_000;
+  }
+
+  test("the pauses that another event asks for count", async () => {
+    expect(await endWith(() => {})).toBe(3_600);
+  });
+
+  test("an outage after such a pause does not", async () => {
+    const late = (seconds: number) => {
+      if (seconds === 1_800) world.time.now += 300_000;
+    };
+    // Of the 1,200 seconds before the late try, 200 count.
+    expect(await endWith(late)).toBe(4_800);
+  });
+
+  test("neither does the time in which its own load fails", async () => {
+    const plan = (seconds: number) => {
+      plans.set("a", seconds === 2 ? busy : wait());
+      plans.set("b", seconds === 0 ? fail : busy);
+    };
+    expect(await endWith(plan)).toBe(4_502);
   });
 });
 
