@@ -65,6 +65,8 @@ test("a subscriber whose types lack the event skips it, unless there is evidence
     attempts: 3,
   });
 
+  await world.rows.put("RefundsInbox", { event_id: "refunds/A-3", claimed_until: 0, attempts: 0 });
+  expect((await delivery("A-3", subscriber)).state).toBe("not_seen");
   await world.rows.put("RefundsInbox", { event_id: "refunds/A-3", claimed_until: 0, attempts: 5 });
   expect(await delivery("A-3", subscriber)).toEqual({ subscriber, state: "failed", attempts: 5 });
   await storeUndelivered("A-3", subscriber);

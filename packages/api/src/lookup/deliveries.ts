@@ -83,7 +83,8 @@ async function readInbox(
   const read = await openSubscriberInbox(subscription, context);
   if (read === undefined) return UNTRACKED;
   const [items] = await read([{ event_id: eventId, event_type: eventType }]);
-  const own = items?.own ?? [];
+  // A notification that only waits for its turn has an item too, and has not failed.
+  const own = (items?.own ?? []).filter(({ attempts }) => attempts?.N !== "0");
   const rows = own.map((item) => toPlain(item));
   if (rows.length === 0) return items?.unknown.length ? UNTRACKED : { state: "not_seen" };
   const unfinished = rows.filter(({ done_at }) => typeof done_at !== "number");

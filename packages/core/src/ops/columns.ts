@@ -15,6 +15,8 @@ export interface RetryColumns extends Partial<WaitColumns> {
   readonly caused_by?: string | undefined;
   /** The message is the redrive of a dead letter, which stays open meanwhile. Since 0.6. */
   readonly redriven?: true | undefined;
+  /** The name of a subscriber that had a handler for the type. An attempt without one keeps it. Since 0.7. */
+  readonly wanted_by?: string | undefined;
   /** Only on a FIFO queue. The later messages of this group wait too. */
   readonly message_group_id?: string | undefined;
   /**

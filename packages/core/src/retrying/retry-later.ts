@@ -20,6 +20,7 @@ export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency
   readonly record: QueueRecord;
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
+  readonly wantedBy?: string | undefined;
   readonly facts?: ErrorFacts | undefined;
   readonly thrown?: Thrown | undefined;
   /** Set if the consumer has counted a wait. `endsAt` is epoch milliseconds. */
@@ -80,6 +81,7 @@ function toUpdate(
     message_id: record.messageId,
     event_id: event.eventId,
     event_type: event.eventType,
+    wanted_by: event.wantedBy,
     caused_by: causedByOf(record),
     redriven: readLabel(record.messageAttributes) !== undefined || undefined,
     message_group_id: messageGroupOf(record),

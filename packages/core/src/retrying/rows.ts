@@ -3,6 +3,7 @@
 import { type DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import type { ErrorFacts } from "../base/error-facts.ts";
+import { errorName } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { abortBefore, type Clock, isoTime, type TimeLeft } from "../base/time.ts";
@@ -11,6 +12,7 @@ import { sha256Hex } from "../messages/fingerprint.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type OpsRow, type QueueReader } from "../ops/kinds.ts";
 import { deleteOpsRow, opsKey, opsTableOf, opsTtl } from "../ops/store.ts";
+import { isDenied } from "../upgrades/old-role.ts";
 import { toStoredFacts } from "../upgrades/stored-errors.ts";
 
 /** One partition takes 1,000 writes a second. Stored rows depend on this number. */
@@ -93,14 +95,49 @@ export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): Ret
   };
 }
 
+/**
+ * Whether the row says that this subscriber had a handler. Its role may not read Ops, so it asks with
+ * an update that changes nothing.
+ *
+ * @throws DynamoDB's error, if a later call may get an answer
+ */
+export async function isWantedBy(
+  name: string,
+  row: OpsRow<RetryColumns>,
+  timeLeft: TimeLeft,
+  { dynamodb, tableName }: RetryTable,
+): Promise<boolean> {
+  const ask = new UpdateItemCommand({
+    TableName: tableName,
+    Key: opsKey(row),
+    UpdateExpression: "SET wanted_by = :name",
+    ConditionExpression: "wanted_by = :name",
+    ExpressionAttributeValues: { ":name": { S: name } },
+  });
+  try {
+    await dynamodb.send(ask, { abortSignal: abortBefore(callTimeOf(timeLeft), 0) });
+    return true;
+  } catch (error) {
+    if (errorName(error) === "ConditionalCheckFailedException") return false;
+    // The same call writes the rows, so this subscriber has none.
+    if (isDenied(error) || errorName(error) === "ResourceNotFoundException") return false;
+    throw error;
+  }
+}
+
+const callTimeOf =
+  (timeLeft: TimeLeft): TimeLeft =>
+  () =>
+    Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
+
 /** After one failure it starts no more writes: DynamoDB is probably why the events have failed. */
-async function writeEach<One>(
+export async function writeEach<One>(
   all: readonly One[],
   timeLeft: TimeLeft,
   write: (one: One, abortSignal: AbortSignal) => Promise<unknown>,
 ): Promise<void> {
   let hasFailed = false;
-  const callTime = () => Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
+  const callTime = callTimeOf(timeLeft);
   const writeOne = async (one: One) => {
     if (hasFailed || callTime() <= 0) return;
     await write(one, abortBefore(callTime, 0)).catch(() => {

@@ -11,15 +11,23 @@ import { kinds } from "../ops/kinds.ts";
 import type { LazySqs } from "../retrying/client.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
 import { type EndOfBatch, type RetryingEvent, retryLater } from "../retrying/retry-later.ts";
-import { createRetryRows, retryRow } from "../retrying/rows.ts";
+import { createRetryRows, isWantedBy, retryRow } from "../retrying/rows.ts";
 import { createLostWorkReporter } from "../telemetry/lost-work.ts";
 import { createProgressReporter } from "../telemetry/progress.ts";
 import { createNameReporter, type SubscriberName } from "../telemetry/subscriber-names.ts";
 import { deliveryOf } from "./delivery.ts";
-import { appErrorsOf, type Dispatcher, dispatch, type Handled, handledTypes } from "./dispatch.ts";
+import {
+  appErrorsOf,
+  type Dispatcher,
+  dispatch,
+  type Handled,
+  handledTypes,
+  handlerOf,
+} from "./dispatch.ts";
 import { moveToUndelivered } from "./give-up.ts";
 import { type Carrier, readWithDepth } from "./subscriber.ts";
 import { createTimeBudget } from "./time-budget.ts";
+import { noteUnstarted } from "./unstarted.ts";
 
 export interface BatchContext extends Dispatcher {
   readonly sqs: LazySqs;
@@ -36,6 +44,8 @@ export interface BatchContext extends Dispatcher {
 
 interface Delivery extends Pick<Handled, "notification">, Pick<Carrier, "depth"> {
   readonly record: QueueRecord;
+  /** The subscriber's name, if it has a handler for the type. All subscribers of a function share a row. */
+  readonly wantedBy?: string | undefined;
 }
 
 const CRASHED = {
@@ -72,7 +82,7 @@ export function createBatchHandler(given: BatchContext) {
       isAssumed: true,
     };
     const retrying = { ...context, retryPolicy, retryRows };
-    const deliveries = records.map(toDelivery);
+    const deliveries = records.map((record) => toDelivery(record, context));
     const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
     const renamed = row && (await reportName?.(row, context.created?.(), timeLeft));
     if (renamed) {
@@ -89,13 +99,20 @@ export function createBatchHandler(given: BatchContext) {
         attempt: receiveCount(record) || 1,
         depth,
         isRepeated: receiveCount(record) > 1 || isResent(record),
+        hadHandler:
+          ops && receiveCount(record) > 1
+            ? () => isWantedBy(given.name, rowOf(record), timeLeft, ops)
+            : undefined,
         moveToUndelivered: (error, reason, facts) =>
           moveToUndelivered(record, error, timeLeft, context.sqs, reason, facts),
-        reportCrash() {
+        async reportCrash() {
           hasCrashRow = true;
           const crashed = endOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
-          // The message keeps its pause, because its handler is about to run.
-          return retryLater({ ...crashed, failed: [] }, timeLeft, retrying);
+          await Promise.all([
+            // The message keeps its pause, because its handler is about to run.
+            retryLater({ ...crashed, failed: [] }, timeLeft, retrying),
+            noteUnstarted(wanted(behind(delivery, deliveries)), timeLeft, context),
+          ]);
         },
       };
       const outcome = await dispatch(notification, carrier, time, context);
@@ -129,6 +146,7 @@ export function createBatchHandler(given: BatchContext) {
     };
     await Promise.all([
       retryLater(end, timeLeft, retrying),
+      noteUnstarted(wanted(handled.filter(isUnstarted)), timeLeft, context),
       reportErrors(errors, onError, timeLeft, warn),
       row && reportProgress?.(row, progress, timeLeft),
       lostWork?.save(timeLeft),
@@ -137,14 +155,28 @@ export function createBatchHandler(given: BatchContext) {
   };
 }
 
-function toDelivery(record: QueueRecord): Delivery {
+function toDelivery(record: QueueRecord, { on, name }: Dispatcher): Delivery {
   const texts = Object.entries(record.messageAttributes).map(([key, one]) => [
     key,
     one.stringValue,
   ]);
   const { notification, depth } = readWithDepth(record.body, Object.fromEntries(texts)) ?? {};
-  return { record, notification, depth };
+  const hasHandler = notification && handlerOf(on, notification.eventType);
+  return { record, notification, depth, wantedBy: hasHandler ? name : undefined };
 }
+
+const groupOf = ({ record }: Delivery) => messageGroupOf(record) ?? record;
+
+const behind = (one: Delivery, all: readonly Delivery[]): Delivery[] =>
+  all.slice(all.indexOf(one) + 1).filter((other) => groupOf(other) === groupOf(one));
+
+const isUnstarted = ({ outcome }: Handled): boolean =>
+  outcome.kind === "given-back" && ["behind_a_failure", "out_of_time"].includes(outcome.why);
+
+const wanted = (deliveries: readonly Delivery[]) =>
+  deliveries.flatMap(({ notification, wantedBy }) =>
+    notification && wantedBy !== undefined ? [notification] : [],
+  );
 
 /** The batch had no time left to call the handler. */
 const POSTPONED = { kind: "given-back", why: "out_of_time" } as const;
@@ -169,7 +201,7 @@ export async function handleInGroups(
       handled.push({ ...delivery, outcome: await outcomeOf(delivery, handled.at(-1)) });
     return handled;
   };
-  const groups = Map.groupBy(deliveries, ({ record }) => messageGroupOf(record) ?? record);
+  const groups = Map.groupBy(deliveries, groupOf);
   // All groups of a batch start at once. Otherwise slow failures could use up the time in each
   // delivery, and a notification behind them would become undelivered without one try.
   return (await pMap(groups.values(), handleInOrder, { concurrency: limits.batchSize })).flat();
@@ -183,7 +215,8 @@ export function endOfBatch(
   handled: readonly (Delivery & Handled)[],
   receivedAt: number,
 ): EndOfBatch {
-  const retrying = handled.flatMap(({ record, notification, outcome }): RetryingEvent | [] => {
+  const retrying = handled.flatMap((one): RetryingEvent | [] => {
+    const { record, notification, outcome, wantedBy } = one;
     if (outcome.kind !== "given-back") return [];
     const { why: reason, error, thrown } = outcome;
     const facts = "facts" in outcome ? outcome.facts : undefined;
@@ -192,6 +225,7 @@ export function endOfBatch(
       record,
       eventId: notification?.eventId,
       eventType: notification?.eventType,
+      wantedBy,
       reason,
       // The row keeps the last real error, for the case that the notification becomes undelivered.
       error: reason === "claimed" ? undefined : error,

@@ -1,7 +1,7 @@
 // From a received notification to the app's handler for its type.
 import type { InvocationTime } from "../base/time.ts";
 import type { AppError } from "../diagnostics/on-error.ts";
-import { keepIfTried } from "./removed-handler.ts";
+import { keepIfWanted } from "./removed-handler.ts";
 import {
   type Carrier,
   type DeliveredContext,
@@ -62,7 +62,7 @@ export async function dispatch(
     const handler = handlerOf(dispatcher.on, notification.eventType);
     if (handler === undefined) {
       if (dispatcher.isHandledBeside?.(notification.eventType)) return NO_HANDLER;
-      return (await keepIfTried(notification, carrier, timeLeft, dispatcher)) ?? NO_HANDLER;
+      return (await keepIfWanted(notification, carrier, timeLeft, dispatcher)) ?? NO_HANDLER;
     }
     if (clockError !== undefined)
       return { kind: "given-back", why: "out_of_time", error: clockError };

@@ -54,6 +54,8 @@ export interface Carrier {
   ): Promise<NotMoved | undefined>;
   /** SQS has delivered it before, or an operator has sent it again. */
   readonly isRepeated?: boolean;
+  /** Asks its retry row, and throws during an outage. Undefined if the message can have no row. */
+  readonly hadHandler?: (() => Promise<boolean>) | undefined;
   /** The last attempt has crashed. This one may too, and could then report nothing. It never throws. */
   reportCrash?(): Promise<void>;
 }

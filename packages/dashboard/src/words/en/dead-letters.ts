@@ -158,7 +158,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   },
   handler_removed: {
     title: "The handler was removed",
-    means: "The subscriber had tried this notification, and a deploy has removed its handler.",
+    means: "The subscriber was retrying this notification, and a deploy has removed its handler.",
     action: "Deploy the handler again, then send it again. Discard it if it is not needed.",
   },
   delivery_failed: {

@@ -1,0 +1,34 @@
+// A notification can wait behind a failure, or for a batch with more time, and never get a claim. It gets
+// a released one here, so that removed-handler.ts finds it. Its retry row is not enough: a subscriber may
+// have no access to Ops, and a notification that an operator sends again has a new message id.
+import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import type { TimeLeft } from "../base/time.ts";
+import { writeEach } from "../retrying/rows.ts";
+import { type EventName, isOfType, subscriberKeys } from "./key.ts";
+import type { Subscriber } from "./subscriber.ts";
+
+/** It changes no item that exists, and never throws. */
+export const noteUnstarted = (
+  events: readonly EventName[],
+  timeLeft: TimeLeft,
+  { name, dynamodb, tableName }: Subscriber,
+): Promise<void> =>
+  writeEach(events, timeLeft, async (event, abortSignal) => {
+    for (const key of subscriberKeys(name, event)) {
+      const create = new UpdateItemCommand({
+        TableName: tableName,
+        Key: { event_id: { S: key } },
+        UpdateExpression: "SET claimed_until = :zero, attempts = :zero, event_type = :type",
+        ConditionExpression: "attribute_not_exists(event_id)",
+        ExpressionAttributeValues: { ":zero": { N: "0" }, ":type": { S: event.eventType } },
+        ReturnValuesOnConditionCheckFailure: "ALL_OLD",
+      });
+      try {
+        await dynamodb.send(create, { abortSignal });
+        return;
+      } catch (error) {
+        if (!(error instanceof ConditionalCheckFailedException)) throw error;
+        if (isOfType(error.Item ?? {}, event.eventType)) return;
+      }
+    }
+  });
