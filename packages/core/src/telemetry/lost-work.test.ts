@@ -2,7 +2,7 @@ import { DynamoDBClient, type UpdateItemCommand } from "@aws-sdk/client-dynamodb
 import { expect, test } from "vitest";
 import { createLostWorkReporter } from "./lost-work.ts";
 
-test("a warning explains another of its event only in the same batch", async () => {
+test("a warning explains another of its event only in the same batch, and some are only logged", async () => {
   const saved: unknown[] = [];
   const dynamodb = Object.assign(new DynamoDBClient(), {
     send: async ({ input }: UpdateItemCommand) =>
@@ -20,4 +20,10 @@ test("a warning explains another of its event only in the same batch", async () 
   reporter.noteUnlessExplained(failed, source);
   await reporter.save(() => 30_000);
   expect(saved).toEqual(["once_repeated", "failed_after_once"]);
+
+  const changed = { code: "follow_up_id_changed", type: "mail", isOnlyLogged: true } as const;
+  reporter.beside(undefined)(changed, source);
+  reporter.beside(undefined)({ code: "handler_work_failed", cause: "Error" }, source);
+  await reporter.save(() => 30_000);
+  expect(saved.slice(2)).toEqual(["handler_work_failed"]);
 });
