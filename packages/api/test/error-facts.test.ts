@@ -1,3 +1,4 @@
+import type { Message } from "@aws-sdk/client-sqs";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { order, probing } from "@todoke/testing/domain";
 import { failure, putRetries, putRows, retry } from "@todoke/testing/fill";
@@ -140,6 +141,78 @@ describe("a dead letter", () => {
     const hits = (await world.search("Sato")).map((hit) => ({ ...hit, force: true }));
     expect(await world.erase(hits)).toEqual(["erased"]);
     expect((await world.scanTables()).filter((item) => item.includes("sato"))).toEqual([]);
+  });
+});
+
+describe("what an earlier attempt has left", () => {
+  const facts = { stored_refusal: "kept", stored_result: true } as const;
+  const error = "Error: No stock (at src/mail.ts:7)";
+  const queueArn = () => world.messaging.events.arn.replace(/[^:]+$/, "mailer");
+  const row = (id: string, reason: "handler_failed" | "not_yet" = "handler_failed") =>
+    retry(id, { message_id: id, error, reason }, { reader: { queueArn: queueArn() } });
+  async function storeUndelivered(message: Message): Promise<void> {
+    const read = await readUndeliveredMessages([message], [], world.context);
+    await store(...read.map((one) => one.failure));
+  }
+  const undelivered = async () =>
+    (await world.get("/dead-letters/groups?kind=undelivered", "viewer")).items;
+
+  test.each([
+    ["handler_failed", "subscriber_failing"],
+    ["not_yet", "not_yet"],
+  ] as const)("is on the row and the card of %s", async (reason, code) => {
+    await putRetries(world.direct, [
+      row("a", reason),
+      { ...row("b", reason), facts },
+      row("c", reason),
+    ]);
+    const url = world.messaging.events.url.replace(/[^/]+$/, "mailer");
+    for (const body of ["a", "b", "c"]) await world.put(url, body);
+    await world.receive(url, 600);
+    expect(await causeOf(code)).toMatchObject(facts);
+    const { items } = await world.get("/retrying", "viewer");
+    expect(items.filter((one: object) => "stored_refusal" in one)).toMatchObject([
+      { event_id: "b", ...facts },
+    ]);
+
+    // Version 0.6 writes another error, and leaves the facts.
+    const next = row("b", reason);
+    await putRetries(world.direct, [{ ...next, columns: { ...next.columns, error: "Other" } }]);
+    world.time.ahead += 30_000;
+    expect(await causeOf(code)).not.toHaveProperty("stored_refusal");
+  });
+
+  test("stays when SQS moves the notification, and does not change its group", async () => {
+    await putRetries(world.direct, [row("a"), { ...row("b"), facts }]);
+    const Attributes = { DeadLetterQueueSourceArn: queueArn() };
+    for (const MessageId of ["a", "b"]) {
+      await storeUndelivered({ MessageId, Body: "{}", Attributes });
+      world.time.ahead += 1_000;
+    }
+    expect(await undelivered()).toMatchObject([{ count: 2, ...facts }]);
+    expect(await world.get("/dead-letters/a", "viewer")).not.toHaveProperty("stored_refusal");
+    expect(await world.get("/dead-letters/b", "viewer")).toMatchObject(facts);
+
+    await world.job("dead_letters.discard", { message_ids: ["b"] });
+    const [rest] = await undelivered();
+    expect(rest.count).toBe(1);
+    expect(rest).not.toHaveProperty("stored_refusal");
+  });
+
+  test("stays when the subscriber gives up", async () => {
+    const text = (StringValue: string) => ({ DataType: "String", StringValue });
+    const label = {
+      source_message_id: "a",
+      given_up_in: queueArn(),
+      error_facts: JSON.stringify(facts),
+    };
+    await storeUndelivered({
+      MessageId: "copy",
+      Body: "{}",
+      Attributes: { SentTimestamp: String(world.context.clock()) },
+      MessageAttributes: { letter: text(JSON.stringify(label)), detail: text(error) },
+    });
+    expect(await undelivered()).toMatchObject([{ reason: "subscriber_gave_up", ...facts }]);
   });
 });
 

@@ -1,8 +1,15 @@
 // The facts of an error that every role gets. Cards and alerts decide by these, and not by its text.
 import { z } from "@hono/zod-openapi";
-import { classOfError, type ErrorFacts, errorCases } from "@todoke/core/base/error-facts";
+import {
+  classOfError,
+  type ErrorFacts,
+  errorCases,
+  storedRefusalStates,
+} from "@todoke/core/base/error-facts";
 import { shortError } from "./causes.ts";
 import { PublicText, type Shorten } from "./visibility.ts";
+
+const OF_ONE = "In a cause, a group or a subscriber, this is true of at least one notification.";
 
 export const ErrorFields = z.object({
   error_case: z
@@ -20,16 +27,45 @@ export const ErrorFields = z.object({
   error_class: PublicText.optional().describe(
     "With `error_function`: the error's class, if it has a name such as `TypeError`.",
   ),
+  stored_refusal: z
+    .enum(storedRefusalStates)
+    .optional()
+    .describe(
+      "A subscriber's `once` has thrown a refusal that this or an earlier attempt has stored. " +
+        "`kept`: each later attempt gets it too. " +
+        "`kept_for_fallback`: it is kept until Postgres has committed or refused the handler's fallback. " +
+        "`removed`: the next attempt tries the rows again. " +
+        "`erased`: an admin has erased it, so the notification can never finish. " +
+        OF_ONE,
+    ),
+  stored_result: z
+    .literal(true)
+    .optional()
+    .describe(
+      `A subscriber's \`remember\` has returned the result of an earlier attempt. ${OF_ONE}`,
+    ),
 });
 export type ErrorFields = z.infer<typeof ErrorFields>;
 
 /** The app can give an error any name, such as a customer's. */
 const PUBLIC_CLASS = /^([A-Z][a-z]+)*Error\b/;
 
+/** What a subscriber's attempt has got from an earlier one. */
+export type EarlierAttempt = Pick<ErrorFields, "stored_refusal" | "stored_result">;
+
+export const toEarlierAttempt = ({
+  stored_refusal,
+  stored_result,
+}: ErrorFacts = {}): EarlierAttempt => ({
+  ...(stored_refusal && { stored_refusal }),
+  ...(stored_result && { stored_result }),
+});
+
 export const toErrorFields = (facts: ErrorFacts): ErrorFields => ({
   error_case: facts.case,
   error_function: facts.function,
   error_class: facts.function && facts.class?.match(PUBLIC_CLASS)?.[0],
+  ...toEarlierAttempt(facts),
 });
 
 /** Viewers get the function and the class, or nothing if no function has failed. */

@@ -3,8 +3,14 @@ import { limits } from "@todoke/core/base/limits";
 import { type GroupCounter, groupShard } from "@todoke/core/dead-letters/items";
 import { type DeadLetterTable, readDeadLetters } from "@todoke/core/dead-letters/table";
 import { withoutAdvice } from "@todoke/core/dead-letters/text";
+import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import pMap from "p-map";
+import { type EarlierAttempt, toEarlierAttempt } from "../contract/error-facts.ts";
 import { messageIdOf } from "./query.ts";
+
+interface Example extends EarlierAttempt {
+  readonly example: string | undefined;
+}
 
 /**
  * The error of one open dead letter per group. It is read from the row each time and is not
@@ -16,7 +22,7 @@ import { messageIdOf } from "./query.ts";
 export async function readExamples(
   counters: readonly GroupCounter[],
   table: DeadLetterTable,
-): Promise<ReadonlyMap<string, string | undefined>> {
+): Promise<ReadonlyMap<string, Example>> {
   async function read(messageIds: readonly string[]) {
     const rows = [...(await readDeadLetters(messageIds, table)).values()];
     return rows.filter(({ status }) => status === "open");
@@ -29,7 +35,10 @@ export async function readExamples(
   });
   const rows = [...latest, ...(await read(ids.flat()))];
   return new Map(
-    rows.map(({ group, reason, detail }) => [group, detail && withoutAdvice(reason, detail)]),
+    rows.map((row) => {
+      const example = row.detail && withoutAdvice(row.reason, row.detail);
+      return [row.group, { example, ...toEarlierAttempt(readFacts(row, row.detail)) }];
+    }),
   );
 }
 

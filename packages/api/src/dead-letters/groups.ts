@@ -82,8 +82,9 @@ export async function readGroups(
       ),
     ]);
     return completed.map((group) => {
-      const example = examples.get(group.id);
-      return example ? { ...group, example, error: normalizeError(group.reason, example) } : group;
+      const one = examples.get(group.id);
+      if (!one?.example) return group;
+      return { ...group, ...one, error: normalizeError(group.reason, one.example) };
     });
   }
   return {

@@ -1,5 +1,10 @@
 import type { Message } from "@aws-sdk/client-sqs";
-import { type ErrorFacts, errorCases, factsOfThrown } from "@todoke/core/base/error-facts";
+import {
+  type ErrorFacts,
+  errorCases,
+  factsOfThrown,
+  storedRefusalStates,
+} from "@todoke/core/base/error-facts";
 import { parseJson } from "@todoke/core/base/json";
 import type { KnownReason, UndeliveredReason } from "@todoke/core/base/reasons";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
@@ -7,6 +12,7 @@ import { rowOf } from "@todoke/core/dead-letters/send";
 import type { FailedMessage } from "@todoke/core/dead-letters/store";
 import { readDeadLetters } from "@todoke/core/dead-letters/table";
 import {
+  type Label,
   producersAttributes,
   readLabel,
   toQueueAttributes,
@@ -23,6 +29,7 @@ import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import type { Subscription } from "../base/subscriptions.ts";
+import { toEarlierAttempt } from "../contract/error-facts.ts";
 
 /** A message in the dead-letter queue or the undelivered queue that belongs to this component. */
 export interface OwnMessage {
@@ -61,8 +68,13 @@ const LabelledFacts = z
     class: z.string(),
     location: z.string(),
     unknown_type: z.string(),
+    stored_refusal: z.enum(storedRefusalStates),
+    stored_result: z.literal(true),
   })
   .partial();
+
+const factsOfLabel = (label: Label | undefined): ErrorFacts | undefined =>
+  LabelledFacts.safeParse(parseJson(label?.error_facts ?? "")).data;
 
 const readNamedRows = (messages: readonly Message[], context: OperationsContext) =>
   readDeadLetters(
@@ -155,7 +167,7 @@ export async function readDeadLetterMessages(
       kind: "dead_letter",
       reason: (!isMoved && reason?.stringValue) || ("too_many_receives" satisfies KnownReason),
       detail: isMoved ? undefined : detail?.stringValue,
-      facts: LabelledFacts.safeParse(parseJson(label?.error_facts ?? "")).data,
+      facts: factsOfLabel(label),
       eventId: label?.event_id,
       eventType: label?.event_type,
       jobId: label?.job_id,
@@ -221,8 +233,12 @@ export async function readUndeliveredMessages(
       eventType: notification?.eventType,
       at: arrivalOf(message, isMoved, context),
     };
-    const errorCase = failure.detail === attempt?.error ? attempt?.errorCase : undefined;
-    const facts = errorCase ? { case: errorCase } : factsOfThrown(failure.detail ?? "");
+    const ofAttempt = failure.detail === attempt?.error ? attempt?.facts : undefined;
+    const stated = !isMoved && label?.given_up_in ? factsOfLabel(label) : ofAttempt;
+    const facts = {
+      ...(stated?.case ? { case: stated.case } : factsOfThrown(failure.detail ?? "")),
+      ...toEarlierAttempt(stated),
+    };
     return { message, failure: { ...failure, facts }, isCopy, isMoved, retryRow: attempt?.row };
   });
 }
@@ -231,7 +247,7 @@ interface LastAttempt {
   readonly row: OpsRow;
   readonly queueArn: string | undefined;
   readonly error: string | undefined;
-  readonly errorCase: ErrorFacts["case"];
+  readonly facts: ErrorFacts;
 }
 
 /** SQS keeps the id when it moves a message, so the subscriber's retry row has its last error. */
@@ -260,8 +276,8 @@ async function readLastAttempts(
     if (item === undefined) continue;
     const error = item.error?.S ?? attempts.get(message)?.error;
     const { error_facts } = readOpsItem<Pick<RetryColumns, "error" | "error_facts">>(row, item);
-    const errorCase = readFacts({ reason: "handler_failed", error_facts }, error).case;
-    attempts.set(message, { row, queueArn: queueArn ?? item.queue_arn?.S, error, errorCase });
+    const facts = readFacts({ reason: "handler_failed", error_facts }, error);
+    attempts.set(message, { row, queueArn: queueArn ?? item.queue_arn?.S, error, facts });
   }
   return attempts;
 }

@@ -3,6 +3,7 @@ import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
+import { describeEarlierAttempt, type EarlierAttempt } from "../sentences/earlier-attempt.ts";
 import { type Advised, adviceOf, titleOfReason } from "../sentences/reasons.ts";
 import { format, t } from "../text/text.ts";
 import { Guessed } from "./guessed.tsx";
@@ -28,6 +29,19 @@ export function Advice(props: Advised & { isBrief?: boolean }): JSX.Element {
     <p class="quiet small">
       <WithCode text={adviceOf(props, format, props)} />
     </p>
+  );
+}
+
+/** What one notification has got from an earlier attempt, and how to go on. */
+export function EarlierAttemptAdvice(props: { of: EarlierAttempt }): JSX.Element {
+  return (
+    <Show when={describeEarlierAttempt(props.of, format)}>
+      {(text) => (
+        <p>
+          <WithCode text={text()} />
+        </p>
+      )}
+    </Show>
   );
 }
 

@@ -4,6 +4,7 @@ import { now } from "../api/client.ts";
 import { Pill } from "../elements/pill.tsx";
 import { EventLink, Id, Moment } from "../elements/values.tsx";
 import { number, t } from "../text/text.ts";
+import { EarlierAttemptAdvice } from "./dead-letter-table.tsx";
 import { ListTable } from "./list-table.tsx";
 
 /** @param reader as in the API: `consumer`, or `subscriber:NAME` */
@@ -119,6 +120,7 @@ function Reason(props: { event: RetryingEvent }): JSX.Element {
       <Show when={props.event.waits_for ?? props.event.error}>
         {(text) => <p class="mono">{text()}</p>}
       </Show>
+      <EarlierAttemptAdvice of={props.event} />
       <Show when={props.event.holds_group}>
         <p>
           {words().holdsGroup}{" "}

@@ -38,7 +38,8 @@ function linesOfGroup(change: Pick<DeadLetterGroup, "reason"> & Partial<DeadLett
     ...times,
     ...change,
   } as const;
-  return cardOf({ code: "dead_letters" }, { groups: [group] }).lines;
+  const code = group.kind === "undelivered" ? "undelivered" : "dead_letters";
+  return cardOf({ code }, { groups: [group] }).lines;
 }
 
 test("a card of dead letters says its cause once, and then what to do", () => {
@@ -95,6 +96,26 @@ test.each(["load()", "transaction()"])("the card for %s names only that function
     error_function: name,
   });
   expect(`${title} ${advice}`.match(/\w+\(\)/g)).toEqual([name, name]);
+});
+
+test.each(["subscriber_failing", "subscriber_stalled", "not_yet"] as const)(
+  "the card %s says what an earlier attempt has left",
+  (code) => {
+    const cause = { code, subscriber: "Mail", error: "Error" };
+    expect(cardOf(cause).advice).not.toMatch(/at least one|stored/);
+    expect(cardOf({ ...cause, stored_refusal: "kept", stored_result: true }).advice).toMatch(
+      /at least one notification.*throw `NotYet`.*remove the attribute `remembered`/,
+    );
+  },
+);
+
+test("after an erased refusal, the card does not advise repeating a call", () => {
+  const facts = { stored_refusal: "erased", stored_result: true } as const;
+  const advice = linesOfGroup({ kind: "undelivered", reason: "subscriber_failed", ...facts }).at(
+    -1,
+  );
+  expect(advice).toMatch(/at least one notification.*Finish the work by hand/);
+  expect(advice).not.toContain("remember");
 });
 
 test("an unconfirmed subscription gets its advice by its case, and not by its words", () => {

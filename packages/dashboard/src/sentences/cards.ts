@@ -2,6 +2,7 @@
 
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
 import { causeTable, shortError } from "@todoke/api/contract/causes";
+import { describeEarlierAttemptOfAny } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";
 import { describeHeldGroups } from "./held-groups.ts";
 import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
@@ -114,7 +115,8 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
   const sinceNote = since && cards.since(since);
   const held = describeHeldGroups(cause, progress, format);
   const groupsWait = overview.fifo && !held ? cards.fifo.groupsWait : "";
-  const subscriberAdvice = cards.advice.subscriber + groupsWait;
+  const earlierAttempt = describeEarlierAttemptOfAny(cause, format);
+  const subscriberAdvice = cards.advice.subscriber + groupsWait + earlierAttempt;
   const ofConsumer = {
     effect: queued + held,
     notes: [types, lastDeploy],
@@ -193,7 +195,8 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
         advice:
           (cause.severity === "info" ? "" : cards.advice.waitEnds) +
           adviceForWait(cause, format) +
-          groupsWait,
+          groupsWait +
+          earlierAttempt,
         notes: [subscriber, sinceNote, latest],
         sinceNote,
         ...toRetrying({ reason, type: types }),
@@ -454,7 +457,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
     effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(reason, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
-        ? cards.advice.undelivered
+        ? cards.advice.undelivered + describeEarlierAttemptOfAny(group, format)
         : adviceOf(group, format, { isBrief: true }),
     group,
     error,

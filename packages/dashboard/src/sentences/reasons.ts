@@ -1,8 +1,10 @@
 import type { DeadLetterGroup, OwnTextReason } from "@todoke/api/contract";
 import type { ReasonWords } from "../words/en/dead-letters.ts";
+import { describeEarlierAttemptOfAny, type EarlierAttempt } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";
 
-export type Advised = Pick<DeadLetterGroup, "reason" | "error_case" | "quiet_since_deploy_at">;
+export type Advised = Pick<DeadLetterGroup, "reason" | "error_case" | "quiet_since_deploy_at"> &
+  EarlierAttempt;
 
 /** @returns undefined for a reason that this version does not know */
 function textsOf(reason: string, { t }: Format) {
@@ -30,16 +32,18 @@ export const titleOfReason = (reason: string, format: Format): string =>
  * @param isBrief only what to do, for a place that has said the cause
  */
 export function adviceOf(
-  { reason, error_case, quiet_since_deploy_at }: Advised,
+  group: Advised,
   format: Format,
   { isBrief }: { readonly isBrief?: boolean } = {},
 ): string {
+  const { reason, error_case, quiet_since_deploy_at } = group;
   const words = format.t().deadLetters;
   if (error_case === "unconfirmed_subscription") return words.unconfirmed;
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = textsOf(reason, format);
   if (texts === undefined) return "";
-  return isBrief ? texts.action : `${texts.means} ${texts.action}`;
+  const action = texts.action + describeEarlierAttemptOfAny(group, format);
+  return isBrief ? action : `${texts.means} ${action}`;
 }
 
 const STILL_MILLISECONDS = 60_000;

@@ -19,7 +19,7 @@ import { describeHeldGroups } from "./held-groups.ts";
 import { newlyIgnored } from "./ignored.ts";
 import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { type FailedRetry, failingOf, failuresOf } from "./retries.ts";
+import { type FailedRetry, failingOf, failuresOf, findEarlierAttempt } from "./retries.ts";
 import { failingOfSubscriber, missingSubscribers } from "./subscribers.ts";
 import { ignoresSince } from "./traffic.ts";
 import { describeWaits } from "./waits.ts";
@@ -329,6 +329,7 @@ function subscriberCauses(queue: JudgedQueue, failing: c.Subscriber["failing"]):
     failed_at: failing?.failed_at,
     error: failing?.error,
     error_case: failing?.error_case,
+    ...findEarlierAttempt(errors),
     ...describeHeldGroups(errors, queue),
   };
   if (state === "stalled" && severity === "critical")

@@ -1,7 +1,12 @@
 // Sorts the retrying events into failures and waits.
 import { isWait } from "@todoke/core/retrying/rows";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
-import { type ErrorFields, toErrorFields } from "../../contract/error-facts.ts";
+import {
+  type EarlierAttempt,
+  type ErrorFields,
+  toEarlierAttempt,
+  toErrorFields,
+} from "../../contract/error-facts.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 
 export type FailedRetry = RetryRow & { readonly failing_since: string };
@@ -44,6 +49,14 @@ export function failingOf(failures: readonly FailedRetry[]): Failing {
     error: example.error ?? example.reason,
     ...toErrorFields(readFacts(example, example.error)),
   };
+}
+
+/** The facts of one row that has got something from an earlier attempt. A refusal matters more than a result. */
+export function findEarlierAttempt(rows: readonly RetryRow[]): EarlierAttempt {
+  const withFact = (name: keyof EarlierAttempt) =>
+    // `readFacts` hashes the text, and a list can have thousands of rows.
+    rows.find((row) => row.error_facts?.[name] && readFacts(row, row.error)[name]);
+  return toEarlierAttempt((withFact("stored_refusal") ?? withFact("stored_result"))?.error_facts);
 }
 
 /** @param rows at least one */

@@ -4,7 +4,7 @@ import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import { describeHeldGroups } from "./held-groups.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { lastTried, withTexts } from "./retries.ts";
+import { findEarlierAttempt, lastTried, withTexts } from "./retries.ts";
 
 /** Of one function. A single event can wait for something that will never come. */
 const SEVERAL = 3;
@@ -44,6 +44,7 @@ export function describeWaits(queue: JudgedQueue): c.Cause[] {
         failed_at: lastTried(same).last_at,
         deadline: firstBy("deadline", same).deadline,
         error: first.waits_for,
+        ...findEarlierAttempt(same),
         reason: first.reason,
         count: same.length,
         past_half,

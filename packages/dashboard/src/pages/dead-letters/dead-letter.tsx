@@ -9,7 +9,12 @@ import { Fact, Facts, Panel } from "../../elements/panel.tsx";
 import { CodeBlock, EventLink, Id, Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { DeadLetterChain } from "../../rows/chain.tsx";
-import { Advice, DeadLetterPill, reasonTitle } from "../../rows/dead-letter-table.tsx";
+import {
+  Advice,
+  DeadLetterPill,
+  EarlierAttemptAdvice,
+  reasonTitle,
+} from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
 import { has } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";
@@ -138,7 +143,11 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
     <Panel title={reasonTitle(props.of.reason)} note={props.of.reason}>
       <p class="mono">{props.of.detail}</p>
       <Show when={props.of.status === "open"}>
-        <Advice reason={props.of.reason} error_case={props.of.error_case} />
+        <EarlierAttemptAdvice of={props.of} />
+        {/* The usual advice is to send it again, which cannot help then. */}
+        <Show when={props.of.stored_refusal !== "erased"}>
+          <Advice reason={props.of.reason} error_case={props.of.error_case} />
+        </Show>
       </Show>
       <Show
         when={

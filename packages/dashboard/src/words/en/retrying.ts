@@ -26,6 +26,21 @@ export const words = {
     reasons,
     postgres: "Postgres is unavailable",
     transaction: "transaction() failed",
+    earlierAttempt: {
+      refusal: {
+        kept: "A refusal is stored. `once()` throws it in each attempt, also after “Send again”. If the handler has declined something, fix the later step that fails. If not, throw `NotYet` right after the refusal.",
+        kept_for_fallback:
+          "A refusal is stored. It is kept until Postgres has committed or refused the handler's fallback. You only need to make Postgres available again.",
+        removed:
+          "`once()` threw the stored refusal of an earlier attempt. That refusal is now removed, so the next attempt tries the rows again.",
+        erased:
+          "Its stored refusal was erased, so it can never finish. Finish the work by hand, and discard the notification when it is undelivered.",
+      },
+      result:
+        "`remember()` returned the stored result of an earlier attempt, and does not call again. Fix the later step that fails. Or remove the attribute `remembered` from the notification's item in the subscriber's inbox, which repeats the call.",
+      ofAny: (text: string) =>
+        ` For at least one notification (check each before you act): ${text}`,
+    },
     consumer: "Consumer",
     columns: {
       reason: "Cause",
