@@ -1,5 +1,6 @@
 import { readFileSync } from "node:fs";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
+import { NotYet } from "@todoke/core/base/errors";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { createTables } from "@todoke/local/engines/tables";
@@ -263,6 +264,77 @@ test("an erased result of remember does not repeat the call", async () => {
     error: expect.stringContaining("its result was erased"),
   });
   expect(buy).toHaveBeenCalledTimes(1);
+});
+
+describe("a stored refusal", () => {
+  const refusal = { call: 1, message: `No credit for ${EMAIL}` };
+  const put = (refusals: readonly object[], more: object = {}) =>
+    world.rows.put("MailerInbox", {
+      event_id: "mailer/R-1",
+      claimed_until: 0,
+      refusals: JSON.stringify(refusals),
+      ...more,
+    });
+  const charge = (order_id: string) => [{ Put: { TableName: "Orders", Item: { order_id } } }];
+  const stored = async () => (await world.rows.all("MailerInbox"))[0];
+
+  test.each([
+    ["message", refusal],
+    ["reason", { call: 1, message: "No", reason: EMAIL }],
+    ["cause", { call: 1, message: "No", cause: { cause: { code: EMAIL } } }],
+  ])("is found by its %s, and erased with the others of its item", async (field, one) => {
+    const missing = [{ key: ["id"], hash: "ab4711cd" }];
+    await put([one, { call: 2, message: "No debt for Yamada", missing }]);
+    for (const ours of [field, "4711"]) expect(await world.search(ours)).toEqual([]);
+    const hits = await world.search(EMAIL);
+    expect(hits).toMatchObject([{ kind: "refusal", event_id: "R-1", state: "unfinished" }]);
+    const outcomes = await world.erase([...hits, ...forced(hits), ...forced(hits)]);
+    expect(outcomes).toEqual(["unfinished", "erased", "already_erased"]);
+    expect([...(await holding("hanako")), ...(await holding("yamada"))]).toEqual([]);
+    expect(await world.search("erased")).toEqual([]);
+    expect(await world.erasures()).toMatchObject([{ action: "refusal.erase", event_id: "R-1" }]);
+  });
+
+  test("and a result of remember are erased separately, or in one request", async () => {
+    const putBoth = () => put([refusal], { remembered: JSON.stringify({ value: EMAIL }) });
+    await putBoth();
+    const hits = forced(await world.search(EMAIL));
+    expect(await world.erase(hits)).toEqual(["erased", "erased"]);
+    expect(await holding("hanako")).toEqual([]);
+    for (const hit of hits) {
+      await putBoth();
+      await world.erase([hit]);
+      expect(forced(await world.search(EMAIL))).toEqual(hits.filter((one) => one !== hit));
+    }
+  });
+
+  test("that is removed meanwhile does not come back as erased", async () => {
+    await put([refusal]);
+    const hits = forced(await world.search(EMAIL));
+    world.beforeNextCommit(() => put([]));
+    expect(await world.erase(hits)).toEqual(["not_found"]);
+    expect(await stored()).toMatchObject({ refusals: "[]" });
+  });
+
+  test("stays erased if an attempt is running, and the order is never charged", async () => {
+    await put([refusal]);
+    const beside = vi.fn();
+    await world.deliver("R-1", async ({ once }) => {
+      await once(charge("R-1")).catch(() => {});
+      await world.erase(forced(await world.search(EMAIL)));
+      await world.deliver("R-1", beside);
+      throw new NotYet("Credit");
+    });
+    expect(beside).not.toHaveBeenCalled();
+    expect(await holding("hanako")).toEqual([]);
+
+    world.time.ahead += MINUTE;
+    const outcome = await world.deliver("R-1", ({ once }) =>
+      once(charge("R-1")).catch(() => once(charge("debt"))),
+    );
+    expect(outcome).toMatchObject({ error: expect.stringContaining("erased") });
+    expect(JSON.stringify(await world.rows.all("Orders"))).not.toMatch(/"(R-1|debt)"/);
+  });
 });
 
 test("a reason with the value is refused, and a note changes only if it holds the value", async () => {

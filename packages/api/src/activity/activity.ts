@@ -21,7 +21,7 @@ export type AuditAction =
   | "dead_letters.restore"
   | "undelivered.resend"
   | "subscriber.replay"
-  | `${"event" | "dead_letters" | "undelivered" | "note" | "remembered"}.erase`
+  | `${"event" | "dead_letters" | "undelivered" | "note" | "remembered" | "refusal"}.erase`
   | "consumer.pause"
   | "consumer.resume"
   | "job.stop"

@@ -10,9 +10,9 @@ const Value = z
   .describe("For example an email address. It is neither stored nor logged.");
 
 const Kind = z
-  .enum(["event", "dead_letter", "undelivered", "note", "remembered"])
+  .enum(["event", "dead_letter", "undelivered", "note", "remembered", "refusal"])
   .describe(
-    "`note`: a reason, an error or a guessed id in Activity, a job or a failure report, or the texts of a retrying event. `remembered`: a result of a subscriber's `remember`.",
+    "`note`: a reason, an error or a guessed id in Activity, a job or a failure report, or the texts of a retrying event. `remembered`: a result of a subscriber's `remember`. `refusal`: the refusals of `once` that a subscriber has stored for one notification.",
   );
 
 const name = { kind: Kind, id: markPayload(z.string().min(1).max(4_000)) };

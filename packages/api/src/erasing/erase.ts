@@ -10,7 +10,7 @@ import { planEvent } from "./events.ts";
 import { finderOf } from "./find.ts";
 import { planNote } from "./notes.ts";
 import type { PlanErasure } from "./place.ts";
-import { planRemembered } from "./remembered.ts";
+import { planRefusal, planRemembered } from "./subscriber-items.ts";
 
 const KINDS: Record<c.EraseItem["kind"], readonly [AuditAction, PlanErasure]> = {
   event: ["event.erase", planEvent],
@@ -18,6 +18,7 @@ const KINDS: Record<c.EraseItem["kind"], readonly [AuditAction, PlanErasure]> = 
   undelivered: ["undelivered.erase", planDeadLetter],
   note: ["note.erase", planNote],
   remembered: ["remembered.erase", planRemembered],
+  refusal: ["refusal.erase", planRefusal],
 };
 
 const MAX_ATTEMPTS = 3;

@@ -8,7 +8,7 @@ import { searchEvents } from "./events.ts";
 import { finderOf } from "./find.ts";
 import { searchNotes } from "./notes.ts";
 import type { SearchStep } from "./place.ts";
-import { searchRemembered } from "./remembered.ts";
+import { searchSubscriberItems } from "./subscriber-items.ts";
 
 /** Open dead letters come before closed ones, so that one which is closed meanwhile is not missed. */
 const STEPS: readonly SearchStep[] = [
@@ -18,7 +18,7 @@ const STEPS: readonly SearchStep[] = [
   searchEvents,
   searchNotes,
   // Last, because an inbox that cannot be read ends the search.
-  searchRemembered,
+  searchSubscriberItems,
 ];
 
 const Progress = z.object({ step: z.number().int().min(0), cursor: z.string().optional() });

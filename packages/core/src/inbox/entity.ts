@@ -126,6 +126,7 @@ export const SubscriberItems = new Entity({
     /** Epoch milliseconds. It makes the item a receipt. */
     done_at: { type: "number" },
     remembered: { type: "string" },
+    refusals: { type: "string" },
     /** Only version 0.1 set it. */
     ttl: { type: "number" },
   },

@@ -30,9 +30,11 @@ async function scanPage(
 export const sampleKeys = async (inbox: InboxTable, Limit: number): Promise<string[]> =>
   (await scanPage(inbox, SubscriberItems.scan, { ...KEYS_ONLY, Limit })).keys;
 
-/** Reads one megabyte, strongly consistent. @returns the items that have a result of `remember` */
-export function scanRemembered(inbox: InboxTable, afterKey: string | undefined) {
-  const scan = SubscriberItems.scan.where((is, { exists }) => exists(is.remembered));
+/** Reads one megabyte, strongly consistent. @returns the items that have a result of `remember` or refusals */
+export function scanContent(inbox: InboxTable, afterKey: string | undefined) {
+  const scan = SubscriberItems.scan.where(
+    (is, { exists }) => `${exists(is.remembered)} OR ${exists(is.refusals)}`,
+  );
   const ExclusiveStartKey = afterKey === undefined ? undefined : { event_id: { S: afterKey } };
   return scanPage(inbox, scan, { ConsistentRead: true, ExclusiveStartKey });
 }
@@ -50,6 +52,29 @@ export function replaceRemembered(
       UpdateExpression: "SET remembered = :remembered",
       ConditionExpression: "attribute_exists(remembered) AND remembered <> :remembered",
       ExpressionAttributeValues: { ":remembered": { S: remembered } },
+    },
+  };
+}
+
+/**
+ * Replaces the stored refusals. It fails if they are no longer `seen`.
+ *
+ * An attempt that is running has read the old list, and could write it back or empty it. Each of its
+ * writes needs `claim`, so that is removed. `claimed_until` stays, so no other attempt starts beside it.
+ */
+export function replaceRefusals(
+  table: string,
+  key: string,
+  seen: string,
+  refusals: string,
+): TransactWriteItem {
+  return {
+    Update: {
+      TableName: table,
+      Key: { event_id: { S: key } },
+      UpdateExpression: "SET refusals = :refusals REMOVE claim",
+      ConditionExpression: "refusals = :seen",
+      ExpressionAttributeValues: { ":refusals": { S: refusals }, ":seen": { S: seen } },
     },
   };
 }

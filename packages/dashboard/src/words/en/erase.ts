@@ -6,6 +6,7 @@ export const actions = {
   "undelivered.erase": "Erased an undelivered notification's content",
   "note.erase": "Erased a reason, an error or a guessed id",
   "remembered.erase": "Erased a subscriber's stored result",
+  "refusal.erase": "Erased a subscriber's stored refusal",
 };
 
 export const words = {
@@ -28,6 +29,7 @@ export const words = {
       undelivered: "Undelivered notification",
       note: "Reason, error or guessed id",
       remembered: "Subscriber's stored result",
+      refusal: "Subscriber's stored refusal",
     },
     states: {
       finished: "Finished",
@@ -46,7 +48,7 @@ export const words = {
       "This cannot be undone. Erased items can no longer be sent again, redriven or restored. Activity keeps your reason, so do not put personal data in it.",
     consent: (count: string) => `Also give up ${of(count, "unfinished item")}`,
     consentHint:
-      "A pending notification is never published. An open dead letter is never processed. A subscriber that needs its stored result fails.",
+      "A pending notification is never published. An open dead letter is never processed. A subscriber that needs its stored result or refusal fails, and you must finish its work by hand.",
     consentFirst: "Confirm that you give up the unfinished items.",
     reasonExample: "Erasure request 1042",
     done: (count: string) => `Erased ${of(count, "item")}.`,

@@ -1,20 +1,27 @@
 import { errorName } from "@todoke/core/base/errors";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
-import { replaceRemembered, scanRemembered } from "@todoke/core/inbox/subscriber-items";
+import {
+  replaceRefusals,
+  replaceRemembered,
+  scanContent,
+} from "@todoke/core/inbox/subscriber-items";
 import { kinds } from "@todoke/core/ops/kinds";
 import { queryOpsRows } from "@todoke/core/ops/store";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
+import { readRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
+import type { Find } from "./find.ts";
 import { readPair, writePair } from "./pair.ts";
 import type { PlanErasure, SearchStep } from "./place.ts";
 
-// A subscriber's inbox holds the result of `remember` until the notification is handled.
+// A subscriber's inbox holds the result of `remember` and the stored refusals until the notification is handled.
 
 /** `deployed` is from Ops. It also has a subscriber whose tags cannot be read, or whose subscription is gone. */
 async function listInboxes(context: OperationsContext) {
@@ -41,29 +48,16 @@ function skipIfNotOurs(error: unknown, table: string, deployed: readonly string[
 const START = "start";
 
 /** Reads one megabyte of one inbox. */
-export const searchRemembered: SearchStep = async (find, cursor, context) => {
+export const searchSubscriberItems: SearchStep = async (find, cursor, context) => {
   const { all, deployed } = await listInboxes(context);
   const [from, after] = cursor === undefined ? ["", START] : readPair(cursor);
   const [table, nextTable] = all.filter((name) => name >= from);
   if (table === undefined) return { items: [] };
   const afterKey = table === from && after !== START ? after : undefined;
-  const page = await scanRemembered(inboxOf(context, table), afterKey).catch((error: unknown) =>
+  const page = await scanContent(inboxOf(context, table), afterKey).catch((error: unknown) =>
     skipIfNotOurs(error, table, deployed),
   );
-  const items = (page?.items ?? []).flatMap((item): c.ContentHit | [] => {
-    const text = item.remembered?.S;
-    const excerpt = text === ERASED_RESULT ? undefined : find(text);
-    if (excerpt === undefined) return [];
-    const event_id = eventIdOf(item);
-    return {
-      kind: "remembered",
-      id: writePair(table, item.event_id?.S ?? ""),
-      event_id,
-      excerpt,
-      state: "unfinished",
-      in_event_id: find(event_id) !== undefined,
-    };
-  });
+  const items = (page?.items ?? []).flatMap((item) => hitsOf(item, table, find));
   const lastKey = page?.lastKey?.event_id?.S;
   const next_cursor = lastKey
     ? writePair(table, lastKey)
@@ -71,17 +65,61 @@ export const searchRemembered: SearchStep = async (find, cursor, context) => {
   return { items, next_cursor };
 };
 
+function hitsOf(item: Item, table: string, find: Find): c.ContentHit[] {
+  const result = item.remembered?.S;
+  const refusals = readRefusals(item.refusals?.S).filter(({ isErased }) => !isErased);
+  // Not `missing`: its hashes would match a customer number by chance.
+  const texts = textsIn(refusals.map(({ message, reason, cause }) => [message, reason, cause]));
+  const excerpts = [
+    ["remembered", result === ERASED_RESULT ? undefined : find(result)],
+    ["refusal", find(...texts)],
+  ] as const;
+  const id = writePair(table, item.event_id?.S ?? "");
+  const event_id = eventIdOf(item);
+  return excerpts.flatMap(([kind, excerpt]): c.ContentHit | [] => {
+    if (excerpt === undefined) return [];
+    const in_event_id = find(event_id) !== undefined;
+    return { kind, id, event_id, excerpt, state: "unfinished", in_event_id };
+  });
+}
+
+/** Without the names of our fields: a search for "Sage" would find `message` in every refusal. */
+function textsIn(value: unknown): string[] {
+  if (typeof value === "string") return [value];
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
+}
+
+/** `stored` is undefined also if the table is not a subscriber's inbox. */
+async function readItem(id: string, context: OperationsContext) {
+  const [table, key] = readPair(id);
+  if (!(await listInboxes(context)).all.includes(table)) return { table, key, stored: undefined };
+  const items = await findItems(inboxOf(context, table), [key]).catch(unreadAsUnavailable);
+  return { table, key, stored: items.get(key) };
+}
+
 /** Replaces the result. If it were removed, the next delivery would repeat the paid call. */
 export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
-  const [table, key] = readPair(item.id);
-  if (!(await listInboxes(context)).all.includes(table)) return "not_found";
-  const items = await findItems(inboxOf(context, table), [key]).catch(unreadAsUnavailable);
-  const stored = items.get(key);
+  const { table, key, stored } = await readItem(item.id, context);
   if (stored?.remembered === undefined) return "not_found";
   if (stored.remembered.S === ERASED_RESULT) return "already_erased";
   if (!item.force) return "unfinished";
   return {
     entry: { ...entry, event_id: eventIdOf(stored), target: item.id },
     effects: [replaceRemembered(table, key, ERASED_RESULT)],
+  };
+};
+
+/** Replaces all refusals of the item. If they were removed, the next delivery could charge a declined order. */
+export const planRefusal: PlanErasure = async ({ item, entry }, context) => {
+  const { table, key, stored } = await readItem(item.id, context);
+  const seen = stored?.refusals?.S;
+  if (stored === undefined || seen === undefined) return "not_found";
+  const refusals = readRefusals(seen);
+  if (refusals.length === 0) return "not_found";
+  if (refusals.every(({ isErased }) => isErased)) return "already_erased";
+  if (!item.force) return "unfinished";
+  return {
+    entry: { ...entry, event_id: eventIdOf(stored), target: item.id },
+    effects: [replaceRefusals(table, key, seen, JSON.stringify(refusals.map(toErased)))],
   };
 };
