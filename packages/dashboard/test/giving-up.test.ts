@@ -23,15 +23,25 @@ useBrowser();
 test("giving up is not done, and a replay after the fix closes the undelivered notifications", async () => {
   const page = await open("/");
   const main = page.getByRole("main");
-  const ids = Array.from({ length: 8 }, (_, index) => `mailer gives up ${index}`);
+  const ids = Array.from({ length: 8 }, (_, index) => `mailer gives up ${index} after a paid call`);
   await send(ids.map((id) => JSON.stringify({ id, name: "Yamada" })));
   await updatesTo(verdict(page), /8 notifications did not reach Mailer/);
   await updatesTo(main, /Mailer Giving up 0 waiting 0 done\/min \d+ given up\/min/);
   await page.goto("/subscribers");
   await says(main, /Giving up Mailer.*Done 0.*Given up [1-9]/);
 
-  writeFileSync(join(folder, "fixed"), "");
+  // The second attempt gets the result that the first has stored.
+  await act("POST", "/jobs", { action: "undelivered.resend", letters: {}, reason: "another try" });
+  await page.goto("/");
+  await updatesTo(
+    main,
+    /8 notifications did not reach.*For at least one notification.*does not call again/,
+  );
   const [{ message_id }] = (await act("GET", "/dead-letters/list?kind=undelivered")).items;
+  await page.goto(`/dead-letters/${message_id}`);
+  await says(main, "from the notification's item in the subscriber's inbox");
+
+  writeFileSync(join(folder, "fixed"), "");
   const events = { event_types: ["asked"] };
   await act("POST", "/jobs", {
     action: "subscriber.replay",

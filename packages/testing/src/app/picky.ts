@@ -47,7 +47,8 @@ export const mailer = createSubscriber({
   name: "mailer",
   inbox: "MailerInbox",
   onError,
-  on: async ({ eventId }, { once }) => {
+  on: async ({ eventId }, { once, remember }) => {
+    if (eventId.endsWith("after a paid call")) await remember(() => "label");
     work("mailer", eventId);
     const Key = { order_id: eventId };
     const count = { UpdateExpression: "ADD mails :one", ExpressionAttributeValues: { ":one": 1 } };
