@@ -73,6 +73,7 @@ function stateOfRefusals(
 }
 
 function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): string[] {
+  if (error instanceof RefusalErased) return [];
   const advice: string[] = [];
   // Todoke cannot tell an error class of the app from a bug, so it retries both.
   if (error instanceof WriteRefused && ofSqlFunction.has(error))
