@@ -26,8 +26,9 @@ import { type Faults, injectFaults, withSqlFault } from "../model/faults.ts";
 import { purses } from "../model/purses.ts";
 import type { SqlWorld } from "../world.ts";
 import { handle, type Outside } from "./handler.ts";
-import { fixed, type Notification, type State } from "./model.ts";
+import { type Call, fixed, isSql, keyOf, type Notification, type State } from "./model.ts";
 import { clientOf, createQueue } from "./queues.ts";
+import { createRace } from "./race.ts";
 
 /** What goes wrong in one delivery to the subscriber. */
 export interface Turn {
@@ -38,8 +39,12 @@ export interface Turn {
 
 export interface Run {
   readonly isFifo: boolean;
+  /** The jars at the start. */
+  readonly rows?: State["rows"];
   /** A notification that is here twice has a copy. On FIFO, all have one message group. */
   readonly notifications: readonly Notification[];
+  /** By id, for a story whose handler the model does not describe. */
+  readonly handlers?: Readonly<Record<string, typeof handle>>;
   readonly batchSize: number;
   /** The first turns, before and after the deploy. The later ones have no faults. */
   readonly turns: readonly [readonly Turn[], readonly Turn[]];
@@ -76,6 +81,7 @@ function createSystem(world: SqlWorld, pool: pg.Pool, run: Run) {
     undelivered: createQueue("undelivered", run.isFifo),
     random: () => run.ranks[draws++ % run.ranks.length] ?? 0,
     time: { now },
+    race: createRace(),
     consumerFaults: run.consumerFaults.values(),
     /** By event id. */
     labels: new Map<string, string>(),
@@ -92,6 +98,14 @@ export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Prom
   await world.postgres.query("delete from jars");
   for (const { jar } of await rows.all("Jars")) await rows.delete("Jars", { jar });
   for (const { event_id } of await rows.all("Inbox")) await rows.delete("Inbox", { event_id });
+  for (const [jar, coins] of Object.entries(run.rows ?? {})) {
+    if (jar.startsWith("sql/"))
+      await world.postgres.query("insert into jars values ($1, $2)", [
+        jar.replace("sql/", ""),
+        coins,
+      ]);
+    else await rows.put("Jars", { jar, coins });
+  }
 
   const system = createSystem(world, pool, run);
   const beforeDeploy = await runUntilEmpty(system, run.notifications, run.turns[0]);
@@ -117,6 +131,7 @@ async function runUntilEmpty(
     const turn = turns[index];
     for (const { record, notification, outcome } of await deliverToSubscriber(system, turn ?? {})) {
       if (turn || outcome.kind !== "given-back") continue;
+      expect(outcome.why, `an outage without a fault: ${outcome.error}`).not.toBe("unavailable");
       if (outcome.why === "claimed" || outcome.why === "behind_a_failure") continue;
       tries.set(record.messageId, (tries.get(record.messageId) ?? 0) + 1);
       if (tries.get(record.messageId) !== TRIES) continue;
@@ -180,25 +195,27 @@ async function deliverToSubscriber(
 
   const handled = await withSqlFault(faults, relay, pool, () =>
     handleInGroups(deliveries, timeLeft, ({ record, notification }) =>
-      handleNotification(
-        notification ?? expect.unreachable(),
-        ({ eventId, body }, context) => {
-          if (context.attempt !== receiveCount(record))
-            mistakes.push(`${eventId} has a wrong attempt`);
-          // toMessage() has made this body.
-          return handle(
-            body as Notification,
-            context,
-            outsideOf(eventId, system, noMail, mistakes),
-          );
-        },
-        timeLeft,
-        subscriber,
-        {
-          messageId: record.messageId,
-          attempt: receiveCount(record),
-          moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, sqs),
-        },
+      system.race.run(() =>
+        handleNotification(
+          notification ?? expect.unreachable(),
+          ({ eventId, body }, context) => {
+            if (context.attempt !== receiveCount(record))
+              mistakes.push(`${eventId} has a wrong attempt`);
+            // toMessage() has made this body.
+            return (system.run.handlers?.[eventId] ?? handle)(
+              body as Notification,
+              context,
+              outsideOf(eventId, system, noMail, mistakes),
+            );
+          },
+          timeLeft,
+          subscriber,
+          {
+            messageId: record.messageId,
+            attempt: receiveCount(record),
+            moveToUndelivered: (error) => moveToUndelivered(record, error, timeLeft, sqs),
+          },
+        ),
       ),
     ),
   );
@@ -224,12 +241,32 @@ async function deliverToSubscriber(
 /** @param mistakes a failed `expect` would only be an error of the handler */
 function outsideOf(
   id: string,
-  { aws, pool, labels, features }: System,
+  { aws, pool, labels, features, race }: System,
   noMail: readonly string[],
   mistakes: string[],
 ): Outside {
+  const databaseOf = (call: Call) => (isSql(call) ? "Postgres" : "DynamoDB");
+  let first: Call | undefined;
+  let hasRival = false;
   return {
     pool,
+    async beforeFallback(fallback) {
+      if (first) features.add(`a fallback from ${databaseOf(first)} to ${databaseOf(fallback)}`);
+      hasRival = await race.waitForOthers(keyOf(fallback));
+    },
+    onRefusal(call) {
+      features.add(`${call.onError} after a refused ${first ? "fallback" : "write"}`);
+      // The row was missing for the first call, and exists for the second.
+      if (
+        hasRival &&
+        first &&
+        /topUp/i.test(first.write) &&
+        /open/i.test(call.write) &&
+        keyOf(first) === keyOf(call)
+      )
+        features.add(`a lost race in ${databaseOf(call)}`);
+      first ??= call;
+    },
     buy() {
       if (labels.has(id)) mistakes.push(`${id} has paid again after its result was stored`);
       return randomUUID();

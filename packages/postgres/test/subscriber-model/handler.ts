@@ -1,13 +1,15 @@
 // The handler whose behaviour `model.ts` describes. Its follow-ups are events of `../model/purses.ts`.
 import { GiveUp, NotYet, unlessSuperseded } from "@todoke/core";
+import { WriteRefused } from "@todoke/core/base/errors";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import type { HandlerContext } from "@todoke/core/subscriber/subscriber";
 import type pg from "pg";
 import { z } from "zod";
 import { transaction } from "../../src/pg.ts";
-import { declineOf, type Notification } from "./model.ts";
+import { answerId, answerOf, type Call, callsOf, choiceOf, type Notification } from "./model.ts";
 
-export const JARS_TABLE = "create table jars (name text primary key, coins int check (coins >= 0))";
+export const JARS_TABLE =
+  "create table jars (name text primary key, coins int check (coins >= 0), tips_of text references jars)";
 
 /** What the handler uses outside Todoke. */
 export interface Outside {
@@ -18,6 +20,10 @@ export interface Outside {
   hasJar(name: string): Promise<boolean>;
   /** It can fail, after the follow-ups were sent. */
   mail(): void;
+  /** Other handlers can run meanwhile. */
+  beforeFallback(fallback: Call): Promise<void>;
+  /** Gets each call that has a final refusal. */
+  onRefusal(call: Call): void;
 }
 
 type Writes = (notification: Notification, pool: pg.Pool) => readonly WriteInput[];
@@ -38,9 +44,13 @@ const add = (jar: string, coins: number) => update({ jar }, "ADD coins :coins", 
 const UPSERT =
   "insert into jars values ($1, $2) on conflict (name) do update set coins = jars.coins + $2";
 
-const writes: Record<Exclude<Notification["write"], "nothing">, Writes> = {
+const UPSERT_TIPS =
+  "insert into jars values ($1 || '/tips', $2, $1) on conflict (name) do update set coins = jars.coins + $2";
+
+export const writes: Record<Exclude<Notification["write"], "nothing">, Writes> = {
   add: ({ jar, coins }) => [add(jar, coins)],
   open: ({ jar, coins }) => [update({ jar }, "SET coins = :coins", coins, IS_NEW)],
+  topUp: ({ jar, coins }) => [update({ jar }, "ADD coins :coins", coins, "attribute_exists(jar)")],
   raise: ({ jar, coins }) => [
     unlessSuperseded(update({ jar }, "SET coins = :coins", coins, `${IS_NEW} OR coins < :coins`)),
   ],
@@ -48,6 +58,15 @@ const writes: Record<Exclude<Notification["write"], "nothing">, Writes> = {
     update({ jar }, "SET coins = coins - :coins", coins, "coins >= :coins"),
   ],
   sqlAdd: ({ jar, coins }, pool) => transaction(pool, (tx) => tx.query(UPSERT, [jar, coins])),
+  sqlOpen: ({ jar, coins }, pool) =>
+    transaction(pool, (tx) => tx.query("insert into jars values ($1, $2)", [jar, coins])),
+  sqlTopUp: ({ jar, coins }, pool) =>
+    transaction(pool, async (tx) => {
+      const text = "update jars set coins = coins + $2 where name = $1";
+      if ((await tx.query(text, [jar, coins])).rowCount === 0)
+        throw new WriteRefused("No jar", { reason: "row_missing" });
+    }),
+  sqlTip: ({ jar, coins }, pool) => transaction(pool, (tx) => tx.query(UPSERT_TIPS, [jar, coins])),
   sqlWithdraw: ({ jar, coins }, pool) =>
     transaction(pool, async (tx) => {
       const text = "update jars set coins = coins - $2 where name = $1";
@@ -72,28 +91,35 @@ export async function handle(
   { once, remember, send }: HandlerContext,
   outside: Outside,
 ): Promise<void> {
-  const { id, jar, buys, waits, sends, write, bug, onError } = notification;
+  const { id, jar, buys, waits, sends, bug } = notification;
+  const calls = callsOf(notification);
   if (buys) outside.useLabel(await remember(outside.buy));
   if (waits && !(await outside.hasJar(jar))) throw new NotYet("No jar");
   const sendOne = ({ type, ...payload }: Notification["sends"][number]) =>
     send({ type, schema, eventId: ({ id }) => id }, payload, { group: "all" });
   for (const event of sends) await sendOne(event);
-  if (!onError.endsWith("decline")) outside.mail();
+  if (!calls.some(({ onError }) => /decline|by reason/.test(onError))) outside.mail();
   if (bug === "GiveUp") throw new GiveUp("The address is invalid");
-  const build = bug ? wrongWrites[bug] : write !== "nothing" && writes[write];
-  if (!build) return;
-  await once(build(notification, outside.pool)).catch(async (error) => {
-    if (onError === "throw") throw error;
-    if (onError === "give up") throw new GiveUp("The rows were refused");
-    if (onError === "wait") {
-      await sendOne(declineOf(id));
-      throw new NotYet("Too few coins");
+
+  for (const call of calls) {
+    const build = bug ? wrongWrites[bug] : call.write !== "nothing" && writes[call.write];
+    if (!build) return;
+    if (call === notification.fallback) await outside.beforeFallback(call);
+    try {
+      return await once(build({ ...notification, ...call }, outside.pool));
+    } catch (error) {
+      const refusal = error instanceof WriteRefused ? error : undefined;
+      if (refusal?.isFinal) outside.onRefusal(call);
+      const answer = answerId(notification, call, refusal?.reason);
+      if (answer) await sendOne(answerOf(answer));
+      const choice = choiceOf(call, refusal?.reason);
+      if (choice === "ignore") return;
+      if (choice === "throw" || choice === "report") throw error;
+      if (choice === "give up") throw new GiveUp("The rows were refused");
+      if (choice === "wait") throw new NotYet("Too few coins");
+      if (choice === "broken decline") throw new Error("The mail's template is missing");
+      if (choice === "decline") outside.mail();
     }
-    if (onError.endsWith("decline")) {
-      await sendOne(declineOf(id));
-      if (onError === "broken decline") throw new Error("The mail's template is missing");
-      outside.mail();
-    }
-    if (onError !== "ignore") await once([add(`refused/${id}`, 1)]);
-  });
+  }
+  await once([add(`refused/${id}`, 1)]);
 }

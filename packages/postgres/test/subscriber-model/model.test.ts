@@ -11,16 +11,21 @@ import * as consumer from "../model/model.ts";
 import { PURSES_TABLE } from "../model/purses.ts";
 import { type SqlWorld, startSqlWorld } from "../world.ts";
 import { deliverAll, type Observed, type Run, type Turn } from "./deliveries.ts";
-import { JARS_TABLE, wrongWrites } from "./handler.ts";
+import { type handle, JARS_TABLE, writes, wrongWrites } from "./handler.ts";
 import {
+  answerOf,
+  type Call,
   consume,
-  declineOf,
   EMPTY,
   fixed,
+  type Model,
   type Notification,
+  type OnError,
+  pauseAtRefusal,
   type State,
   take,
   tryEarlier,
+  tryLast,
 } from "./model.ts";
 
 let world: SqlWorld;
@@ -39,6 +44,19 @@ afterAll(async () => {
 });
 
 // Runs
+
+const PLAIN: Notification = {
+  id: "1",
+  jar: "a",
+  coins: 3,
+  buys: false,
+  waits: false,
+  sends: [],
+  write: "add",
+  bug: undefined,
+  onError: "throw",
+  fallback: undefined,
+};
 
 const IDS = ["1", "2", "3", "4", "5"];
 const BUGS = ["GiveUp", ...Object.keys(wrongWrites)];
@@ -87,6 +105,7 @@ const notification = (id: string): fc.Arbitrary<Notification> =>
       "broken decline",
       "wait",
     ),
+    fallback: fc.constant(undefined),
   });
 
 const withCopies = fc
@@ -141,6 +160,107 @@ const runs = (isFifo: boolean): fc.Arbitrary<Run> =>
     ranks: fc.array(fc.nat(99), { minLength: 17, maxLength: 17 }),
   });
 
+const UPDATE_OR_CREATE = [
+  ["topUp", "b", "open", "b"],
+  ["sqlTopUp", "b", "sqlOpen", "b"],
+] as const;
+
+/** Pairs of a write and its fallback. At first, the jars `a` have one coin, and `b` and `c` are missing. */
+const PAIRS = [
+  ...UPDATE_OR_CREATE,
+  // Charge, or else insert a debtor, who may be known.
+  ["withdraw", "b", "open", "a"],
+  ["withdraw", "a", "sqlOpen", "c"],
+  ["sqlTip", "b", "sqlOpen", "a"],
+  ["sqlWithdraw", "a", "sqlAdd", "c"],
+  // This stock, or else that one.
+  ["withdraw", "a", "sqlWithdraw", "a"],
+  ["withdraw", "a", "sqlWithdraw", "b"],
+  ["sqlWithdraw", "a", "withdraw", "b"],
+] as const;
+
+/** Two orders with the same writes, and coins for the jar that they try first. */
+const rivals = (pair: (typeof PAIRS)[number]): fc.Arbitrary<Notification[]> => {
+  const [write, jar, secondWrite, secondJar] = pair;
+  const order = (id: string) =>
+    fc
+      .tuple(
+        fc.constantFrom<OnError>(
+          "decline",
+          "decline",
+          "decline",
+          "decline",
+          "fallback",
+          "fallback",
+          "fallback",
+          "broken decline",
+          "by reason",
+          "report",
+        ),
+        // Not "give up": it can end a message in a turn with faults, which may leave a refusal stored.
+        fc.constantFrom<OnError>(
+          "throw",
+          "throw",
+          "report",
+          "wait",
+          "broken decline",
+          "broken decline",
+          "by reason",
+        ),
+      )
+      .map(([onError, second]): Notification => {
+        const fallback = { write: secondWrite, jar: secondJar, onError: second };
+        return { ...PLAIN, id, write, jar, onError, fallback };
+      });
+  // With the bug, the coins arrive only in the replay.
+  const refill = sometimes(fc.constant("GiveUp"), 3).map(
+    (bug): Notification => ({ ...refillOf(write, jar), bug }),
+  );
+  return fc.tuple(order("1"), order("2"), refill);
+};
+
+const refillOf = (write: Call["write"], jar: string): Notification => ({
+  ...PLAIN,
+  id: `refill-${jar}`,
+  write: write.startsWith("sql") ? "sqlAdd" : "add",
+  jar,
+  coins: 4,
+});
+
+const ONE_COIN = { a: 1, "sql/a": 1 };
+
+/** Postgres commits, and DynamoDB gets no receipt. */
+const afterSqlCommit: Turn = { faults: { sql: { at: /commit/i, fault: "lose-answer" } } };
+const fallbackTurn = fc.oneof(turn, fc.constant(afterSqlCommit));
+
+const runsWithFallbacks: fc.Arbitrary<Run> = fc.record({
+  isFifo: fc.constantFrom(true, false, false),
+  rows: fc.constant(ONE_COIN),
+  notifications: fc.constantFrom(...PAIRS).chain(rivals),
+  batchSize: fc.constantFrom(10, 2),
+  turns: fc.tuple(
+    fc.array(fallbackTurn, { maxLength: 2 }),
+    fc.array(fallbackTurn, { maxLength: 1 }),
+  ),
+  consumerEvery: fc.constant(6),
+  consumerFaults: fc.constant([]),
+  // The two orders come first.
+  ranks: fc.array(fc.nat(99), { minLength: 8, maxLength: 8 }).map((later) => [0, 0, 0, ...later]),
+});
+
+/** Both orders find no row, send, and then create it. The faults come after that. */
+const races: fc.Arbitrary<Run> = fc
+  .tuple(runsWithFallbacks, fc.constantFrom(...UPDATE_OR_CREATE).chain(rivals))
+  .map(
+    ([run, notifications]): Run => ({
+      ...run,
+      isFifo: false,
+      notifications: notifications.map((one) => ({ ...one, onError: "decline" })),
+      batchSize: 2,
+      turns: [[{}, ...run.turns[0]], run.turns[1]],
+    }),
+  );
+
 const { TODOKE_TEST_SEED, TODOKE_TEST_RUNS } = process.env;
 
 /** @param wanted the features that the default runs must reach. Other seeds may miss some. */
@@ -183,6 +303,19 @@ const FEATURES = [
   "a copy of a refused follow-up in a later batch",
 ];
 
+const FALLBACK_FEATURES = [
+  ...["crash", "lose answer", "a replay that writes"],
+  ...["report", "by reason"].map((choice) => `${choice} after a refused write`),
+  ...["throw", "report", "wait", "broken decline", "by reason"].map(
+    (choice) => `${choice} after a refused fallback`,
+  ),
+  ...["DynamoDB", "Postgres"].flatMap((database) => [
+    `a lost race in ${database}`,
+    `a fallback from ${database} to DynamoDB`,
+    `a fallback from ${database} to Postgres`,
+  ]),
+];
+
 function featuresOf({ notifications }: Run, { beforeDeploy, afterReplay, consumer }: Observed) {
   const keys = Object.keys(afterReplay.rows);
   const isCaught = ({ id, bug, onError }: Notification) =>
@@ -199,21 +332,20 @@ function featuresOf({ notifications }: Run, { beforeDeploy, afterReplay, consume
 // Comparing
 
 const replayOf = ({ notifications }: Run) => [...new Set(notifications)].map(fixed);
-const startOfReplay = (state: State): State => ({ ...state, undelivered: [] });
+const startOf = ({ rows = {} }: Run): Model => ({ ...EMPTY, rows });
+const startOfReplay = (state: Model): Model => ({ ...state, undelivered: [] });
 
 const followUpsOf = ({ notifications }: Run, { sent }: State) =>
-  sent.flatMap(
-    (id) =>
-      notifications
-        .flatMap((one) => [...one.sends, declineOf(one.id)])
-        .find((one) => one.id === id) ?? [],
+  sent.map(
+    (id) => notifications.flatMap((one) => one.sends).find((one) => one.id === id) ?? answerOf(id),
   );
 
-const inOrder = (state: State): State => ({
-  ...state,
-  receipts: state.receipts.toSorted(),
-  bought: state.bought.toSorted(),
-  undelivered: state.undelivered.toSorted(),
+const inOrder = ({ rows, receipts, bought, sent, undelivered }: State): State => ({
+  rows,
+  receipts: receipts.toSorted(),
+  bought: bought.toSorted(),
+  sent,
+  undelivered: undelivered.toSorted(),
 });
 
 /**
@@ -238,38 +370,49 @@ const consumedInOrder = ({ rows, notifications, deadLetters }: Observed["consume
 const consumedUnordered = (state: Observed["consumer"]) =>
   consumedInOrder({ ...state, notifications: state.notifications.toSorted() });
 
-/** Whether a model that starts in this state reaches the observed one, in some order of the items. */
-function hasOrder<Model extends Seen, Seen, Item>(
-  start: Model,
+const sorted = (byKey: object = {}) => Object.entries(byKey).sort();
+
+/**
+ * The states that look like the observed one, and that a model reaches in some order of the items.
+ *
+ * @param earlierSteps an item can take these any number of times, before its `step`
+ */
+function endsOfOrders<Full extends Seen & { readonly refusals?: object }, Seen, Item>(
+  start: Full,
   items: readonly Item[],
-  step: (state: Model, item: Item) => Model,
+  step: (state: Full, item: Item) => Full,
   normalise: (state: Seen) => { readonly rows: object },
   observed: Seen,
-): boolean {
+  earlierSteps: readonly (typeof step)[] = [],
+): Generator<Full> {
   const wanted = normalise(observed);
   const seen = new Set<string>();
-  function search(state: Model, left: readonly number[]): boolean {
+  function* search(state: Full, left: readonly Item[]): Generator<Full> {
     const normal = normalise(state);
-    const key = JSON.stringify([left, { ...normal, rows: Object.entries(normal.rows).sort() }]);
-    if (seen.has(key)) return false;
+    const numbers = left.map((item) => items.indexOf(item)).sort();
+    const key = JSON.stringify([
+      numbers,
+      { ...normal, rows: sorted(normal.rows) },
+      sorted(state.refusals),
+    ]);
+    if (seen.has(key)) return;
     seen.add(key);
-    if (left.length === 0) return isDeepStrictEqual(normal, wanted);
-    return items.some(
-      (item, index) =>
-        left.includes(index) &&
-        search(
-          step(state, item),
-          left.filter((one) => one !== index),
-        ),
-    );
+    if (left.length === 0 && isDeepStrictEqual(normal, wanted)) yield state;
+    for (const [index, item] of left.entries())
+      yield* search(step(state, item), left.toSpliced(index, 1));
+    for (const item of left)
+      for (const earlier of earlierSteps) {
+        const next = earlier(state, item);
+        if (next !== state) yield* search(next, left);
+      }
   }
-  return search(start, [...items.keys()]);
+  return search(start, items);
 }
 
 // The rules
 
 function likeFifo(run: Run, observed: Observed): void {
-  const beforeDeploy = run.notifications.reduce(take, EMPTY);
+  const beforeDeploy = run.notifications.reduce(take, startOf(run));
   expect(inOrder(observed.beforeDeploy), "before the deploy").toEqual(inOrder(beforeDeploy));
   const afterReplay = replayOf(run).reduce(take, startOfReplay(beforeDeploy));
   expect(inOrder(observed.afterReplay), "after the replay").toEqual(inOrder(afterReplay));
@@ -278,34 +421,37 @@ function likeFifo(run: Run, observed: Observed): void {
   );
 }
 
-/** On a standard queue, other notifications can change the rows while one waits. */
-const stepsOf = (notifications: readonly Notification[]) => [
-  ...notifications.map((one) => (state: State) => take(state, one)),
-  ...[...new Set(notifications)]
-    .filter(({ onError }) => onError === "wait")
-    .map((one) => (state: State) => tryEarlier(state, one)),
-];
-
-const apply = (state: State, step: (state: State) => State) => step(state);
+/** On a standard queue, others can change the rows between two attempts, and between two calls. */
+function endsOnStandard(start: Model, notifications: readonly Notification[], observed: State) {
+  // For other handlers these steps give no new result, and the search would be slow.
+  const earlierSteps = [tryEarlier, pauseAtRefusal].map(
+    (step) => (state: Model, one: Notification) =>
+      one.fallback || ["wait", "report", "by reason"].includes(one.onError)
+        ? step(state, one)
+        : state,
+  );
+  return endsOfOrders(start, notifications, tryLast, unordered, observed, earlierSteps);
+}
 
 function likeSomeOrder(
   run: Run,
   { beforeDeploy, afterReplay, consumer: consumed }: Observed,
 ): void {
-  expect(
-    hasOrder(EMPTY, stepsOf(run.notifications), apply, unordered, beforeDeploy),
-    `before the deploy: ${JSON.stringify(beforeDeploy)}`,
-  ).toBe(true);
-  expect(
-    hasOrder(startOfReplay(beforeDeploy), stepsOf(replayOf(run)), apply, unordered, afterReplay),
-    `after the replay: ${JSON.stringify(afterReplay)}`,
-  ).toBe(true);
+  const ends = endsOnStandard(startOf(run), run.notifications, beforeDeploy).flatMap((state) =>
+    endsOnStandard(startOfReplay(state), replayOf(run), afterReplay),
+  );
+  expect(ends.some(Boolean), JSON.stringify({ beforeDeploy, afterReplay })).toBe(true);
   const followUps = followUpsOf(run, afterReplay);
   expect(
-    hasOrder(consumer.EMPTY, followUps, consumer.take, consumedUnordered, consumed),
+    endsOfOrders(consumer.EMPTY, followUps, consumer.take, consumedUnordered, consumed).some(
+      Boolean,
+    ),
     `the follow-ups: ${JSON.stringify(consumed)}`,
   ).toBe(true);
 }
+
+const likeModel = (run: Run, observed: Observed): void =>
+  run.isFifo ? likeFifo(run, observed) : likeSomeOrder(run, observed);
 
 test("a message group has the model's rows, receipts and follow-ups, with any faults", () =>
   forAll(runs(true), [...FEATURES, "behind_a_failure"], likeFifo));
@@ -313,19 +459,14 @@ test("a message group has the model's rows, receipts and follow-ups, with any fa
 test("a standard queue has the result of some order, with any faults", () =>
   forAll(runs(false), [...FEATURES, "claimed"], likeSomeOrder));
 
-// Stories that a seed could miss
+test("two orders with fallbacks on one row have the model's result, with any faults", () =>
+  forAll(
+    fc.oneof({ arbitrary: runsWithFallbacks, weight: 3 }, races),
+    FALLBACK_FEATURES,
+    likeModel,
+  ));
 
-const PLAIN: Notification = {
-  id: "1",
-  jar: "a",
-  coins: 3,
-  buys: false,
-  waits: false,
-  sends: [],
-  write: "add",
-  bug: undefined,
-  onError: "throw",
-};
+// Stories that a seed could miss
 
 const STORY: Omit<Run, "notifications"> = {
   isFifo: true,
@@ -409,3 +550,150 @@ test.each(Object.keys(wrongWrites))(
     });
   },
 );
+
+// Stories of fallbacks. Each order is for 3 coins, and each refill brings 4.
+
+const call = (write: Call["write"], jar: string, onError: OnError = "throw"): Call => ({
+  write,
+  jar,
+  onError,
+});
+const order = (first: Call, fallback?: Call): Notification => ({ ...PLAIN, ...first, fallback });
+
+/** Both jars `a` start with one coin. It also compares the run with the model. */
+async function tell(notifications: readonly Notification[], changes?: Partial<Run>) {
+  const run = { ...STORY, rows: ONE_COIN, consumerEvery: 6, notifications, ...changes };
+  const observed = await deliverAll(world, pool, run);
+  likeModel(run, observed);
+  return observed;
+}
+
+test.each([
+  ["DynamoDB", call("topUp", "b", "decline"), call("open", "b"), "b"],
+  ["Postgres", call("sqlTopUp", "b", "decline"), call("sqlOpen", "b", "wait"), "sql/b"],
+])("in %s, both of two racing first orders count", async (database, update, create, row) => {
+  const one = order(update, create);
+  const { beforeDeploy, features } = await tell([one, { ...one, id: "2" }], { isFifo: false });
+  expect(features).toContain(`a lost race in ${database}`);
+  expect(beforeDeploy).toMatchObject({ rows: { [row]: 6 }, undelivered: [] });
+});
+
+test.each([
+  ["a refusal of DynamoDB", order(call("withdraw", "a", "report")), "a"],
+  ["a refusal of Postgres", order(call("sqlWithdraw", "a", "report")), "sql/a"],
+  [
+    "the last of two refusals",
+    order(call("withdraw", "a", "fallback"), call("withdraw", "b", "report")),
+    "a",
+  ],
+])("a handler that reports %s and throws it is written after a refill", async (_, one, row) => {
+  const { afterReplay } = await tell([one, refillOf(one.write, "a")]);
+  expect(afterReplay).toMatchObject({ rows: { [row]: 2 }, undelivered: [] });
+});
+
+test.each([
+  ["another row", call("withdraw", "b", "decline"), call("open", "a"), { b: 4 }],
+  ["the row that was too low", call("withdraw", "a", "decline"), call("open", "a"), { a: 5 }],
+  ["a row in Postgres", call("withdraw", "b", "decline"), call("sqlOpen", "a"), { b: 4 }],
+  [
+    "a row in the same SQL table",
+    call("sqlTip", "b", "decline"),
+    call("sqlOpen", "a", "report"),
+    { "sql/b": 4 },
+  ],
+])("a decline whose fallback finds %s is never charged", async (_, charge, insert, rows) => {
+  const { afterReplay } = await tell([order(charge, insert), refillOf(charge.write, charge.jar)]);
+  expect(afterReplay.rows).toEqual({ ...ONE_COIN, ...rows });
+  expect(afterReplay.undelivered).toEqual(["1 handler_failed"]);
+});
+
+test.each([
+  ["one attempt", []],
+  ["two attempts", [{ noMail: ["1"] }]],
+])("two declines of %s both stay after refills", async (_, turns) => {
+  const one = order(call("withdraw", "a", "decline"), call("withdraw", "b", "broken decline"));
+  const { afterReplay } = await tell([one, refillOf("add", "a"), refillOf("add", "b")], {
+    turns: [turns, []],
+  });
+  expect(afterReplay.rows).toEqual({ a: 5, b: 4, "sql/a": 1, "refused/1": 1 });
+});
+
+test("a SQL fallback that is committed without an answer finishes in the next attempt", async () => {
+  const one = order(call("sqlWithdraw", "a", "decline"), call("sqlAdd", "c"));
+  const { beforeDeploy, features } = await tell([one], { turns: [[afterSqlCommit], []] });
+  expect([...features]).toEqual(expect.arrayContaining(["unavailable", "done"]));
+  expect(beforeDeploy.rows).toEqual({ ...ONE_COIN, "sql/c": 3 });
+});
+
+test.each([
+  ["the refusal is stored", 2, { a: 2 }],
+  ["the receipt is copied", 3, { a: 5, "sql/c": 3 }],
+])("a crash before %s writes either the charge or its SQL fallback", async (_, number, rows) => {
+  const one = order(call("withdraw", "a", "fallback"), call("sqlAdd", "c"));
+  const { afterReplay, features } = await tell([one, refillOf("add", "a")], {
+    isFifo: false,
+    batchSize: 1,
+    // The refill comes between the two attempts.
+    ranks: [0, 1, 1, 0],
+    turns: [[{ faults: { calls: { [number]: "crash" } } }], []],
+  });
+  expect(features).toContain("crash");
+  expect(afterReplay.rows).toEqual({ ...ONE_COIN, ...rows });
+});
+
+test.each([
+  ["the first is refilled", "a", "add", { a: 2 }],
+  ["the second is refilled", "a", "sqlAdd", { "sql/a": 2 }],
+  ["the first is refilled, and the SQL function waits", "b", "add", { a: 2 }],
+] as const)("an order for one of two stocks finishes when %s", async (_, jar, add, rows) => {
+  const one = order(call("withdraw", "a", "fallback"), call("sqlWithdraw", jar));
+  const { afterReplay } = await tell([one, refillOf(add, "a")]);
+  expect(afterReplay.rows).toEqual({ ...ONE_COIN, ...rows });
+});
+
+test.each([
+  ["withdraw", "business_conflict"],
+  ["sqlOpen", "business_conflict"],
+  ["sqlWithdraw", "write_refused"],
+] as const)("a %s is declined for %s, also after a refill", async (write, reason) => {
+  const one = order(call(write, "a", "by reason"), call("topUp", "b"));
+  const { afterReplay } = await tell([one, refillOf(write, "a"), refillOf("add", "b")]);
+  expect(afterReplay).toMatchObject({ rows: { b: 7 }, sent: [`1/${reason}`] });
+});
+
+test.each([
+  ["withdraw", { b: 1 }],
+  ["sqlTip", { "sql/b/tips": 3 }],
+  ["sqlTopUp", { "sql/b": 7 }],
+] as const)("a %s waits for row_missing, also if that was stored", async (write, rows) => {
+  // The failed send leaves the refusal stored.
+  const { afterReplay } = await tell([order(call(write, "b", "by reason")), refillOf(write, "b")], {
+    turns: [[{ faults: { down: ["SendMessage"] } }], []],
+  });
+  expect(afterReplay).toMatchObject({ rows, sent: ["1/row_missing"] });
+});
+
+const declinesInVain: typeof handle = (one, { once, remember }) =>
+  once(writes.sqlWithdraw(one, pool)).catch(async (error) => {
+    // The mail may have been sent.
+    await remember(() => Promise.reject(new Error("The mail timed out"))).catch(() => undefined);
+    throw error;
+  });
+
+const declinesByClass: typeof handle = (one, { once, remember }) =>
+  once(writes.sqlWithdraw(one, pool)).catch(async (error) => {
+    // After the refill, Postgres gives no error, so the cause is rebuilt without its class.
+    if (!(error.cause instanceof pg.DatabaseError)) throw error;
+    await remember(() => "declined");
+    throw new Error("The mail's template is missing");
+  });
+
+test.each([
+  ["the call of remember has failed", declinesInVain],
+  ["the handler does not know its rebuilt cause", declinesByClass],
+])("a refusal that is thrown again stays if %s", async (_, handler) => {
+  const notifications = [PLAIN, refillOf("sqlAdd", "a")];
+  const run = { ...STORY, rows: ONE_COIN, notifications, handlers: { 1: handler } };
+  const { afterReplay } = await deliverAll(world, pool, run);
+  expect(afterReplay).toMatchObject({ rows: { "sql/a": 5 }, undelivered: ["1 handler_failed"] });
+});

@@ -1,35 +1,47 @@
 // What a subscriber must do with the handler of `handler.ts`: singly, in order, and with no faults.
 import * as consumer from "../model/model.ts";
 
-/** The handler takes these steps from top to bottom. */
-export interface Notification {
-  readonly id: string;
+/** What the handler does with any error of `once`. */
+export type OnError =
+  | "throw"
+  | "ignore"
+  | "give up"
+  /** It sends a follow-up, and throws the same error. */
+  | "report"
+  /** It sends a follow-up, and throws `NotYet`. */
+  | "wait"
+  /** It makes its next call of `once`. */
+  | "fallback"
+  /** It sends a follow-up, mails, and makes its next call of `once`. */
+  | "decline"
+  /** The same, but the mail fails until the deploy. */
+  | "broken decline"
+  /** It waits if the row is missing, and otherwise declines. Its follow-up names the reason. */
+  | "by reason";
+
+/** One call of `once`. */
+export interface Call {
+  readonly write: keyof typeof writes;
   readonly jar: string;
+  readonly onError: OnError;
+}
+
+/** The handler buys, waits, sends, and then calls `once`. */
+export interface Notification extends Call {
+  readonly id: string;
   readonly coins: number;
   /** It makes a paid call in `remember`. */
   readonly buys: boolean;
   /** It throws `NotYet` while the jar does not exist. */
   readonly waits: boolean;
   readonly sends: readonly consumer.Event[];
-  /** What it passes to `once`. */
-  readonly write: keyof typeof writes;
   /** Until a deploy fixes it, the handler throws `GiveUp`, or passes a wrong write to `once`. */
   readonly bug: string | undefined;
-  /**
-   * What it does with any error of `once`. A fallback is a second `once`. To decline, it sends a
-   * follow-up, mails, and calls a second `once`. With `broken`, that mail fails until the deploy. To
-   * wait, it sends the same follow-up, and throws `NotYet`.
-   */
-  readonly onError:
-    | "throw"
-    | "ignore"
-    | "fallback"
-    | "give up"
-    | "decline"
-    | "broken decline"
-    | "wait";
+  /** The second call. After it, or without it, the last call writes the row `refused/ID`. */
+  readonly fallback: Call | undefined;
 }
 
+/** What a test can see. */
 export interface State {
   /** Coins by key. Keys of rows in Postgres start with `sql/`. */
   readonly rows: Readonly<Record<string, number>>;
@@ -42,88 +54,172 @@ export interface State {
   readonly undelivered: readonly string[];
 }
 
-export const EMPTY: State = { rows: {}, receipts: [], bought: [], sent: [], undelivered: [] };
+type Reason = "row_missing" | "business_conflict" | "write_refused";
+
+export interface Model extends State {
+  /** By id: the refusals that its first calls get, whatever the rows are now. */
+  readonly refusals: Readonly<Record<string, readonly Reason[]>>;
+}
+
+export const EMPTY: Model = {
+  rows: {},
+  receipts: [],
+  bought: [],
+  sent: [],
+  undelivered: [],
+  refusals: {},
+};
 
 type Rows = State["rows"];
-/** The rows to write, or a failed condition or constraint, or the `NotYet` of a SQL function. */
-type Write = (rows: Rows, jar: string, coins: number) => Rows | "refused" | "not_yet";
+/** The rows to write, or why they are refused, or the `NotYet` of a SQL function. */
+type Write = (rows: Rows, key: string, coins: number) => Rows | Reason | "not_yet";
 
 const at = (rows: Rows, key: string): number => rows[key] ?? 0;
-const withdraw: Write = (rows, key, coins) =>
-  at(rows, key) < coins ? "refused" : { [key]: at(rows, key) - coins };
+const add: Write = (rows, key, coins) => ({ [key]: at(rows, key) + coins });
+const open: Write = (rows, key, coins) => (key in rows ? "business_conflict" : { [key]: coins });
+const topUp: Write = (rows, key, coins) => (key in rows ? add(rows, key, coins) : "row_missing");
 
 const writes = {
   nothing: () => ({}),
-  add: (rows, jar, coins) => ({ [jar]: at(rows, jar) + coins }),
-  open: (rows, jar, coins) => (jar in rows ? "refused" : { [jar]: coins }),
-  raise: (rows, jar, coins) => (at(rows, jar) >= coins ? {} : { [jar]: coins }),
-  withdraw,
-  sqlAdd: (rows, jar, coins) => ({ [`sql/${jar}`]: at(rows, `sql/${jar}`) + coins }),
-  sqlWithdraw: (rows, jar, coins) =>
-    `sql/${jar}` in rows ? withdraw(rows, `sql/${jar}`, coins) : "not_yet",
+  add,
+  open,
+  topUp,
+  raise: (rows, key, coins) => (at(rows, key) >= coins ? {} : { [key]: coins }),
+  withdraw(rows, key, coins) {
+    if (!(key in rows)) return "row_missing";
+    return at(rows, key) < coins ? "business_conflict" : add(rows, key, -coins);
+  },
+  sqlAdd: add,
+  sqlOpen: open,
+  sqlTopUp: topUp,
+  sqlWithdraw(rows, key, coins) {
+    if (!(key in rows)) return "not_yet";
+    return at(rows, key) < coins ? "write_refused" : add(rows, key, -coins);
+  },
+  /** Its row has a foreign key to the jar. */
+  sqlTip: (rows, key, coins) => (key in rows ? add(rows, `${key}/tips`, coins) : "row_missing"),
 } satisfies Record<string, Write>;
+
+export const isSql = ({ write }: Call): boolean => write.startsWith("sql");
+export const keyOf = (call: Call): string => (isSql(call) ? `sql/${call.jar}` : call.jar);
+export const callsOf = (one: Notification): Call[] => (one.fallback ? [one, one.fallback] : [one]);
 
 const union = (some: readonly string[], more: readonly string[]) => [
   ...new Set([...some, ...more]),
 ];
 
-/** The follow-up of a decline. It has a purse of its own. */
-export const declineOf = (id: string): consumer.Event => ({
-  type: "open",
-  id: `${id}/declined`,
-  purse: `declined ${id}`,
-  coins: 1,
-});
+/** The id of the follow-up that answers a refusal, if the handler sends one. */
+export function answerId(one: Notification, call: Call, reason: unknown): string | undefined {
+  if (["throw", "ignore", "give up", "fallback"].includes(call.onError)) return undefined;
+  const name = call.onError === "by reason" ? reason : "declined";
+  return call === one.fallback ? `${one.id}/fallback/${name}` : `${one.id}/${name}`;
+}
 
-/** Takes one message: the first, a copy or a replay. One that fails is undelivered, as at its last try. */
-export function take(before: State, notification: Notification): State {
-  const { id, jar, coins, buys, waits, sends, write, bug, onError } = notification;
+/** That follow-up has a purse of its own. */
+export const answerOf = (id: string): consumer.Event => ({ type: "open", id, purse: id, coins: 1 });
+
+export function choiceOf({ onError }: Call, reason: unknown): Exclude<OnError, "by reason"> {
+  if (onError !== "by reason") return onError;
+  return reason === "row_missing" ? "wait" : "decline";
+}
+
+function withRefusals(state: Model, id: string, reasons: readonly Reason[]): Model {
+  const { [id]: _, ...others } = state.refusals;
+  return { ...state, refusals: reasons.length > 0 ? { ...others, [id]: reasons } : others };
+}
+
+/** The last attempt of one message: the first, a copy or a replay. If it fails, it is undelivered. */
+export function tryLast(before: Model, notification: Notification): Model {
+  const { id, jar, coins, buys, waits, sends, bug } = notification;
   if (before.receipts.includes(id)) return before;
   let state = { ...before, bought: union(before.bought, buys ? [id] : []) };
-  const fail = (why: string) => ({ ...state, undelivered: [...state.undelivered, `${id} ${why}`] });
+  const send = (sentId: string | undefined) => {
+    if (sentId) state = { ...state, sent: union(state.sent, [sentId]) };
+  };
+  const fail = (why: string, staying: readonly Reason[]) => ({
+    ...withRefusals(state, id, staying),
+    undelivered: [...state.undelivered, `${id} ${why}`],
+  });
   const finish = (rows: Rows) => ({
-    ...state,
+    ...withRefusals(state, id, []),
     rows: { ...state.rows, ...rows },
     receipts: [...state.receipts, id],
   });
 
-  if (waits && !(jar in state.rows)) return fail("not_yet");
-  state = {
-    ...state,
-    sent: union(
-      state.sent,
-      sends.map((event) => event.id),
-    ),
-  };
+  if (waits && !(jar in state.rows)) return fail("not_yet", []);
+  for (const event of sends) send(event.id);
   // Only a failed condition or constraint leaves the handler a choice.
-  if (bug !== undefined) return fail(bug === "GiveUp" ? "given_up" : "handler_failed");
-  // A refusal that the handler has acted on stays, whatever the rows are now.
-  const declined = declineOf(id).id;
-  const hasDeclined = onError !== "wait" && state.sent.includes(declined);
-  const result = hasDeclined ? "refused" : writes[write](state.rows, jar, coins);
-  if (result === "not_yet") return fail(result);
-  if (result !== "refused") return finish(result);
-  if (onError === "ignore") return finish({});
-  if (onError.endsWith("decline") || onError === "wait")
-    state = { ...state, sent: union(state.sent, [declined]) };
-  if (onError === "wait") return fail("not_yet");
-  if (onError === "fallback" || onError === "decline") return finish({ [`refused/${id}`]: 1 });
-  return fail(onError === "give up" ? "given_up" : "handler_failed");
+  if (bug !== undefined) return fail(bug === "GiveUp" ? "given_up" : "handler_failed", []);
+
+  const refused: Reason[] = [];
+  /** The refusals up to the last decline. Only these stay after a failure. */
+  let declined: readonly Reason[] = [];
+  for (const [index, call] of callsOf(notification).entries()) {
+    const result =
+      state.refusals[id]?.[index] ?? writes[call.write](state.rows, keyOf(call), coins);
+    if (typeof result === "object") return finish(result);
+    if (result === "not_yet") return fail(result, declined);
+    refused.push(result);
+    send(answerId(notification, call, result));
+    switch (choiceOf(call, result)) {
+      case "ignore":
+        return finish({});
+      case "wait":
+        return fail("not_yet", []);
+      case "give up":
+        return fail("given_up", declined);
+      case "throw":
+      case "report":
+        return fail("handler_failed", hasFoundMissingRow(notification, refused) ? [] : declined);
+      case "broken decline":
+        return fail("handler_failed", refused);
+      case "decline":
+        declined = [...refused];
+        break;
+      case "fallback":
+        break;
+    }
+  }
+  return finish({ [`refused/${id}`]: 1 });
 }
 
+/** "Update, or else create" has lost a race. Postgres does not say which row it has found. */
+const hasFoundMissingRow = (one: Notification, [first, second]: readonly Reason[]): boolean =>
+  first === "row_missing" &&
+  second === "business_conflict" &&
+  callsOf(one).every((call) => !isSql(call) && call.jar === one.jar);
+
 /** An attempt before the last one. Its follow-ups stay, although a later attempt may succeed. */
-export function tryEarlier(before: State, notification: Notification): State {
-  const after = take(before, notification);
+export function tryEarlier(before: Model, notification: Notification): Model {
+  const after = tryLast(before, notification);
   return after.receipts.includes(notification.id)
     ? before
     : { ...after, undelivered: before.undelivered };
 }
 
+/** Takes one message while no other changes the rows. More than two attempts change nothing. */
+export const take = (before: Model, notification: Notification): Model =>
+  tryLast(tryEarlier(before, notification), notification);
+
+/** A race: the handler's next call is refused, and others change the rows before it goes on. */
+export function pauseAtRefusal(state: Model, notification: Notification): Model {
+  const { id, jar, coins, waits, bug } = notification;
+  if (state.receipts.includes(id) || bug || (waits && !(jar in state.rows))) return state;
+  const refused = state.refusals[id] ?? [];
+  const call = callsOf(notification)[refused.length];
+  const result = call && writes[call.write](state.rows, keyOf(call), coins);
+  const isRefused = typeof result === "string" && result !== "not_yet";
+  return isRefused ? withRefusals(state, id, [...refused, result]) : state;
+}
+
+const withMail = <One extends Call>(call: One): One =>
+  call.onError === "broken decline" ? { ...call, onError: "decline" } : call;
+
 /** After the deploy, an operator replays the notification. */
 export const fixed = (one: Notification): Notification => ({
-  ...one,
+  ...withMail(one),
   bug: undefined,
-  onError: one.onError === "broken decline" ? "decline" : one.onError,
+  fallback: one.fallback && withMail(one.fallback),
 });
 
 /**
