@@ -768,7 +768,7 @@ describe("a subscriber's once()", () => {
     await attempt(throwing(new NoFunds("Too little")));
     await attempt(running("select 1"));
     expect(await attempt(running("select 1"))).toMatchObject({
-      error: expect.stringContaining("Catch it by its reason"),
+      error: expect.stringContaining("test its reason"),
     });
   });
 
@@ -779,7 +779,7 @@ describe("a subscriber's once()", () => {
         await once(running(TARO_AGAIN)());
       }),
     );
-    expect(outcome).toMatchObject({ error: expect.stringMatching(/throw NotYet.*use an upsert/) });
+    expect(outcome).toMatchObject({ error: expect.stringMatching(/throw NotYet.*an upsert/) });
   });
 
   test("a fallback that an async function has built, and that is not needed, is only logged", async () => {

@@ -1,6 +1,7 @@
 // The state of one attempt: one call of a handler, under one claim. The steps `once`, `send` and
 // `remember` keep no state. They ask here what is allowed, and report what has happened.
 import { setImmediate } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../base/errors.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { isInsideRemember } from "../hooks/inside-remember.ts";
@@ -239,8 +240,8 @@ export class Attempt {
   }
 
   /** @returns undefined if this attempt has had nothing to store. Otherwise it can throw RefusalNotStored. */
-  #store(refusals: readonly StoredRefusal[] | undefined): Promise<unknown> | undefined {
-    if (refusals === undefined) return this.#storing;
+  #store(refusals: readonly StoredRefusal[]): Promise<unknown> | undefined {
+    if (isDeepStrictEqual(refusals, this.#refusals)) return this.#storing;
     this.#refusals = refusals;
     const write = () =>
       this.claim.storeRefusals(JSON.stringify(refusals)).catch((error: unknown) => {

@@ -57,7 +57,7 @@ export interface NotificationClaim {
 interface ReleaseColumns {
   readonly remembered: string | undefined;
   readonly refusals: string | undefined;
-  readonly waited: true | undefined;
+  readonly waited: boolean | undefined;
 }
 
 /** The handler has finished, but DynamoDB has not confirmed the receipt. */
@@ -191,7 +191,7 @@ async function claimItem(
     refusals: item?.refusals?.S,
     sentBefore,
     // Version 0.6 shows it only by a list from which `NotYet` has removed the refusals.
-    hasWaited: item?.waited !== undefined || item?.refusals?.S === "[]",
+    hasWaited: item?.waited?.BOOL ?? item?.refusals?.S === "[]",
     followsCrash,
     givenUp: item?.given_up?.SS ?? [],
     addFollowUp: (followUp) => void followUps.push(followUp),

@@ -50,8 +50,10 @@ export function explainFailure(
   const end = advice.map((sentence) => `. ${sentence}`).join("") + locationOf(error);
   const room = Math.max(MIN_APP_CHARACTERS, ROW_CHARACTERS - end.length);
   const isCut = advice.length > 0 && text.length > room;
+  const sentence = advice.length > 0 ? text.replace(/\.$/, "") : text;
+  const start = isCut ? printable(sentence, room) : sentence;
   return {
-    error: (isCut ? printable(text, room) : text) + end,
+    error: start + end,
     ...(isCut && { whole_error: text }),
     ...((stored_refusal || hasStoredResult) && { facts }),
   };
@@ -69,7 +71,7 @@ function stateOfRefusals(
   const earlier = readRefusals(claim.refusals).filter(isThrown);
   const staying = error instanceof RefusalNotStored ? earlier : kept.filter(isThrown);
   if (staying.length === 0) return earlier.length > 0 ? "removed" : undefined;
-  return staying.every((one) => one.isForFallback) ? "kept_for_fallback" : "kept";
+  return staying.some((one) => one.isForFallback) ? "kept_for_fallback" : "kept";
 }
 
 function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): string[] {
@@ -86,7 +88,7 @@ function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): stri
     );
   if (facts.stored_refusal === "kept_for_fallback")
     advice.push(
-      "once() throws a stored refusal until Postgres has committed or refused the fallback",
+      "once() throws a stored refusal until Postgres has committed or refused the fallback. The handler must call that fallback again",
     );
   if (facts.stored_refusal === "kept") {
     advice.push(
@@ -94,9 +96,9 @@ function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): stri
     );
     const last = refusedCalls(state.history).at(-1);
     if (last?.database && last.refusal.call > 1 && last.refusal.reason === "business_conflict")
-      advice.push('For "update, or else insert", use an upsert');
+      advice.push('For "update, or else insert", make the insert an upsert');
     else if (last?.isCauseRebuilt && last.error === error)
-      advice.push("Catch it by its reason, and not by the class of its cause");
+      advice.push("If the handler tests the class of its cause, test its reason instead");
   }
   // The text of `ResultRefused` says it already.
   if (facts.stored_result && !(error instanceof ResultRefused))

@@ -57,7 +57,20 @@ export function createOnce(
       warn({ code: "not_mergeable", write: "A write of once()", why: "only the consumer merges" });
     const parts = splitWrites(given);
     const stored = attempt.storedRefusal(call);
-    return stored ? repeat(stored, parts) : commit(call, parts);
+    if (stored) return repeat(stored, parts);
+    let failedConditions: Refused["failedConditions"];
+    try {
+      const outcome = await commit(parts);
+      if (outcome.kind === "refused") failedConditions = outcome.failedConditions;
+      return rowsOf(outcome, parts.sqlWrite !== undefined);
+    } catch (error) {
+      // The `params()` of a write can throw one too.
+      if (!isFinalRefusal(error)) throw error;
+      const refusal = toStoredRefusal(call, error, failedConditions);
+      const database = parts.sqlWrite?.database;
+      attempt.note({ kind: "refused", refusal, error, database, failedConditions });
+      throw error;
+    }
   }
 
   async function repeat(
@@ -128,7 +141,7 @@ export function createOnce(
     };
   }
 
-  async function commit(call: number, writes: SplitWrites): Promise<Rows> {
+  async function commit(writes: SplitWrites): Promise<SlotOutcome> {
     const event = toEvent(writes);
     const { sql } = event;
     const repeated = repeatedRowFault(event.writes);
@@ -139,6 +152,11 @@ export function createOnce(
     if (database) await attempt.beforeSql(database);
     const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder);
     if (database && isRolledBack(outcome)) attempt.note({ kind: "sql-rolled-back" });
+    return outcome;
+  }
+
+  /** @throws what the handler gets */
+  function rowsOf(outcome: SlotOutcome, isSql: boolean): Rows {
     switch (outcome.kind) {
       case "recorded":
         return "committed";
@@ -147,14 +165,8 @@ export function createOnce(
       case "already-applied":
         if (outcome.warning) warn(outcome.warning);
         return "skipped";
-      case "refused": {
-        const error = errorOfRefusal(outcome, sql !== undefined);
-        if (!isFinalRefusal(error)) throw error;
-        const { failedConditions } = outcome;
-        const refusal = toStoredRefusal(call, error, failedConditions);
-        attempt.note({ kind: "refused", refusal, error, database, failedConditions });
-        throw error;
-      }
+      case "refused":
+        throw errorOfRefusal(outcome, isSql);
       case "duplicate": {
         const { rows, writing } = attempt.state;
         const warning: Warning =

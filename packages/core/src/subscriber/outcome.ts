@@ -1,4 +1,5 @@
 // From the state of an attempt to its outcome: a receipt, a retry, or the undelivered queue.
+import { isDeepStrictEqual } from "node:util";
 import { GiveUp, NotYet, type Thrown } from "../base/errors.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { Depth } from "../messages/depth.ts";
@@ -10,7 +11,7 @@ import { describeError, type Explanation, explainFailure } from "./error-text.ts
 import { typesWithChangedIds } from "./follow-ups.ts";
 import type { GiveUpReason, NotMoved } from "./give-up.ts";
 import type { ReceivedNotification } from "./handler-types.ts";
-import { refusalsAfter } from "./refusals.ts";
+import { isActedOn, refusalsAfter } from "./refusals.ts";
 import {
   isRequestToWait,
   OnceInterrupted,
@@ -102,12 +103,15 @@ async function withoutReceipt(
   const explanation = explainFailure(error, notification, attempt, kept);
   const isGivenUp = error instanceof GiveUp && (await giveUp(explanation, attempt, carrier));
 
-  const isAnyRemoved = kept.length < refusals.length;
+  const isChanged = !isDeepStrictEqual(kept, refusals);
+  const triesRowsAgain = kept.filter(isActedOn).length < refusals.filter(isActedOn).length;
   const hasSent = sent.length > 0 || claim.sentBefore.sent_count > 0;
+  const waited = claim.hasWaited || (hasSent && (isRequestToWait(error) || triesRowsAgain));
   const released = claim.release({
     remembered: result?.state === "unstored" ? result.text : undefined,
-    refusals: isAnyRemoved ? JSON.stringify(kept) : undefined,
-    waited: (hasSent && (isRequestToWait(error) || isAnyRemoved)) || undefined,
+    refusals: isChanged ? JSON.stringify(kept) : undefined,
+    // Without this column, an empty list would be read as a wait of version 0.6.
+    waited: waited || isChanged ? waited : undefined,
   });
   // If this fails too, the claim expires by itself.
   await released.catch(() => undefined);

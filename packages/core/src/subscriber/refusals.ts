@@ -46,16 +46,25 @@ export const refusedCalls = (history: History): RefusedCall[] =>
 
 const refusalsIn = (history: History): Refusals => refusedCalls(history).map((one) => one.refusal);
 
+const includes = (some: Refusals, { call }: StoredRefusal): boolean =>
+  some.some((one) => one.call === call);
+
 const without = (all: Refusals, others: Refusals): Refusals =>
-  all.filter(({ call }) => !others.some((other) => other.call === call));
+  all.filter((one) => !includes(others, one));
 
 const isAction = ({ kind }: HistoryEntry): boolean => kind === "send" || kind === "remember";
 
-/** @returns the list that must be stored before a `send` or `remember`, if it changes */
-export function refusalsBeforeAction(stored: Refusals, history: History): Refusals | undefined {
-  const actedOn = stored.filter(({ isForFallback }) => !isForFallback);
-  const added = without(refusalsIn(history), actedOn).map(({ isForFallback: _, ...one }) => one);
-  return added.length > 0 ? [...without(stored, added), ...added] : undefined;
+export const isActedOn = (one: StoredRefusal): boolean =>
+  !one.isForFallback || one.isActedOn === true;
+
+/** @returns the list that must be stored before a `send` or `remember` */
+export function refusalsBeforeAction(stored: Refusals, history: History): Refusals {
+  const thrown = refusalsIn(history);
+  const marked = stored.map(
+    (one): StoredRefusal =>
+      one.isForFallback && includes(thrown, one) ? { ...one, isActedOn: true } : one,
+  );
+  return [...afterFallback(marked, history), ...without(thrown, stored)];
 }
 
 /**
@@ -63,27 +72,33 @@ export function refusalsBeforeAction(stored: Refusals, history: History): Refusa
  * would try the refused rows again, and could write them too. Only rows in the same database are safe,
  * because their transaction finds the fallback's receipt.
  *
- * @returns the list that must be stored before a transaction in this database, if it changes
+ * @returns the list that must be stored before a transaction in this database
  */
-export function refusalsBeforeSql(
-  stored: Refusals,
-  history: History,
-  database: object,
-): Refusals | undefined {
+export function refusalsBeforeSql(stored: Refusals, history: History, database: object): Refusals {
   const elsewhere = refusedCalls(history).filter((one) => one.database !== database);
   const added = without(refusalsIn(elsewhere), stored);
-  if (added.length === 0) return undefined;
   return [...stored, ...added.map((one): StoredRefusal => ({ ...one, isForFallback: true }))];
 }
 
+/** Once Postgres has rolled the fallback back, only the refusals that the handler has acted on are needed. */
+function afterFallback(stored: Refusals, history: History): Refusals {
+  const last = history.findLast(({ kind }) => kind === "sql" || kind === "sql-rolled-back");
+  if (last?.kind !== "sql-rolled-back") return stored;
+  return stored.filter(isActedOn).map(({ isForFallback: _, isActedOn: __, ...one }) => one);
+}
+
 /** @returns the refusals that stay after the attempt has failed with this error */
-export const refusalsAfter = (error: unknown, stored: Refusals, history: History): Refusals =>
-  without(stored, [
+export function refusalsAfter(error: unknown, stored: Refusals, history: History): Refusals {
+  const removed = [
     ...waitedFor(error, stored, history),
     ...thrownAgain(error, history),
     ...createdMeanwhile(error, history),
-    ...withoutFallback(stored, history),
-  ]);
+  ];
+  // A handler may look at the stock in Postgres and wait, because its own fallback has taken the last piece.
+  return afterFallback(stored, history).filter(
+    (one) => one.isForFallback || !includes(removed, one),
+  );
+}
 
 /** The handler has answered a refusal with `NotYet`. After a refused fallback, that is about all of them. */
 function waitedFor(error: unknown, stored: Refusals, history: History): Refusals {
@@ -104,13 +119,14 @@ function thrownAgain(error: unknown, history: History): Refusals {
   const [before, after] = [history.slice(0, index), history.slice(index)];
   if (after.some(({ kind }) => kind === "remember-failed")) return [];
   const nextAction = after.findIndex(isAction);
-  // A handler may decline if `cause instanceof NoFunds`, and throw all other errors. After a top-up, it
-  // throws this one only because the class is lost.
-  if (thrown.isCauseRebuilt && nextAction < 0) return [];
-  return refusalsIn([
-    ...before.slice(before.findLastIndex(isAction) + 1),
-    ...(nextAction < 0 ? after : after.slice(0, nextAction)),
-  ]);
+  if (nextAction >= 0)
+    return refusalsIn([
+      ...before.slice(before.findLastIndex(isAction) + 1),
+      ...after.slice(0, nextAction),
+    ]);
+  // Only an earlier attempt has acted, and it may have declined. A handler may do that if
+  // `cause instanceof NoFunds`. After a top-up, it throws the error only because that class is lost.
+  return thrown.isCauseRebuilt ? [] : [thrown.refusal];
 }
 
 /**
@@ -124,12 +140,6 @@ function createdMeanwhile(error: unknown, history: History): Refusals {
     isRowFound(one, fallback.failedConditions ?? []),
   );
   return outdated.length > 0 ? [...outdated, fallback.refusal] : [];
-}
-
-/** The fallback that these were stored for has not committed, and the handler has not acted on them. */
-function withoutFallback(stored: Refusals, history: History): Refusals {
-  const last = history.findLast(({ kind }) => kind === "sql" || kind === "sql-rolled-back");
-  return last?.kind === "sql-rolled-back" ? stored.filter((one) => one.isForFallback) : [];
 }
 
 /** @param depth ends a chain of causes that is a circle */

@@ -19,8 +19,10 @@ export interface StoredRefusal {
   readonly reason?: string | undefined;
   /** The rows in DynamoDB that did not exist. */
   readonly missing?: readonly MissingRow[] | undefined;
-  /** The handler has not acted on it. It is stored only because a fallback in Postgres may have committed. */
+  /** It was stored before a fallback in Postgres, which may have committed. No error of the handler removes it. */
   readonly isForFallback?: true;
+  /** Only with `isForFallback`: a `send` or `remember` has followed since. */
+  readonly isActedOn?: true;
   readonly isErased?: true;
 }
 

@@ -132,6 +132,15 @@ const failing =
       await act(context);
       throw await toError(error);
     });
+const mail = defineEvent({
+  type: "mail",
+  schema: z.object({ id: z.string() }),
+  eventId: (one) => one.id,
+});
+const sending = (id: string) => () => {
+  const queue = { ...world.host, random: Math.random, queueUrl: world.messaging.events.url };
+  return sendEvents(toOutgoingEvents(mail, { id }, undefined), () => 10_000, queue);
+};
 const same = (error: unknown) => error;
 
 const item = () => world.rows.get("Inbox", { event_id: `charge/${id}` });
@@ -319,6 +328,69 @@ test("after an erasure, no handler can finish or charge", async () => {
   ]);
 });
 
+test("a refused fallback keeps a decline that only an earlier attempt has sent", async () => {
+  await deliver(losingRace("debtor"));
+  const withoutSend: Act = ({ once }) => once(charge()).catch(() => once(create("debtor")));
+  await deliver(withoutSend);
+  await deliver(withoutSend);
+  expect(await yenOf("wallet")).toBe(100);
+});
+
+test("a refusal from the params() of a write is stored too", async () => {
+  const params = () => {
+    throw new WriteRefused("No funds");
+  };
+  await deliver(losingRace("debtor", same, () => [{ params }] as never));
+  expect(await deliver(declining(decline, false))).toEqual({ kind: "done" });
+  expect(await yenOf("wallet")).toBe(100);
+});
+
+/** A fallback for which Postgres gives this answer. The reference model has a real server. */
+const inPostgres =
+  (outcome: object): Act =>
+  ({ once }) => {
+    const commitSql = async ([[slot]]: [[object]]) => Object.assign(slot, { outcome });
+    const write = { params: () => ({}), database: {}, createSqlRecorder: () => ({ commitSql }) };
+    return once([write]);
+  };
+const answerLost = inPostgres({ kind: "given-back", why: "unavailable" });
+const soldOut = inPostgres({
+  kind: "refused",
+  reason: "write_refused",
+  detail: "No",
+  isRule: true,
+});
+
+test("no error removes a refusal whose fallback may have committed", async () => {
+  await deliver(waiting(answerLost));
+  await topUp();
+  for (const handler of [waiting(async () => {}), waiting(decline), failing(same)])
+    expect(await deliver(handler)).toMatchObject({
+      facts: { stored_refusal: "kept_for_fallback" },
+    });
+  // It has not committed, but the handler has declined meanwhile.
+  expect(await deliver(waiting(soldOut))).toMatchObject({ facts: { stored_refusal: "kept" } });
+  expect(await yenOf("wallet")).toBe(100);
+  await deliver(waiting(decline));
+  await deliver(waiting(decline));
+  expect(await yenOf("wallet")).toBe(0);
+});
+
+test("a refused fallback in Postgres is no wait, so a changed id has its alert", async () => {
+  const handler =
+    (mailId: string): Act =>
+    async (context) => {
+      await sending(mailId)();
+      await waiting(soldOut)(context);
+    };
+  await deliver(handler("first"));
+  await topUp();
+  expect(await deliver(handler("second"))).toEqual({ kind: "done" });
+  expect(warn.mock.calls.map(([one]) => one)).toEqual([
+    { code: "follow_up_id_changed", type: "mail" },
+  ]);
+});
+
 test("a second stored refusal joins the first", async () => {
   const twice: Act = (context) =>
     failing(
@@ -359,14 +431,6 @@ test.each([
   ["a removed refusal", true, same],
   ["another error", undefined, () => new Error("503")],
 ])("a changed id after %s is only logged: %s", async (_, isOnlyLogged, toError) => {
-  const mail = defineEvent({
-    type: "mail",
-    schema: z.object({ id: z.string() }),
-    eventId: (one) => one.id,
-  });
-  const queue = { ...world.host, random: Math.random, queueUrl: world.messaging.events.url };
-  const sending = (id: string) => () =>
-    sendEvents(toOutgoingEvents(mail, { id }, undefined), () => 10_000, queue);
   // A wait before anything was sent explains no other id.
   await deliver(closed);
   await deliver(failing(toError, sending("waiting")));

@@ -30,7 +30,7 @@ export const words = {
       refusal: {
         kept: "A refusal is stored. `once()` throws it in each attempt, also after “Send again”. If the handler has declined something, fix the later step that fails. If not, throw `NotYet` right after the refusal.",
         kept_for_fallback:
-          "A refusal is stored. It is kept until Postgres has committed or refused the handler's fallback. You only need to make Postgres available again.",
+          "A refusal is stored. It is kept until Postgres has committed or refused the handler's fallback. Postgres must be available, and the handler must call that fallback again.",
         removed:
           "`once()` threw the stored refusal of an earlier attempt. That refusal is now removed, so the next attempt tries the rows again.",
         erased:
