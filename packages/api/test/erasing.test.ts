@@ -288,6 +288,7 @@ describe("a stored refusal", () => {
     for (const ours of [field, "4711"]) expect(await world.search(ours)).toEqual([]);
     const hits = await world.search(EMAIL);
     expect(hits).toMatchObject([{ kind: "refusal", event_id: "R-1", state: "unfinished" }]);
+    expect(await world.search("R-1")).toMatchObject([{ kind: "refusal", in_event_id: true }]);
     const outcomes = await world.erase([...hits, ...forced(hits), ...forced(hits)]);
     expect(outcomes).toEqual(["unfinished", "erased", "already_erased"]);
     expect([...(await holding("hanako")), ...(await holding("yamada"))]).toEqual([]);

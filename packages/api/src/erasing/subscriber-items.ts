@@ -66,16 +66,16 @@ export const searchSubscriberItems: SearchStep = async (find, cursor, context) =
 };
 
 function hitsOf(item: Item, table: string, find: Find): c.ContentHit[] {
+  const event_id = eventIdOf(item);
   const result = item.remembered?.S;
   const refusals = readRefusals(item.refusals?.S).filter(({ isErased }) => !isErased);
   // Not `missing`: its hashes would match a customer number by chance.
   const texts = textsIn(refusals.map(({ message, reason, cause }) => [message, reason, cause]));
   const excerpts = [
-    ["remembered", result === ERASED_RESULT ? undefined : find(result)],
-    ["refusal", find(...texts)],
+    ["remembered", result && result !== ERASED_RESULT ? find(result, event_id) : undefined],
+    ["refusal", refusals.length > 0 ? find(...texts, event_id) : undefined],
   ] as const;
   const id = writePair(table, item.event_id?.S ?? "");
-  const event_id = eventIdOf(item);
   return excerpts.flatMap(([kind, excerpt]): c.ContentHit | [] => {
     if (excerpt === undefined) return [];
     const in_event_id = find(event_id) !== undefined;

@@ -223,7 +223,7 @@ const subscribers = {
     "The handler returned writes, which are not run. Pass them to once()",
   /** It failed after the handler had returned, so it causes no retry. An earlier failure does. */
   handler_work_failed: ({ cause }: Parts<"cause">) =>
-    `Work that the handler did not await has failed: ${cause}`,
+    `Work that the handler did not await has failed. Await it, or catch its error. ${cause}`,
   /** Also outside a subscriber. */
   unknown_send_options: ({ names }: Parts<"names">) =>
     `send() has options that Todoke does not use: ${names}. Use envelope, attributes, group, delaySeconds, to or tx`,

@@ -115,7 +115,7 @@ test("after an erased refusal, the card does not advise repeating a call", () =>
     -1,
   );
   expect(advice).toMatch(/at least one notification.*Finish the work by hand/);
-  expect(advice).not.toContain("remember");
+  expect(advice).not.toMatch(/remember|send them again/);
 });
 
 test("an unconfirmed subscription gets its advice by its case, and not by its words", () => {

@@ -452,12 +452,13 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const error = isCrash || isOnlyFunction ? undefined : text;
   const isSaid = isCrash || (error && !hasOwnText(reason));
   const sinceNote = cards.since(moment(group.first_at));
+  const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: titleOf(),
     effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(reason, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
-        ? cards.advice.undelivered + describeEarlierAttemptOfAny(group, format)
+        ? (sendAgain + describeEarlierAttemptOfAny(group, format)).trim()
         : adviceOf(group, format, { isBrief: true }),
     group,
     error,

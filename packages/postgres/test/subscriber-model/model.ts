@@ -155,8 +155,8 @@ export function tryLast(before: Model, notification: Notification): Model {
   /** The refusals up to the last decline. Only these stay after a failure. */
   let declined: readonly Reason[] = [];
   for (const [index, call] of callsOf(notification).entries()) {
-    const result =
-      state.refusals[id]?.[index] ?? writes[call.write](state.rows, keyOf(call), coins);
+    const write: Write = writes[call.write];
+    const result = state.refusals[id]?.[index] ?? write(state.rows, keyOf(call), coins);
     if (typeof result === "object") return finish(result);
     if (result === "not_yet") return fail(result, declined);
     refused.push(result);
@@ -207,7 +207,9 @@ export function pauseAtRefusal(state: Model, notification: Notification): Model 
   if (state.receipts.includes(id) || bug || (waits && !(jar in state.rows))) return state;
   const refused = state.refusals[id] ?? [];
   const call = callsOf(notification)[refused.length];
-  const result = call && writes[call.write](state.rows, keyOf(call), coins);
+  if (call === undefined) return state;
+  const write: Write = writes[call.write];
+  const result = write(state.rows, keyOf(call), coins);
   const isRefused = typeof result === "string" && result !== "not_yet";
   return isRefused ? withRefusals(state, id, [...refused, result]) : state;
 }
