@@ -53,7 +53,7 @@ function printEnd(results: readonly Totals[], leftOut: readonly PartName[]): voi
   console.log();
   if (leftOut.length > 0) {
     console.log("Left out:");
-    for (const name of leftOut) console.log(`  ${name.padEnd(10)}${parts[name].content}`);
+    for (const name of leftOut) console.log(`  ${name.padEnd(12)}${parts[name].content}`);
     console.log("`npm run test:all` runs everything, and `npm test -- --part NAME` one part.\n");
   }
   if (sum("skipped") > 0) {
