@@ -317,16 +317,21 @@ async function transact(
   // The cast keeps TypeScript from assuming that `work` never sets it.
   let result = { kind: "prepared", event } as SqlResult;
   let hasBegun = false;
+  let hasReceipt = false;
+  let isInFunction = false;
   const work: Work = async (existing, run, notifications) => {
     hasBegun = true;
     if (existing) {
+      hasReceipt = true;
       result = await takeOver(event, existing, notifications);
       return undefined;
     }
     const fresh = started.has(slot) ? sql.nextAttempt?.() : event;
     const attempt = isSqlEvent(fresh) ? fresh : event;
     started.add(slot);
+    isInFunction = true;
     const value = await run(attempt.sql.write.writeRows);
+    isInFunction = false;
     assertNotReturned(value);
     result = (await attempt.sql.finish?.(value)) ?? result;
     if (result.kind !== "prepared") throw ROLL_BACK;
@@ -340,6 +345,9 @@ async function transact(
   const request = { component, receipt, milliseconds, isolationLevel, warn: sql.warn };
   const failure = await database.transact(request, work);
 
+  // COMMIT follows the function. A conflict at COMMIT is the server's answer, so that is certain too.
+  const isRolledBack = isInFunction || (failure?.kind === "conflict" && !hasReceipt);
+  if (hasBegun) slot.sqlEnd = isRolledBack ? "rolled-back" : "unknown";
   if (failure?.kind === "unavailable") unavailable.add(database);
   else unavailable.delete(database);
   if (failure && failure.error !== ROLL_BACK) return { kind: "failed", failure, hasBegun };

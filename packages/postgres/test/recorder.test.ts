@@ -782,6 +782,31 @@ describe("a subscriber's once()", () => {
     expect(outcome).toMatchObject({ error: expect.stringMatching(/throw NotYet.*an upsert/) });
   });
 
+  test.each([
+    ["a cancelled statement", true],
+    ["an outage", true],
+    ["a lost answer to COMMIT", false],
+  ])("after %s in a fallback, the first rows are tried again: %s", async (fault, isTried) => {
+    const put = (ConditionExpression?: string) => [
+      { Put: { TableName: "Orders", Item: { order_id: fault }, ConditionExpression } },
+    ];
+    const fallback = () =>
+      client.run(async (query) => {
+        if (fault === "a cancelled statement")
+          await query("do $$ begin raise query_canceled; end $$");
+        world.relay.plan(/commit/i, "lose-answer");
+        world.relay.isDown = true;
+      });
+    world.relay.isDown = fault === "an outage";
+    world.relay.disconnectAll();
+    await notify("stock", fault, (_, { once }) =>
+      once(put("attribute_exists(order_id)")).catch(() => once(fallback())),
+    );
+    expect(await notify("stock", fault, (_, { once }) => once(put()))).toMatchObject(
+      isTried ? { kind: "done" } : { facts: { stored_refusal: "kept_for_fallback" } },
+    );
+  });
+
   test("a fallback that an async function has built, and that is not needed, is only logged", async () => {
     const warned: string[] = [];
     const build = async () => client.run((query) => query("select 1"));

@@ -16,6 +16,11 @@ export interface Slot {
   prepared: PreparedEvent | undefined;
   /** Postgres needs nothing more for it. Only its inbox row is left to write. */
   isSqlDone: boolean;
+  /**
+   * How its last transaction in Postgres has failed. Missing if none has got past its first statement.
+   * `rolled-back`: its function has run, so there was no receipt, and no earlier delivery has committed either.
+   */
+  sqlEnd?: "rolled-back" | "unknown";
   /** Undefined while the event is open. */
   outcome: SlotOutcome | undefined;
 }

@@ -11,7 +11,7 @@ import {
   type History,
   type HistoryEntry,
   refusalsBeforeAction,
-  refusalsBeforeSql,
+  refusalsForSql,
 } from "./refusals.ts";
 import {
   CalledTwice,
@@ -190,8 +190,9 @@ export class Attempt {
 
   /** No transaction of `once` may start in Postgres unless this succeeds. */
   beforeSql(database: object): Promise<unknown> | undefined {
-    this.note({ kind: "sql" });
-    return this.#store(refusalsBeforeSql(this.#refusals, this.#history, database));
+    const added = refusalsForSql(this.#refusals, this.#history, database);
+    this.note({ kind: "sql", added });
+    return this.#store([...this.#refusals, ...added]);
   }
 
   /** Nothing may be sent unless this succeeds. @param isStamped it is sent with `tx` */

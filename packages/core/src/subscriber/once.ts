@@ -11,7 +11,7 @@ import {
 } from "../definition/business-write.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
 import { type Warning, warningText } from "../diagnostics/warnings.ts";
-import { isOpen, needsSql, type SlotOutcome, toSlot } from "../recording/order.ts";
+import { isOpen, needsSql, type Slot, type SlotOutcome, toSlot } from "../recording/order.ts";
 import { type Refused, retry } from "../recording/outcome.ts";
 import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
 import type { PreparedEvent } from "../recording/prepared-event.ts";
@@ -103,7 +103,7 @@ export function createOnce(
     const event = toEvent({ business: [], sqlWrite: sqlWrite.endingWith(rollback) });
     // Postgres may have the receipt of a later call. Only that call may copy it to DynamoDB.
     const onlySql = { commitSql: recorder.commitSql, record: async () => {} };
-    const outcome = await attempt.withoutSending(rollback, () =>
+    const { outcome } = await attempt.withoutSending(rollback, () =>
       recordUnderFreeKey(event, subscriberKeys(name, notification), timeLeft, onlySql),
     );
     if (outcome.kind !== "refused" || outcome.thrown?.error === rollback) return undefined;
@@ -150,8 +150,9 @@ export function createOnce(
     const keys = sql ? subscriberKeys(name, notification) : [claim.key];
     const database = sql?.write.database;
     if (database) await attempt.beforeSql(database);
-    const outcome = await recordUnderFreeKey(event, keys, timeLeft, recorder);
-    if (database && isRolledBack(outcome)) attempt.note({ kind: "sql-rolled-back" });
+    const { outcome, sqlEnd } = await recordUnderFreeKey(event, keys, timeLeft, recorder);
+    if (database && isRolledBack(outcome, sqlEnd)) attempt.note({ kind: "sql-rolled-back" });
+    else if (database && sqlEnd === undefined) attempt.note({ kind: "sql-not-begun" });
     return outcome;
   }
 
@@ -189,11 +190,11 @@ export function createOnce(
 
 const NO_RESULT = retry("unavailable", "once() got no result from the database");
 
-/** Whether a SQL function has run, and has not committed. After an outage, that is unknown. */
-const isRolledBack = (outcome: SlotOutcome): boolean =>
+/** Whether a SQL function has run, and has not committed. After a lost answer, that is unknown. */
+const isRolledBack = (outcome: SlotOutcome, sqlEnd: Slot["sqlEnd"]): boolean =>
   outcome.kind === "refused"
     ? outcome.isRule === true || outcome.thrown !== undefined
-    : outcome.kind === "given-back" && isRequestToWait(outcome.thrown?.error);
+    : outcome.kind === "given-back" && sqlEnd === "rolled-back";
 
 function errorOfRefusal(refused: Refused, isSql: boolean): unknown {
   const { reason, detail, thrown, isRule } = refused;
@@ -226,16 +227,17 @@ async function recordUnderFreeKey(
   keys: readonly string[],
   timeLeft: TimeLeft,
   recorder: OnceOptions["recorder"],
-): Promise<SlotOutcome> {
+): Promise<{ outcome: SlotOutcome; sqlEnd: Slot["sqlEnd"] }> {
   let outcome: SlotOutcome | undefined;
+  let sqlEnd: Slot["sqlEnd"];
   for (const eventId of keys) {
     const slot = toSlot({ ...withoutKey, eventId });
     while (isOpen(slot) && needsSql(slot)) await recorder.commitSql([[slot]], timeLeft);
     if (isOpen(slot)) await recorder.record([[slot]], timeLeft);
-    outcome = slot.outcome;
+    ({ outcome, sqlEnd } = slot);
     if (outcome?.kind !== "refused" || outcome.reason !== "payload_mismatch") break;
   }
-  return outcome ?? NO_RESULT;
+  return { outcome: outcome ?? NO_RESULT, sqlEnd };
 }
 
 /** @returns a function that says whether the value has changed. A handler can put anything into it. */

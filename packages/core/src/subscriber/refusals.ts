@@ -19,8 +19,10 @@ export type HistoryEntry =
   | { readonly kind: "once" | "send" | "remember" }
   /** The call inside `remember` has thrown. */
   | { readonly kind: "remember-failed" }
-  /** The transaction of a `once` has started in Postgres. */
-  | { readonly kind: "sql" }
+  /** The transaction of a `once` starts in Postgres. These refusals were stored for it. */
+  | { readonly kind: "sql"; readonly added: readonly StoredRefusal[] }
+  /** Postgres could not be reached. An earlier attempt may still have committed it. */
+  | { readonly kind: "sql-not-begun" }
   /** It is rolled back after its function has run. So no earlier attempt has committed it either. */
   | { readonly kind: "sql-rolled-back" }
   | RefusedCall;
@@ -72,17 +74,19 @@ export function refusalsBeforeAction(stored: Refusals, history: History): Refusa
  * would try the refused rows again, and could write them too. Only rows in the same database are safe,
  * because their transaction finds the fallback's receipt.
  *
- * @returns the list that must be stored before a transaction in this database
+ * @returns the refusals that must be added before a transaction in this database
  */
-export function refusalsBeforeSql(stored: Refusals, history: History, database: object): Refusals {
+export function refusalsForSql(stored: Refusals, history: History, database: object): Refusals {
   const elsewhere = refusedCalls(history).filter((one) => one.database !== database);
   const added = without(refusalsIn(elsewhere), stored);
-  return [...stored, ...added.map((one): StoredRefusal => ({ ...one, isForFallback: true }))];
+  return added.map((one) => ({ ...one, isForFallback: true }));
 }
 
 /** Once Postgres has rolled the fallback back, only the refusals that the handler has acted on are needed. */
 function afterFallback(stored: Refusals, history: History): Refusals {
-  const last = history.findLast(({ kind }) => kind === "sql" || kind === "sql-rolled-back");
+  const last = history.findLast(({ kind }) => kind.startsWith("sql"));
+  if (last?.kind === "sql-not-begun")
+    return without(stored, history.findLast((one) => one.kind === "sql")?.added ?? []);
   if (last?.kind !== "sql-rolled-back") return stored;
   return stored.filter(isActedOn).map(({ isForFallback: _, isActedOn: __, ...one }) => one);
 }

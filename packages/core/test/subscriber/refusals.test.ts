@@ -347,13 +347,14 @@ test("a refusal from the params() of a write is stored too", async () => {
 
 /** A fallback for which Postgres gives this answer. The reference model has a real server. */
 const inPostgres =
-  (outcome: object): Act =>
+  (outcome: object, sqlEnd?: string): Act =>
   ({ once }) => {
-    const commitSql = async ([[slot]]: [[object]]) => Object.assign(slot, { outcome });
+    const commitSql = async ([[slot]]: [[object]]) => Object.assign(slot, { outcome, sqlEnd });
     const write = { params: () => ({}), database: {}, createSqlRecorder: () => ({ commitSql }) };
     return once([write]);
   };
-const answerLost = inPostgres({ kind: "given-back", why: "unavailable" });
+const answerLost = inPostgres({ kind: "given-back", why: "unavailable" }, "unknown");
+const unreachable = inPostgres({ kind: "given-back", why: "unavailable" });
 const soldOut = inPostgres({
   kind: "refused",
   reason: "write_refused",
@@ -364,7 +365,12 @@ const soldOut = inPostgres({
 test("no error removes a refusal whose fallback may have committed", async () => {
   await deliver(waiting(answerLost));
   await topUp();
-  for (const handler of [waiting(async () => {}), waiting(decline), failing(same)])
+  for (const handler of [
+    waiting(unreachable),
+    waiting(async () => {}),
+    waiting(decline),
+    failing(same),
+  ])
     expect(await deliver(handler)).toMatchObject({
       facts: { stored_refusal: "kept_for_fallback" },
     });
