@@ -10,6 +10,9 @@ export interface Filter {
   readonly isFilterDenied?: boolean | undefined;
 }
 
+export const isFilterDenial = (error: unknown): boolean =>
+  /Authorization|AccessDenied/.test(errorName(error));
+
 /** Every open page lists the subscribers every few seconds. */
 const CACHE_MILLISECONDS = 60_000;
 const cache = new Map<string, { readAt: number; filter: Filter }>();
@@ -30,7 +33,7 @@ export async function readFilter(
   const filter = await sns.send(new GetSubscriptionAttributesCommand({ SubscriptionArn })).then(
     ({ Attributes = {} }): Filter => ({ types: typesOfFilter(Attributes) }),
     (error: unknown): Filter => {
-      if (/Authorization|AccessDenied/.test(errorName(error))) return { isFilterDenied: true };
+      if (isFilterDenial(error)) return { isFilterDenied: true };
       // A deploy has just removed the subscriber.
       if (/NotFound/.test(errorName(error))) return {};
       throw error;

@@ -73,7 +73,7 @@ export async function listSubscriptions(
         inbox: own ? tags[INBOX_TAG] : undefined,
         timeoutSeconds: Number(tags[TIMEOUT_TAG]) || undefined,
         typesTag,
-        // Only with the tag: the role of an app without `types` does not allow the call.
+        // Only with the tag: an app's own role may not allow the call.
         ...(typesTag && (await readFilter(SubscriptionArn, context, isFresh))),
       };
     });

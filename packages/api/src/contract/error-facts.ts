@@ -19,6 +19,8 @@ export const ErrorFields = z.object({
       "`unconfirmed_subscription`: the message is SNS's request to confirm a subscription. " +
         "`may_be_committed`: an earlier delivery has probably committed the rows in Postgres. " +
         "`crashed`: the subscriber crashed or timed out. " +
+        "`handler_late`, `handler_back`: a missed notification had no handler at the time, which may have been meant. " +
+        "`missed_again`: it was sent again, and has still no receipt. " +
         "`table_inaccessible`: a table does not exist, or access to it is denied.",
     ),
   error_function: PublicText.optional().describe(

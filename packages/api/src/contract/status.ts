@@ -89,6 +89,45 @@ export const Progress = z
   .openapi("Progress");
 export type Progress = z.infer<typeof Progress>;
 
+export const MissedCheck = z
+  .object({
+    state: z
+      .enum([
+        "checked",
+        "starting",
+        "pending",
+        "queue",
+        "behind",
+        "too_many",
+        "failed",
+        "own_filter",
+        "filter_denied",
+        "not_run",
+        "several_names",
+        "other_inbox",
+        "external",
+      ])
+      .describe(
+        "`starting`: no event is old enough yet. " +
+          "The check stays at `checked_to` in these states. `pending`: an event is not sent yet. " +
+          "`queue`: a notification without a receipt may still be in a queue. " +
+          "`behind`: the sweeper lacks the time, or does not run. " +
+          "`too_many`: too many missed notifications are open. `failed`: the sweeper's log has the error. " +
+          "The subscriber is not checked in these states. `own_filter`: its filter is not that of `types`. " +
+          "`filter_denied`: the sweeper may not read its filter. " +
+          "`not_run`: no `createSubscriber` has reported a finished notification. " +
+          "`several_names`: its function has had more than one `name`. " +
+          "`other_inbox`: its receipts are not in the inbox of `subscribe`. " +
+          "`external`: this component's `subscribe` has not made it.",
+      ),
+    started_at: Instant.optional().describe("Earlier events are not checked."),
+    checked_to: Instant.optional().describe(
+      "The events that were recorded before this are checked.",
+    ),
+  })
+  .openapi("MissedCheck");
+export type MissedCheck = z.infer<typeof MissedCheck>;
+
 export const Subscriber = z
   .object({
     name: PublicText.describe("As given to `subscribe`, or a short form of the endpoint."),
@@ -111,6 +150,9 @@ export const Subscriber = z
       .optional()
       .describe("Known only for subscribers made with `subscribe` and `createSubscriber`."),
     undelivered: Whole,
+    check: MissedCheck.optional().describe(
+      "The check for missed notifications. The overview leaves it out.",
+    ),
     groups: z
       .array(DeadLetterGroup)
       .describe("Its five largest groups of undelivered notifications."),

@@ -56,5 +56,5 @@ function settles({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
   if (Number(done_at?.N) >= Date.parse(row.failed_at)) return true;
   // This copy has never reached the function. But a receipt of version 0.1 or 0.2, which has no type,
   // may be for another component's event with this id.
-  return row.reason === "delivery_failed" && event_type !== undefined;
+  return ["delivery_failed", "missed"].includes(row.reason) && event_type !== undefined;
 }

@@ -43,6 +43,19 @@ export async function countQueued(
   return { depth, unread: Math.max(0, depth - known), importedAt: left_at };
 }
 
+/** Whether each message that the queue had at this time has its row. @param at epoch milliseconds */
+export async function isImported(
+  kind: DeadLetterKind,
+  at: number,
+  context: OperationsContext,
+): Promise<boolean> {
+  const { depth, unread, importedAt = 0 } = await countQueued(kind, context);
+  if (depth === 0) return true;
+  // An import that has run out of time is due again at once.
+  const { next_at = 0 } = await readLastImport(kind, context);
+  return next_at > at && (unread === 0 || importedAt >= at);
+}
+
 export async function readLastImport(
   kind: DeadLetterKind,
   context: OperationsContext,

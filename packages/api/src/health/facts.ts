@@ -86,6 +86,8 @@ export interface QueueContent {
   readonly delayed: number;
   readonly in_flight: number;
   readonly oldest: OldestMessage | undefined;
+  /** CloudWatch has found no message that was sent before this time. Unlike `oldest`, it is also set for an age of 0. */
+  readonly noneBefore?: number | undefined;
   readonly retries: Retries;
 }
 

@@ -6,6 +6,7 @@ import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
+import type { Facts, QueueFacts, SubscriptionFacts } from "./facts.ts";
 import { judgeSubscriberQueue } from "./judge/give-ups.ts";
 import { compareSubscribers } from "./judge/handlers.ts";
 import { judge } from "./judge/judge.ts";
@@ -30,7 +31,11 @@ export async function readOverview(
   query: c.OverviewQuery,
   sources: Sources,
   context: HealthContext,
-): Promise<{ readonly overview: c.Overview; readonly ignored: IgnoredReading }> {
+): Promise<{
+  readonly overview: c.Overview;
+  readonly ignored: IgnoredReading;
+  readonly facts: Facts;
+}> {
   const [store, first] = await Promise.all([
     required(sources.openMemory()),
     readFirstRound(query, sources, context),
@@ -40,16 +45,19 @@ export async function readOverview(
   const { pipeline, subscribers = [] } = overview;
   const parts = [pipeline.consumer, pipeline.publishing, ...subscribers.map((one) => one.progress)];
   await store.save(memory, parts.some(hasWork));
-  return { overview, ignored: first.ignored };
+  return { overview, ignored: first.ignored, facts };
 }
 
 const hasWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);
 
-/** Every subscriber of the topic. */
+/** Every subscriber of the topic, with the facts from which it is judged. */
 export async function readSubscribers(
   sources: Sources,
   context: HealthContext,
-): Promise<c.Subscriber[]> {
+): Promise<{
+  subscribers: { shown: c.Subscriber; facts: SubscriptionFacts }[];
+  queues: QueueFacts[];
+}> {
   const [{ memory, save }, { topic, queues }, definitions, deploys] = await Promise.all([
     sources.openMemory(),
     readTopic(readGroups("undelivered", noCache, context), sources, context),
@@ -62,7 +70,11 @@ export async function readSubscribers(
   const judged = complete.map((queue) => judgeSubscriberQueue(queue, memory, topic));
   await save(nextMemory(memory, judged), judged.map((one) => one.progress).some(hasWork));
   const compared = compareSubscribers({ topic, queues, definitions, deployedAt: deploys[0]?.at });
-  return topic.subscriptions.map((one) => judgeSubscriber(one, judged, compared));
+  const subscribers = topic.subscriptions.map((facts) => ({
+    shown: judgeSubscriber(facts, judged, compared),
+    facts,
+  }));
+  return { subscribers, queues };
 }
 
 export const readSweeper = async (context: ScheduleContext): Promise<c.Sweeper> =>

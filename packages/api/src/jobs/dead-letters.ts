@@ -1,7 +1,6 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { searchColumns } from "@todoke/core/dead-letters/items";
 import { sendLabelled } from "@todoke/core/dead-letters/labelled";
 import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import {
@@ -12,6 +11,7 @@ import {
   type JobResult,
   withHistory,
 } from "@todoke/core/dead-letters/row";
+import { reopened } from "@todoke/core/dead-letters/store";
 import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
@@ -148,13 +148,7 @@ async function restore(rows: Rows, worker: Worker): Promise<void> {
   await changeRows(rows, worker, (row, entry) => {
     const message = messages.get(row.message_id);
     if (message === undefined) return ["expired", row];
-    const open = {
-      ...row,
-      status: "open",
-      closed_at: undefined,
-      ...searchColumns(message.body, row),
-    } as const;
-    return ["restored", withHistory(open, { ...entry, action: "restored" })];
+    return ["restored", withHistory(reopened(row, message), { ...entry, action: "restored" })];
   });
 }
 

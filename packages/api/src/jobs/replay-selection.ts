@@ -1,15 +1,20 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
-import { type Period, queryIndex, queryWholeRange, timelineOf } from "@todoke/core/inbox/indexes";
-import { allShards, type InboxRow } from "@todoke/core/inbox/row";
-import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import type { InboxRow } from "@todoke/core/inbox/row";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
-import { inboxOf } from "../base/items.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
 import { matches, readRows } from "../events/events.ts";
+import {
+  byPosition,
+  inRecordedOrder,
+  positionOf,
+  queryShards,
+  type Range,
+  readTimeline,
+} from "../events/timeline.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 import { findTarget, type Target } from "./replay-target.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
@@ -22,11 +27,6 @@ export interface SelectedEvent {
   /** Sorts in the order of recording. */
   readonly position: string;
   readonly skip: c.ReplaySkip | undefined;
-}
-
-interface Range {
-  readonly from?: string | undefined;
-  readonly to: string;
 }
 
 export interface Selection
@@ -56,7 +56,7 @@ export async function readPage(
   target: Target,
   context: OperationsContext,
 ): Promise<Page> {
-  const { ids, next } = await readIds(selection, context);
+  const { ids, next } = await readTimeline(selection, KEYS_PER_SHARD, context);
   const { state, event_type, event_types, countedAt = selection.to } = selection;
   const rows = [...(await readRows(ids, context, COLUMNS)).values()].filter(
     (row) =>
@@ -80,9 +80,7 @@ export async function openIds(
   target: Target,
   context: OperationsContext,
 ): Promise<(from: string | undefined) => Promise<Page>> {
-  const all = [...(await readRows(new Set(eventIds), context, COLUMNS)).values()]
-    .map((row) => ({ row, position: positionOf(row) }))
-    .toSorted(byPosition);
+  const all = inRecordedOrder((await readRows(new Set(eventIds), context, COLUMNS)).values());
   return async (from = "") => {
     const rest = all.filter(({ position }) => position >= from);
     const rows = rest.slice(0, IDS_PER_PAGE).map(({ row }) => row);
@@ -130,40 +128,6 @@ export function obstacleOf(row: InboxRow): "erased" | "no_notification" | "pendi
   if (row.no_notification) return "no_notification";
   return row.status === "pending" ? "pending" : undefined;
 }
-
-/**
- * The events of one batch share their time, so SQS's sequence number decides among them, and then
- * the place in the message. The id is hashed, because a position must fit into a sort key.
- */
-const positionOf = ({ event_id, recorded_at, source }: InboxRow): string =>
-  [
-    recorded_at,
-    (source.sequence ?? "").padStart(40, "0"),
-    String(source.position ?? 0).padStart(7, "0"),
-    sha256Hex(event_id).slice(0, 16),
-  ].join(" ");
-
-const byPosition = (a: { position: string }, b: { position: string }) =>
-  a.position < b.position ? -1 : 1;
-
-/** A page holds whole milliseconds, because the index does not know the order within one. */
-async function readIds({ from, to }: Range, context: OperationsContext) {
-  if (from !== undefined && from > to) return { ids: [], next: undefined };
-  const firsts = await queryShards({ from, to }, KEYS_PER_SHARD, context);
-  const [end] = firsts.flatMap(({ last }) => last?.time ?? []).toSorted();
-  const readUpToEnd = (shard: string) =>
-    queryWholeRange(inboxOf(context), timelineOf(shard, { from, to: end }));
-  const shards = end
-    ? await Promise.all(allShards().map(readUpToEnd))
-    : firsts.map(({ entries }) => entries);
-  return { ids: shards.flat().map(({ id }) => id), next: end && isoTime(Date.parse(end) + 1) };
-}
-
-/** The oldest keys of each shard of the timeline. */
-const queryShards = (period: Period, limit: number, context: OperationsContext) =>
-  Promise.all(
-    allShards().map((shard) => queryIndex(inboxOf(context), timelineOf(shard, period), { limit })),
-  );
 
 const Rest = z.object({ from: Instant, to: Instant });
 const PAGES_PER_STEP = 10;

@@ -2,9 +2,7 @@ import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { outcomeWrites } from "@todoke/core/dead-letters/items";
-import { messageAttributes, type Notification } from "@todoke/core/definition/notification";
 import { transact } from "@todoke/core/dynamodb/transaction";
-import type { InboxRow } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type OutgoingMessage, sendToQueue } from "@todoke/core/messages/queue";
 import { kinds } from "@todoke/core/ops/kinds";
@@ -13,6 +11,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { sumOf } from "../dead-letters/query.ts";
+import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";
 import { createHandlerCheck, type HandlerDetail } from "./replay-handlers.ts";
 import {
@@ -125,11 +124,6 @@ async function withoutResult(events: readonly SelectedEvent[], { job, context }:
   return events.filter((event) => !stored.has(resultRow(event, job).id));
 }
 
-const COLUMNS = [
-  ...["event_id", "event_type", "status", "notification", "source"],
-  ...["message_id", "sent_at", "no_notification", "erased_at"],
-];
-
 /** SQS will never take this message, usually because of the queue's `MaximumMessageSize`. */
 const isRefusal = (error: string): boolean =>
   /^(InvalidParameterValue|InvalidMessageContents)\b/.test(error);
@@ -139,7 +133,7 @@ async function send(events: readonly SelectedEvent[], queueUrl: string, worker: 
   const { context, timeLeft } = worker;
   // Read only now: a slow job must not send what was erased after it had read the page.
   const ids = events.map(({ eventId }) => eventId);
-  const rows = await readRows(ids, context, COLUMNS);
+  const rows = await readRows(ids, context, ENVELOPE_COLUMNS);
   const results: Result[] = [];
   const outgoing: (OutgoingMessage & { readonly event: SelectedEvent })[] = [];
   for (const event of events) {
@@ -147,7 +141,15 @@ async function send(events: readonly SelectedEvent[], queueUrl: string, worker: 
     if (row === undefined) results.push({ event, outcome: "not_found" });
     else if (obstacleOf(row) || row.notification === undefined) {
       results.push({ event, outcome: "ignored", detail: obstacleOf(row) ?? "no_notification" });
-    } else outgoing.push({ event, ...toMessage(event, row, row.notification, worker) });
+    } else {
+      // With the job's id: SQS drops a repetition after a crash, but not the message of another replay.
+      const deduplicationId = sha256Hex(`${worker.job.id} ${event.eventId}`);
+      outgoing.push({
+        event,
+        ...toEnvelope(event, row, row.notification, context),
+        deduplicationId,
+      });
+    }
   }
   // SQS can refuse one entry of a batch and accept the next, which would reorder a FIFO group. For
   // the same reason, a FIFO job does not go on after a refusal.
@@ -165,39 +167,6 @@ async function send(events: readonly SelectedEvent[], queueUrl: string, worker: 
     if (error !== undefined) break;
   }
   return { results, error };
-}
-
-/**
- * The message that SNS has delivered, without its signature and its link to unsubscribe. Only the
- * envelope has a place for the subject, and every version of a subscriber reads it.
- *
- * @see https://docs.aws.amazon.com/sns/latest/dg/sns-sqs-as-subscriber.html
- */
-function toMessage(
-  event: SelectedEvent,
-  row: InboxRow,
-  notification: Notification,
-  { job, context }: Worker,
-): OutgoingMessage {
-  const attributes = Object.entries(messageAttributes(event, notification));
-  const envelope = {
-    Type: "Notification",
-    MessageId: row.message_id,
-    TopicArn: context.topicArn,
-    Subject: notification.subject,
-    Message: notification.body,
-    Timestamp: row.sent_at,
-    MessageAttributes: Object.fromEntries(
-      attributes.map(([name, Value]) => [name, { Type: "String", Value }]),
-    ),
-  };
-  return {
-    body: JSON.stringify(envelope),
-    messageAttributes: {},
-    groupId: row.source.group_id ?? (context.fifo ? "none" : undefined),
-    // With the job's id: SQS drops a repetition after a crash, but not the message of another replay.
-    deduplicationId: sha256Hex(`${job.id} ${event.eventId}`),
-  };
 }
 
 /** Stores results together with their counts. @throws LeaseLost if the job was stopped */

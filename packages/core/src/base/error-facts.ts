@@ -8,6 +8,11 @@ export const errorCases = [
   "may_be_committed",
   // A subscriber's process ended during its last attempt.
   "crashed",
+  // A notification was missed before its handler's first deploy, or while the handler was off.
+  "handler_late",
+  "handler_back",
+  // An undelivered notification was sent again, and that message was missed.
+  "missed_again",
 ] as const;
 
 /** What has become of the stored refusal that a subscriber's failed attempt has got. */

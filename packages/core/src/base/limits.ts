@@ -104,6 +104,21 @@ export const limits = {
   /** How long other runs leave a claimed row alone. It is longer than a sweeper can run. */
   sweepLeaseSeconds: 90,
 
+  /**
+   * A notification can count as missed this long after it was sent. That is longer than a queue's delay
+   * of up to 15 minutes, and leaves time for SNS's delivery and SQS's counts.
+   */
+  missedAfterSeconds: 20 * 60,
+
+  /** A guess: a handler that follows the first event of a new type within this time was meant to get it. */
+  lateHandlerSeconds: 3_600,
+
+  /** A guess: a handler that returns within this time of its first skipped event was rolled back. */
+  returningHandlerDays: 7,
+
+  /** With so many open missed notifications of one subscriber, its check waits. */
+  maxOpenMissed: 10_000,
+
   /** How long a run of the sweeper is stored. */
   sweepRunTtlDays: 30,
 

@@ -48,6 +48,7 @@ const REASONS = {
   subscriber_failed: { source: "delivery", fault: "elsewhere", error: "thrown" },
   subscriber_gave_up: { source: "delivery", fault: "elsewhere", error: "own_text" },
   handler_removed: { source: "delivery", fault: "elsewhere", error: "plain" },
+  missed: { source: "delivery", fault: "elsewhere", error: "plain" },
   delivery_failed: { source: "delivery", fault: "elsewhere", error: "plain" },
 } satisfies Record<string, Row>;
 

@@ -15,7 +15,7 @@ import {
   withHistory,
   withResult,
 } from "./row.ts";
-import { type DeadLetterTable, type Decide, updateDeadLetters } from "./table.ts";
+import { type DeadLetterTable, type Decide, readMessages, updateDeadLetters } from "./table.ts";
 import { guessEventId, normalizeError, placeOfError, usableId } from "./text.ts";
 
 /** One failure of a message. The first creates the row; the failure of a redrive updates it. */
@@ -81,6 +81,37 @@ export function storeFailures(
   };
   return updateDeadLetters([...byId.keys()], decide, timeLeft, table);
 }
+
+/**
+ * Opens closed rows with a new cause. It leaves out one that has changed since it was read, or whose
+ * body has expired.
+ *
+ * @throws if DynamoDB is unavailable or the time runs out
+ */
+export async function reopenRows(
+  rows: readonly DeadLetterRow[],
+  cause: Pick<FailedMessage, "reason" | "detail" | "facts">,
+  timeLeft: TimeLeft,
+  table: DeadLetterTable,
+): Promise<void> {
+  const messages = await readMessages(rows, table);
+  const revisions = new Map(rows.map(({ message_id, revision }) => [message_id, revision]));
+  const decide: Decide = (row, id) => {
+    const message = messages.get(id);
+    if (!row || !message || row.revision !== revisions.get(id)) return undefined;
+    const { kind, subscriber, last_message_id: sourceMessageId, receive_count: receiveCount } = row;
+    const failure = { ...cause, id, kind, message, subscriber, sourceMessageId, receiveCount };
+    return { after: failedAgain(reopened(row, message), { ...failure, at: table.clock() }) };
+  };
+  await updateDeadLetters([...messages.keys()], decide, timeLeft, table);
+}
+
+export const reopened = (row: DeadLetterRow, { body }: QueueMessage): DeadLetterRow => ({
+  ...row,
+  status: "open",
+  closed_at: undefined,
+  ...searchColumns(body, row),
+});
 
 /**
  * False if the row has this failure already, because SQS has redelivered the message. Also false if

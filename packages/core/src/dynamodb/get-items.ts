@@ -32,10 +32,12 @@ export interface ReadOptions {
   readonly abort?: () => AbortSignal;
   /** @default all */
   readonly columns?: readonly string[] | undefined;
+  /** @default true */
+  readonly isConsistent?: boolean;
 }
 
 /**
- * Reads any number of items by key, strongly consistent.
+ * Reads any number of items by key, by default strongly consistent.
  *
  * @returns the items that exist, in no order
  * @throws KeysUnread, or the error of DynamoDB
@@ -43,7 +45,7 @@ export interface ReadOptions {
 export async function batchGet(
   { dynamodb, tableName, sleep, random }: TableClient,
   keys: readonly Item[],
-  { abort, columns }: ReadOptions = {},
+  { abort, columns, isConsistent = true }: ReadOptions = {},
 ): Promise<Item[]> {
   const projection = columns && {
     ProjectionExpression: columns.map((name) => `#${name}`).join(", "),
@@ -51,7 +53,7 @@ export async function batchGet(
   };
   // One response holds at most 16 MB, and less if the table is throttled.
   const read = async (Keys: Item[], stalls: number): Promise<Item[]> => {
-    const RequestItems = { [tableName]: { Keys, ConsistentRead: true, ...projection } };
+    const RequestItems = { [tableName]: { Keys, ConsistentRead: isConsistent, ...projection } };
     const { Responses, UnprocessedKeys } = await dynamodb.send(
       new BatchGetItemCommand({ RequestItems }),
       abort && { abortSignal: abort() },

@@ -1,5 +1,5 @@
-// Strongly consistent reads of inbox rows and receipts. Each throws the error of DynamoDB, and a
-// batch also `KeysUnread`.
+// Reads of inbox rows and receipts, by default strongly consistent. Each throws the error of DynamoDB,
+// and a batch also `KeysUnread`.
 
 import { GetItemCommand, paginateScan } from "@aws-sdk/client-dynamodb";
 import { createConversions } from "electrodb";

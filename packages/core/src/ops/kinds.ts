@@ -16,6 +16,7 @@ import type {
   KnownTypesColumns,
   LastImport,
   LostWorkColumns,
+  MissedCheckColumns,
   ProgressColumns,
   RedriveResultColumns,
   RetryColumns,
@@ -219,6 +220,12 @@ export const kinds = {
     kind: "migration",
     id: (tableName: string) => `receipts/${tableName}`,
     columns: columns<{ started_at: number; cursors: string }>(),
+  }),
+  /** A restored inbox has another name, and so gets a new check. */
+  missedCheck: many({
+    kind: "missed_check",
+    id: (subscriber: string, inbox: string) => `${subscriber} ${inbox}`,
+    columns: columns<MissedCheckColumns>(),
   }),
 
   // Charts

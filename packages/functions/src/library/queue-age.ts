@@ -8,7 +8,7 @@ const TIMEOUT_MILLISECONDS = 2_000;
 
 /**
  * Reads from CloudWatch the age of a queue's oldest message. The result is undefined if CloudWatch
- * has no recent value.
+ * has no recent value. A queue that is read at once has an age of 0.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
  */
@@ -30,7 +30,7 @@ export function createQueueAge(): (queueUrl: string) => Promise<OldestMessage | 
       { abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) },
     );
     const [last] = Datapoints.toSorted((a, b) => Number(b.Timestamp) - Number(a.Timestamp));
-    if (last?.Timestamp === undefined || !last.Maximum) return undefined;
+    if (last?.Timestamp === undefined || last.Maximum === undefined) return undefined;
     return { at: last.Timestamp.getTime() - last.Maximum * 1_000, ageSeconds: last.Maximum };
   };
   return (queueUrl) => {

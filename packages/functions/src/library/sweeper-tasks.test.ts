@@ -4,12 +4,12 @@ import { sweeperTasks } from "./sweeper-tasks.ts";
 import { runTasks } from "./tasks.ts";
 
 test.each([
-  ["dead letters", ["retry rows", "dropped events"]],
-  ["webhooks", ["overview", "alerts", "ignored types"]],
-  ["overview", ["alerts", "ignored types"]],
-  ["alerts", ["ignored types"]],
+  ["dead letters", ["retry rows", "dropped events", "missed notifications"]],
+  ["webhooks", ["overview", "alerts", "ignored types", "missed notifications"]],
+  ["overview", ["alerts", "ignored types", "missed notifications"]],
+  ["alerts", ["ignored types", "missed notifications"]],
 ])("while the task %s runs, %j wait", async (slow, expected) => {
-  const tasks = sweeperTasks(() => 50_000);
+  const tasks = sweeperTasks(() => 50_000, Promise.resolve());
   const waiting = new Set(tasks.map(({ name }) => name));
   const end = Promise.withResolvers<void>();
   async function run(name: string): Promise<void> {

@@ -2,6 +2,7 @@
 import { recordDeploy } from "@todoke/api/activity/deploys";
 import { within } from "@todoke/api/base/deadline";
 import { applyWaitingRequest } from "@todoke/api/health/consumer";
+import { findMissed } from "@todoke/api/missed/check";
 import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { trackIgnoredTypes } from "@todoke/api/scheduled/ignored-types";
@@ -22,8 +23,9 @@ const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
 const cleanRetries = createRetryCleaner({ ...operations, settings });
 const summariseTypes = createTypeSummary(operations);
 
-/** The tasks of one run. */
-export function sweeperTasks(timeLeft: TimeLeft): Task[] {
+/** The tasks of one run. Call it before the sweep starts. */
+export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Task[] {
+  const startedAt = operations.clock();
   // For tasks that do not watch the time. A service that hangs must not make the function time out.
   const inTime = <T>(work: Promise<T>) => within(timeLeft() - 1_000, "AWS", work);
   /** It stays undefined if the overview could not be read. */
@@ -92,6 +94,17 @@ export function sweeperTasks(timeLeft: TimeLeft): Task[] {
       after: "alerts",
       run: async () =>
         read && inTime(trackIgnoredTypes(read.ignored, read.overview.deployed_at, operations)),
+    },
+    {
+      name: "missed notifications",
+      // It can use all the CPU, so the sweep and the alerts go first.
+      after: ["dead letters", "alerts"],
+      logsAs: "receipts not checked",
+      async run() {
+        await sweepEnded;
+        if (read && timeLeft() > limits.stopStartingMilliseconds)
+          await inTime(findMissed(read, { ...operations, startedAt, timeLeft }));
+      },
     },
   ]);
 }

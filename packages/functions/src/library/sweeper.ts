@@ -19,13 +19,15 @@ export const handler: Handler<unknown> = async (event, context) => {
   if (readProbe(event)) return answerProbe();
   const timeLeft = () => context.getRemainingTimeInMillis();
   const { counters } = operations;
-  const tasks = runTasks(sweeperTasks(timeLeft));
+  const sweepEnd = Promise.withResolvers<void>();
+  const tasks = runTasks(sweeperTasks(timeLeft, sweepEnd.promise));
   try {
     const report = await sweep(operations, timeLeft, { trigger: "schedule" });
     counters.add({ sent_sweeper: report.run.sent });
     await counters.flushIfDue(timeLeft);
     reportSweep(report);
   } finally {
+    sweepEnd.resolve();
     await tasks;
   }
 };

@@ -53,8 +53,8 @@ export async function startCloudWatch(
       const Maximum =
         MetricName === "ApproximateNumberOfMessagesDelayed"
           ? messaging.inspect({ name }).delayed
-          : oldestMessage(name)?.ageSeconds;
-      return Maximum === undefined ? [] : [{ Timestamp: clock.now() / 1_000, Maximum }];
+          : (oldestMessage(name)?.ageSeconds ?? 0);
+      return [{ Timestamp: clock.now() / 1_000, Maximum }];
     }
     const wanted = Object.fromEntries(Dimensions.map(({ Name, Value }) => [Name, Value]));
     return metrics

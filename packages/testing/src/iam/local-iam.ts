@@ -40,7 +40,7 @@ export async function createLocalIam(messaging: Messaging, tables: Tables) {
   };
   // Lambda's API is not behind the gateway. The tests of a deploy check these calls.
   const lambda = { arn: `arn:aws:lambda:${region}:${account}:function:consumer` };
-  const operated = { consumer: lambda, mapping: lambda, subscribers: [], hasFilters: true };
+  const operated = { consumer: lambda, mapping: lambda, subscribers: [] };
   const subscriberQueues = Object.values(messaging.subscriberQueues);
   const onInboxes = (name: keyof typeof subscriberInboxActions): Statement => ({
     actions: subscriberInboxActions[name],

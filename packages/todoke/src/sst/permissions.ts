@@ -31,7 +31,6 @@ interface Consumer {
 export interface SubscriberStorage {
   readonly queue: sst.aws.Queue;
   readonly inbox: sst.aws.Dynamo;
-  readonly hasTypes: boolean;
 }
 
 /** Reads the key from the resource, so it is found wherever the app has set it. */
@@ -63,7 +62,6 @@ const operatedOf = (
     subscribers: subscribers.apply((all) =>
       all.map(({ queue, inbox }) => ({ queue: targetOf(queue), inbox: targetOf(inbox) })),
     ),
-    hasFilters: subscribers.apply((all) => all.some(({ hasTypes }) => hasTypes)),
   });
 
 /**

@@ -35,7 +35,6 @@ const operated = {
   consumer: { arn: "consumer" },
   mapping: { arn: "MAPPING" },
   subscribers: [],
-  hasFilters: true,
 };
 const onSubscriberInbox = (actions: string[]) => ({ actions, resources: ["SUBSCRIBER_INBOX"] });
 

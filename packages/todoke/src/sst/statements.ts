@@ -29,8 +29,6 @@ export interface Operated {
   readonly consumer: Target;
   readonly mapping: Target;
   readonly subscribers: readonly { readonly queue: Target; readonly inbox: Target }[];
-  /** Whether a subscriber has `types`. */
-  readonly hasFilters?: boolean;
 }
 
 interface Grant {
@@ -126,7 +124,7 @@ const lacksTagConditions = ({ arn }: Target): boolean =>
 
 /** For the overview and operators' actions. The API starts a job, and the sweeper function continues it. */
 function actionGrants(own: Resources, operated: Operated): Grant[] {
-  const { consumer, mapping, subscribers, hasFilters } = operated;
+  const { consumer, mapping, subscribers } = operated;
   const { inbox, ops, deadLetters, queue, topic } = own;
   // Any queue of the account may subscribe to the topic, and the dashboard shows its backlog.
   const anyQueue = { arn: queue.arn.replace(/[^:]+$/, "*") };
@@ -160,7 +158,7 @@ function actionGrants(own: Resources, operated: Operated): Grant[] {
     sqs(["SendMessage"], ...subscribers.map((one) => one.queue).filter(lacksTagConditions)),
     sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
     // A subscription's ARN is that of its topic with one more part.
-    ...(hasFilters ? [sns(["GetSubscriptionAttributes"], topic, { arn: `${topic.arn}:*` })] : []),
+    sns(["GetSubscriptionAttributes"], topic, { arn: `${topic.arn}:*` }),
     lambda(["GetFunctionConfiguration", "InvokeFunction"], consumer),
     lambda(["GetEventSourceMapping", "UpdateEventSourceMapping"], mapping),
     // CloudWatch has no permission for single metrics.

@@ -502,7 +502,7 @@ export class Todoke extends $util.ComponentResource {
       { ...child, dependsOn: [policy, this.undeliveredPolicy] },
     );
     this.subscriptions.push(subscription);
-    this.subscriberStorage.push({ queue, inbox, hasTypes: types !== undefined });
+    this.subscriberStorage.push({ queue, inbox });
 
     // The sweeper and the API already exist, with their roles and variables. So a policy on the
     // inbox gives them access, and an item in Ops names it.

@@ -24,12 +24,14 @@ export async function readQueueContent(
     context.logFallback?.("retry rows not read", error);
     return { ...NO_RETRIES, isUnread: true } as const;
   };
-  const [oldest, retries] = await Promise.all([
+  const [measured, retries] = await Promise.all([
     isEmpty ? undefined : context.oldestMessage?.(queueUrl).catch(() => undefined),
     // Without them, the messages look like any others that are not finished.
     isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(unread),
   ]);
-  return { readAt: context.clock(), waiting, delayed, in_flight, oldest, retries };
+  const oldest = measured?.ageSeconds ? measured : undefined;
+  const noneBefore = measured?.at;
+  return { readAt: context.clock(), waiting, delayed, in_flight, oldest, noneBefore, retries };
 }
 
 /** Reads all retrying events of a queue whose state depends on them. */

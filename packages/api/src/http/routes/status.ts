@@ -11,6 +11,7 @@ import { readMetrics } from "../../health/metrics.ts";
 import { readOverview, readSubscribers } from "../../health/overview.ts";
 import { createProber } from "../../health/read/prober.ts";
 import type { Sources } from "../../health/read/sources.ts";
+import { readChecks, statusOf } from "../../missed/status.ts";
 import { readRecentRetries } from "../../retrying/recent.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
@@ -41,7 +42,14 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
     .openapi(
       route("get", "/subscribers", "viewer", "List the topic's subscribers", c.Subscribers),
       async (http) => {
-        const items = await readSubscribers(sources, context);
+        const [{ subscribers, queues }, checks] = await Promise.all([
+          readSubscribers(sources, context),
+          readChecks(context),
+        ]);
+        const items = subscribers.map(({ shown, facts }) => ({
+          ...shown,
+          check: statusOf(facts, queues, checks, context.clock()),
+        }));
         return http.json({ items, total: items.length }, 200);
       },
     )

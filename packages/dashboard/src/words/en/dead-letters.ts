@@ -156,6 +156,12 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
     means: "The subscriber threw `GiveUp`, so it is not retried automatically. The error says why.",
     action: "Fix the cause, then send it again. Discard it if it is not needed.",
   },
+  missed: {
+    title: "The subscriber missed it",
+    means:
+      "It was published, but the subscriber has no receipt for it, and it is not in its queue.",
+    action: "Send it again. Discard it if the subscriber was not meant to get it.",
+  },
   handler_removed: {
     title: "The handler was removed",
     means: "The subscriber was retrying this notification, and a deploy has removed its handler.",

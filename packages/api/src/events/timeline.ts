@@ -1,0 +1,54 @@
+// Reads all events of a period in the order of their recording.
+import { isoTime } from "@todoke/core/base/time";
+import { type Period, queryIndex, queryWholeRange, timelineOf } from "@todoke/core/inbox/indexes";
+import { allShards, type InboxRow } from "@todoke/core/inbox/row";
+import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import type { OperationsContext } from "../base/context.ts";
+import { inboxOf } from "../base/items.ts";
+
+export interface Range {
+  readonly from?: string | undefined;
+  readonly to: string;
+}
+
+/**
+ * The events of one batch share their time, so SQS's sequence number decides among them, and then
+ * the place in the message. The id is hashed, because a position must fit into a sort key.
+ */
+export const positionOf = ({ event_id, recorded_at, source }: InboxRow): string =>
+  [
+    recorded_at,
+    (source.sequence ?? "").padStart(40, "0"),
+    String(source.position ?? 0).padStart(7, "0"),
+    sha256Hex(event_id).slice(0, 16),
+  ].join(" ");
+
+export const byPosition = (a: { position: string }, b: { position: string }): number =>
+  a.position < b.position ? -1 : 1;
+
+/** The rows need the column `source`. */
+export const inRecordedOrder = (rows: Iterable<InboxRow>) =>
+  Array.from(rows, (row) => ({ row, position: positionOf(row) })).sort(byPosition);
+
+/** A page holds whole milliseconds, because the index does not know the order within one. */
+export async function readTimeline(
+  { from, to }: Range,
+  keysPerShard: number,
+  context: OperationsContext,
+) {
+  if (from !== undefined && from > to) return { ids: [], next: undefined };
+  const firsts = await queryShards({ from, to }, keysPerShard, context);
+  const [end] = firsts.flatMap(({ last }) => last?.time ?? []).toSorted();
+  const readUpToEnd = (shard: string) =>
+    queryWholeRange(inboxOf(context), timelineOf(shard, { from, to: end }));
+  const shards = end
+    ? await Promise.all(allShards().map(readUpToEnd))
+    : firsts.map(({ entries }) => entries);
+  return { ids: shards.flat().map(({ id }) => id), next: end && isoTime(Date.parse(end) + 1) };
+}
+
+/** The oldest keys of each shard of the timeline. */
+export const queryShards = (period: Period, limit: number, context: OperationsContext) =>
+  Promise.all(
+    allShards().map((shard) => queryIndex(inboxOf(context), timelineOf(shard, period), { limit })),
+  );

@@ -1,0 +1,171 @@
+// The sweeper's task: it compares sent events with each subscriber's receipts. rule.ts decides.
+import { isDeepStrictEqual } from "node:util";
+import { isoTime } from "@todoke/core/base/time";
+import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { findRows } from "@todoke/core/inbox/reads";
+import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
+import { kinds } from "@todoke/core/ops/kinds";
+import { deleteOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { within } from "../base/deadline.ts";
+import { inboxOf } from "../base/items.ts";
+import type * as c from "../contract.ts";
+import { inRecordedOrder, readTimeline } from "../events/timeline.ts";
+import type { Facts } from "../health/facts.ts";
+import { hasTime, type Run, reportMissed } from "./report.ts";
+import { checkResent } from "./resent.ts";
+import * as rule from "./rule.ts";
+import { readChecks } from "./status.ts";
+import {
+  type CheckedSubscriber,
+  readAttempted,
+  readFilterHold,
+  toCheckedSubscriber,
+} from "./subscriber.ts";
+
+/** A page has up to 4,000 events, without their notifications. Only one is in memory at a time. */
+const KEYS_PER_SHARD = 250;
+/** A check that waits for one event reads its page in each run. */
+const KEYS_WHILE_WAITING = 5;
+const COLUMNS = [
+  ...["event_id", "event_type", "status", "recorded_at", "sent_at", "parked_at"],
+  ...["source", "no_notification", "erased_at"],
+];
+const SAVE_MILLISECONDS = 2_500;
+const FILTER_REREAD_MILLISECONDS = 10 * 60_000;
+
+/** What the overview of this run has read. The queues must be read before the receipts. */
+export interface Reading {
+  readonly overview: c.Overview;
+  readonly facts: Pick<Facts, "topic" | "queues" | "sweeper">;
+}
+
+/** One subscriber in one run. */
+interface Turn {
+  readonly subscriber: CheckedSubscriber;
+  check: Check;
+  error?: unknown;
+}
+
+/**
+ * Call it after the import of the undelivered queue. Two calls at once are harmless.
+ *
+ * @throws the first error, after the other subscribers have had their turn
+ */
+export async function findMissed({ overview, facts }: Reading, run: Run): Promise<void> {
+  const { topic, queues, sweeper } = facts;
+  if (topic === undefined) return;
+  const now = run.startedAt;
+  const saved = await readChecks(run);
+  // Not when only the subscription is gone: that loses notifications, which are found once it is back.
+  for (const [id, { inbox }] of saved)
+    if (!topic.inboxes.includes(inbox)) await deleteOpsRow({ ...kinds.missedCheck, id }, run);
+
+  async function save(name: string, check: Check): Promise<void> {
+    const row = kinds.missedCheck.row(name, check.inbox);
+    if (hasChanged(saved.get(row.id), check)) await putOpsItem(opsItem(row, check, now), run);
+  }
+  const lastSweepAt = sweeper.runs.map((one) => Date.parse(one.started_at)).find((at) => at < now);
+  const turns: Turn[] = [];
+  for (const subscription of topic.subscriptions) {
+    const { name, inbox } = subscription;
+    if (inbox === undefined || !topic.inboxes.includes(inbox)) continue;
+    const before =
+      saved.get(kinds.missedCheck.row(name, inbox).id) ??
+      rule.newCheck(inbox, now, lastSweepAt ?? 0);
+    const subscriber = toCheckedSubscriber(subscription, queues);
+    if (typeof subscriber === "string") {
+      // One that has only failed so far is later checked from here.
+      await save(name, before);
+      continue;
+    }
+    const { progress } = overview.subscribers?.find((one) => one.name === name) ?? {};
+    const tracked = rule.trackHandlers(before, subscriber, now);
+    turns.push({ subscriber, check: rule.lookAtQueue(tracked, subscriber.queue, progress, now) });
+  }
+
+  for (const step of [recheckFilter, checkResent])
+    await advance(turns, run, ({ check, subscriber }) => step(check, subscriber, run));
+  const lastEventAt = Date.parse(overview.pipeline.last_event_at ?? "");
+  const isDue = ({ check }: Turn) => !isHeldByFilter(check) && rule.isDue(check, lastEventAt, now);
+  await checkEvents(turns.filter(isDue), run);
+  await Promise.all(turns.map(({ subscriber, check }) => save(subscriber.name, check)));
+  for (const { error } of turns) if (error !== undefined) throw error;
+}
+
+/** Each run looks at the queue. That alone is worth a write only if something waits for it. */
+function hasChanged(before: Check | undefined, after: Check): boolean {
+  const isWaiting = after.hold === "queue" || after.resend !== undefined;
+  const stored = (one = {}) =>
+    toItem(isWaiting ? one : { ...one, look: undefined, clear_to: undefined }, "Ops");
+  return !isDeepStrictEqual(stored(before), stored(after));
+}
+
+/** Gives each turn its next state. One inbox that fails must not stop the other subscribers. */
+async function advance(turns: readonly Turn[], run: Run, step: (turn: Turn) => Promise<Check>) {
+  const steps = turns.map(async (turn) => {
+    try {
+      turn.check = await within(run.timeLeft() - SAVE_MILLISECONDS, "AWS", step(turn));
+    } catch (error) {
+      turn.error = error;
+      if (!isHeldByFilter(turn.check)) turn.check = { ...turn.check, hold: "failed" };
+    }
+  });
+  await Promise.all(steps);
+}
+
+const isHeldByFilter = ({ hold }: Check): boolean =>
+  hold === "own_filter" || hold === "filter_denied";
+
+/** A filter that is soon removed may have been a mistake. It has the time limit of a returning handler. */
+async function recheckFilter(
+  check: Check,
+  subscriber: CheckedSubscriber,
+  run: Run,
+): Promise<Check> {
+  const now = run.startedAt;
+  const isDue = now - (check.filter_read_at ?? 0) >= FILTER_REREAD_MILLISECONDS;
+  if (!isHeldByFilter(check) || !isDue) return check;
+  const hold = await readFilterHold(subscriber, run);
+  if (hold === undefined && now - check.checked_to > rule.RETURN)
+    return rule.newCheck(check.inbox, now);
+  return { ...check, hold, filter_read_at: now };
+}
+
+/** Subscribers that have come equally far share their pages. One that is far behind goes last. */
+async function checkEvents(turns: readonly Turn[], run: Run): Promise<void> {
+  const to = run.startedAt - rule.SETTLE;
+  let open = turns;
+  while (open.length > 0 && hasTime(run)) {
+    const from = Math.max(...open.map(({ check }) => check.checked_to));
+    const group = open.filter(({ check }) => check.checked_to === from);
+    const keys = group.every(({ check }) => check.hold) ? KEYS_WHILE_WAITING : KEYS_PER_SHARD;
+    const page = readPage(from, to, keys, run);
+    await advance(group, run, async (turn) => checkPage(await page, turn, run));
+    const ended = group.filter(({ check }) => check.hold || check.checked_to > to);
+    open = open.filter((turn) => !ended.includes(turn));
+  }
+  for (const turn of open) turn.check = { ...turn.check, hold: "behind" };
+}
+
+interface Page {
+  readonly events: readonly rule.CheckedEvent[];
+  readonly next: number;
+}
+
+async function readPage(from: number, to: number, keysPerShard: number, run: Run): Promise<Page> {
+  const range = { from: isoTime(from), to: isoTime(to) };
+  const { ids, next } = await readTimeline(range, keysPerShard, run);
+  const rows = await findRows(inboxOf(run), ids, { columns: COLUMNS, isConsistent: false });
+  const events = inRecordedOrder(rows.values()).flatMap(({ row }) => rule.toCheckedEvent(row));
+  return { events, next: next ? Date.parse(next) : to + 1 };
+}
+
+async function checkPage({ events, next }: Page, turn: Turn, run: Run): Promise<Check> {
+  const { subscriber, check: before } = turn;
+  const needed = events.filter(({ eventType }) => rule.needsReceipts(before, eventType));
+  const attempted = await readAttempted(needed, subscriber, run, { isConsistent: false });
+  const hasFilter = subscriber.types !== undefined;
+  const { check, unhandled } = rule.judgeEvents(before, events, attempted, hasFilter);
+  const stop = await reportMissed(unhandled, check, subscriber, run);
+  return { ...check, checked_to: next, hold: undefined, ...stop };
+}

@@ -1,0 +1,69 @@
+// Send again closes a row as soon as the queue has its message. If that is lost too, the row reopens.
+import { inBatches } from "@todoke/core/base/batches";
+import { limits } from "@todoke/core/base/limits";
+import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { reopenRows } from "@todoke/core/dead-letters/store";
+import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
+import { queryRows } from "../dead-letters/query.ts";
+import { wasSentAgain } from "../dead-letters/receipts.ts";
+import { isImported } from "../dead-letters/unread.ts";
+import { hasTime, type Run, STEP } from "./report.ts";
+import { isMissedAgain, waitOf } from "./rule.ts";
+import { type CheckedSubscriber, readAttempted, readRowsOf } from "./subscriber.ts";
+
+const ROWS_PER_PAGE = 100;
+/** A job notes its time before it sends, and closes the rows in the same invocation. */
+const CLOSING_MILLISECONDS = limits.sweeperTimeoutSeconds * 1_000;
+
+const MISSED_AGAIN = {
+  reason: "missed",
+  detail: "It was sent again, and the subscriber has still not handled it",
+  facts: { case: "missed_again" },
+} as const;
+
+/** It makes no call unless an operator has sent something again, and that has left the queue. */
+export async function checkResent(
+  check: Check,
+  subscriber: CheckedSubscriber,
+  run: Run,
+): Promise<Check> {
+  const latest = (subscriber.queue.resentAt ?? 0) + CLOSING_MILLISECONDS;
+  // `to` stays, so that resends which never end cannot put this off.
+  let { to, cursor } = check.resend ?? { to: latest };
+  if (to <= check.resent_to) return check;
+  if (waitOf(check, { sentAt: to }) || !(await isImported("undelivered", run.startedAt, run)))
+    return { ...check, resend: { to, cursor } };
+
+  const isInRound = (row: DeadLetterRow) => {
+    const at = Date.parse(row.closed_at ?? "");
+    return wasSentAgain(row) && at > check.resent_to && at <= to;
+  };
+  const filter = { kind: "undelivered", status: "resolved", subscriber: subscriber.name } as const;
+  while (hasTime(run)) {
+    const page = await queryRows(filter, { limit: ROWS_PER_PAGE, cursor }, run);
+    for (const rows of inBatches(page.rows.filter(isInRound), STEP))
+      await reopenMissed(rows, subscriber, run);
+    cursor = page.next_cursor;
+    if (cursor === undefined)
+      return checkResent({ ...check, resent_to: to, resend: undefined }, subscriber, run);
+  }
+  return { ...check, resend: { to, cursor } };
+}
+
+async function reopenMissed(
+  rows: readonly DeadLetterRow[],
+  subscriber: CheckedSubscriber,
+  run: Run,
+): Promise<void> {
+  const events = rows.flatMap((row) => {
+    const { event_id: eventId, event_type: eventType, event_id_guessed } = row;
+    return eventId && eventType && !event_id_guessed ? { row, eventId, eventType } : [];
+  });
+  const attempted = await readAttempted(events, subscriber, run);
+  const missed = events.map(async (event) => {
+    const item = attempted.get(event);
+    const all = item?.doneAt === undefined ? await readRowsOf(event, subscriber, run) : [];
+    return isMissedAgain(event.row, item, all) ? event.row : [];
+  });
+  await reopenRows((await Promise.all(missed)).flat(), MISSED_AGAIN, run.timeLeft, run);
+}

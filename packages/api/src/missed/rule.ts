@@ -1,0 +1,252 @@
+// When a subscriber has missed a notification. All of these must hold:
+//
+// 1. The event is sent, has a notification, and is not erased.
+// 2. The subscriber was meant to get it.
+// 3. It cannot still be in the subscriber's queue.
+// 4. It has no receipt, and no undelivered row.
+//
+// Nothing here makes a call, reads a clock or changes an argument. Times are epoch milliseconds.
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
+import type { InboxRow } from "@todoke/core/inbox/row";
+import type { MissedCheckColumns as Check, CheckedType } from "@todoke/core/ops/columns";
+import type { EventName } from "@todoke/core/subscriber/key";
+import type * as c from "../contract.ts";
+import type { QueueFacts } from "../health/facts.ts";
+import { obstacleOf } from "../jobs/replay-selection.ts";
+
+const MINUTE = 60_000;
+export const SETTLE = limits.missedAfterSeconds * 1_000;
+const LATE = limits.lateHandlerSeconds * 1_000;
+export const RETURN = daysToSeconds(limits.returningHandlerDays) * 1_000;
+/** After a deploy, Lambda can run the old code for this long. */
+const OLD_CODE = MINUTE;
+/** The same for SNS and the old filter. */
+const OLD_FILTER = 15 * MINUTE;
+/** SQS's counts can be a minute late. */
+const SECOND_LOOK = 90_000;
+/** Without new events, the inbox is still read this often. A crash can lose the counters that show them. */
+export const IDLE_READ = 30 * MINUTE;
+
+/** @param lastSweepAt the subscriber may have got notifications since then */
+export const newCheck = (inbox: string, now: number, lastSweepAt = now): Check => ({
+  inbox,
+  started_at: now,
+  checked_to: Math.max(lastSweepAt, now - RETURN),
+  types: [],
+  resent_to: now,
+});
+
+/** Whether this run must read events. */
+export function isDue({ checked_to, hold }: Check, lastEventAt: number, now: number): boolean {
+  const unchecked = now - SETTLE - checked_to;
+  const mayHaveEvents = hold !== undefined || checked_to <= lastEventAt + MINUTE;
+  return unchecked >= (mayHaveEvents ? 0 : IDLE_READ);
+}
+
+// 1. Which events count
+
+export interface CheckedEvent extends EventName {
+  readonly recordedAt: number;
+  /** Undefined while it is pending. */
+  readonly sentAt: number | undefined;
+}
+
+/** A stopped event is left out. It has its own alarm, and could hold the check for ever. */
+export function toCheckedEvent(row: InboxRow): CheckedEvent | [] {
+  const obstacle = obstacleOf(row);
+  if (obstacle && (obstacle !== "pending" || row.parked_at !== undefined)) return [];
+  const recordedAt = Date.parse(row.recorded_at ?? "");
+  const sentAt = obstacle ? undefined : Date.parse(row.sent_at ?? "") || recordedAt;
+  return { eventId: row.event_id, eventType: row.event_type ?? "", recordedAt, sentAt };
+}
+
+// 2. What the subscriber was meant to get
+
+export interface Wanted {
+  /** The types in its `on`, as of its last batch. Null if one function handles all types. */
+  readonly handlers: readonly string[] | null;
+  readonly reportedAt: number;
+  /** Its filter, which is current. An idle subscriber still reports a handler that was removed. */
+  readonly types: readonly string[] | undefined;
+}
+
+/** A claim, or with `doneAt` a receipt. */
+export interface Attempted {
+  readonly doneAt: number | undefined;
+}
+
+/** Why the rule only guesses that a notification was wanted. */
+export type Guess = "handler_late" | "handler_back";
+
+export interface Unhandled extends CheckedEvent {
+  readonly guess: Guess | undefined;
+}
+
+const typeOf = ({ types, all_since: since }: Check, type: string): CheckedType =>
+  types.find((one) => one.type === type) ??
+  (since === undefined ? { type } : { type, since, is_wanted: true });
+
+/** A type that had events in the check's first hour is not new. */
+const isLate = ({ started_at }: Check, { first_at = 0, since = Infinity }: CheckedType): boolean =>
+  first_at > started_at + LATE && since - first_at <= LATE;
+
+/** Notes which handlers have come and gone. The check goes back for one that is late, or has returned. */
+export function trackHandlers(check: Check, wanted: Wanted, now: number): Check {
+  const { handlers, reportedAt, types } = wanted;
+  const listed = handlers ?? types;
+  let { checked_to } = check;
+  function track(type: string): CheckedType {
+    let one = typeOf(check, type);
+    const hasHandler = listed?.includes(type) ?? true;
+    if (hasHandler && one.since === undefined) {
+      one = { ...one, since: handlers ? Math.max(reportedAt, check.started_at) : now };
+      if (isLate(check, one)) one = { ...one, skipped_from: one.first_at };
+    }
+    if (!hasHandler || types?.includes(type) === false)
+      return one.is_wanted ? { ...one, is_wanted: false } : one;
+    const { skipped_from, ...rest } = one;
+    if (skipped_from === undefined && one.is_wanted !== false) return { ...one, is_wanted: true };
+    if (now - (skipped_from ?? now) > RETURN)
+      return { type, first_at: skipped_from, since: now, is_wanted: true };
+    checked_to = Math.min(checked_to, skipped_from ?? checked_to);
+    return { ...rest, is_wanted: true, back_at: now };
+  }
+  const tracked = [...new Set([...check.types.map(({ type }) => type), ...(listed ?? [])])].map(
+    track,
+  );
+  const all_since = listed ? undefined : (check.all_since ?? now);
+  return { ...check, checked_to, types: tracked, all_since };
+}
+
+/** Whether the subscriber's inbox must be read for events of this type. */
+export function needsReceipts(check: Check, type: string): boolean {
+  const { since, skipped_from } = typeOf(check, type);
+  return since !== undefined && skipped_from === undefined;
+}
+
+/**
+ * @param events in the order of recording
+ * @returns those that the subscriber was meant to get and has not handled, and what they show of each type
+ */
+export function judgeEvents(
+  check: Check,
+  events: readonly CheckedEvent[],
+  attempted: ReadonlyMap<EventName, Attempted>,
+  hasFilter: boolean,
+): { readonly check: Check; readonly unhandled: Unhandled[] } {
+  const types = new Map(check.types.map((one) => [one.type, one]));
+  const unhandled: Unhandled[] = [];
+  for (const event of events) {
+    const { eventType: type, recordedAt: at } = event;
+    const item = attempted.get(event);
+    let one = types.get(type) ?? typeOf(check, type);
+    const { since = Infinity } = one;
+    if (item?.doneAt !== undefined) {
+      // The handler ran before a sweep saw it. A much older receipt is from before its last removal.
+      if (item.doneAt < since && since - item.doneAt < RETURN) one = { ...one, since: item.doneAt };
+    } else {
+      if (!item && at < since) one = { ...one, first_at: one.first_at ?? at };
+      // Only a handler makes a claim, so that needs no guess.
+      const isMeant = item !== undefined || at >= meantFrom(check, one, hasFilter);
+      if (isMeant && one.is_wanted)
+        unhandled.push({ ...event, guess: item ? undefined : guessOf(check, one, at) });
+      else if (isMeant) one = { ...one, skipped_from: one.skipped_from ?? at };
+    }
+    types.set(type, one);
+  }
+  return { check: { ...check, types: [...types.values()] }, unhandled };
+}
+
+function meantFrom(check: Check, one: CheckedType, hasFilter: boolean): number {
+  const { first_at, since = Infinity, is_wanted, back_at } = one;
+  if (first_at === undefined) return since;
+  if (isLate(check, one)) return first_at;
+  // A new handler for an old type begins when its deploy has taken effect everywhere.
+  const wasRolledBack = is_wanted === false || back_at !== undefined;
+  return since + (hasFilter && !wasRolledBack ? OLD_FILTER : OLD_CODE);
+}
+
+function guessOf(check: Check, one: CheckedType, at: number): Guess | undefined {
+  const { since = 0, back_at = 0 } = one;
+  if (isLate(check, one) && at < since + OLD_CODE) return "handler_late";
+  return at < back_at + OLD_CODE ? "handler_back" : undefined;
+}
+
+// 3. What has left the queue
+
+/**
+ * Sets `clear_to`, on which two looks at the queue must agree. One look can miss a message: SQS's counts
+ * are approximate, and one that failed during an outage has no retry row until its next attempt.
+ */
+export function lookAtQueue(
+  check: Check,
+  queue: QueueFacts,
+  progress: c.Progress | undefined,
+  now: number,
+): Check {
+  const oldest = oldestIn(queue, progress, now);
+  if (oldest === undefined) return { ...check, look: undefined, clear_to: undefined };
+  const to = oldest - SETTLE;
+  const { look, clear_to = 0 } = check;
+  if (look && now < look.due_at)
+    return {
+      ...check,
+      look: { ...look, to: Math.min(look.to, to) },
+      clear_to: Math.min(clear_to, to),
+    };
+  const due_at = now + SECOND_LOOK + (isEmpty(queue) ? 0 : queue.visibilitySeconds * 1_000);
+  return { ...check, look: { to, due_at }, clear_to: Math.min(look?.to ?? 0, to) };
+}
+
+const isEmpty = ({ content }: QueueFacts): boolean =>
+  content?.waiting === 0 && content.in_flight === 0;
+
+/** @returns when the oldest message was sent at the earliest, or undefined if that is unknown */
+function oldestIn(queue: QueueFacts, progress: c.Progress | undefined, now: number) {
+  if (isEmpty(queue)) return now;
+  const { retries, noneBefore } = queue.content ?? {};
+  if (noneBefore === undefined || !retries || retries.isCapped || retries.isUnread)
+    return undefined;
+  // CloudWatch leaves a message out of the age from its third receive. Its retry row shows it, but
+  // expires if the next attempt is late, as in a stall or a backlog.
+  if (!progress?.caught_up || ["stalled", "unknown"].includes(progress.state)) return undefined;
+  return retries.rows.reduce(
+    (oldest, { first_at, sent_at = first_at }) => Math.min(oldest, Date.parse(sent_at)),
+    Math.min(now, noneBefore),
+  );
+}
+
+/** @returns undefined if a notification without a receipt can no longer get one */
+export function waitOf({ clear_to = 0 }: Check, { sentAt }: Pick<CheckedEvent, "sentAt">) {
+  if (sentAt === undefined) return "pending";
+  return sentAt > clear_to ? "queue" : undefined;
+}
+
+// 4. What an operator already knows
+
+/** A closed row counts too, because an operator has decided about it. */
+export const isRowOf = (
+  row: DeadLetterRow,
+  subscriber: string,
+  { eventType }: EventName,
+): boolean =>
+  row.kind === "undelivered" &&
+  row.subscriber === subscriber &&
+  (row.event_type ?? eventType) === eventType;
+
+/**
+ * For a row that was sent again, once that message has left the queue.
+ *
+ * @param all the subscriber's rows of this event. A message that fails again gets a new one.
+ */
+export function isMissedAgain(
+  { reason, closed_at = "" }: DeadLetterRow,
+  item: Attempted | undefined,
+  all: readonly DeadLetterRow[],
+): boolean {
+  // A function that cannot start also fails for the types that it does not want.
+  const isMeant = reason === "missed" || item !== undefined;
+  const hasLaterRow = all.some((one) => one.closed_at === undefined || one.closed_at > closed_at);
+  return isMeant && item?.doneAt === undefined && !hasLaterRow;
+}

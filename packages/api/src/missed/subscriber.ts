@@ -1,0 +1,100 @@
+// Which subscribers can be checked, and what the check reads about one.
+import { GetSubscriptionAttributesCommand } from "@aws-sdk/client-sns";
+import { findItems } from "@todoke/core/inbox/reads";
+import { isFilterOf } from "@todoke/core/subscriber/filter";
+import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import type { OperationsContext } from "../base/context.ts";
+import { isFilterDenial } from "../base/filters.ts";
+import { inboxOf } from "../base/items.ts";
+import { listSubscriptions } from "../base/subscriptions.ts";
+import { queryByEvent } from "../dead-letters/query.ts";
+import type { QueueFacts, SubscriptionFacts } from "../health/facts.ts";
+import { type Attempted, isRowOf, type Wanted } from "./rule.ts";
+
+export interface CheckedSubscriber extends Wanted {
+  /** As given to `subscribe`. */
+  readonly name: string;
+  readonly inbox: string;
+  /** The name with which its receipts begin. */
+  readonly receiptName: string;
+  readonly queue: QueueFacts;
+}
+
+/** @returns the subscriber, or why it cannot be checked */
+export function toCheckedSubscriber(
+  { name, queueArn, inbox, types }: SubscriptionFacts,
+  queues: readonly QueueFacts[],
+): CheckedSubscriber | "external" | "not_run" | "several_names" | "other_inbox" {
+  const queue = queues.find((one) => queueArn && one.subscriber?.queueArn === queueArn);
+  if (queue === undefined || inbox === undefined) return "external";
+  const { report = {} } = queue;
+  const { handlers, handlers_at: reportedAt } = report;
+  if (handlers === undefined || reportedAt === undefined || !hasAllNames(report)) return "not_run";
+  const names = storedNames(report);
+  // It would be unknown under which name an event must have its receipt.
+  if (new Set(names.map((one) => one.name)).size > 1) return "several_names";
+  const receiptName = names.find((one) => one.inbox === inbox)?.name;
+  if (receiptName === undefined) return "other_inbox";
+  return { name, inbox, receiptName, queue, handlers, reportedAt, types };
+}
+
+const COLUMNS = ["event_id", "event_type", "done_at"];
+
+/** Reads one item for each event, and a second only if another type has taken the first key. */
+export async function readAttempted(
+  events: readonly EventName[],
+  { inbox, receiptName }: CheckedSubscriber,
+  context: OperationsContext,
+  { isConsistent = true } = {},
+): Promise<ReadonlyMap<EventName, Attempted>> {
+  const attempted = new Map<EventName, Attempted>();
+  let open = events;
+  for (const index of [0, 1]) {
+    const byKey = new Map(open.map((one) => [one, subscriberKeys(receiptName, one)[index] ?? ""]));
+    const options = { columns: COLUMNS, isConsistent };
+    const items = await findItems(inboxOf(context, inbox), [...byKey.values()], options);
+    const displaced: EventName[] = [];
+    for (const [event, key] of byKey) {
+      const item = items.get(key);
+      if (item && !isOfType(item, event.eventType)) displaced.push(event);
+      else if (item) attempted.set(event, { doneAt: item.done_at && Number(item.done_at.N) });
+    }
+    open = displaced;
+  }
+  return attempted;
+}
+
+/** One event can have a row for each subscriber, and another after each failed resend. */
+const ROWS_PER_EVENT = 500;
+
+/** Its undelivered notifications of one event, open or closed. */
+export async function readRowsOf(
+  event: EventName,
+  { name }: CheckedSubscriber,
+  context: OperationsContext,
+) {
+  const rows = await queryByEvent(event.eventId, ROWS_PER_EVENT, context);
+  return rows.filter((row) => isRowOf(row, name, event));
+}
+
+/**
+ * An app can give a subscription any filter, and what that drops is dropped on purpose.
+ *
+ * @returns undefined if it has only the filter of its `types`, or none
+ */
+export async function readFilterHold({ name }: CheckedSubscriber, context: OperationsContext) {
+  const subscription = (await listSubscriptions(context)).find((one) => one.name === name);
+  if (subscription === undefined) throw new Error(`The subscription of ${name} is gone`);
+  const { subscriptionArn: SubscriptionArn, typesTag } = subscription;
+  try {
+    const command = new GetSubscriptionAttributesCommand({ SubscriptionArn });
+    const { Attributes = {} } = await context.sns.send(command);
+    // A filter that was removed reads as `{}`.
+    const isEmpty = /^[{}\s]*$/.test(Attributes.FilterPolicy ?? "");
+    return isEmpty || (typesTag && isFilterOf(Attributes, typesTag)) ? undefined : "own_filter";
+  } catch (error) {
+    if (isFilterDenial(error)) return "filter_denied";
+    throw error;
+  }
+}
