@@ -387,9 +387,8 @@ describe("docs/permissions.md", () => {
     ["InvoicesSweeperHandler", ["both", "sweeper"]],
     ["InvoicesApi", ["both", "api"]],
   ])("has exactly what the deploy grants to %s", (name, tables) => {
-    // The page describes keys in words. No subscriber here has `types`, and Shop also links Refunds.
-    const isCompared = (line: string) =>
-      !/^kms:|^sns:GetSubscriptionAttributes|RefundsQueue/.test(line);
+    // The page describes keys in words. Shop also links Refunds.
+    const isCompared = (line: string) => !/^kms:|RefundsQueue/.test(line);
     expect(new Set(granted(name).filter(isCompared))).toEqual(
       new Set(documented(tables).filter(isCompared)),
     );

@@ -23,9 +23,7 @@ test("types are added and changed without replacing the subscription, and SNS dr
   await stage.deploy();
   const { created } = subscription();
   const everything = JSON.stringify(stage.resources.map(({ inputs }) => inputs));
-  expect(everything).not.toMatch(
-    /filterPolicy|todoke:types|TODOKE_TYPES|GetSubscriptionAttributes/,
-  );
+  expect(everything).not.toMatch(/filterPolicy|todoke:types|TODOKE_TYPES/);
 
   setTypes(["返金.𠮷"]);
   await stage.deploy();

@@ -176,7 +176,7 @@ const subscribers = {
   /** For example `Resource.Inbox` without `.name`. */
   subscriber_without_inbox: () =>
     "The option inbox is not a table's name, so each notification fails. Pass Resource.YourInbox.name",
-  /** Logged when the function starts. See [Add a type](subscribers.md#add-a-type-without-a-gap). */
+  /** Logged when the function starts. See [Add a type](changing-events.md#add-a-type). */
   handler_not_in_types: () =>
     "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",
   /** Only 0.6 and later store the names. See [Name a subscriber](subscribers.md#names). */

@@ -291,7 +291,7 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    * The event types that it gets, from 1 to 150. They become the subscription's filter policy, so
    * SNS drops all others before they reach its queue.
    *
-   * SNS can take 15 minutes to apply a change. Add a type that long before the subscriber needs it.
+   * SNS can take 15 minutes to apply a change. Until then, it may drop a type that you have added.
    * By default, SNS allows 200 filters on a topic.
    *
    * @default All types.
