@@ -110,6 +110,7 @@ export const parts = {
       "postgres/test/drivers.test.ts",
       "postgres/test/large.test.ts",
       "postgres/test/mark-applied.test.ts",
+      "postgres/test/missed.test.ts",
       "postgres/test/model/merging.test.ts",
       "postgres/test/notifications.test.ts",
       "postgres/test/overview.test.ts",
