@@ -300,3 +300,23 @@ test("a type that a subscriber wants under another name is an alert, until it is
     expect.stringMatching(/is over: Mail misses member.created events.*press Send again/s),
   ]);
 });
+
+test("a subscriber that one local run leaves out has missed nothing", async () => {
+  const app = await start({ events: 'event("paid")', Mail: 'on: { paid: counts("Mail") }' });
+  await app.sweep(1);
+  await app.send("paid", "before");
+  await expect.poll(app.rows, PATIENCE).toEqual({ "Mail before": 1 });
+  const checks = async () => (await app.ask("/subscribers")).items;
+  await expect.poll(checks, PATIENCE).toMatchObject([{ check: { state: "starting" } }]);
+
+  // As with `--once --no-subscribers`, this run ends before a sweep.
+  await app.restart({});
+  await app.send("paid", "left-out");
+  const sent = async () => (await app.ask("/events?state=sent")).items;
+  await expect.poll(sent, PATIENCE).toHaveLength(2);
+
+  await app.restart({ Mail: {} });
+  await app.sweep(2, 1_260);
+  expect(await app.undelivered()).toEqual([]);
+  expect(await checks()).toMatchObject([{ check: { state: "checked" } }]);
+});

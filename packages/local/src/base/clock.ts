@@ -9,8 +9,12 @@ export type MovedClock = ReturnType<typeof createMovedClock>;
  */
 export function createMovedClock(file: string) {
   let aheadMilliseconds = existsSync(file) ? Number(readFileSync(file, "utf8")) : 0;
-  /** Those of this run, oldest first. `at` is the machine's time. */
-  const moves: { at: number; aheadBefore: number }[] = [];
+  // A message can wait through a move and a restart.
+  const movesFile = `${file}-moves.json`;
+  /** Oldest first. `at` is the machine's time. */
+  const moves: { at: number; aheadBefore: number }[] = existsSync(movesFile)
+    ? JSON.parse(readFileSync(movesFile, "utf8") || "[]")
+    : [];
   return {
     /** Epoch milliseconds. */
     now: () => Date.now() + aheadMilliseconds,
@@ -23,13 +27,14 @@ export function createMovedClock(file: string) {
     advance(milliseconds: number) {
       moves.push({ at: Date.now(), aheadBefore: aheadMilliseconds });
       aheadMilliseconds += milliseconds;
+      writeFileSync(movesFile, JSON.stringify(moves));
       writeFileSync(file, String(aheadMilliseconds));
     },
     /** Returns to this machine's time. */
     reset() {
       aheadMilliseconds = 0;
       moves.length = 0;
-      rmSync(file, { force: true });
+      for (const one of [file, movesFile]) rmSync(one, { force: true });
     },
   };
 }

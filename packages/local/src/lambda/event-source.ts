@@ -62,8 +62,8 @@ export interface EventSourceOptions extends BatchHooks {
     /** The function does not get these messages. They stay in the queue. */
     readonly onStopped: (records: readonly LambdaRecord[], chain: Chain) => void;
   };
-  /** How far the functions' clock is ahead of SQS's. It is added to `SentTimestamp`. */
-  readonly aheadMilliseconds?: () => number;
+  /** Turns a `SentTimestamp` of SQS's clock into one of the functions' clock. */
+  readonly toFunctionTime?: (sentAt: number) => number;
   /** Receives nothing until `resume`. @default false */
   readonly startPaused?: boolean;
   /** Its size limits the number of concurrent batches. */
@@ -110,9 +110,9 @@ export function startEventSource(options: EventSourceOptions) {
       MessageAttributeNames: ["All"],
     });
     const { Messages = [] } = await sqs.send(command);
-    const ahead = options.aheadMilliseconds?.() ?? 0;
     return Messages.map((message) => {
-      const SentTimestamp = String(Number(message.Attributes?.SentTimestamp) + ahead);
+      const sentAt = Number(message.Attributes?.SentTimestamp);
+      const SentTimestamp = String(options.toFunctionTime?.(sentAt) ?? sentAt);
       return toRecord(
         { ...message, Attributes: { ...message.Attributes, SentTimestamp } },
         queueArn,

@@ -30,6 +30,7 @@ import { ownVariables } from "../lambda/own-variables.ts";
 import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../lambda/retries.ts";
 import { startSweeper } from "../lambda/sweeper.ts";
 import { watchHandlers } from "./handlers.ts";
+import { restartMissedChecks } from "./missed-checks.ts";
 import type { Notifications } from "./notifications.ts";
 import { watchStoppedChains } from "./stopped-chains.ts";
 
@@ -80,6 +81,9 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
   const { component, aws, names, functionNames } = parts;
   const { settings, state, clock, log, own } = shared;
   const { clients, messaging } = aws;
+  // `--fresh` keeps the tables of an external DynamoDB.
+  if (state.hasRun || aws.dynamodb.kind === "external")
+    await restartMissedChecks(aws, names, clock.now);
   await registerSubscriberInboxes(parts);
   const Tags = { [HIDDEN_TAG]: "true" };
   await clients.sqs.send(new TagQueueCommand({ QueueUrl: messaging.notifications.url, Tags }));
@@ -200,7 +204,10 @@ async function startFunctions(
             stoppedChains.stop(messages, retries.maxAttempts, name, chain);
           },
         },
-        aheadMilliseconds: () => clock.aheadMilliseconds,
+        // A move of the clock must not count as latency. But in a subscriber's standard queue, only this
+        // time shows the age of a retrying notification. If it moved too, that would look missed.
+        toFunctionTime: (sentAt) =>
+          isConsumer || component.fifo ? sentAt + clock.aheadMilliseconds : clock.timeOf(sentAt),
         startPaused: isConsumer && lambdaApi.isPaused,
         pool,
         onProblem,

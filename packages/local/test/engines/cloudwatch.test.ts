@@ -44,6 +44,13 @@ test("a move of the clock makes a message older, and does not change when it was
   expect(Math.floor((oldest()?.ageSeconds ?? 0) / 3_600)).toBe(2);
 });
 
+test("the next run knows what the clock showed before a move", async () => {
+  const file = join(await testDirectory(), "clock");
+  const earlier = Date.now() - 1;
+  createMovedClock(file).advance(HOUR);
+  expect(createMovedClock(file).timeOf(earlier)).toBe(earlier);
+});
+
 test.each([
   { fifo: false, hasAge: [true, true, false, false] },
   { fifo: true, hasAge: [true, true, true, true] },

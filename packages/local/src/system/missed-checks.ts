@@ -1,0 +1,36 @@
+// A subscriber that a run leaves out gets none of its notifications. That is meant, so the sweeper
+// must not report them as missed in a later run.
+import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
+import { NAME_TAG } from "@todoke/api/base/subscriptions";
+import { newCheck } from "@todoke/api/missed/rule";
+import type { Clock } from "@todoke/core/base/time";
+import { kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsItem, opsTableOf, putOpsItem } from "@todoke/core/ops/store";
+import { type LocalNames, subscriberQueueName } from "../base/names.ts";
+import type { LocalAws } from "../engines/aws.ts";
+import { inboxOf } from "../lambda/environment.ts";
+
+/**
+ * Starts a new check for each subscriber that the last run did not have. Deleting the old one is not
+ * enough: the sweeper would look back to its previous run, and `--once` can end without one.
+ *
+ * Call it before this run's inboxes are registered.
+ */
+export async function restartMissedChecks(
+  { clients, messaging }: LocalAws,
+  { tables }: LocalNames,
+  clock: Clock,
+): Promise<void> {
+  const table = opsTableOf(clients.dynamodb, tables.Ops);
+  for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
+    const inbox = inboxOf(name);
+    const wasRunning = (await getOpsRow(kinds.subscriberInbox.row(inbox), table)) !== undefined;
+    // After a change of `--fifo`, notifications can wait in a queue that the sweeper does not see.
+    const otherQueue = { name: subscriberQueueName(name, !queue.name.endsWith(".fifo")) };
+    if (wasRunning && messaging.oldestIn(otherQueue) === undefined) continue;
+    const { Tags } = await clients.sqs.send(new ListQueueTagsCommand({ QueueUrl: queue.url }));
+    const row = kinds.missedCheck.row(Tags?.[NAME_TAG] ?? name, inbox);
+    const now = clock();
+    await putOpsItem(opsItem(row, newCheck(inbox, now), now), table);
+  }
+}
