@@ -8,13 +8,14 @@ const usage = `Compares the time, calls and memory that Todoke and its alternati
 "recovery" measures how long events wait after a short outage, once, with the pauses of AWS.
 "growth" shows how CPU time and calls grow with ten times the events.
 "busy-row" measures ten events on one row, with and without mergeable(), and models conflicts between consumers.
+"missed" models the check for missed notifications: its cost, and whether it keeps up. A round is one run.
 "single" measures only single events: in a running process, and at a cold start.
 
   npm run bench
 
   --only NAME     run one benchmark: ${Object.keys(choices).join(", ")}
   --rounds N      rounds, in which the contestants take turns; also the seeds of the model (default 3)
-  --batches N     batches per round; a quarter as many cold starts; "growth" starts with ten times as many events, and the model has 50 times as many (default 20)
+  --batches N     batches per round; a quarter as many cold starts; "growth" starts with ten times as many events, and the model has 50 times as many; "missed" starts three times as many minutes behind (default 20)
   --latency MS    delay added to every call (default 4)
   --json          print the result as JSON on the last line
   --help          print this text
@@ -33,7 +34,7 @@ await enter(async (args) => {
   const batches = whole("--batches", flags.batches);
   const latencyMilliseconds = whole("--latency", flags.latency);
   return intoFolder(undefined, async (folder) => {
-    if (!["costs", "recovery", "send", "growth"].includes(only ?? "")) {
+    if (!["costs", "recovery", "send", "growth", "missed"].includes(only ?? "")) {
       process.stdout.write(
         `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
           "The two writes of Todoke's dashboard counters are counted only in the tables of costs.\n",

@@ -1,6 +1,7 @@
 import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { beforeAll, expect, test } from "vitest";
 import type { Benchmark, ResultTable } from "../src/bench/measure.ts";
+import { modelMissed } from "../src/bench/missed/model.ts";
 import { benchmarks, runParts } from "../src/bench/parts.ts";
 import { recovery } from "../src/bench/recovery.ts";
 
@@ -11,8 +12,9 @@ beforeAll(async () => {
   const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: directory.path };
   // The pattern by hand would take more than three minutes to recover.
   const quickRecovery: Benchmark = (own) => recovery(own, ["todoke"]);
+  const quickMissed: Benchmark = (own) => modelMissed(own, 10);
   const { costs, ...others } = benchmarks;
-  const parts = Object.entries({ ...others, recovery: quickRecovery });
+  const parts = Object.entries({ ...others, recovery: quickRecovery, missed: quickMissed });
   tables = await Array.fromAsync(runParts(parts, settings)).finally(directory.remove);
 });
 
@@ -57,6 +59,16 @@ test("send with tx needs one more SQL round trip, and no more AWS calls", () => 
   const { writes, seconds } = figuresOf(/finds commits/)[0] ?? {};
   expect(writes).toBeGreaterThan(0);
   expect(writes).toBeLessThanOrEqual(1 + Number(seconds) / 10);
+});
+
+test("the check for missed notifications reads half a unit for each event and each receipt", () => {
+  // The rest is for the timeline and for the check's own rows.
+  expect(figuresOf(/^the check for/).map(({ readUnits }) => readUnits)).toEqual([2.03, 1.03, 1.15]);
+  expect(figuresOf(/an idle minute/)).toMatchObject([{ usual: 1, most: 20, mean: 1.63 }]);
+  expect(figuresOf(/^a run of the check/)).toMatchObject([
+    { events: 601, behindMinutes: 0 },
+    { events: 2_401, behindMinutes: 0 },
+  ]);
 });
 
 test("the other parts have figures", () => {

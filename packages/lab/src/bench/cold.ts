@@ -16,7 +16,7 @@ import {
 } from "./measure.ts";
 
 /** What `usage-probe.mjs` answers. */
-const Usage = z.object({ cpuMilliseconds: z.number(), peakMemoryMegabytes: z.number() });
+export const Usage = z.object({ cpuMilliseconds: z.number(), peakMemoryMegabytes: z.number() });
 
 /** One cold start. Times count from the start of the process. */
 interface Sample extends z.infer<typeof Usage> {

@@ -7,6 +7,7 @@ import { costs } from "./costs.ts";
 import { growth } from "./growth.ts";
 import { longListCosts } from "./long-list.ts";
 import type { Benchmark, BenchSettings, ResultTable } from "./measure.ts";
+import { modelMissed } from "./missed/model.ts";
 import { postgresBatches } from "./postgres.ts";
 import { recovery } from "./recovery.ts";
 import { sendWithTx } from "./send.ts";
@@ -25,6 +26,7 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
   send: sendWithTx,
   recovery,
   growth,
+  missed: modelMissed,
   async *costs(settings) {
     yield* costs(settings);
     yield await longListCosts(settings);

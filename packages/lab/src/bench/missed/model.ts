@@ -1,0 +1,125 @@
+// What the check for missed notifications costs, and whether it keeps up. It is a model, because the
+// local engines cannot take 1,000 events a second. The CPU time and the memory are measured.
+import { join } from "node:path";
+import { limits } from "@todoke/core/base/limits";
+import { createWorker } from "@todoke/local/lambda/lambda";
+import { bundleProcesses } from "../../bundles.ts";
+import { Usage } from "../cold.ts";
+import { type BenchSettings, median, type ResultTable } from "../measure.ts";
+import { dollarsOf } from "../prices.ts";
+import { CALL_MILLISECONDS } from "./dynamodb.ts";
+import type { Figures, Traffic } from "./play.ts";
+
+interface Played extends Traffic {
+  readonly figures: readonly Figures[];
+  readonly peakMegabytes: number;
+}
+
+/** Each round is one run of the sweeper. */
+export async function* modelMissed(
+  { rounds, batches, folder }: BenchSettings,
+  eventsPerSecond = 1_000,
+): AsyncIterable<ResultTable> {
+  const [bundle = ""] = (await bundleProcesses(["bench-missed"], folder)).values();
+  const usual = { subscribers: 3, eventsPerSecond, behindMinutes: 0, runs: rounds };
+  const play = (change: Partial<Traffic>) => playInProcess(bundle, { ...usual, ...change });
+
+  const steady = await play({});
+  const slow = await play({ subscribers: 1, eventsPerSecond: 1 });
+  yield {
+    title: "the check for missed notifications",
+    headings: [
+      "events a second",
+      "read units per event",
+      "dollars per million events",
+      "per million notifications",
+    ],
+    figures: [
+      costsOf("three subscribers", steady),
+      costsOf("one subscriber", await play({ subscribers: 1 })),
+      costsOf("one subscriber", slow),
+    ],
+  };
+
+  const idle = await play({ eventsPerSecond: 0, runs: 60 });
+  const calls = idle.figures.map((run) => run.calls);
+  const mean = rounded(meanOf(idle, "calls"), 2);
+  yield {
+    title: "the check's calls in an idle minute",
+    headings: ["usually", "at most", "mean of an hour"],
+    figures: [{ name: "three subscribers", usual: median(calls), most: Math.max(...calls), mean }],
+  };
+
+  const behindMinutes = 3 * batches;
+  yield {
+    title: `a run of the check: ${usual.eventsPerSecond} events a second, ${CALL_MILLISECONDS} ms per call`,
+    headings: [
+      "events",
+      "calls",
+      "CPU seconds here",
+      "seconds on Lambda",
+      "% of the timeout",
+      "peak MB",
+      "minutes behind at the end",
+    ],
+    figures: [
+      speedOf("three subscribers", steady),
+      speedOf(`the same, ${behindMinutes} minutes behind`, await play({ behindMinutes })),
+    ],
+  };
+}
+
+/** Each case has a new process, so that the peak of the memory is its own. */
+async function playInProcess(bundle: string, traffic: Traffic): Promise<Played> {
+  await using cleanup = new AsyncDisposableStack();
+  const worker = createWorker({
+    name: "sweeper",
+    bundle: join(import.meta.dirname, "../usage-probe.mjs"),
+    environment: { CONTESTANT_BUNDLE: bundle },
+    timeoutMilliseconds: traffic.runs * 300_000,
+  });
+  cleanup.defer(() => worker.stop());
+  await worker.start();
+  async function invoke(event: Traffic | "usage"): Promise<unknown> {
+    const outcome = await worker.invoke(event);
+    if (outcome.kind !== "returned")
+      throw new Error(`The check failed: ${JSON.stringify(outcome)}`);
+    return outcome.value;
+  }
+  // The bundle's handler is `play`.
+  const figures = (await invoke(traffic)) as Figures[];
+  const { peakMemoryMegabytes } = Usage.parse(await invoke("usage"));
+  return { ...traffic, figures, peakMegabytes: Math.round(peakMemoryMegabytes) };
+}
+
+const rounded = (value: number, decimals: number): number => Number(value.toFixed(decimals));
+
+const meanOf = ({ figures }: Played, figure: keyof Figures): number =>
+  figures.reduce((sum, run) => sum + run[figure], 0) / figures.length;
+
+function costsOf(name: string, played: Played) {
+  const perEvent = (figure: keyof Figures) => meanOf(played, figure) / meanOf(played, "events");
+  const dollars = dollarsOf({
+    readUnits: perEvent("readUnits"),
+    writeUnits: perEvent("writeUnits"),
+    lambdaSeconds: perEvent("lambdaSeconds"),
+  });
+  return {
+    name,
+    eventsPerSecond: played.eventsPerSecond,
+    readUnits: rounded(perEvent("readUnits"), 2),
+    perMillionEvents: rounded(1e6 * dollars, 3),
+    perMillionNotifications: rounded((1e6 * dollars) / played.subscribers, 3),
+  };
+}
+
+const speedOf = (name: string, played: Played) => ({
+  name,
+  events: Math.round(meanOf(played, "events")),
+  calls: Math.round(meanOf(played, "calls")),
+  cpuSeconds: rounded(meanOf(played, "cpuSeconds"), 1),
+  lambdaSeconds: rounded(meanOf(played, "lambdaSeconds"), 1),
+  percent: Math.round((100 * meanOf(played, "lambdaSeconds")) / limits.sweeperTimeoutSeconds),
+  peakMegabytes: played.peakMegabytes,
+  behindMinutes: rounded(played.figures.at(-1)?.behindMinutes ?? 0, 1),
+});

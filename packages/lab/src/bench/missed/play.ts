@@ -1,0 +1,126 @@
+// Runs the real check once a minute, on a virtual clock.
+import type { QueueFacts, SubscriptionFacts } from "@todoke/api/health/facts";
+import { findMissed, type Reading } from "@todoke/api/missed/check";
+import type { Run } from "@todoke/api/missed/report";
+import { readChecks } from "@todoke/api/missed/status";
+import { NO_RETRIES } from "@todoke/api/retrying/rows";
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import { localTableNames } from "@todoke/core/dynamodb/tables";
+import { toNameSet } from "@todoke/core/telemetry/subscriber-names";
+import { createVirtualClock } from "../busy-row/clock.ts";
+import { cpuMilliseconds, createModelledDynamoDb, EVENT_TYPE } from "./dynamodb.ts";
+
+const MINUTE = 60_000;
+const SETTLE = limits.missedAfterSeconds * 1_000;
+/**
+ * The sweeper has SST's default memory, and a function gets a whole vCPU at 1,769 MB.
+ * https://docs.aws.amazon.com/lambda/latest/dg/configuration-memory.html
+ */
+const VCPU_SHARE = 1_024 / 1_769;
+/** An assumption: the sweep and the overview have taken this long when the check starts. */
+const SWEEP_SECONDS = 5;
+
+export interface Traffic {
+  readonly subscribers: number;
+  readonly eventsPerSecond: number;
+  /** The check has not run for this long. */
+  readonly behindMinutes: number;
+  readonly runs: number;
+}
+
+/** Of one run. */
+export interface Figures {
+  readonly events: number;
+  readonly calls: number;
+  readonly readUnits: number;
+  readonly writeUnits: number;
+  readonly lambdaSeconds: number;
+  /** On this machine. */
+  readonly cpuSeconds: number;
+  readonly behindMinutes: number;
+}
+
+/** @throws Error if the check has passed an event without reading its receipts */
+export async function play(traffic: Traffic): Promise<Figures[]> {
+  const clock = createVirtualClock();
+  const start = clock.now();
+  const { client, used, eventsBefore } = createModelledDynamoDb(traffic.eventsPerSecond, clock);
+  const host = { dynamodb: client, tables: localTableNames, clock: clock.now, sleep: clock.sleep };
+  const checkCpu = () => cpuMilliseconds() - used().ownCpuMilliseconds;
+
+  async function runAt(startedAt: number): Promise<Figures> {
+    await clock.sleep(startedAt - clock.now());
+    const [before, cpuBefore] = [used(), checkCpu()];
+    // On Lambda, the process also computes while it waits. So the sum is the worst case.
+    const elapsed = () => clock.now() - startedAt + (checkCpu() - cpuBefore) / VCPU_SHARE;
+    const timeLeft = () => (limits.sweeperTimeoutSeconds - SWEEP_SECONDS) * 1_000 - elapsed();
+    const run: Partial<Run> = { ...host, startedAt, timeLeft };
+    // While nothing is missed, the check needs only DynamoDB.
+    await findMissed(readingOf(traffic, startedAt), run as Run);
+    const [after, cpuAfter, milliseconds] = [used(), checkCpu(), elapsed()];
+
+    const checkedTo = [...(await readChecks(host)).values()].map((one) => one.checked_to);
+    const passed = checkedTo.reduce((sum, at) => sum + eventsBefore(at), 0);
+    if (after.receipts !== passed)
+      throw new Error(`The check has read ${after.receipts} receipts for ${passed} notifications`);
+    return {
+      events: (after.receipts - before.receipts) / traffic.subscribers,
+      calls: after.calls - before.calls,
+      readUnits: after.readUnits - before.readUnits,
+      writeUnits: after.writeUnits - before.writeUnits,
+      lambdaSeconds: milliseconds / 1_000,
+      cpuSeconds: (cpuAfter - cpuBefore) / 1_000,
+      behindMinutes: Math.max(0, startedAt - SETTLE - Math.min(...checkedTo)) / MINUTE,
+    };
+  }
+
+  const figures: Figures[] = [];
+  async function runAll(): Promise<void> {
+    // This run only starts each subscriber's check.
+    await runAt(start);
+    for (let run = 1; run <= traffic.runs; run++)
+      figures.push(await runAt(start + SETTLE + (traffic.behindMinutes + run) * MINUTE));
+  }
+  await clock.run(runAll());
+  return figures;
+}
+
+/** What the overview finds in a healthy stage. The sweeper reads it also without the check. */
+function readingOf({ subscribers, eventsPerSecond }: Traffic, now: number): Reading {
+  const names = Array.from({ length: subscribers }, (_, index) => `Subscriber${index}`);
+  const inboxOf = (name: string) => `${name}Inbox`;
+  const subscriptions = names.map(
+    (name): Partial<SubscriptionFacts> => ({ name, queueArn: name, inbox: inboxOf(name) }),
+  );
+  const queues = names.map(
+    (name): Partial<QueueFacts> => ({
+      subscriber: { name, queueArn: name },
+      report: {
+        handlers: [EVENT_TYPE],
+        handlers_at: now,
+        finished_at: now,
+        names: toNameSet({ name, inbox: inboxOf(name) }),
+        names_as_of: now,
+      },
+      content: {
+        readAt: now,
+        waiting: 0,
+        delayed: 0,
+        in_flight: 0,
+        oldest: undefined,
+        retries: NO_RETRIES,
+      },
+    }),
+  );
+  const reading: unknown = {
+    overview: { pipeline: { last_event_at: eventsPerSecond > 0 ? isoTime(now) : undefined } },
+    facts: {
+      topic: { subscriptions, inboxes: names.map(inboxOf) },
+      queues,
+      sweeper: { runs: [{ started_at: isoTime(now - MINUTE) }] },
+    },
+  };
+  // The check reads no other field.
+  return reading as Reading;
+}

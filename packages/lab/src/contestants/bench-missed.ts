@@ -1,0 +1,1 @@
+export { play as handler } from "../bench/missed/play.ts";
