@@ -205,12 +205,15 @@ const isEmpty = ({ content }: QueueFacts): boolean =>
 /** @returns when the oldest message was sent at the earliest, or undefined if that is unknown */
 function oldestIn(queue: QueueFacts, progress: c.Progress | undefined, now: number) {
   if (isEmpty(queue)) return now;
-  const { retries, noneBefore } = queue.content ?? {};
+  const { retries, noneBefore, waiting = 0, delayed = 0, in_flight = 0 } = queue.content ?? {};
   if (noneBefore === undefined || !retries || retries.isCapped || retries.isUnread)
     return undefined;
   // CloudWatch leaves a message out of the age from its third receive. Its retry row shows it, but
   // expires if the next attempt is late, as in a stall or a backlog.
   if (!progress?.caught_up || ["stalled", "unknown"].includes(progress.state)) return undefined;
+  // A few such messages count as neither. They wait for their turn, or the function cannot start.
+  const rate = progress.finished_per_minute ?? 0;
+  if (waiting - delayed > rate || (rate === 0 && in_flight > retries.rows.length)) return undefined;
   return retries.rows.reduce(
     (oldest, { first_at, sent_at = first_at }) => Math.min(oldest, Date.parse(sent_at)),
     Math.min(now, noneBefore),
