@@ -49,6 +49,8 @@ export const parts = {
       "api/test/jobs.test.ts",
       "api/test/judge-done.test.ts",
       "api/test/judge-webhooks.test.ts",
+      "api/test/missed-model.test.ts",
+      "api/test/missed.test.ts",
       "api/test/moves.test.ts",
       "api/test/overview.test.ts",
       "api/test/progress.test.ts",
