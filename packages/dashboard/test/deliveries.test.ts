@@ -1,12 +1,22 @@
-import { choosyApp } from "@todoke/testing/app/app";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { appFile, choosyApp } from "@todoke/testing/app/app";
 import { awsPauses } from "@todoke/testing/app/whole";
 import { counting } from "@todoke/testing/domain";
+import { rowsBehind } from "@todoke/testing/world";
 import axe from "axe-core";
-import { expect, test } from "vitest";
-import { act, order, recorded, send, useSystem } from "./system.ts";
-import { open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+import { afterAll, expect, test } from "vitest";
+import { act, order, recorded, send, system, useSystem } from "./system.ts";
+import { confirm, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
-useSystem({ app: choosyApp, ...awsPauses });
+const folder = mkdtempSync(join(tmpdir(), "todoke-deliveries-"));
+afterAll(() => rmSync(folder, { recursive: true }));
+const ROLLED_BACK = join(folder, "rolled back");
+
+const { Mail, Audit } = choosyApp.subscribers;
+const audit = { ...Audit, module: appFile("rolled-back.ts"), environment: { ROLLED_BACK } };
+useSystem({ app: { ...choosyApp, subscribers: { Mail, Audit: audit } }, ...awsPauses });
 useBrowser();
 
 test("the timeline leaves out subscribers that skip the event, and a line below names them", async () => {
@@ -39,4 +49,63 @@ test("the timeline has a subscriber's error, its time and its attempts", async (
   expect(await step.locator(".step-time time").count()).toBeGreaterThan(0);
   await page.evaluate(axe.source);
   expect(await page.evaluate("axe.run().then((all) => all.violations)")).toEqual([]);
+});
+
+async function sweepAfter(minutes: number): Promise<void> {
+  system.moveClock(minutes * 60);
+  await system.sweeper.run();
+}
+
+/** Sends events, and waits until Audit's queue has had them. */
+async function sendToAudit(...ids: string[]): Promise<void> {
+  const { count } = await act("GET", "/event-count?state=sent");
+  await send(ids.map((id) => JSON.stringify(counting(id, id, 1))));
+  await recorded(count + ids.length, "sent");
+  await expect
+    .poll(async () => (await act("GET", "/subscribers")).items)
+    .toContainEqual(expect.objectContaining({ name: "Audit", waiting: 0 }));
+}
+
+test("what a rollback has skipped is found, and one Send again writes each row once", async () => {
+  const skipped = ["skipped-1", "skipped-2", "skipped-3"];
+  const rows = rowsBehind(system.clients.dynamodb);
+  const auditsOf = async (id: string) =>
+    (await rows.get("Orders", { order_id: `audit ${id}` }))?.audits ?? 0;
+  const audits = () => Promise.all(["before", ...skipped, "after"].map(auditsOf));
+
+  await sendToAudit("before");
+  await sweepAfter(1);
+  writeFileSync(ROLLED_BACK, "");
+  await system.deploy();
+  await sendToAudit(...skipped);
+  await sweepAfter(1);
+  rmSync(ROLLED_BACK);
+  await system.deploy();
+  await sendToAudit("after");
+  // Two looks at the queue must agree.
+  await sweepAfter(21);
+  await sweepAfter(2);
+  expect(await audits()).toEqual([1, 0, 0, 0, 1]);
+
+  const page = await open("/subscribers");
+  const main = page.getByRole("main");
+  const item = (hasText: string) => main.locator(".finding").filter({ hasText });
+  await updatesTo(
+    item("Audit"),
+    /Undelivered 3.*Checked for missed notifications up to 12:\d\d:\d\d\.( Send|$)/,
+  );
+  await page.goto("/events/skipped-1");
+  await says(main, "Undelivered to Audit It was missed earlier, and found at this time.");
+  await page.getByRole("link", { name: "Open the undelivered notification" }).click();
+  await says(main, /Missed while its handler was off.*History.*Found/);
+  expect(await textOf(main)).not.toMatch(/fail|error|and is back/i);
+
+  await page.goto("/");
+  const card = item("3 notifications did not reach Audit");
+  await updatesTo(card, /only guesses.*Discard is right.*counted · Found at/);
+  await card.getByRole("link", { name: "Review and send again" }).click();
+  await page.getByRole("button", { name: "Send again" }).first().click();
+  await says(page.getByRole("dialog"), "Audit: gets it (3)");
+  await confirm(page, "The rollback was a mistake", "Send 3 again");
+  await expect.poll(audits).toEqual([1, 1, 1, 1, 1]);
 });

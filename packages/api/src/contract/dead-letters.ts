@@ -151,11 +151,11 @@ export const DeadLetter = z
       .boolean()
       .optional()
       .describe(
-        "An undelivered notification was resolved by sending it again. It can still fail, and then gets a new row.",
+        "An undelivered notification was resolved by sending it again. It can still fail, and then gets a new row. If it is missed, this row reopens.",
       ),
     corrected: z.boolean(),
-    sent_at: Instant.describe("The first failure."),
-    failed_at: Instant.describe("The latest failure."),
+    sent_at: Instant.describe("The first failure, or when it was found to be `missed`."),
+    failed_at: Instant.describe("The latest failure, or when it was last found to be `missed`."),
     closed_at: Instant.optional().describe("When it was resolved or discarded."),
     body_expires_at: Instant.optional().describe("An open dead letter never expires."),
     erased_at: Instant.optional().describe("When an admin erased its content. It is `resolved`."),

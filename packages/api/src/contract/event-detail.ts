@@ -100,7 +100,7 @@ export const Delivery = z
       .describe(
         "`handled`, `handling`: the subscriber's handler has finished, or is running. " +
           "`failed`: its latest attempt failed, and SQS retries. `/events/{event_id}/retrying` has the error. " +
-          "`undelivered`: the retries have ended, and an operator must send it again. " +
+          "`undelivered`: the retries have ended or it was missed, and an operator must send it again. " +
           "`not_seen`: the subscriber's inbox has no row for the event. " +
           "A subscriber that uses another table as its inbox stays `not_seen`. " +
           "`untracked`: no failure is known, and no receipt can be checked. " +
@@ -115,7 +115,7 @@ export const Delivery = z
           "`no_handler`: its code has no handler for this type. That is known once it has finished a batch after the event. " +
           "`added_later`: its queue was created after the event was last sent. " +
           "`types_unknown`: it has `types`, but the API's role lacks `sns:GetSubscriptionAttributes`. " +
-          "Without a reason, the notification is still queued, or the subscriber did not take this type when it was sent.",
+          "Without a reason, the notification is still queued, is missed and not found yet, or the subscriber did not take this type when it was sent.",
       ),
     at: Instant.optional(),
     attempts: z
@@ -124,6 +124,10 @@ export const Delivery = z
       .optional()
       .describe("How often its handler was started for this event, if that is known."),
     message_id: PublicText.optional().describe("The id of the undelivered notification."),
+    missed: z
+      .boolean()
+      .optional()
+      .describe("It is undelivered with the reason `missed`. `at` is when the sweeper found that."),
     detail: PayloadText.optional().describe("Why it is undelivered. For operators."),
   })
   .openapi("Delivery");

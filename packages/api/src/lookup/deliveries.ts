@@ -34,8 +34,9 @@ export async function readDeliveries(
   ]);
   const missed = deadLetters
     .filter((row) => isUndelivered(row, event?.type))
-    .map(({ subscriber = "", failed_at: at, message_id, detail }): c.Delivery => {
-      return { subscriber, state: "undelivered", at, message_id, detail };
+    .map(({ subscriber = "", failed_at: at, message_id, detail, reason }): c.Delivery => {
+      const why = reason === "missed" ? { missed: true } : { detail };
+      return { subscriber, state: "undelivered", at, message_id, ...why };
     });
   const deliveries = subscriptions.map(async (subscription): Promise<c.Delivery> => {
     const { name: subscriber } = subscription;

@@ -4,14 +4,15 @@ import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { describeEarlierAttempt, type EarlierAttempt } from "../sentences/earlier-attempt.ts";
-import { type Advised, adviceOf, titleOfReason } from "../sentences/reasons.ts";
+import { type Advised, adviceOf, isMissed, titleOfReason } from "../sentences/reasons.ts";
 import { format, t } from "../text/text.ts";
 import { Guessed } from "./guessed.tsx";
 import { ListTable } from "./list-table.tsx";
 
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
 
-export const reasonTitle = (reason: string): string => titleOfReason(reason, format);
+export const reasonTitle = (reason: string, error_case?: Advised["error_case"]): string =>
+  titleOfReason({ reason, error_case }, format);
 export const adviceText = (group: Advised): string => adviceOf(group, format);
 
 /** A text that marks code with backticks. */
@@ -91,7 +92,8 @@ export function DeadLetterTable(
   const columns = () => {
     const { state, event_id, event_type, ttl } = t().events.columns;
     const { firstFailed, cause } = t().deadLetters;
-    return { state, event_id, event_type, time: firstFailed, ttl, reason: cause };
+    const time = props.letters.some(isMissed) ? t().missed.failedOrFound : firstFailed;
+    return { state, event_id, event_type, time, ttl, reason: cause };
   };
   return (
     <ListTable label={t().deadLetters.list} kind="letters" columns={columns()}>
@@ -146,12 +148,12 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         </Show>
         <p>
           <strong>
-            {[props.letter.subscriber, reasonTitle(props.letter.reason)]
+            {[props.letter.subscriber, reasonTitle(props.letter.reason, props.letter.error_case)]
               .filter(Boolean)
               .join(" · ")}
           </strong>
         </p>
-        <p class="mono">{props.letter.detail}</p>
+        <p class="mono">{!isMissed(props.letter) && props.letter.detail}</p>
       </td>
     </tr>
   );

@@ -61,6 +61,18 @@ test("a card of dead letters says its cause once, and then what to do", () => {
   );
 });
 
+test.each([
+  [undefined, /purged queue.*was meant, Discard is right/],
+  ["handler_late", /after the first events.*only guesses.*was meant, Discard is right/],
+  ["handler_back", /took it again.*only guesses.*was meant, Discard is right/],
+  ["missed_again", /still has no receipt.*Fix the cause first/],
+] as const)("missed notifications are explained by their case: %s", (error_case, text) => {
+  const group = { kind: "undelivered", reason: "missed", error_case, example: "Stored" } as const;
+  const card = linesOfGroup(group).join(" ");
+  expect(card).toMatch(text);
+  expect(card).not.toMatch(/Stored|error|fail|\blog|Fix the subscriber/i);
+});
+
 test("crashes are called crashes", () => {
   expect(linesOfGroup({ reason: "ended_process", example: "It crashed" })).toEqual([
     "2 messages crashed the consumer",

@@ -5,7 +5,7 @@ import { causeTable, shortError } from "@todoke/api/contract/causes";
 import { describeEarlierAttemptOfAny } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";
 import { describeHeldGroups } from "./held-groups.ts";
-import { adviceOf, hasOwnText, titleOfReason } from "./reasons.ts";
+import { adviceOf, hasOwnText, isMissed, textsOf, titleOfReason } from "./reasons.ts";
 
 /** One problem in words: its cause, its effect and what to do. */
 export interface Card {
@@ -455,7 +455,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: titleOf(),
-    effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(reason, format)),
+    effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(group, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
         ? (sendAgain + describeEarlierAttemptOfAny(group, format)).trim()
@@ -472,5 +472,19 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
     sinceNote,
     button: buttons[kind],
     href: `/dead-letters?${new URLSearchParams({ kind, group: id })}`,
+    ...(isMissed(group) && describeMissed(group, format)),
+  };
+}
+
+function describeMissed(group: DeadLetterGroup, format: Format): Partial<Wording> {
+  const { t, moment, relative } = format;
+  const { means = "", action = "" } = textsOf(group, format) ?? {};
+  const sinceNote = t().missed.foundAt(moment(group.first_at));
+  return {
+    effect: `${means} `,
+    advice: action,
+    error: undefined,
+    notes: [group.event_type, sinceNote, t().missed.lastFound(relative(group.last_at, 1))],
+    sinceNote,
   };
 }

@@ -6,11 +6,16 @@ import type { Format } from "./format.ts";
 export type Advised = Pick<DeadLetterGroup, "reason" | "error_case" | "quiet_since_deploy_at"> &
   EarlierAttempt;
 
+/** Nothing has failed, so it has no error. Its times say when the sweeper found it. */
+export const isMissed = ({ reason }: { readonly reason?: string | undefined }): boolean =>
+  reason === "missed";
+
 /** @returns undefined for a reason that this version does not know */
-function textsOf(reason: string, { t }: Format) {
+export function textsOf({ reason, error_case }: Advised, { t }: Format) {
   const { reasons, undeliveredReasons } = t().deadLetters;
   const all: ReasonWords<string> = { ...reasons, ...undeliveredReasons };
-  return all[reason];
+  const cases: ReasonWords<string> = t().missed.cases;
+  return cases[error_case ?? ""] ?? all[reason];
 }
 
 /** The page imports only types from the server. The compiler keeps this equal to core's table. */
@@ -23,8 +28,8 @@ const OWN_TEXTS: Readonly<Record<OwnTextReason, true>> = {
 /** Whether the error is the app's own text, which may not say what has happened. */
 export const hasOwnText = (reason: string): boolean => Object.hasOwn(OWN_TEXTS, reason);
 
-export const titleOfReason = (reason: string, format: Format): string =>
-  textsOf(reason, format)?.title ?? reason;
+export const titleOfReason = (cause: Advised, format: Format): string =>
+  textsOf(cause, format)?.title ?? cause.reason;
 
 /**
  * What a reason means and what to do. The texts mark code with backticks, as in the docs.
@@ -36,11 +41,11 @@ export function adviceOf(
   format: Format,
   { isBrief }: { readonly isBrief?: boolean } = {},
 ): string {
-  const { reason, error_case, quiet_since_deploy_at } = group;
+  const { error_case, quiet_since_deploy_at } = group;
   const words = format.t().deadLetters;
   if (error_case === "unconfirmed_subscription") return words.unconfirmed;
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
-  const texts = textsOf(reason, format);
+  const texts = textsOf(group, format);
   if (texts === undefined) return "";
   const action = texts.action + describeEarlierAttemptOfAny(group, format);
   return isBrief ? action : `${texts.means} ${action}`;

@@ -3,6 +3,7 @@ import * as common from "./en/common.ts";
 import * as deadLetters from "./en/dead-letters.ts";
 import * as erase from "./en/erase.ts";
 import * as events from "./en/events.ts";
+import * as missed from "./en/missed.ts";
 import * as pipeline from "./en/pipeline.ts";
 import * as retrying from "./en/retrying.ts";
 import * as sandbox from "./en/sandbox.ts";
@@ -31,6 +32,7 @@ export const words = {
   ...chain.words,
   ...retrying.words,
   ...deadLetters.words,
+  ...missed.words,
   ...sendAgain.words,
   ...types.words,
   ...erase.words,

@@ -4,6 +4,7 @@ import * as common from "./ja/common.ts";
 import * as deadLetters from "./ja/dead-letters.ts";
 import * as erase from "./ja/erase.ts";
 import * as events from "./ja/events.ts";
+import * as missed from "./ja/missed.ts";
 import * as pipeline from "./ja/pipeline.ts";
 import * as retrying from "./ja/retrying.ts";
 import * as sandbox from "./ja/sandbox.ts";
@@ -32,6 +33,7 @@ export const words: typeof english = {
   ...chain.words,
   ...retrying.words,
   ...deadLetters.words,
+  ...missed.words,
   ...sendAgain.words,
   ...types.words,
   ...erase.words,

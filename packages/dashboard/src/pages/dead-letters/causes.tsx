@@ -6,7 +6,7 @@ import { Pill } from "../../elements/pill.tsx";
 import { More } from "../../elements/table.tsx";
 import { Advice, adviceText, deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { type ListFilter, toSearch } from "../../rows/list-filter.ts";
-import { standingOfGroup } from "../../sentences/reasons.ts";
+import { isMissed, standingOfGroup } from "../../sentences/reasons.ts";
 import { format, moment, number, t } from "../../text/text.ts";
 import { ResendButton } from "./actions.tsx";
 
@@ -73,7 +73,11 @@ function Group(props: {
 }): JSX.Element {
   const words = () => t().deadLetters;
   const title = () =>
-    [props.group.subscriber, props.group.event_type, reasonTitle(props.group.reason)]
+    [
+      props.group.subscriber,
+      props.group.event_type,
+      reasonTitle(props.group.reason, props.group.error_case),
+    ]
       .filter(Boolean)
       .join(" · ");
   const amount = () => {
@@ -91,20 +95,30 @@ function Group(props: {
           </a>{" "}
           <span class="count">{amount()}</span>
         </h3>
-        <p class="mono small">{props.group.example ?? props.group.error}</p>
+        <p class="mono small">
+          {!isMissed(props.group) && (props.group.example ?? props.group.error)}
+        </p>
         <Show when={props.advises}>
-          <Advice {...props.group} isBrief />
+          <Advice {...props.group} isBrief={!isMissed(props.group)} />
         </Show>
         <p class="line small">
-          <Pill tone={standing().isHappening ? "bad" : "idle"}>{standing().text}</Pill>
-          <span>
-            {words().since(
-              moment(props.group.first_at),
-              props.group.deployed_at && moment(props.group.deployed_at),
-            )}
-          </span>
+          {/* A miss is found much later, so its times do not show whether the loss goes on. */}
+          <Show
+            when={!isMissed(props.group)}
+            fallback={<span>{t().missed.foundAt(moment(props.group.first_at))}</span>}
+          >
+            <Pill tone={standing().isHappening ? "bad" : "idle"}>{standing().text}</Pill>
+            <span>
+              {words().since(
+                moment(props.group.first_at),
+                props.group.deployed_at && moment(props.group.deployed_at),
+              )}
+            </span>
+          </Show>
           <a href={deadLetterPath(props.group.latest_message_id)}>
-            {words().latest(moment(props.group.last_at))}
+            {(isMissed(props.group) ? t().missed.lastFound : words().latest)(
+              moment(props.group.last_at),
+            )}
           </a>
         </p>
       </div>

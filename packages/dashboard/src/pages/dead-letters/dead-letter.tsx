@@ -16,6 +16,7 @@ import {
   reasonTitle,
 } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
+import { isMissed } from "../../sentences/reasons.ts";
 import { has } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";
 import { splitSnsEnvelope } from "../../text/message-body.ts";
@@ -140,8 +141,10 @@ function whyNoBody({ erased_at }: DeadLetterDetail): string {
 function Failure(props: { of: DeadLetterDetail }): JSX.Element {
   const words = () => t().deadLetters;
   return (
-    <Panel title={reasonTitle(props.of.reason)} note={props.of.reason}>
-      <p class="mono">{props.of.detail}</p>
+    <Panel title={reasonTitle(props.of.reason, props.of.error_case)} note={props.of.reason}>
+      <Show when={!isMissed(props.of)}>
+        <p class="mono">{props.of.detail}</p>
+      </Show>
       <Show when={props.of.status === "open"}>
         <EarlierAttemptAdvice of={props.of} />
         {/* The usual advice is to send it again, which cannot help then. */}
@@ -222,6 +225,10 @@ function Body(props: { label: string; body: string }): JSX.Element {
   );
 }
 
+/** The reason of any other action is an operator's text. */
+const isFinding = (entry: DeadLetterDetail["history"][number]): boolean =>
+  entry.action === "failed" && isMissed(entry);
+
 function History(props: { of: DeadLetterDetail }): JSX.Element {
   /** Only the body of the latest correction is stored. */
   const correctedBodyAt = (index: number) =>
@@ -237,12 +244,14 @@ function History(props: { of: DeadLetterDetail }): JSX.Element {
               <Moment at={entry.at} />
               <div>
                 <p>
-                  <strong>{t().deadLetters.steps[entry.action]}</strong>{" "}
+                  <strong>
+                    {isFinding(entry) ? t().missed.found : t().deadLetters.steps[entry.action]}
+                  </strong>{" "}
                   {entry.actor
                     ? `${t().activity.by(entry.actor)} ${t().activity.because(entry.reason ?? "")}`
                     : reasonTitle(entry.reason ?? "")}
                 </p>
-                <p class="mono small">{entry.detail}</p>
+                <p class="mono small">{!isFinding(entry) && entry.detail}</p>
                 <Show when={correctedBodyAt(index())}>
                   {(corrected) => (
                     <WithOriginal id={props.of.message_id}>

@@ -100,7 +100,9 @@ function Filters(props: { filter: Filter; total: number | undefined }): JSX.Elem
     <ListBar
       filter={props.filter}
       onChange={(changes) => set({ ...changes })}
-      timeLabel={words().firstFailed}
+      timeLabel={
+        props.filter.kind === "dead_letter" ? words().firstFailed : t().missed.failedOrFound
+      }
       unfiltered={unfilteredPath(props.filter)}
       total={
         <Show when={props.total !== undefined}>

@@ -9,9 +9,11 @@ import { Fact, Finding } from "../../elements/panel.tsx";
 import { Pill, progressTones, shownState } from "../../elements/pill.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
+import { WithCode } from "../../rows/dead-letter-table.tsx";
 import { retryingPath } from "../../sentences/cards.ts";
+import { describeCheck, explainCheck, needsAction } from "../../sentences/missed-check.ts";
 import { followOverview, overview } from "../../state/session.ts";
-import { number, relative, t } from "../../text/text.ts";
+import { format, number, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 
@@ -63,11 +65,15 @@ export function SubscribersPage(): JSX.Element {
               "failures",
               "error",
               "undelivered",
+              "check",
+              "checked_to",
             ]}
             load={async (_, signal) => ({
               items: (await load(signal)).items.map((one) => ({
                 ...one,
                 ...one.failing,
+                check: one.check?.state,
+                checked_to: one.check?.checked_to,
                 progress: one.progress?.giving_up ? "giving_up" : one.progress?.state,
               })),
             })}
@@ -100,7 +106,8 @@ export function SubscribersPage(): JSX.Element {
               </For>
             </ul>
             <p class="quiet small">
-              {t().common.total(number(known().total))} · {t().overview.delays}
+              {t().common.total(number(known().total))} · {t().overview.delays}{" "}
+              {explainCheck(format)}
             </p>
           </Show>
         )}
@@ -203,6 +210,13 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
           <p>
             {words().failures(number(failing().failures), relative(failing().failed_at))}
             <code class="cause-error">{failing().error}</code>
+          </p>
+        )}
+      </Show>
+      <Show when={one().check}>
+        {(check) => (
+          <p class={needsAction(check()) ? "caution" : "quiet small"}>
+            <WithCode text={describeCheck(check(), format)} />
           </p>
         )}
       </Show>

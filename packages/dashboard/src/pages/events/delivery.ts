@@ -48,13 +48,14 @@ export function describeDelivery(
       error: retry.error,
     };
   }
+  const found = delivery.missed ? t().missed.inTimeline : "";
   const isAddedLater = reason === "added_later";
   const note =
     isAddedLater || reason === "types_unknown" ? words.notSeen[reason] : words.deliveryNote[state];
   return {
     tone: TONES[state],
     title: words.delivery[isAddedLater ? reason : state](subscriber),
-    note: [attempts && words.steps.attempts(attempts), note].filter(Boolean).join(" · "),
+    note: [attempts && words.steps.attempts(attempts), found + note].filter(Boolean).join(" · "),
     at,
     // While the handler runs again, the error of its last attempt stays.
     error: state === "handling" ? retry?.error : detail,

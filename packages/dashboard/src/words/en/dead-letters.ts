@@ -157,10 +157,10 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
     action: "Fix the cause, then send it again. Discard it if it is not needed.",
   },
   missed: {
-    title: "The subscriber missed it",
+    title: "Missed by the subscriber",
     means:
-      "It was published, but the subscriber has no receipt for it, and it is not in its queue.",
-    action: "Send it again. Discard it if the subscriber was not meant to get it.",
+      "The subscriber has no receipt, and no message is left to retry. The cause can be a purged queue, a filter, a deleted subscription or a short rollback.",
+    action: "Use Send again. If the loss was meant, Discard is right.",
   },
   handler_removed: {
     title: "The handler was removed",

@@ -167,7 +167,7 @@ export const words = {
         "SQS redelivers it. After too many failures, or after GiveUp, it becomes undelivered.",
       undelivered: "It is not sent again automatically.",
       not_seen:
-        "It may still be in the subscriber's queue. Or the subscriber did not take this type when it was sent, or keeps no receipts.",
+        "It may still be in the subscriber's queue, or be missed and not found yet. Or the subscriber did not take this type when it was sent, or keeps no receipts.",
       untracked: "SNS does not confirm single deliveries to this subscriber.",
     },
     notSeen: {

@@ -1,0 +1,32 @@
+import { MissedCheck } from "@todoke/api/contract";
+import { limits } from "@todoke/core/base/limits";
+import { expect, test } from "vitest";
+import { words as en } from "../words/en.ts";
+import { createFormat } from "./format.ts";
+import { describeCheck } from "./missed-check.ts";
+
+const format = createFormat({ t: () => en, language: () => "en", zone: () => "UTC", now: () => 0 });
+const checked_to = "1970-01-01T09:30:00.000Z";
+
+test("the numbers are core's limits", () => {
+  expect(describeCheck({ state: "starting" }, format)).toContain(
+    ` ${limits.missedAfterSeconds / 60} minutes`,
+  );
+  expect(describeCheck({ state: "too_many" }, format)).toContain(
+    ` ${limits.maxOpenMissed.toLocaleString("en")} open`,
+  );
+});
+
+test("each state has its own words, and claims no check without a time", () => {
+  const texts = MissedCheck.shape.state.options.map((state) => describeCheck({ state }, format));
+  expect(new Set(texts).size).toBe(texts.length);
+  for (const text of texts) expect(text).toMatch(/^Not checked/);
+});
+
+test.each([
+  ["checked", /^Checked for missed notifications up to 09:30:00\. $/],
+  ["queue", /up to 09:30:00\. The check waits/],
+  ["own_filter", /^Not checked for missed notifications\. Its subscription/],
+] as const)("a check that has begun, and is now %s", (state, text) => {
+  expect(describeCheck({ state, checked_to }, format)).toMatch(text);
+});
