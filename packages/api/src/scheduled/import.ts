@@ -1,5 +1,6 @@
 import { errorText } from "@todoke/core/base/errors";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { LastImport } from "@todoke/core/ops/columns";
@@ -70,8 +71,8 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
       closeAndCount(),
     ]);
     const depth = counts ? counts.waiting + counts.in_flight : 0;
-    const queue = counts && before && { kind, url, depth, ...counts, open: sumOf(before) };
-    if (queue?.depth === 0 && queue.open === 0) {
+    const queue = counts && before && { kind, url, depth, ...counts, open: countWithCopy(before) };
+    if (queue?.depth === 0 && sumOf(before ?? []) === 0) {
       await noteEmpty(kind, context).catch(noteError);
       return { open: 0, hasNew: false };
     }
@@ -80,7 +81,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
 
     const counters = await count();
     const open = counters && sumOf(counters);
-    const hasUnread = !isRead && depth > (open ?? 0);
+    const hasUnread = !isRead && depth > countWithCopy(counters ?? []);
     const since = isoTime(context.clock() - NEW_MILLISECONDS);
     return { open, hasNew: hasUnread || counters?.some(({ latest }) => latest.at > since) };
   }
@@ -93,6 +94,10 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     error,
   };
 }
+
+/** A missed notification has no copy in the queue, so its row explains no new message. */
+const countWithCopy = (counters: readonly GroupCounter[]): number =>
+  sumOf(counters.filter(({ reason }) => reason !== "missed"));
 
 /**
  * A queue also gets empty without an import: by a purge, or when SQS's late count catches up. With
@@ -111,6 +116,7 @@ interface CountedQueue {
   readonly url: string;
   readonly depth: number;
   readonly in_flight: number;
+  /** The open rows that should have a copy in it. */
   readonly open: number;
 }
 
