@@ -4,10 +4,12 @@ import { ChangeMessageVisibilityCommand } from "@aws-sdk/client-sqs";
 import type { Overview } from "@todoke/api/contract";
 import { pass } from "@todoke/local/faults/gateway";
 import { order } from "@todoke/testing/domain";
+import { putFailures, undelivered } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { createAlerter } from "../../functions/src/library/alerts/alerter.ts";
 import { seededRandom } from "../../lab/src/explore/random.ts";
+import { findMissed } from "../src/missed/check.ts";
 import { importQueues } from "../src/scheduled/import.ts";
 import { createScheduledOverview } from "../src/scheduled/overview.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
@@ -23,13 +25,20 @@ async function causes(): Promise<string[]> {
   return overview.causes.map(({ code }) => code);
 }
 
-/** @returns a function that runs the sweeper once a minute, and returns the alerts about groups */
-function createSweeps() {
+/**
+ * @param texts gets the lines below the headings
+ * @returns a function that runs the sweeper once a minute, and returns the alerts about groups
+ */
+function createSweeps(texts: string[] = []) {
   const readOverview = createScheduledOverview(world.context, { probes: false });
   let headings: string[] = [];
   const alert = createAlerter(
     { name: "shop" },
-    async ({ heading, path }) => void (path.includes("group=") && headings.push(heading)),
+    async ({ heading, lines, path }) => {
+      if (!path.includes("group=")) return;
+      headings.push(heading);
+      texts.push(...lines);
+    },
     world.context,
   );
   return async (minutes: number): Promise<string[]> => {
@@ -110,6 +119,75 @@ test("so it does if they leave the subscriber's queue without a receipt", async 
   await resend();
   await mail.take();
   expect(await sweep(4)).toEqual([UNCONFIRMED]);
+});
+
+/** Two notifications are purged from the queue. The check has found them, and they have their alert. */
+async function startMissed() {
+  const mail = await subscribeMail();
+  await mail.storeName({ handlers: ["order.placed"], handlers_at: world.clock() });
+  await world.rows.put("Ops", { kind: "subscriber_inbox", id: mail.inbox });
+  const texts: string[] = [];
+  const sweep = createSweeps(texts);
+  const readOverview = createScheduledOverview(world.context, { probes: false });
+  /** Runs only the check, after each of these pauses. */
+  async function check(...minutes: number[]): Promise<void> {
+    for (const pause of minutes) {
+      world.time.ahead += pause * 60_000;
+      const run = { ...world.owner, startedAt: world.clock(), timeLeft: () => 50_000 };
+      await findMissed(await readOverview(), run);
+    }
+  }
+  async function lose(): Promise<void> {
+    expect(await mail.take()).toHaveLength(2);
+    await check(60, 2);
+  }
+  await check(0, 2);
+  await world.process(order(`${mail.inbox}-1`), order(`${mail.inbox}-2`));
+  await lose();
+  expect(await sweep(2)).toEqual([PROBLEM]);
+  return { mail, sweep, lose, texts };
+}
+
+test("missed notifications are not over while each resend is lost", async () => {
+  const { mail, sweep, lose, texts } = await startMissed();
+  await resend();
+  await lose();
+  expect(await sweep(2)).toEqual([PROBLEM, UNCONFIRMED]);
+  // The rows are now over an hour older than their new group.
+  await resend();
+  expect(await sweep(2)).toEqual([]);
+  await mail.work();
+  expect(await sweep(2)).toEqual([OVER]);
+  expect(texts.join()).toMatch(/Discard is right.*Found at.*Fix the cause first/);
+  expect(texts.join()).not.toMatch(/Began|error|fail/i);
+});
+
+test("nor if they reopen, and are sent once more before the next alert", async () => {
+  const { sweep, lose } = await startMissed();
+  await resend();
+  await lose();
+  await resend();
+  expect(await sweep(2)).toEqual([UNCONFIRMED]);
+});
+
+test.each([
+  ["handled", resend],
+  ["discarded", discard],
+])("missed notifications are over when they are %s", async (_, act) => {
+  const { mail, sweep } = await startMissed();
+  await act();
+  await mail.work();
+  expect(await sweep(2)).toEqual([OVER]);
+});
+
+test("a new message in the undelivered queue is not taken for the copy of a missed one", async () => {
+  const { url } = world.messaging.undelivered;
+  await world.put(url, "{}");
+  await world.runImport();
+  await putFailures(world.owner.dynamodb, [{ ...undelivered("A-1"), reason: "missed" }]);
+  await world.put(url, "{}");
+  await world.runImport();
+  expect(await world.list("kind=undelivered")).toHaveLength(3);
 });
 
 test("a notification that is back before its job has ended counts as new", async () => {

@@ -6,7 +6,7 @@ import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { OperationsContext } from "../base/context.ts";
 import { InboxDenied } from "../base/subscriber-receipts.ts";
 import type * as c from "../contract.ts";
-import { queryByEvent, queryRows } from "../dead-letters/query.ts";
+import { countByGroup, type Filter, queryByEvent, queryRows } from "../dead-letters/query.ts";
 import { openInboxes, pickHandled, wasSentAgain } from "../dead-letters/receipts.ts";
 
 /** A group with an alert, and without open rows. Times are epoch milliseconds. */
@@ -15,6 +15,8 @@ export interface ClosedGroup {
   /** Its first and its latest failure. */
   readonly since: number;
   readonly lastAt: number;
+  /** Its rows were sent again and missed. They have kept their positions, which can be of any age. */
+  readonly isReopened?: boolean | undefined;
   /** What the last run has found. */
   readonly followed: Followed | undefined;
 }
@@ -52,7 +54,7 @@ export async function followClosedGroup(
   context: OperationsContext,
 ): Promise<Followed> {
   if (await hasMoved(group, counters, context)) return { isOpen: true, hasUnconfirmed: false };
-  const from = isoTime(group.since - MARGIN_MILLISECONDS);
+  const from = group.isReopened ? undefined : isoTime(group.since - MARGIN_MILLISECONDS);
   const filter = { kind: "undelivered", status: "resolved", group: group.id, from } as const;
   let { cursor, hasUnconfirmed = false } = group.followed ?? {};
   do {
@@ -69,8 +71,10 @@ export async function followClosedGroup(
       hasUnconfirmed ||= result === "unconfirmed";
       cursor = row.position;
     }
-    if (page.next_cursor === undefined)
+    if (page.next_cursor === undefined) {
+      hasUnconfirmed ||= await wasMissedAgain(group, context);
       return { isOpen: false, hasUnconfirmed, cursor: page.rows.at(-1)?.position ?? cursor };
+    }
     cursor = page.next_cursor;
   } while (context.clock() <= end);
   return { isOpen: true, hasUnconfirmed, cursor };
@@ -86,10 +90,37 @@ async function hasMoved(
   const failedSince = counters.filter(({ latest }) => latest.at > to);
   for (const group of new Set(failedSince.map((counter) => counter.group))) {
     const filter = { kind: "dead_letter", status: "open", group, to } as const;
-    const { rows } = await queryRows(filter, { limit: MOVED_ROWS }, context);
-    if (rows.some(({ former = [] }) => former.some(({ was }) => was?.group === id))) return true;
+    if (await hasRowFrom(id, filter, context)) return true;
   }
   return false;
+}
+
+/**
+ * A row that is missed after Send again reopens in another group, which has its own alert. Its first
+ * group then has no row without a receipt, but is not over.
+ */
+async function wasMissedAgain(
+  { id, since, lastAt }: ClosedGroup,
+  context: OperationsContext,
+): Promise<boolean> {
+  const period = { from: isoTime(since), to: isoTime(lastAt) };
+  // An operator may already have sent it once more.
+  for (const status of ["open", "resolved"] as const) {
+    const filter = { kind: "undelivered", status, ...period } as const;
+    for (const group of (await countByGroup(filter, context)).keys())
+      if (group !== id && (await hasRowFrom(id, { ...filter, group, reason: "missed" }, context)))
+        return true;
+  }
+  return false;
+}
+
+async function hasRowFrom(
+  group: string,
+  filter: Filter,
+  context: OperationsContext,
+): Promise<boolean> {
+  const { rows } = await queryRows(filter, { limit: MOVED_ROWS }, context);
+  return rows.some(({ former = [] }) => former.some(({ was }) => was?.group === group));
 }
 
 /** @param rows of one group, and so of one subscriber */

@@ -4,7 +4,7 @@ import type { Clock } from "@todoke/core/base/time";
 import { createFormat, type Format } from "@todoke/dashboard/sentences/format";
 import { words as en } from "@todoke/dashboard/words/en";
 import { words as ja } from "@todoke/dashboard/words/ja";
-import type { Alert } from "./plan.ts";
+import type { Alert, Known } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
 import { readSubject } from "./subject.ts";
 
@@ -44,9 +44,11 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
     lines: lines.flatMap((line) => (line ? oneLine(line) : [])),
     path,
   });
+  const startOf = ({ since, isMissed }: Known) =>
+    (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
-    const { title, since, href, afterwards, followed } = alert.known;
-    const began = `${alerts.began(format.moment(since))} · ${zone}`;
+    const { title, href, afterwards, followed } = alert.known;
+    const began = `${startOf(alert.known)} · ${zone}`;
     if (followed?.hasUnconfirmed)
       return message(alerts.unconfirmed + state.sentence(title), [alerts.noReceipts, began], href);
     const isFixed = readSubject(alert.subject).endsWith !== "silence";
@@ -58,7 +60,7 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
   }
   const { title, effect, error, advice, notes, sinceNote, href } = alert.card;
   const others = notes.filter((note) => note !== sinceNote);
-  const facts = [alerts.began(format.moment(alert.reported.since)), ...others, zone];
+  const facts = [startOf(alert.reported), ...others, zone];
   return message(
     state.actOn(title),
     [effect, error, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],

@@ -19,6 +19,10 @@ export interface Known {
   readonly isWorse?: boolean | undefined;
   /** The latest failure of a group of dead letters. */
   readonly lastAt?: number | undefined;
+  /** Its group has the reason `missed`, so `since` is when that was found. */
+  readonly isMissed?: boolean | undefined;
+  /** See {@link ClosedGroup.isReopened}. */
+  readonly isReopened?: boolean | undefined;
   /** See {@link Card.afterwards}. */
   readonly afterwards?: string | undefined;
   /** The first run that no longer saw a need for action. */
@@ -68,7 +72,16 @@ export function planAlerts(
     const known = before[subject];
     const lastAt = group && Date.parse(group.last_at);
     const since = known?.since ?? (Date.parse(group?.first_at ?? cause.since ?? "") || seen.now);
-    const current = { severity: cause.severity, title, href, since, lastAt, afterwards };
+    const current = {
+      severity: cause.severity,
+      title,
+      href,
+      since,
+      lastAt,
+      afterwards,
+      isMissed: group?.reason === "missed" || undefined,
+      isReopened: group?.error_case === "missed_again" || undefined,
+    };
     if (known === undefined) {
       problems[subject] = { ...current, state: "seen" };
       continue;
@@ -123,8 +136,8 @@ function groupIdOf(subject: string): string | undefined {
 export const reportedGroups = (problems: KnownCauses): ClosedGroup[] =>
   Object.entries(problems).flatMap(([subject, known]) => {
     const id = groupIdOf(subject);
-    const { since, lastAt = since, followed } = known;
-    return id !== undefined && isReported(known) ? { id, since, lastAt, followed } : [];
+    const { since, lastAt = since, followed, isReopened } = known;
+    return id !== undefined && isReported(known) ? { id, since, lastAt, followed, isReopened } : [];
   });
 
 /** The most urgent card of each subject that needs action. */
