@@ -160,7 +160,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
     title: "Missed by the subscriber",
     means:
       "The subscriber has no receipt, and no message is left to retry. The cause can be a purged queue, a filter, a deleted subscription or a short rollback.",
-    action: "Use Send again. If the loss was meant, Discard is right.",
+    action: "Use Send again. If the loss was intended, use Discard.",
   },
   handler_removed: {
     title: "The handler was removed",

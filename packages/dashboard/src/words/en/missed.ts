@@ -21,7 +21,7 @@ const states = ({ delay, most }: Limits): Readonly<Record<MissedCheck["state"], 
 });
 
 const guess =
-  "Todoke only guesses that these events were wanted. If so, use Send again. If skipping them was meant, Discard is right.";
+  "Todoke only guesses that these events were wanted. If so, use Send again. If you meant to skip them, use Discard.";
 
 export const words = {
   missed: {
