@@ -82,13 +82,16 @@ export function refusalsForSql(stored: Refusals, history: History, database: obj
   return added.map((one) => ({ ...one, isForFallback: true }));
 }
 
-/** Once Postgres has rolled the fallback back, only the refusals that the handler has acted on are needed. */
+/** If the fallback has certainly not committed, only the refusals that the handler has acted on are needed. */
 function afterFallback(stored: Refusals, history: History): Refusals {
   const last = history.findLast(({ kind }) => kind.startsWith("sql"));
-  if (last?.kind === "sql-not-begun")
-    return without(stored, history.findLast((one) => one.kind === "sql")?.added ?? []);
-  if (last?.kind !== "sql-rolled-back") return stored;
-  return stored.filter(isActedOn).map(({ isForFallback: _, isActedOn: __, ...one }) => one);
+  if (last === undefined || last.kind === "sql") return stored;
+  const { added = [] } = history.findLast((one) => one.kind === "sql") ?? {};
+  return stored.flatMap((one) => {
+    if (last.kind === "sql-not-begun" && !includes(added, one)) return one;
+    const { isForFallback: _, isActedOn: __, ...plain } = one;
+    return isActedOn(one) ? plain : [];
+  });
 }
 
 /** @returns the refusals that stay after the attempt has failed with this error */

@@ -382,6 +382,13 @@ test("no error removes a refusal whose fallback may have committed", async () =>
   expect(await yenOf("wallet")).toBe(0);
 });
 
+test("a decline after a fallback that could not reach Postgres is never charged", async () => {
+  await deliver(waiting((context) => unreachable(context).catch(sending("declined"))));
+  await topUp();
+  expect(await deliver(declining(decline, false))).toEqual({ kind: "done" });
+  expect(await yenOf("wallet")).toBe(100);
+});
+
 test("a refused fallback in Postgres is no wait, so a changed id has its alert", async () => {
   const handler =
     (mailId: string): Act =>
