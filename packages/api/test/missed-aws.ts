@@ -80,7 +80,7 @@ export function createAws({ subscribers, countUndelivered, onRow }: Outside) {
     BatchGetItemCommand({ RequestItems = {} }: BatchGetItemInput) {
       const found = Object.entries(RequestItems).map(([name, { Keys = [] }]) => [
         name,
-        Keys.flatMap((key) => table(name).get(keyOf(key)) ?? []),
+        Keys.map((key) => table(name).get(keyOf(key))).filter(Boolean),
       ]);
       return { Responses: Object.fromEntries(found) };
     },

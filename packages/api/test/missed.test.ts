@@ -126,6 +126,10 @@ test("a subscriber that cannot be checked has the reason, and no missed notifica
   await deploy("New", { names_as_of: null });
   await deploy("Renamed", { names: new Set(["Inbox/old", "Inbox/new"]) });
   await deploy("Moved", { names: new Set(["OtherInbox/mail"]) });
+  await deploy("Left", { created: ["OtherInbox/mail"] });
+  const twins = await deploy("Twins");
+  const created = [`${twins.inbox}/twins`, `${twins.inbox}/twins`];
+  await twins.storeName({ handlers: [], handlers_at: 1, names: new Set(created), created });
   await subscribe(world, "Other", { "todoke:ops": "OtherOps" });
   await lose("A");
   await settle();
@@ -134,6 +138,8 @@ test("a subscriber that cannot be checked has the reason, and no missed notifica
     New: "not_run",
     Renamed: "several_names",
     Moved: "other_inbox",
+    Left: "other_inbox",
+    Twins: "several_names",
     Other: "external",
   });
   expect(await missed()).toEqual([]);
@@ -152,6 +158,8 @@ test.each([
   await sweepAfter(story.days * 24 * 60);
   await sweepAfter(22);
   expect([await stateOf(), await missed()]).toEqual(["checked", story.expected]);
+  const guessed = story.expected.map(() => ({ error_case: "handler_back" }));
+  expect(await world.list("kind=undelivered")).toMatchObject(guessed);
 });
 
 test("the check waits while it may not read the filter", async () => {
@@ -161,7 +169,7 @@ test("the check waits while it may not read the filter", async () => {
   await settle();
   expect([await stateOf(), await missed()]).toEqual(["filter_denied", []]);
   allow();
-  await sweepAfter(10);
+  await sweepAfter(8 * 24 * 60);
   expect(await missed()).toEqual(["A"]);
 });
 
@@ -240,10 +248,17 @@ test("a notification that is sent again and missed again reopens", async () => {
   const fail = (...ids: string[]) =>
     putFailures(
       world.direct,
-      ids.map((id) => ({ ...undelivered(id), subscriber: "Mail", at: world.clock() })),
+      ids.map((id) => ({
+        ...undelivered(id),
+        ...(id === "unwanted" && { eventType: "refund" }),
+        subscriber: "Mail",
+        at: world.clock(),
+      })),
     );
   await lose("lost", "handled", "fails");
   // A function that cannot start also fails for a type that it does not want, and leaves no claim.
+  await fail("unstarted");
+  world.time.ahead += 1;
   await fail("claimed", "unwanted");
   await world.rows.put(mail.inbox, { event_id: "mail/claimed", ...PLACED });
   await settle();
@@ -258,6 +273,7 @@ test("a notification that is sent again and missed again reopens", async () => {
     { event_id: "fails", reason: "subscriber_failed" },
     { event_id: "lost", reason: "missed", error_case: "missed_again" },
     { event_id: "claimed", reason: "missed", error_case: "missed_again" },
+    { event_id: "unstarted", reason: "missed", error_case: "missed_again" },
   ]);
 });
 

@@ -158,7 +158,7 @@ test("missed notifications are not over while each resend is lost", async () => 
   expect(await sweep(2)).toEqual([]);
   await mail.work();
   expect(await sweep(2)).toEqual([OVER]);
-  expect(texts.join()).toMatch(/Discard is right.*Found at.*Fix the cause first/);
+  expect(texts.join()).toMatch(/use Discard.*Found at.*Fix the cause first/);
   expect(texts.join()).not.toMatch(/Began|error|fail/i);
 });
 

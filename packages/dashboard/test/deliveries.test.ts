@@ -102,7 +102,7 @@ test("what a rollback has skipped is found, and one Send again writes each row o
 
   await page.goto("/");
   const card = item("3 notifications did not reach Audit");
-  await updatesTo(card, /only guesses.*Discard is right.*counted · Found at/);
+  await updatesTo(card, /only guesses.*use Discard.*counted · Found at/);
   await card.getByRole("link", { name: "Review and send again" }).click();
   await page.getByRole("button", { name: "Send again" }).first().click();
   await says(page.getByRole("dialog"), "Audit: gets it (3)");

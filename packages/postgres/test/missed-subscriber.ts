@@ -8,8 +8,6 @@ const pool = new Pool({ connectionString: process.env.DATABASE_URL, max: 1 });
 export const handler = createSubscriber({
   name: "books",
   inbox: "BooksInbox",
-  on: {
-    "order.placed": ({ eventId }, { once }) =>
-      once(transaction(pool, (tx) => tx.query("insert into booked (id) values ($1)", [eventId]))),
-  },
+  on: ({ eventId }, { once }) =>
+    once(transaction(pool, (tx) => tx.query("insert into booked (id) values ($1)", [eventId]))),
 });

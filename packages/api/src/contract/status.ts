@@ -116,7 +116,7 @@ export const MissedCheck = z
           "The subscriber is not checked in these states. `own_filter`: its filter is not that of `types`. " +
           "`filter_denied`: the sweeper may not read its filter. " +
           "`not_run`: no `createSubscriber` has reported a finished notification. " +
-          "`several_names`: its function has had more than one `name`. " +
+          "`several_names`: its function has several subscribers, or its `name` has changed. " +
           "`other_inbox`: its receipts are not in the inbox of `subscribe`. " +
           "`external`: this component's `subscribe` has not made it.",
       ),

@@ -86,7 +86,8 @@ export async function findMissed({ overview, facts }: Reading, run: Run): Promis
   for (const step of [recheckFilter, checkResent])
     await advance(turns, run, ({ check, subscriber }) => step(check, subscriber, run));
   const lastEventAt = Date.parse(overview.pipeline.last_event_at ?? "");
-  const isDue = ({ check }: Turn) => !isHeldByFilter(check) && rule.isDue(check, lastEventAt, now);
+  const isDue = ({ check, error }: Turn) =>
+    error === undefined && !isHeldByFilter(check) && rule.isDue(check, lastEventAt, now);
   await checkEvents(turns.filter(isDue), run);
   await Promise.all(turns.map(({ subscriber, check }) => save(subscriber.name, check)));
   for (const { error } of turns) if (error !== undefined) throw error;
@@ -116,7 +117,6 @@ async function advance(turns: readonly Turn[], run: Run, step: (turn: Turn) => P
 const isHeldByFilter = ({ hold }: Check): boolean =>
   hold === "own_filter" || hold === "filter_denied";
 
-/** A filter that is soon removed may have been a mistake. It has the time limit of a returning handler. */
 async function recheckFilter(
   check: Check,
   subscriber: CheckedSubscriber,
@@ -126,8 +126,7 @@ async function recheckFilter(
   const isDue = now - (check.filter_read_at ?? 0) >= FILTER_REREAD_MILLISECONDS;
   if (!isHeldByFilter(check) || !isDue) return check;
   const hold = await readFilterHold(subscriber, run);
-  if (hold === undefined && now - check.checked_to > rule.RETURN)
-    return rule.newCheck(check.inbox, now);
+  if (hold === undefined && check.hold === "own_filter") return rule.afterOwnFilter(check, now);
   return { ...check, hold, filter_read_at: now };
 }
 
@@ -164,8 +163,7 @@ async function checkPage({ events, next }: Page, turn: Turn, run: Run): Promise<
   const { subscriber, check: before } = turn;
   const needed = events.filter(({ eventType }) => rule.needsReceipts(before, eventType));
   const attempted = await readAttempted(needed, subscriber, run, { isConsistent: false });
-  const hasFilter = subscriber.types !== undefined;
-  const { check, unhandled } = rule.judgeEvents(before, events, attempted, hasFilter);
+  const { check, unhandled } = rule.judgeEvents(before, events, attempted);
   const stop = await reportMissed(unhandled, check, subscriber, run);
   return { ...check, checked_to: next, hold: undefined, ...stop };
 }

@@ -42,7 +42,7 @@ export async function checkResent(
   while (hasTime(run)) {
     const page = await queryRows(filter, { limit: ROWS_PER_PAGE, cursor }, run);
     for (const rows of inBatches(page.rows.filter(isInRound), STEP))
-      await reopenMissed(rows, subscriber, run);
+      await reopenMissed(rows, check, subscriber, run);
     cursor = page.next_cursor;
     if (cursor === undefined)
       return checkResent({ ...check, resent_to: to, resend: undefined }, subscriber, run);
@@ -52,6 +52,7 @@ export async function checkResent(
 
 async function reopenMissed(
   rows: readonly DeadLetterRow[],
+  check: Check,
   subscriber: CheckedSubscriber,
   run: Run,
 ): Promise<void> {
@@ -63,7 +64,7 @@ async function reopenMissed(
   const missed = events.map(async (event) => {
     const item = attempted.get(event);
     const all = item?.doneAt === undefined ? await readRowsOf(event, subscriber, run) : [];
-    return isMissedAgain(event.row, item, all) ? event.row : [];
+    return isMissedAgain(check, event.row, item, all) ? event.row : [];
   });
   await reopenRows((await Promise.all(missed)).flat(), MISSED_AGAIN, run.timeLeft, run);
 }

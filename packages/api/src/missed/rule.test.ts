@@ -1,3 +1,4 @@
+import type { MissedCheckColumns } from "@todoke/core/ops/columns";
 import { expect, test } from "vitest";
 import { judgeEvents, newCheck, trackHandlers } from "./rule.ts";
 
@@ -24,7 +25,7 @@ function play(story: Story, hasFilter = false) {
     const wanted = { handlers: step, reportedAt: at, types: hasFilter ? step : undefined };
     check = trackHandlers(check, wanted, at);
     const page = events.filter(({ recordedAt }) => recordedAt >= check.checked_to);
-    const judged = judgeEvents(check, page, attempted, hasFilter);
+    const judged = judgeEvents(check, page, attempted);
     for (const { eventId, guess = "no guess" } of judged.unhandled) found.set(eventId, guess);
     check = { ...judged.check, checked_to: at };
   }
@@ -61,4 +62,30 @@ test("a new handler for an old type begins after a minute, or with a filter afte
   const story: Story = { 1: "skipped", 200: ON, 201: "skipped", 215: "skipped", 240: ON };
   expect(Object.keys(play(story))).toEqual(["201", "215"]);
   expect(Object.keys(play(story, true))).toEqual(["215"]);
+});
+
+test.each([
+  ["no batch", 50, 105],
+  ["a batch without the handler", 110, 180],
+])("after a new filter and %s, a late report goes back to the right minute", (_, batch, back) => {
+  const sweep = (check: MissedCheckColumns, handlers: string[], reported: number, now: number) =>
+    trackHandlers(check, { handlers, reportedAt: reported * MINUTE, types: ON }, now * MINUTE);
+  const listed = sweep(sweep(newCheck("Inbox", 0), OFF, 50, 100), OFF, batch, 120);
+  const event = { eventId: "R", eventType: "refund", recordedAt: 105 * MINUTE, sentAt: 0 };
+  const passed = {
+    ...judgeEvents(listed, [event], new Map()).check,
+    checked_to: 180 * MINUTE,
+  };
+  expect(sweep(passed, ON, 200, 200).checked_to).toBe(back * MINUTE);
+});
+
+test("a filter that is removed can still drop an old type for 15 minutes", () => {
+  const all = { handlers: null, reportedAt: 0, types: undefined };
+  const events = [1, 214, 215].map((minute) => {
+    return { eventId: `${minute}`, eventType: "refund", recordedAt: minute * MINUTE, sentAt: 0 };
+  });
+  const filtered = trackHandlers(newCheck("Inbox", 0), { ...all, types: ["order"] }, 0);
+  const passed = judgeEvents(filtered, events.slice(0, 1), new Map()).check;
+  const check = trackHandlers(passed, all, 200 * MINUTE);
+  expect(judgeEvents(check, events, new Map()).unhandled).toMatchObject([{ eventId: "215" }]);
 });

@@ -18,7 +18,7 @@ import { obstacleOf } from "../jobs/replay-selection.ts";
 const MINUTE = 60_000;
 export const SETTLE = limits.missedAfterSeconds * 1_000;
 const LATE = limits.lateHandlerSeconds * 1_000;
-export const RETURN = daysToSeconds(limits.returningHandlerDays) * 1_000;
+const RETURN = daysToSeconds(limits.returningHandlerDays) * 1_000;
 /** After a deploy, Lambda can run the old code for this long. */
 const OLD_CODE = MINUTE;
 /** The same for SNS and the old filter. */
@@ -88,19 +88,32 @@ const typeOf = ({ types, all_since: since }: Check, type: string): CheckedType =
   (since === undefined ? { type } : { type, since, is_wanted: true });
 
 /** A type that had events in the check's first hour is not new. */
-const isLate = ({ started_at }: Check, { first_at = 0, since = Infinity }: CheckedType): boolean =>
-  first_at > started_at + LATE && since - first_at <= LATE;
+function isLate({ started_at }: Check, { first_at = 0, since, listed_at }: CheckedType): boolean {
+  const isNew = first_at > started_at + LATE;
+  return isNew && since !== undefined && (listed_at || since) - first_at <= LATE;
+}
 
 /** Notes which handlers have come and gone. The check goes back for one that is late, or has returned. */
 export function trackHandlers(check: Check, wanted: Wanted, now: number): Check {
   const { handlers, reportedAt, types } = wanted;
   const listed = handlers ?? types;
+  // SNS can also be late in removing a filter.
+  const is_behind_filter = types !== undefined || check.has_filter === true;
   let { checked_to } = check;
   function track(type: string): CheckedType {
     let one = typeOf(check, type);
     const hasHandler = listed?.includes(type) ?? true;
-    if (hasHandler && one.since === undefined) {
-      one = { ...one, since: handlers ? Math.max(reportedAt, check.started_at) : now };
+    if (!hasHandler && one.since === undefined) {
+      // An idle subscriber reports no new handler. Until a batch says otherwise, it came with the filter.
+      const listed_at = types?.includes(type) ? (one.listed_at ?? now) : undefined;
+      return { ...one, listed_at: listed_at && reportedAt > listed_at + OLD_CODE ? 0 : listed_at };
+    }
+    if (one.since === undefined) {
+      one = {
+        ...one,
+        since: handlers ? Math.max(reportedAt, check.started_at) : now,
+        is_behind_filter,
+      };
       if (isLate(check, one)) one = { ...one, skipped_from: one.first_at };
     }
     if (!hasHandler || types?.includes(type) === false)
@@ -108,15 +121,21 @@ export function trackHandlers(check: Check, wanted: Wanted, now: number): Check 
     const { skipped_from, ...rest } = one;
     if (skipped_from === undefined && one.is_wanted !== false) return { ...one, is_wanted: true };
     if (now - (skipped_from ?? now) > RETURN)
-      return { type, first_at: skipped_from, since: now, is_wanted: true };
+      return { type, first_at: skipped_from, since: now, is_behind_filter, is_wanted: true };
     checked_to = Math.min(checked_to, skipped_from ?? checked_to);
     return { ...rest, is_wanted: true, back_at: now };
   }
-  const tracked = [...new Set([...check.types.map(({ type }) => type), ...(listed ?? [])])].map(
-    track,
-  );
+  const known = [...check.types.map(({ type }) => type), ...(handlers ?? []), ...(types ?? [])];
+  const tracked = [...new Set(known)].map(track);
   const all_since = listed ? undefined : (check.all_since ?? now);
-  return { ...check, checked_to, types: tracked, all_since };
+  return { ...check, checked_to, types: tracked, all_since, has_filter: types !== undefined };
+}
+
+/** An app's own filter is gone. It may have been a mistake, so it counts like a handler that was off. */
+export function afterOwnFilter(check: Check, now: number): Check {
+  if (now - check.checked_to > RETURN) return newCheck(check.inbox, now);
+  const types = check.types.map((one) => (one.is_wanted ? { ...one, back_at: now } : one));
+  return { ...check, hold: undefined, types };
 }
 
 /** Whether the subscriber's inbox must be read for events of this type. */
@@ -133,7 +152,6 @@ export function judgeEvents(
   check: Check,
   events: readonly CheckedEvent[],
   attempted: ReadonlyMap<EventName, Attempted>,
-  hasFilter: boolean,
 ): { readonly check: Check; readonly unhandled: Unhandled[] } {
   const types = new Map(check.types.map((one) => [one.type, one]));
   const unhandled: Unhandled[] = [];
@@ -148,7 +166,7 @@ export function judgeEvents(
     } else {
       if (!item && at < since) one = { ...one, first_at: one.first_at ?? at };
       // Only a handler makes a claim, so that needs no guess.
-      const isMeant = item !== undefined || at >= meantFrom(check, one, hasFilter);
+      const isMeant = item !== undefined || at >= meantFrom(check, one);
       if (isMeant && one.is_wanted)
         unhandled.push({ ...event, guess: item ? undefined : guessOf(check, one, at) });
       else if (isMeant) one = { ...one, skipped_from: one.skipped_from ?? at };
@@ -158,13 +176,13 @@ export function judgeEvents(
   return { check: { ...check, types: [...types.values()] }, unhandled };
 }
 
-function meantFrom(check: Check, one: CheckedType, hasFilter: boolean): number {
+function meantFrom(check: Check, one: CheckedType): number {
   const { first_at, since = Infinity, is_wanted, back_at } = one;
   if (first_at === undefined) return since;
   if (isLate(check, one)) return first_at;
   // A new handler for an old type begins when its deploy has taken effect everywhere.
   const wasRolledBack = is_wanted === false || back_at !== undefined;
-  return since + (hasFilter && !wasRolledBack ? OLD_FILTER : OLD_CODE);
+  return since + (one.is_behind_filter && !wasRolledBack ? OLD_FILTER : OLD_CODE);
 }
 
 function guessOf(check: Check, one: CheckedType, at: number): Guess | undefined {
@@ -244,12 +262,15 @@ export const isRowOf = (
  * @param all the subscriber's rows of this event. A message that fails again gets a new one.
  */
 export function isMissedAgain(
-  { reason, closed_at = "" }: DeadLetterRow,
+  check: Check,
+  { reason, event_type = "", closed_at = "" }: DeadLetterRow,
   item: Attempted | undefined,
   all: readonly DeadLetterRow[],
 ): boolean {
   // A function that cannot start also fails for the types that it does not want.
-  const isMeant = reason === "missed" || item !== undefined;
+  const { is_wanted = false, since = 0, back_at = since } = typeOf(check, event_type);
+  const hadHandler = is_wanted && back_at + OLD_CODE < Date.parse(closed_at);
+  const isMeant = reason === "missed" || item !== undefined || hadHandler;
   const hasLaterRow = all.some((one) => one.closed_at === undefined || one.closed_at > closed_at);
   return isMeant && item?.doneAt === undefined && !hasLaterRow;
 }

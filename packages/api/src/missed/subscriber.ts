@@ -35,7 +35,11 @@ export function toCheckedSubscriber(
   // It would be unknown under which name an event must have its receipt.
   if (new Set(names.map((one) => one.name)).size > 1) return "several_names";
   const receiptName = names.find((one) => one.inbox === inbox)?.name;
-  if (receiptName === undefined) return "other_inbox";
+  // `names` also has those of earlier deploys.
+  const current = report.created?.filter((one) => one === `${inbox}/${receiptName}`).length ?? 1;
+  if (receiptName === undefined || current === 0) return "other_inbox";
+  // The report has the handlers of only one of them.
+  if (current > 1) return "several_names";
   return { name, inbox, receiptName, queue, handlers, reportedAt, types };
 }
 

@@ -125,6 +125,8 @@ export interface MissedCheckColumns {
     | "filter_denied"
     | undefined;
   readonly filter_read_at?: number;
+  /** Whether the subscriber has `types`. */
+  readonly has_filter?: boolean;
   readonly types: readonly CheckedType[];
   /** Set while one function handles all types, without a filter. */
   readonly all_since?: number | undefined;
@@ -142,8 +144,12 @@ export interface CheckedType {
   readonly type: string;
   /** The first event that came before the handler. */
   readonly first_at?: number | undefined;
+  /** When `types` got it, if that was before the handler was reported. 0 if a later batch had no handler. */
+  readonly listed_at?: number | undefined;
   /** The earliest time at which the handler is known to have been deployed. */
   readonly since?: number;
+  /** The subscriber had `types` at that time, or just before. */
+  readonly is_behind_filter?: boolean;
   /** Whether `on` and `types` both have the type. Missing if they never had. */
   readonly is_wanted?: boolean;
   /** The first event after `since` that was skipped because one of them lacks it. */

@@ -62,9 +62,9 @@ test("a card of dead letters says its cause once, and then what to do", () => {
 });
 
 test.each([
-  [undefined, /purged queue.*was meant, Discard is right/],
-  ["handler_late", /after the first events.*only guesses.*was meant, Discard is right/],
-  ["handler_back", /took it again.*only guesses.*was meant, Discard is right/],
+  [undefined, /purged queue.*use Discard/],
+  ["handler_late", /after the first events.*only guesses.*use Discard/],
+  ["handler_back", /took it again.*only guesses.*use Discard/],
   ["missed_again", /still has no receipt.*Fix the cause first/],
 ] as const)("missed notifications are explained by their case: %s", (error_case, text) => {
   const group = { kind: "undelivered", reason: "missed", error_case, example: "Stored" } as const;

@@ -30,7 +30,7 @@ export const words = {
     notChecked: "Not checked for missed notifications. ",
     states,
     how: (delay: string) =>
-      `The check for missed notifications follows ${delay} behind, or more while no events arrive.`,
+      `The check for missed notifications follows ${delay} behind, or more while no events arrive. It covers only this component's events.`,
     cases: {
       handler_late: {
         title: "Missed before its handler came",

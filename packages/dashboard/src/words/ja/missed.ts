@@ -27,7 +27,7 @@ export const words: typeof english = {
       external: "このコンポーネントの `subscribe` で作成されていません。",
     }),
     how: (delay) =>
-      `取りこぼしは、送信の ${delay}後にチェックします。新しいイベントがない間は、間隔が長くなります。`,
+      `取りこぼしは、送信の ${delay}後にチェックします。新しいイベントがない間は、間隔が長くなります。対象はこのコンポーネントのイベントだけです。`,
     cases: {
       handler_late: {
         title: "ハンドラー追加前の取りこぼし",
