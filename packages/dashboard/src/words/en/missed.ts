@@ -34,12 +34,14 @@ export const words = {
     cases: {
       handler_late: {
         title: "Missed before its handler came",
-        means: "The handler was deployed after the first events of this type.",
+        means:
+          "The handler was deployed after the first events of this type. The count can grow for half an hour.",
         action: guess,
       },
       handler_back: {
         title: "Missed while its handler was off",
-        means: "The subscriber did not take this type for a while, and then took it again.",
+        means:
+          "The subscriber did not take this type for a while, and then took it again. The count can grow for half an hour.",
         action: guess,
       },
       missed_again: {

@@ -31,12 +31,14 @@ export const words: typeof english = {
     cases: {
       handler_late: {
         title: "ハンドラー追加前の取りこぼし",
-        means: "この種別のイベントが届き始めた後に、ハンドラーがデプロイされました。",
+        means:
+          "この種別のイベントが届き始めた後に、ハンドラーがデプロイされました。件数は 30 分ほど増えることがあります。",
         action: guess,
       },
       handler_back: {
         title: "ハンドラーがない間の取りこぼし",
-        means: "この種別が一時的に処理対象から外れ、その後に戻りました。",
+        means:
+          "この種別が一時的に処理対象から外れ、その後に戻りました。件数は 30 分ほど増えることがあります。",
         action: guess,
       },
       missed_again: {
