@@ -9,5 +9,6 @@ export const clientFor = (endpoint: string) => new DynamoDBClient(clientConfig(e
 /** A folder of its own for each test file; `remove` it at the end. */
 export const scratchDirectory = async () => {
   const path = await mkdtemp(join(tmpdir(), "todoke-"));
-  return { path, remove: () => rm(path, { recursive: true, force: true }) };
+  // A system that is stopping can still write a file.
+  return { path, remove: () => rm(path, { recursive: true, force: true, maxRetries: 5 }) };
 };
