@@ -52,7 +52,7 @@ export interface CheckedEvent extends EventName {
   readonly sentAt: number | undefined;
 }
 
-/** A stopped event is left out. It has its own alarm, and could hold the check for ever. */
+/** A stopped event is left out. It has its own alarm, and could block the check permanently. */
 export function toCheckedEvent(row: InboxRow): CheckedEvent | [] {
   const obstacle = obstacleOf(row);
   if (obstacle && (obstacle !== "pending" || row.parked_at !== undefined)) return [];
