@@ -21,6 +21,7 @@ export type AuditAction =
   | "dead_letters.restore"
   | "undelivered.resend"
   | "subscriber.replay"
+  | "subscriber.rerun"
   | `${"event" | "dead_letters" | "undelivered" | "note" | "remembered" | "refusal"}.erase`
   | "consumer.pause"
   | "consumer.resume"

@@ -15,7 +15,7 @@ export type ReadReceipts = <Event extends EventName>(
   events: readonly Event[],
 ) => Promise<{ event: Event; receipts: Item[] }[]>;
 
-const COLUMNS = ["event_id", "event_type", "done_at"];
+const isReceipt = (item: Item | undefined): item is Item => item?.done_at !== undefined;
 
 /**
  * An event counts as handled only with a receipt under each name that the subscriber has stored:
@@ -36,20 +36,36 @@ export function receiptReader(
   const areComplete = hasAllNames(report) && stored.every(({ name }) => names.includes(name));
   if (!areComplete || names.length === 0) return undefined;
   return async (events) => {
-    const keys = events.flatMap((event) => names.flatMap((name) => subscriberKeys(name, event)));
-    const items = await findItems(inboxOf(context, inbox), keys, { columns: COLUMNS })
-      .catch(unreadAsUnavailable)
-      .catch(explainDenial);
-    const receiptOf = (name: string, event: EventName) =>
-      subscriberKeys(name, event)
-        .map((key) => items.get(key))
-        .find((item) => item?.done_at && isOfType(item, event.eventType));
+    const itemOf = await readSubscriberItems(events, { inbox, names }, ["done_at"], context);
     return events
       .map((event) => ({
         event,
-        receipts: names.map((name) => receiptOf(name, event)).filter((item) => item !== undefined),
+        receipts: names.map((name) => itemOf(name, event)).filter(isReceipt),
       }))
       .filter(({ receipts }) => receipts.length === names.length);
+  };
+}
+
+/**
+ * @returns a function that finds the receipt of an event under one of the names, or else its claim
+ * @throws ApiProblem
+ */
+export async function readSubscriberItems(
+  events: readonly EventName[],
+  { inbox, names }: { readonly inbox: string; readonly names: readonly string[] },
+  columns: readonly string[],
+  context: OperationsContext,
+): Promise<(name: string, event: EventName) => Item | undefined> {
+  const keys = events.flatMap((event) => names.flatMap((name) => subscriberKeys(name, event)));
+  const options = { columns: ["event_id", "event_type", ...columns] };
+  const items = await findItems(inboxOf(context, inbox), keys, options)
+    .catch(unreadAsUnavailable)
+    .catch(explainDenial);
+  return (name, event) => {
+    const own = subscriberKeys(name, event)
+      .map((key) => items.get(key))
+      .filter((item) => item && isOfType(item, event.eventType));
+    return own.find(isReceipt) ?? own[0];
   };
 }
 

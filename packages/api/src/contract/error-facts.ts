@@ -21,6 +21,7 @@ export const ErrorFields = z.object({
         "`crashed`: the subscriber crashed or timed out. " +
         "`handler_late`, `handler_back`: a missed notification had no handler at the time, which may have been meant. " +
         "`missed_again`: it was sent again, and has still no receipt. " +
+        "`rerun_missed`: a job was to run it again, and it has no new receipt. `rerun_expired`: the same, and its event has expired, so it cannot be sent. " +
         "`table_inaccessible`: a table does not exist, or access to it is denied.",
     ),
   error_function: PublicText.optional().describe(

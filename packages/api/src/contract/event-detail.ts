@@ -1,4 +1,5 @@
 import { z } from "@hono/zod-openapi";
+import { usedSteps } from "@todoke/core/subscriber/used-step";
 import { EventId, Instant, Whole } from "./common.ts";
 import { DeadLetter } from "./dead-letters.ts";
 import { Event, Receipt } from "./events.ts";
@@ -32,7 +33,9 @@ export const Step = z
       actor: PublicText,
       reason: PublicText.optional().describe("For a job's action, the job has the reason."),
       job_id: PublicText.optional(),
-      subscriber: PublicText.optional().describe("With `subscriber.replay`."),
+      subscriber: PublicText.optional().describe(
+        "With `subscriber.replay` and `subscriber.rerun`.",
+      ),
     }),
     z.object({ kind: z.literal("expires"), at: Instant }),
   ])
@@ -101,13 +104,13 @@ export const Delivery = z
         "`handled`, `handling`: the subscriber's handler has finished, or is running. " +
           "`failed`: its latest attempt failed, and SQS retries. `/events/{event_id}/retrying` has the error. " +
           "`undelivered`: the retries have ended or it was missed, and an operator must send it again. " +
-          "`not_seen`: the subscriber's inbox has no row for the event. " +
+          "`not_seen`: the subscriber's inbox has no row for the event, or a reopened one. " +
           "A subscriber that uses another table as its inbox stays `not_seen`. " +
           "`untracked`: no failure is known, and no receipt can be checked. " +
           "This component's `subscribe` has not made the subscription, or the subscriber has not stored its name yet.",
       ),
     reason: z
-      .enum(["not_in_types", "no_handler", "added_later", "types_unknown"])
+      .enum(["not_in_types", "no_handler", "added_later", "types_unknown", "reopened"])
       .optional()
       .describe(
         "Why it is `not_seen`. " +
@@ -115,6 +118,7 @@ export const Delivery = z
           "`no_handler`: its code has no handler for this type. That is known once it has finished a batch after the event. " +
           "`added_later`: its queue was created after the event was last sent. " +
           "`types_unknown`: it has `types`, but the API's role lacks `sns:GetSubscriptionAttributes`. " +
+          "`reopened`: a job has removed its receipt at the time `at`, and the handler has not started again yet. " +
           "Without a reason, the notification is still queued, is missed and not found yet, or the subscriber did not take this type when it was sent.",
       ),
     at: Instant.optional(),
@@ -123,6 +127,12 @@ export const Delivery = z
       .int()
       .optional()
       .describe("How often its handler was started for this event, if that is known."),
+    used_step: z
+      .enum(usedSteps)
+      .optional()
+      .describe(
+        "With `handled`: whether the handler has called `once` or `remember`. Only with `none` can an admin run it again.",
+      ),
     message_id: PublicText.optional().describe("The id of the undelivered notification."),
     missed: z
       .boolean()

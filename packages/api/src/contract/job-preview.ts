@@ -1,7 +1,7 @@
 import { z } from "@hono/zod-openapi";
 import { Instant, nextCursor, PageQuery, Whole } from "./common.ts";
-import { ReplayJob, RepublishJob, ResendJob } from "./jobs.ts";
-import { ReplayCount } from "./replay.ts";
+import { ReplayJob, RepublishJob, RerunJob, ResendJob } from "./jobs.ts";
+import { ExpiredBefore, ReplayCount, RerunSkip } from "./replay.ts";
 import { PublicText } from "./visibility.ts";
 
 const unused = { reason: true, rate_per_second: true } as const;
@@ -12,6 +12,7 @@ export const JobPreviewBody = z
     RepublishJob.omit(unused).extend(step),
     ReplayJob.omit(unused).extend(step),
     ResendJob.omit(unused).extend(step),
+    RerunJob.omit(unused).extend(step),
   ])
   .openapi("JobPreviewBody", {
     description: "The body of the job. It needs no reason, and `confirmed.count` is not applied.",
@@ -40,7 +41,16 @@ export const JobForecast = z
 export type JobForecast = z.infer<typeof JobForecast>;
 
 export const SubscriberForecast = z
-  .enum(["gets", "unchecked", "handled", "filtered", "no_handler", "unconfirmed", "no_queue"])
+  .enum([
+    "gets",
+    "unchecked",
+    "handled",
+    "filtered",
+    "no_handler",
+    "unconfirmed",
+    "no_queue",
+    "runs_again",
+  ])
   .openapi("SubscriberForecast", {
     description:
       "What would happen at one subscriber. `gets`: it has no receipt, so its handler runs. " +
@@ -48,9 +58,25 @@ export const SubscriberForecast = z
       "`handled`: it has a receipt, and skips it. `filtered`: its `types` lack the type. " +
       "`no_handler`: it had no handler for the type when it last ran. A deploy may have added one. " +
       "`unconfirmed`: SNS delivers nothing until the subscription is confirmed. " +
-      "`no_queue`: Todoke knows no queue for it, so only the topic reaches it.",
+      "`no_queue`: Todoke knows no queue for it, so only the topic reaches it. " +
+      "`runs_again`: the job removes its receipt, so its handler runs again. With `no_handler` it does the same, and the notification becomes undelivered if the handler is still missing.",
   });
 export type SubscriberForecast = z.infer<typeof SubscriberForecast>;
+
+export const FormerSubscriber = z
+  .object({
+    subscriber: PublicText,
+    event_type: PublicText,
+    evidence: z
+      .enum(["receipts", "removed", "unreadable"])
+      .describe(
+        "`receipts`: it has handled these events. With the others, it may have. " +
+          "`removed`: the subscriber is gone, and had the handler in its last run. `unreadable`: its inbox could not be read.",
+      ),
+    count: Whole,
+  })
+  .openapi("FormerSubscriber");
+export type FormerSubscriber = z.infer<typeof FormerSubscriber>;
 
 export const JobPreview = z
   .object({
@@ -58,7 +84,7 @@ export const JobPreview = z
       .array(
         z.object({
           subscriber: PublicText.optional(),
-          forecast: z.union([SubscriberForecast, JobForecast]),
+          forecast: z.union([SubscriberForecast, JobForecast, RerunSkip]),
           event_type: PublicText.describe("Empty if it is unknown."),
           count: Whole,
         }),
@@ -84,6 +110,14 @@ export const JobPreview = z
     only_undelivered_to: PublicText.optional().describe(
       "The recipient with `message_ids`, if there is exactly one. Or else the only one with undelivered notifications among them, if the job would send nothing.",
     ),
+    former_subscribers: z
+      .array(FormerSubscriber)
+      .optional()
+      .describe(
+        "A warning: these have handled some of the events, and no longer have the handler. " +
+          "If the handler has moved, its work would be done twice, also that of `once`.",
+      ),
+    expired_before: ExpiredBefore,
     at: Instant.describe("The time of the selection, for the job's `confirmed`."),
     retention_days: ReplayCount.shape.retention_days,
     next_cursor: nextCursor,

@@ -12,7 +12,7 @@ import {
 } from "./common.ts";
 import { DeadLetterFilter, MessageIds } from "./dead-letters.ts";
 import { EventFilter, RepublishBody } from "./events.ts";
-import { EventIds, ReplayEvents, SubscriberName } from "./replay.ts";
+import { EventIds, ExpiredBefore, ReplayEvents, SubscriberName } from "./replay.ts";
 import { AwsError, markPayload, PayloadText, PublicText } from "./visibility.ts";
 
 const common = {
@@ -71,6 +71,15 @@ export const ReplayJob = z.object({
   ...common,
 });
 
+export const RerunJob = ReplayJob.extend({
+  action: z
+    .literal("subscriber.rerun")
+    .describe(
+      "For admins. Runs the handler again for events that the subscriber has handled, unless it has called `once` or `remember`. " +
+        "Mails and other calls are repeated, with the same idempotency key.",
+    ),
+});
+
 export const JobBody = z
   .discriminatedUnion("action", [
     RepublishJob,
@@ -93,6 +102,7 @@ export const JobBody = z
     }),
     ResendJob,
     ReplayJob,
+    RerunJob,
   ])
   .openapi("JobBody");
 export type JobBody = z.infer<typeof JobBody>;
@@ -137,9 +147,9 @@ export const JobOutcome = z
 export type JobOutcome = z.infer<typeof JobOutcome>;
 
 const detail = PublicText.optional().describe(
-  "With `came_back`: the new reason. With `not_sent`: `no_queue`, `access_denied` or `refused`. " +
+  "With `came_back`: the new reason. With `not_sent`: `no_queue`, `access_denied`, `refused` or `event_expired`. " +
     "SQS usually refuses a message because of the queue's `MaximumMessageSize`. " +
-    "With `ignored` in a replay: a `ReplaySkip`. " +
+    "With `ignored` in a replay: a `ReplaySkip`. With `subscriber.rerun`, it can also be a `RerunSkip`. " +
     "With `sent` in a replay: `no_handler` (the subscriber skips this type), or `handler_unknown` (it had no handler when it last ran, and has not run since). " +
     "With `conflict`, what happened first: `resolved_by_job`, `resolved` (without a job), `discarded`, `restored` or `failed_again` (with another error).",
 );
@@ -156,11 +166,11 @@ export const Job = z
   .object({
     id: PublicText,
     kind: z
-      .enum([...LISTED_ACTIONS, "subscriber.replay"])
+      .enum([...LISTED_ACTIONS, "subscriber.replay", "subscriber.rerun"])
       .describe("The `action` that started it."),
     action: z
       .enum(LISTED_ACTIONS)
-      .describe("As `kind`, but a replay has `undelivered.resend`, for older callers."),
+      .describe("As `kind`, but a job with `replay` has `undelivered.resend`, for older callers."),
     replay: z
       .object({
         subscriber: PublicText,
@@ -169,7 +179,8 @@ export const Job = z
         to: Instant.optional(),
       })
       .optional()
-      .describe("Only of `subscriber.replay`."),
+      .describe("Only of `subscriber.replay` and `subscriber.rerun`."),
+    expired_before: ExpiredBefore,
     actor: PublicText,
     reason: PublicText,
     state: JobState,

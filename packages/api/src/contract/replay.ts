@@ -26,6 +26,30 @@ export const ReplaySkip = z
   });
 export type ReplaySkip = z.infer<typeof ReplaySkip>;
 
+export const RerunSkip = z
+  .enum([
+    "used_once",
+    "used_remember",
+    "steps_unknown",
+    "not_handled",
+    "handled_later",
+    "receipts_unknown",
+  ])
+  .openapi("RerunSkip", {
+    description:
+      "Why a notification is not run again. `used_once`: the handler has called `once`. Wrong rows need a correcting event. " +
+      "`used_remember`: it has called `remember`, whose call is never repeated. " +
+      "`steps_unknown`: it may have called one of them, because an attempt has crashed, timed out, or run with a version before 0.7. " +
+      "`not_handled`: it has no receipt. `handled_later`: its receipt is newer than the selection, as after another job. " +
+      "`receipts_unknown`: the function has several subscribers, uses another inbox, or has not stored its name yet.",
+  });
+export type RerunSkip = z.infer<typeof RerunSkip>;
+
+export const ExpiredBefore = Instant.optional().describe(
+  "Set if a replay's selection has no `from`, or begins before the retention. " +
+    "Events that were sent before this time may have expired. Those are neither counted nor sent.",
+);
+
 export const ReplayCountQuery = z.object({
   subscriber: SubscriberName,
   ...times,
@@ -55,6 +79,7 @@ export const ReplayCount = z
     to: Instant.describe("`to`, or the time of the first step if that is earlier."),
     oldest_at: Instant.optional().describe("When the oldest event with an inbox row was recorded."),
     retention_days: Whole.describe("An inbox row expires so many days after it was sent."),
+    expired_before: ExpiredBefore,
     next_cursor: nextCursor,
   })
   .openapi("ReplayCount");

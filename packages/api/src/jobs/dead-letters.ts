@@ -152,6 +152,10 @@ async function restore(rows: Rows, worker: Worker): Promise<void> {
   });
 }
 
+/** Its event had expired when the sweeper found that it was missed. */
+export const lacksNotification = ({ error_facts }: DeadLetterRow): boolean =>
+  error_facts?.case === "rerun_expired";
+
 /** Sends before resolving: after a crash in between, the subscriber gets a copy and ignores it. */
 async function resend(
   rows: Rows,
@@ -159,7 +163,11 @@ async function resend(
   worker: Worker,
 ): Promise<void> {
   const queues = queuesByName(subscriptions);
-  for (const [queueUrl, some] of Map.groupBy(rows, (row) => queues.get(row.subscriber ?? ""))) {
+  const expired = rows.filter(lacksNotification);
+  if (expired.length > 0)
+    await changeRows(expired, worker, (row) => ["not_sent", row, "event_expired"]);
+  const whole = rows.filter((row) => !lacksNotification(row));
+  for (const [queueUrl, some] of Map.groupBy(whole, (row) => queues.get(row.subscriber ?? ""))) {
     const target = subscriptions.find((one) => one.own && queueUrl && one.queueUrl === queueUrl);
     if (target) await noteResend(target, worker);
     const refusal = queueUrl

@@ -16,10 +16,10 @@ import type * as c from "../contract.ts";
 import { countMatches } from "../dead-letters/query.ts";
 import { countEvents } from "../events/events.ts";
 import { workOnDeadLetters } from "./dead-letters.ts";
-import { replayEvents, replayTotal } from "./replay.ts";
-import { earliest } from "./replay-selection.ts";
+import { isReplay, replayEvents, replayTotal } from "./replay.ts";
+import { earliest, expiredBefore } from "./replay-selection.ts";
 import { republishEvents } from "./republish.ts";
-import { changeOpenJobs, IS_OPEN, jobKey } from "./rows.ts";
+import { changeOpenJobs, IS_OPEN, type JobRow, jobKey } from "./rows.ts";
 import { filterOf } from "./selection.ts";
 import { getJob } from "./view.ts";
 import { LeaseLost, leaseJob, type Worker } from "./worker.ts";
@@ -29,6 +29,8 @@ import { LeaseLost, leaseJob, type Worker } from "./worker.ts";
 
 /** A job that makes no progress for this long fails. */
 const STALLED_MILLISECONDS = 60 * 60_000;
+
+const FOR_ADMINS: readonly c.JobBody["action"][] = ["dead_letters.discard", "subscriber.rerun"];
 
 /**
  * Stores a job with its audit row, and works on it.
@@ -43,7 +45,7 @@ export async function createJob(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<c.Job> {
-  if (request.action === "dead_letters.discard" && !may(caller, "admin")) {
+  if (FOR_ADMINS.includes(request.action) && !may(caller, "admin")) {
     throw new ApiProblem("forbidden", { role: "admin" });
   }
   const id = newId(context);
@@ -66,6 +68,9 @@ export async function newJobWrites(
   const { rate_per_second } = request;
   const job = {
     ...actionColumns(request),
+    expired_before: isReplay(request)
+      ? expiredBefore(request.events, Date.parse(at), context)
+      : undefined,
     actor,
     reason,
     rate_per_second,
@@ -86,13 +91,15 @@ export async function newJobWrites(
  * Callers and pages of version 0.3 fail on a job with an action that they do not know. So a replay is
  * listed under the other action that sends to one subscriber, and `kind` names it. Workers go by the
  * stored request, and one of version 0.3 fails on that of a replay before it sends anything.
+ * Version 0.6 does the same with `subscriber.rerun`.
  */
-function actionColumns(request: c.JobBody): Pick<c.Job, "action" | "replay"> {
-  if (request.action !== "subscriber.replay") return { action: request.action };
+function actionColumns(request: c.JobBody): Pick<JobRow, "action" | "replay" | "is_rerun"> {
+  if (!isReplay(request)) return { action: request.action };
   const { subscriber, events, confirmed } = request;
   const { event_type, event_types = event_type ? [event_type] : undefined, from } = events;
   const to = events.to && earliest(events.to, confirmed?.at);
-  return { action: "undelivered.resend", replay: { subscriber, event_types, from, to } };
+  const is_rerun = request.action === "subscriber.rerun" || undefined;
+  return { action: "undelivered.resend", replay: { subscriber, event_types, from, to }, is_rerun };
 }
 
 /**
@@ -117,7 +124,7 @@ async function totalOf(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<number | undefined> {
-  if (request.action === "subscriber.replay") return replayTotal(request, timeLeft, context);
+  if (isReplay(request)) return replayTotal(request, timeLeft, context);
   if (request.action === "event.republish") {
     if ("event_ids" in request.events) return new Set(request.events.event_ids).size;
     if (request.confirmed) return request.confirmed.count;
@@ -179,6 +186,6 @@ export async function runJob(
 
 function work(request: c.JobBody, worker: Worker) {
   if (request.action === "event.republish") return republishEvents(request, worker);
-  if (request.action === "subscriber.replay") return replayEvents(request, worker);
+  if (isReplay(request)) return replayEvents(request, worker);
   return workOnDeadLetters(request, worker);
 }

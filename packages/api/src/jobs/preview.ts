@@ -15,10 +15,20 @@ import type * as c from "../contract.ts";
 import { queryRows, readCounters } from "../dead-letters/query.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
 import { listRows, readReceipts, readRows } from "../events/events.ts";
-import { queuesByName } from "./dead-letters.ts";
+import { lacksNotification, queuesByName } from "./dead-letters.ts";
 import { keyOf, type Reaction, readReactions } from "./forecast.ts";
-import { earliest, obstacleOf, skipOf, wasCounted } from "./replay-selection.ts";
-import { findTarget } from "./replay-target.ts";
+import { type Former, findFormerSubscribers } from "./former-subscribers.ts";
+import { reportsNoHandler } from "./replay-handlers.ts";
+import {
+  earliest,
+  expiredBefore,
+  obstacleOf,
+  type Skip,
+  skipOf,
+  wasCounted,
+} from "./replay-selection.ts";
+import { findTarget, type Target } from "./replay-target.ts";
+import { readRerunnable } from "./rerun.ts";
 import { filterAsSeen } from "./selection.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
@@ -32,7 +42,10 @@ type EventsRequest = Exclude<c.JobPreviewBody, ResendRequest>;
 interface Forecast {
   readonly event_type: string;
   readonly job: c.JobForecast;
-  readonly deliveries: readonly { subscriber: string; forecast: c.SubscriberForecast }[];
+  readonly deliveries: readonly {
+    subscriber: string;
+    forecast: c.SubscriberForecast | c.RerunSkip;
+  }[];
 }
 
 /** Where a page begins: at an index of the given ids, or at a list's cursor. */
@@ -45,6 +58,7 @@ type Position = z.infer<typeof Position>;
 
 interface Page {
   readonly forecasts: readonly Forecast[];
+  readonly former?: readonly Former[];
   readonly next: Position | undefined;
 }
 
@@ -62,17 +76,20 @@ export async function previewJob(
   const start = readCursor(request.cursor, Position) ?? {
     at: earliest(isoTime(context.clock()), request.confirmed?.at),
   };
-  if (request.action === "subscriber.replay") await findTarget(request.subscriber, context);
+  const target =
+    "subscriber" in request ? await findTarget(request.subscriber, context) : undefined;
   // Not from the cache: sending again often follows the deploy that adds a type.
   const subscriptions = await listSubscriptions(context, { isFresh: isFirst });
   const forecasts: Forecast[] = [];
+  const former: Former[] = [];
   let next: Position | undefined = start;
   for (let pages = 0; next && pages < PAGES_PER_STEP; pages++) {
     const page: Page =
       request.action === "undelivered.resend"
         ? await previewUndelivered(request, next, subscriptions, context)
-        : await previewEvents(request, next, subscriptions, context);
+        : await previewEvents(request, next, target, subscriptions, context);
     forecasts.push(...page.forecasts);
+    former.push(...(page.former ?? []));
     next = page.next;
     if (timeLeft() < 3 * STEP_MILLISECONDS) break;
   }
@@ -84,6 +101,9 @@ export async function previewJob(
       ...countEqual(deliveries).toSorted((a, b) => a.subscriber.localeCompare(b.subscriber)),
       ...countEqual(forecasts.map(({ event_type, job }) => ({ forecast: job, event_type }))),
     ],
+    former_subscribers: former.length > 0 ? countEqual(former) : undefined,
+    expired_before:
+      "subscriber" in request ? expiredBefore(request.events, context.clock(), context) : undefined,
     at: start.at,
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
     ...(isFirst &&
@@ -187,16 +207,31 @@ const nameOf = (row: InboxRow) => ({ eventId: row.event_id, eventType: row.event
 async function previewEvents(
   request: EventsRequest,
   position: Position,
+  target: Target | undefined,
   subscriptions: readonly Subscription[],
   context: ApiContext,
 ): Promise<Page> {
   const { rows, missing, next } = await readEvents(request, position, context);
-  const found =
-    request.action === "event.republish"
-      ? await throughTopic(rows, request.force, subscriptions, context)
-      : await toOneQueue(rows, request.subscriber, subscriptions, context);
-  return { forecasts: [...found, ...unsent("not_found", missing)], next };
+  const isRerun = request.action === "subscriber.rerun";
+  /** One for each row. */
+  function forecast(): Promise<Forecast[]> {
+    if (request.action === "event.republish")
+      return throughTopic(rows, request.force, subscriptions, context);
+    if (isRerun && target) return runningAgain(rows, Date.parse(position.at), target, context);
+    return toOneQueue(rows, request.subscriber, subscriptions, context);
+  }
+  const found = await forecast();
+  const atRisk = rows.filter((_, index) =>
+    found[index]?.deliveries.some(
+      (one) => MAY_RUN.includes(one.forecast) && (target || one.forecast === "gets"),
+    ),
+  );
+  const former = await findFormerSubscribers(atRisk, target?.name, subscriptions, context);
+  return { forecasts: [...found, ...unsent("not_found", missing)], former, next };
 }
+
+/** A deploy may have added the handler. After `not_handled`, a replay is the admin's next step. */
+const MAY_RUN = ["gets", "unchecked", "no_handler", "runs_again", "not_handled"];
 
 const unsent = (job: c.JobForecast, length: number): Forecast[] =>
   Array.from({ length }, () => ({ event_type: "", job, deliveries: [] }));
@@ -248,16 +283,38 @@ async function toOneQueue(
   const target = subscriptions.find(({ own, name }) => own && name === subscriber);
   if (target === undefined) throw new ApiProblem("not_found");
   const reactionTo = await readReactions(target, rows.map(nameOf), context);
-  return rows.map((row): Forecast => {
-    const event_type = row.event_type ?? "";
+  return rows.map((row) => {
     const reaction = reactionTo(nameOf(row));
-    const skip = skipOf(row, target.types, reaction === "handled");
-    if (skip === "handled" || skip === "filtered") {
-      return { event_type, job: "left_out", deliveries: [{ subscriber, forecast: skip }] };
-    }
-    if (skip !== undefined) return { event_type, job: skip, deliveries: [] };
-    return { event_type, job: "sent", deliveries: [{ subscriber, forecast: reaction }] };
+    const skip = skipOf(row, target.types, reaction === "handled" ? reaction : undefined);
+    return ofOneSubscriber(row, subscriber, skip, reaction);
   });
+}
+
+async function runningAgain(
+  rows: readonly InboxRow[],
+  handledBy: number,
+  target: Target,
+  context: ApiContext,
+): Promise<Forecast[]> {
+  const verdictOf = await readRerunnable(rows.map(nameOf), { handledBy }, target, context);
+  return rows.map((row) => {
+    const event = nameOf(row);
+    const skip = skipOf(row, target.types, verdictOf(event).skip);
+    const ifSent = reportsNoHandler(target.report, event.eventType) ? "no_handler" : "runs_again";
+    return ofOneSubscriber(row, target.name, skip, ifSent);
+  });
+}
+
+function ofOneSubscriber(
+  { event_type = "" }: InboxRow,
+  subscriber: string,
+  skip: Skip | undefined,
+  ifSent: c.SubscriberForecast,
+): Forecast {
+  if (skip === "erased" || skip === "no_notification" || skip === "pending")
+    return { event_type, job: skip, deliveries: [] };
+  const deliveries = [{ subscriber, forecast: skip ?? ifSent }];
+  return { event_type, job: skip ? "left_out" : "sent", deliveries };
 }
 
 // Undelivered notifications, each to its own subscriber
@@ -293,8 +350,12 @@ async function previewUndelivered(
 ): Promise<Page> {
   const { rows, closed, next } = await readLetters(request, position, context);
   const queues = queuesByName(subscriptions);
-  const forecasts = unsent("closed", closed);
-  for (const [subscriber, some] of Map.groupBy(rows, (row) => row.subscriber ?? "")) {
+  const whole = rows.filter((row) => !lacksNotification(row));
+  const forecasts = [
+    ...unsent("closed", closed),
+    ...unsent("not_found", rows.length - whole.length),
+  ];
+  for (const [subscriber, some] of Map.groupBy(whole, (row) => row.subscriber ?? "")) {
     const queueUrl = queues.get(subscriber);
     const target = subscriptions.find((one) => queueUrl && one.queueUrl === queueUrl);
     const events = some.flatMap((row) => eventOf(row) ?? []);

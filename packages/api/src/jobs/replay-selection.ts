@@ -1,6 +1,8 @@
-import { limits } from "@todoke/core/base/limits";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
+import type { EventName } from "@todoke/core/subscriber/key";
+import type { Rerun } from "@todoke/core/subscriber/reopen";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
@@ -17,25 +19,47 @@ import {
 } from "../events/timeline.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 import { findTarget, type Target } from "./replay-target.ts";
+import { readRerunnable } from "./rerun.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
 // Which events a replay sends, and in which order. The count and the job read the same pages.
+
+export type Skip = c.ReplaySkip | c.RerunSkip;
 
 export interface SelectedEvent {
   readonly eventId: string;
   readonly eventType: string;
   /** Sorts in the order of recording. */
   readonly position: string;
-  readonly skip: c.ReplaySkip | undefined;
+  readonly skip: Skip | undefined;
+  /** Of the receipt that the job must reopen. */
+  readonly key?: string | undefined;
 }
+
+/** What the subscriber's receipts say about each of these events. */
+export type JudgeReceipts = (
+  events: readonly EventName[],
+) => Promise<(event: EventName) => Partial<Pick<SelectedEvent, "skip" | "key">>>;
+
+/** A replay skips what the subscriber had handled at this time, in epoch milliseconds. */
+export const forReplay =
+  (handledBy: number, target: Target): JudgeReceipts =>
+  async (events) => {
+    const handled = await target.handledBy(handledBy, events);
+    return ({ eventId }) => (handled.has(eventId) ? { skip: "handled" } : {});
+  };
+
+export const forRerun =
+  (rerun: Rerun, target: Target, context: OperationsContext): JudgeReceipts =>
+  (events) =>
+    readRerunnable(events, rerun, target, context);
 
 export interface Selection
   extends Range,
     Pick<c.ReplayEvents, "state" | "event_type" | "event_types"> {
   /** The time at which `state` applies. By default `to`. */
   readonly countedAt?: string;
-  /** What the subscriber has handled after this time, in epoch milliseconds, is not skipped. */
-  readonly handledBy: number;
+  readonly judge: JudgeReceipts;
 }
 
 const KEYS_PER_SHARD = 25;
@@ -64,7 +88,7 @@ export async function readPage(
       wasCounted(row, selection, countedAt) &&
       (event_types?.includes(row.event_type ?? "") ?? true),
   );
-  return { events: await toEvents(rows, selection.handledBy, target), next };
+  return { events: await toEvents(rows, selection.judge, target), next };
 }
 
 const IDS_PER_PAGE = 400;
@@ -76,7 +100,7 @@ const IDS_PER_PAGE = 400;
  */
 export async function openIds(
   eventIds: readonly string[],
-  handledBy: number,
+  judge: JudgeReceipts,
   target: Target,
   context: OperationsContext,
 ): Promise<(from: string | undefined) => Promise<Page>> {
@@ -84,21 +108,22 @@ export async function openIds(
   return async (from = "") => {
     const rest = all.filter(({ position }) => position >= from);
     const rows = rest.slice(0, IDS_PER_PAGE).map(({ row }) => row);
-    return { events: await toEvents(rows, handledBy, target), next: rest[IDS_PER_PAGE]?.position };
+    return { events: await toEvents(rows, judge, target), next: rest[IDS_PER_PAGE]?.position };
   };
 }
 
-async function toEvents(rows: readonly InboxRow[], handledBy: number, target: Target) {
+async function toEvents(rows: readonly InboxRow[], judge: JudgeReceipts, target: Target) {
   const named = rows.map((row) => ({
     row,
     eventId: row.event_id,
     eventType: row.event_type ?? "",
   }));
-  const handled = await target.handledBy(handledBy, named);
+  const verdictOf = await judge(named);
   return named
     .map(({ row, eventId, eventType }): SelectedEvent => {
-      const skip = skipOf(row, target.types, handled.has(eventId));
-      return { eventId, eventType, position: positionOf(row), skip };
+      const { skip: byReceipt, key } = verdictOf({ eventId, eventType });
+      const skip = skipOf(row, target.types, byReceipt);
+      return { eventId, eventType, position: positionOf(row), skip, key };
     })
     .toSorted(byPosition);
 }
@@ -114,12 +139,12 @@ export const wasCounted = (
 export function skipOf(
   row: InboxRow,
   types: Target["types"],
-  hasReceipt: boolean,
-): c.ReplaySkip | undefined {
+  byReceipt: Skip | undefined,
+): Skip | undefined {
   // Adding such a type to `types` would not help.
   const isSilent = row.no_notification && row.erased_at === undefined;
   if (types?.includes(row.event_type ?? "") === false && !isSilent) return "filtered";
-  return hasReceipt ? "handled" : obstacleOf(row);
+  return byReceipt === "handled" ? byReceipt : (obstacleOf(row) ?? byReceipt);
 }
 
 /** Why a row's notification cannot be replayed. A pending one will reach the subscriber through SNS. */
@@ -146,7 +171,7 @@ export async function countReplay(
   let from = rest?.from ?? query.from;
   for (let pages = 0; pages < PAGES_PER_STEP; pages++) {
     const page = await readPage(
-      { ...query, from, to, handledBy: now, countedAt: isoTime(now) },
+      { ...query, from, to, judge: forReplay(now, target), countedAt: isoTime(now) },
       target,
       context,
     );
@@ -160,7 +185,8 @@ export async function countReplay(
     items: [...groups.values()].flatMap((some) =>
       some.slice(0, 1).map(({ eventType, skip }) => ({
         event_type: eventType,
-        skip,
+        // `forReplay` gives no other.
+        skip: skip as c.ReplaySkip | undefined,
         count: some.length,
         had_no_handler: (!skip && reportsNoHandler(target.report, eventType)) || undefined,
       })),
@@ -168,8 +194,24 @@ export async function countReplay(
     to,
     oldest_at: oldest.map(({ time }) => time).toSorted()[0],
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
+    expired_before: expiredBefore(query, now, context),
     next_cursor: from && writeCursor({ from, to }),
   };
+}
+
+/**
+ * An expired event leaves no entry in the timeline, so a selection by time cannot count it.
+ *
+ * @param now epoch milliseconds
+ * @returns where the retention ends, if the selection begins before that
+ */
+export function expiredBefore(
+  { from = "", event_ids }: c.ReplayEvents,
+  now: number,
+  { retentionDays = limits.defaultRetentionDays }: OperationsContext,
+): string | undefined {
+  const end = isoTime(now - daysToSeconds(retentionDays) * 1_000);
+  return event_ids === undefined && from < end ? end : undefined;
 }
 
 export const earliest = (time: string, other: string | undefined): string =>

@@ -9,6 +9,9 @@ import { listSubscriptions } from "../base/subscriptions.ts";
 
 /** The subscriber that a replay sends to. */
 export interface Target {
+  /** As given to `subscribe`. */
+  readonly name: string;
+  readonly inbox: string;
   readonly queueUrl: string;
   /** Undefined if it gets all types. */
   readonly types: readonly string[] | undefined;
@@ -43,6 +46,8 @@ export async function findTarget(name: string, context: OperationsContext): Prom
   const report = await readReport();
   const readReceipts = receiptReader(report, inbox, context);
   return {
+    name,
+    inbox,
     queueUrl,
     types,
     report,

@@ -5,6 +5,7 @@ import { outcomeWrites } from "@todoke/core/dead-letters/items";
 import { transact } from "@todoke/core/dynamodb/transaction";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type OutgoingMessage, sendToQueue } from "@todoke/core/messages/queue";
+import { markResent } from "@todoke/core/messages/resent";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsItem, opsKey } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
@@ -17,25 +18,32 @@ import { createHandlerCheck, type HandlerDetail } from "./replay-handlers.ts";
 import {
   countReplay,
   earliest,
+  forReplay,
+  forRerun,
   obstacleOf,
   openIds,
   readPage,
   type SelectedEvent,
+  type Skip,
 } from "./replay-selection.ts";
-import { findTarget } from "./replay-target.ts";
-import { type JobRow, readOutcomes } from "./rows.ts";
+import { findTarget, type Target } from "./replay-target.ts";
+import { reopenAll } from "./rerun.ts";
+import { type JobRow, kindOf, readOutcomes } from "./rows.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A replay sends stored notifications straight to one subscriber's queue. It does not use the topic,
 // and it changes no inbox row. The sweeper closes an undelivered notification of a replayed event
-// when the subscriber has handled it.
+// when the subscriber has handled it. rerun.ts has what differs if it runs handled ones again.
 
-export type ReplayRequest = Extract<c.JobBody, { action: "subscriber.replay" }>;
+export type ReplayRequest = Extract<c.JobBody, { subscriber: string }>;
+
+export const isReplay = (request: c.JobBody): request is ReplayRequest =>
+  request.action === "subscriber.replay" || request.action === "subscriber.rerun";
 
 interface Result {
   readonly event: SelectedEvent;
   readonly outcome: "sent" | "ignored" | "not_sent" | "not_found";
-  readonly detail?: c.ReplaySkip | HandlerDetail | "refused" | undefined;
+  readonly detail?: Skip | HandlerDetail | "refused" | undefined;
 }
 
 const RESULTS_PER_TRANSACTION = 50;
@@ -64,22 +72,22 @@ export async function replayTotal(
  * the results: after a crash in between, the subscriber gets up to ten copies, and skips them.
  */
 export async function replayEvents(
-  { subscriber, events, confirmed }: ReplayRequest,
+  { action, subscriber, events, confirmed }: ReplayRequest,
   worker: Worker,
 ): Promise<"running" | "done"> {
   const { job, context, timeLeft } = worker;
   const target = await findTarget(subscriber, context);
+  const isRerun = action === "subscriber.rerun";
   const checkHandlers = createHandlerCheck(target, worker);
   const countedAt = earliest(job.created_at, confirmed?.at);
-  const selection = {
-    ...events,
-    to: earliest(countedAt, events.to),
-    countedAt,
-    // Not now: after a crash, an event that this job has sent would be reported as skipped.
-    handledBy: Date.parse(job.created_at),
-  };
+  const handledBy = Date.parse(countedAt);
+  const judge = isRerun
+    ? forRerun({ jobId: job.id, handledBy }, target, context)
+    : // Not now: after a crash, an event that this job has sent would be reported as skipped.
+      forReplay(Date.parse(job.created_at), target);
+  const selection = { ...events, to: earliest(countedAt, events.to), countedAt, judge };
   const read = events.event_ids
-    ? await openIds(events.event_ids, selection.handledBy, target, context)
+    ? await openIds(events.event_ids, judge, target, context)
     : (from: string | undefined) => readPage({ ...selection, from }, target, context);
   const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
   const most = (events.event_ids ? undefined : confirmed?.count) ?? Number.POSITIVE_INFINITY;
@@ -99,8 +107,11 @@ export async function replayEvents(
     const toSend = open.filter(({ skip }) => skip === undefined);
     for (const batch of inBatches(toSend, { maxEntries })) {
       if (!(await worker.pace(batch.length))) return "running";
-      const { results, error } = await send(batch, target.queueUrl, worker);
-      const sent = results.filter(({ outcome }) => outcome === "sent");
+      const messages = await toMessages(batch, worker);
+      const ready = isRerun ? await reopen(messages, handledBy, target, worker) : messages;
+      const { results, error } = await send(ready, target.queueUrl, worker);
+      // A reopened notification is never skipped. Without a handler, it becomes undelivered.
+      const sent = isRerun ? [] : results.filter(({ outcome }) => outcome === "sent");
       const details = await checkHandlers(sent.map(({ event }) => event.eventType));
       const withDetail = (one: Result): Result =>
         one.outcome === "sent" ? { ...one, detail: details.get(one.event.eventType) } : one;
@@ -128,14 +139,21 @@ async function withoutResult(events: readonly SelectedEvent[], { job, context }:
 const isRefusal = (error: string): boolean =>
   /^(InvalidParameterValue|InvalidMessageContents)\b/.test(error);
 
-/** @returns `error` if an event has got no result. The next worker tries it again. */
-async function send(events: readonly SelectedEvent[], queueUrl: string, worker: Worker) {
-  const { context, timeLeft } = worker;
+type Outgoing = OutgoingMessage & { readonly event: SelectedEvent };
+
+/** Each event of a batch has a result already, or a message. */
+interface Batch {
+  readonly results: readonly Result[];
+  readonly outgoing: readonly Outgoing[];
+}
+
+async function toMessages(events: readonly SelectedEvent[], worker: Worker): Promise<Batch> {
+  const { context } = worker;
   // Read only now: a slow job must not send what was erased after it had read the page.
   const ids = events.map(({ eventId }) => eventId);
   const rows = await readRows(ids, context, ENVELOPE_COLUMNS);
   const results: Result[] = [];
-  const outgoing: (OutgoingMessage & { readonly event: SelectedEvent })[] = [];
+  const outgoing: Outgoing[] = [];
   for (const event of events) {
     const row = rows.get(event.eventId);
     if (row === undefined) results.push({ event, outcome: "not_found" });
@@ -151,11 +169,37 @@ async function send(events: readonly SelectedEvent[], queueUrl: string, worker: 
       });
     }
   }
+  return { results, outgoing };
+}
+
+async function reopen(
+  batch: Batch,
+  handledBy: number,
+  target: Target,
+  worker: Worker,
+): Promise<Batch> {
+  const receipts = batch.outgoing.map(({ event }) => ({ ...event, key: event.key ?? "" }));
+  const states = await reopenAll(receipts, handledBy, target, worker);
+  const results = [...batch.results];
+  const outgoing: Outgoing[] = [];
+  for (const [index, message] of batch.outgoing.entries()) {
+    const { event } = message;
+    const state = states[index];
+    if (state === "waiting") outgoing.push({ ...message, ...markResent(message) });
+    else if (state === "started") results.push({ event, outcome: "sent" });
+    else results.push({ event, outcome: "ignored", detail: state });
+  }
+  return { results, outgoing };
+}
+
+/** @returns `error` if an event has got no result. The next worker tries it again. */
+async function send(ready: Batch, queueUrl: string, { context, timeLeft }: Worker) {
+  const results = [...ready.results];
   // SQS can refuse one entry of a batch and accept the next, which would reorder a FIFO group. For
   // the same reason, a FIFO job does not go on after a refusal.
   const maxEntries = context.fifo ? 1 : limits.queueBatchEntries;
   let error: string | undefined;
-  for (const batch of inBatches(outgoing, { maxEntries })) {
+  for (const batch of inBatches(ready.outgoing, { maxEntries })) {
     const outcomes = await sendToQueue(context.sqs, queueUrl, batch, timeLeft);
     for (const [index, { event }] of batch.entries()) {
       const outcome = outcomes[index] ?? { kind: "unsent", error: "SQS gave no result" };
@@ -175,7 +219,7 @@ async function store(results: readonly Result[], worker: Worker): Promise<void> 
   const { job, context, timeLeft } = worker;
   const TableName = context.tables.Ops;
   const now = context.clock();
-  const common = { action: "subscriber.replay", actor: job.actor, at: isoTime(now) };
+  const common = { action: kindOf(job), actor: job.actor, at: isoTime(now) };
   const puts = results.map(({ event, outcome, detail }) => {
     // A row with `event_id` is a step on that event's timeline.
     const name = outcome === "sent" ? "event_id" : "unsent_event_id";

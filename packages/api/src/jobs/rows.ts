@@ -17,6 +17,12 @@ export interface ResultRow extends JobResultColumns {
   readonly outcome: c.JobOutcome;
 }
 
+/** The `action` of the request that has started it. */
+export function kindOf({ action, replay, is_rerun }: JobRow): c.Job["kind"] {
+  if (replay === undefined) return action;
+  return is_rerun ? "subscriber.rerun" : "subscriber.replay";
+}
+
 export const jobKey = (id: string): Item => opsKey(kinds.job.row(id));
 export const IS_OPEN = "attribute_not_exists(ended_at)";
 

@@ -16,6 +16,7 @@ import {
   hasQueued,
   type JobRow,
   jobKey,
+  kindOf,
   mergeOutcomes,
   type ResultRow,
   readOutcomes,
@@ -34,9 +35,10 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const missing = countsMissing && total !== undefined ? total - sumOf(outcomes) : 0;
   return {
     id,
-    kind: replay ? "subscriber.replay" : action,
+    kind: kindOf(row),
     action,
     replay,
+    expired_before: row.expired_before,
     actor,
     reason,
     state,

@@ -2,6 +2,8 @@ import { isoTime } from "@todoke/core/base/time";
 import { type Item, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { receiptKey } from "@todoke/core/inbox/receipt";
+import { waitsForRerun } from "@todoke/core/subscriber/reopen";
+import { usedStepOf } from "@todoke/core/subscriber/used-step";
 import type { ApiContext } from "../base/context.ts";
 import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
@@ -47,7 +49,8 @@ export async function readDeliveries(
     if (undelivered && found.state !== "handled")
       return { ...undelivered, attempts: found.attempts };
     // Evidence comes first: its types and handlers may have been others when it got the event.
-    if (found.state !== "not_seen" || event === undefined) return { subscriber, ...found };
+    if (found.state !== "not_seen" || found.reason || event === undefined)
+      return { subscriber, ...found };
     return { subscriber, ...found, reason: await whyNotSeen(event, subscription, context) };
   });
   // A subscriber that was removed or renamed meanwhile has still not got it.
@@ -70,7 +73,7 @@ function toPublishedEvent(items: readonly Item[], eventId: string): PublishedEve
   };
 }
 
-type Evidence = Pick<c.Delivery, "state" | "at" | "attempts">;
+type Evidence = Pick<c.Delivery, "state" | "at" | "attempts" | "reason" | "used_step">;
 
 const UNTRACKED: Evidence = { state: "untracked" };
 
@@ -94,8 +97,12 @@ async function readInbox(
     .find((count) => typeof count === "number");
   if (hasHandled(own)) {
     const doneAt = Math.max(...rows.map(({ done_at }) => Number(done_at)));
-    return { state: "handled", at: isoTime(doneAt), attempts };
+    const used_step = own.map(usedStepOf).find((used) => used !== "none") ?? "none";
+    return { state: "handled", at: isoTime(doneAt), attempts, used_step };
   }
+  const reopenedAt = own.find(waitsForRerun)?.reopened_at?.N;
+  if (reopenedAt !== undefined)
+    return { state: "not_seen", reason: "reopened", at: isoTime(Number(reopenedAt)) };
   const isClaimed = unfinished.some(({ claimed_until }) => Number(claimed_until) > context.clock());
   return { state: isClaimed ? "handling" : "failed", attempts };
 }

@@ -11,12 +11,14 @@ import { inboxOf } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { inRecordedOrder, readTimeline } from "../events/timeline.ts";
 import type { Facts } from "../health/facts.ts";
+import { checkReopened, deleteBatch, readReopened } from "./reopened.ts";
 import { hasTime, type Run, reportMissed } from "./report.ts";
 import { checkResent } from "./resent.ts";
 import * as rule from "./rule.ts";
 import { readChecks } from "./status.ts";
 import {
   type CheckedSubscriber,
+  queueOf,
   readAttempted,
   readFilterHold,
   toCheckedSubscriber,
@@ -40,8 +42,8 @@ export interface Reading {
 }
 
 /** One subscriber in one run. */
-interface Turn {
-  readonly subscriber: CheckedSubscriber;
+interface Turn<Subscriber = CheckedSubscriber> {
+  readonly subscriber: Subscriber;
   check: Check;
   error?: unknown;
 }
@@ -55,17 +57,26 @@ export async function findMissed({ overview, facts }: Reading, run: Run): Promis
   const { topic, queues, sweeper } = facts;
   if (topic === undefined) return;
   const now = run.startedAt;
-  const saved = await readChecks(run);
+  const [saved, reopened] = await Promise.all([readChecks(run), readReopened(run)]);
   // Not when only the subscription is gone: that loses notifications, which are found once it is back.
   for (const [id, { inbox }] of saved)
     if (!topic.inboxes.includes(inbox)) await deleteOpsRow({ ...kinds.missedCheck, id }, run);
+  // Removing a subscriber deletes all its waiting notifications. A restored inbox only has another name.
+  for (const [name, batches] of reopened) {
+    if (topic.subscriptions.some((one) => one.name === name)) continue;
+    const gone = batches.filter(({ inbox }) => !topic.inboxes.includes(inbox));
+    await Promise.all(gone.map((batch) => deleteBatch(batch, run)));
+  }
 
   async function save(name: string, check: Check): Promise<void> {
     const row = kinds.missedCheck.row(name, check.inbox);
-    if (hasChanged(saved.get(row.id), check)) await putOpsItem(opsItem(row, check, now), run);
+    if (hasChanged(saved.get(row.id), check, reopened.has(name)))
+      await putOpsItem(opsItem(row, check, now), run);
   }
   const lastSweepAt = sweeper.runs.map((one) => Date.parse(one.started_at)).find((at) => at < now);
   const turns: Turn[] = [];
+  /** Only their reopened notifications are checked. */
+  const others: Turn<{ readonly name: string }>[] = [];
   for (const subscription of topic.subscriptions) {
     const { name, inbox } = subscription;
     if (inbox === undefined || !topic.inboxes.includes(inbox)) continue;
@@ -73,36 +84,47 @@ export async function findMissed({ overview, facts }: Reading, run: Run): Promis
       saved.get(kinds.missedCheck.row(name, inbox).id) ??
       rule.newCheck(inbox, now, lastSweepAt ?? 0);
     const subscriber = toCheckedSubscriber(subscription, queues);
+    const { progress } = overview.subscribers?.find((one) => one.name === name) ?? {};
     if (typeof subscriber === "string") {
       // One that has only failed so far is later checked from here.
-      await save(name, before);
+      const queue = queueOf(subscription, queues);
+      const check = queue ? rule.lookAtQueue(before, queue, progress, now) : before;
+      others.push({ subscriber: { name }, check });
       continue;
     }
-    const { progress } = overview.subscribers?.find((one) => one.name === name) ?? {};
     const tracked = rule.trackHandlers(before, subscriber, now);
     turns.push({ subscriber, check: rule.lookAtQueue(tracked, subscriber.queue, progress, now) });
   }
 
   for (const step of [recheckFilter, checkResent])
     await advance(turns, run, ({ check, subscriber }) => step(check, subscriber, run));
+  const all = [...turns, ...others];
+  await advance(all, run, async ({ check, subscriber }) => {
+    await checkReopened(reopened.get(subscriber.name) ?? [], check, run);
+    return check;
+  });
   const lastEventAt = Date.parse(overview.pipeline.last_event_at ?? "");
   const isDue = ({ check, error }: Turn) =>
     error === undefined && !isHeldByFilter(check) && rule.isDue(check, lastEventAt, now);
   await checkEvents(turns.filter(isDue), run);
-  await Promise.all(turns.map(({ subscriber, check }) => save(subscriber.name, check)));
-  for (const { error } of turns) if (error !== undefined) throw error;
+  await Promise.all(all.map(({ subscriber, check }) => save(subscriber.name, check)));
+  for (const { error } of all) if (error !== undefined) throw error;
 }
 
 /** Each run looks at the queue. That alone is worth a write only if something waits for it. */
-function hasChanged(before: Check | undefined, after: Check): boolean {
-  const isWaiting = after.hold === "queue" || after.resend !== undefined;
+function hasChanged(before: Check | undefined, after: Check, hasReopened: boolean): boolean {
+  const isWaiting = hasReopened || after.hold === "queue" || after.resend !== undefined;
   const stored = (one = {}) =>
     toItem(isWaiting ? one : { ...one, look: undefined, clear_to: undefined }, "Ops");
   return !isDeepStrictEqual(stored(before), stored(after));
 }
 
 /** Gives each turn its next state. One inbox that fails must not stop the other subscribers. */
-async function advance(turns: readonly Turn[], run: Run, step: (turn: Turn) => Promise<Check>) {
+async function advance<One extends Turn<unknown>>(
+  turns: readonly One[],
+  run: Run,
+  step: (turn: One) => Promise<Check>,
+) {
   const steps = turns.map(async (turn) => {
     try {
       turn.check = await within(run.timeLeft() - SAVE_MILLISECONDS, "AWS", step(turn));

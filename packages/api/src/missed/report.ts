@@ -5,12 +5,13 @@ import type { TimeLeft } from "@todoke/core/base/time";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
+import type { EventName } from "@todoke/core/subscriber/key";
 import type { OperationsContext } from "../base/context.ts";
 import { countMatches } from "../dead-letters/query.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";
-import { type Guess, type Unhandled, waitOf } from "./rule.ts";
+import { type Guess, type Unhandled, waitOf, wasHandled } from "./rule.ts";
 import { type CheckedSubscriber, readAttempted, readFilterHold, readRowsOf } from "./subscriber.ts";
 
 /** One invocation of the sweeper function. */
@@ -26,9 +27,12 @@ export const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 8_000;
 /** One transaction at a time. So the rows keep the order of a FIFO group, also after a crash. */
 export const STEP = { maxEntries: 10 };
 
-const DETAILS: Record<Guess, string> = {
+const DETAILS: Record<Guess | "rerun_missed" | "rerun_expired", string> = {
   handler_late: "The handler came after the first events of its type",
   handler_back: "The handler was off for a while, and is back",
+  rerun_missed: "A job has removed its receipt to run it again, and it has no new receipt",
+  rerun_expired:
+    "A job has removed its receipt to run it again. It has no new receipt, and its event has expired",
 };
 
 /** @returns undefined if each event now has a row or a receipt. Otherwise where the check stops, and why. */
@@ -52,7 +56,7 @@ export async function reportMissed(
         if (!(await isImported("undelivered", run.startedAt, run))) return stop("queue");
         room = Math.max(0, limits.maxOpenMissed - (await countOpen(subscriber, run)));
       }
-      await store(missed.slice(0, room), subscriber, run);
+      await storeMissed(missed.slice(0, room), subscriber, run);
       if (missed.length > room) return stop("too_many", missed[room]);
       room -= missed.length;
     }
@@ -72,30 +76,52 @@ async function withoutRowOrReceipt(
     ...events.map((event) => readRowsOf(event, subscriber, run)),
   ]);
   return events.filter(
-    (event, index) => attempted.get(event)?.doneAt === undefined && rows[index]?.length === 0,
+    (event, index) => !wasHandled(attempted.get(event)) && rows[index]?.length === 0,
   );
 }
 
-const countOpen = ({ name: subscriber }: CheckedSubscriber, run: Run): Promise<number> =>
+type Named = Pick<CheckedSubscriber, "name">;
+
+export const countOpen = ({ name: subscriber }: Named, run: Run): Promise<number> =>
   countMatches({ kind: "undelivered", status: "open", reason: "missed", subscriber }, run);
 
-async function store(missed: readonly Unhandled[], { name }: CheckedSubscriber, run: Run) {
+interface Missed extends EventName {
+  readonly guess?: Guess | undefined;
+  readonly reopenedAt?: number;
+}
+
+/** In place of a notification that has expired. Send again leaves such a row out. */
+const NO_MESSAGE = { body: "{}", messageAttributes: {}, groupId: undefined };
+
+export async function storeMissed(
+  missed: readonly Missed[],
+  { name }: Named,
+  run: Run,
+): Promise<void> {
   const ids = missed.map(({ eventId }) => eventId);
   const rows = await readRows(ids, run, ENVELOPE_COLUMNS);
   const at = run.clock();
-  const failures = missed.flatMap(({ eventId, eventType, guess }): FailedMessage | [] => {
+  const failures = missed.flatMap((event): FailedMessage | [] => {
+    const { eventId, eventType, guess, reopenedAt } = event;
     const row = rows.get(eventId);
+    // An admin can run an event again on its last day, and must still learn that this has failed.
+    const isExpiredRerun = reopenedAt !== undefined && row === undefined;
     // It was erased a moment ago, or has expired.
-    if (row?.notification === undefined) return [];
+    if (row?.notification === undefined && !isExpiredRerun) return [];
+    const rerun = isExpiredRerun ? "rerun_expired" : "rerun_missed";
+    const errorCase = reopenedAt === undefined ? guess : rerun;
     // Two runs that find the same miss store one row.
-    const id = `missed-${sha256Hex(`${name} ${eventId}`).slice(0, 32)}`;
-    const { groupId, ...message } = toEnvelope({ eventId, eventType }, row, row.notification, run);
+    const hash = sha256Hex(`${name} ${eventId}`).slice(0, 32);
+    const id = reopenedAt === undefined ? `missed-${hash}` : `missed-${hash}-${reopenedAt}`;
+    const { groupId, ...message } = row?.notification
+      ? toEnvelope(event, row, row.notification, run)
+      : NO_MESSAGE;
     return {
       id,
       sourceMessageId: id,
       kind: "undelivered",
       reason: "missed",
-      ...(guess && { detail: DETAILS[guess], facts: { case: guess } }),
+      ...(errorCase && { detail: DETAILS[errorCase], facts: { case: errorCase } }),
       receiveCount: 0,
       eventId,
       eventType,

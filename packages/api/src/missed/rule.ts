@@ -74,7 +74,12 @@ export interface Wanted {
 /** A claim, or with `doneAt` a receipt. */
 export interface Attempted {
   readonly doneAt: number | undefined;
+  /** A job has removed its receipt, to run it again. reopened.ts checks it from this time. */
+  readonly reopenedAt?: number | undefined;
 }
+
+export const wasHandled = (item: Attempted | undefined): boolean =>
+  item?.doneAt !== undefined || item?.reopenedAt !== undefined;
 
 /** Why the rule only guesses that a notification was wanted. */
 export type Guess = "handler_late" | "handler_back";
@@ -163,7 +168,7 @@ export function judgeEvents(
     if (item?.doneAt !== undefined) {
       // The handler ran before a sweep saw it. A much older receipt is from before its last removal.
       if (item.doneAt < since && since - item.doneAt < RETURN) one = { ...one, since: item.doneAt };
-    } else {
+    } else if (!wasHandled(item)) {
       if (!item && at < since) one = { ...one, first_at: one.first_at ?? at };
       // Only a handler makes a claim, so that needs no guess.
       const isMeant = item !== undefined || at >= meantFrom(check, one);
@@ -256,6 +261,11 @@ export const isRowOf = (
   row.subscriber === subscriber &&
   (row.event_type ?? eventType) === eventType;
 
+/** A row that was closed before the reopening, or by the earlier receipt, is about an earlier run. */
+export const isRowOfRerun = ({ closed_at, history }: DeadLetterRow, reopenedAt: number): boolean =>
+  closed_at === undefined ||
+  (Date.parse(closed_at) >= reopenedAt && history.at(-1)?.action !== "handled");
+
 /**
  * For a row that was sent again, once that message has left the queue.
  *
@@ -272,5 +282,6 @@ export function isMissedAgain(
   const hadHandler = is_wanted && back_at + OLD_CODE < Date.parse(closed_at);
   const isMeant = reason === "missed" || item !== undefined || hadHandler;
   const hasLaterRow = all.some((one) => one.closed_at === undefined || one.closed_at > closed_at);
-  return isMeant && item?.doneAt === undefined && !hasLaterRow;
+  const isReopenedSince = (item?.reopenedAt ?? 0) > Date.parse(closed_at);
+  return isMeant && item?.doneAt === undefined && !hasLaterRow && !isReopenedSince;
 }

@@ -1,5 +1,6 @@
 // Which subscribers can be checked, and what the check reads about one.
 import { GetSubscriptionAttributesCommand } from "@aws-sdk/client-sns";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { isFilterOf } from "@todoke/core/subscriber/filter";
 import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
@@ -21,12 +22,16 @@ export interface CheckedSubscriber extends Wanted {
   readonly queue: QueueFacts;
 }
 
+export const queueOf = ({ queueArn }: SubscriptionFacts, queues: readonly QueueFacts[]) =>
+  queues.find((one) => queueArn && one.subscriber?.queueArn === queueArn);
+
 /** @returns the subscriber, or why it cannot be checked */
 export function toCheckedSubscriber(
-  { name, queueArn, inbox, types }: SubscriptionFacts,
+  subscription: SubscriptionFacts,
   queues: readonly QueueFacts[],
 ): CheckedSubscriber | "external" | "not_run" | "several_names" | "other_inbox" {
-  const queue = queues.find((one) => queueArn && one.subscriber?.queueArn === queueArn);
+  const { name, inbox, types } = subscription;
+  const queue = queueOf(subscription, queues);
   if (queue === undefined || inbox === undefined) return "external";
   const { report = {} } = queue;
   const { handlers, handlers_at: reportedAt } = report;
@@ -43,7 +48,12 @@ export function toCheckedSubscriber(
   return { name, inbox, receiptName, queue, handlers, reportedAt, types };
 }
 
-const COLUMNS = ["event_id", "event_type", "done_at"];
+export const ATTEMPTED_COLUMNS = ["event_id", "event_type", "done_at", "reopened_at"];
+
+export const toAttempted = ({ done_at, reopened_at }: Item): Attempted =>
+  done_at
+    ? { doneAt: Number(done_at.N) }
+    : { doneAt: undefined, reopenedAt: reopened_at && Number(reopened_at.N) };
 
 /** Reads one item for each event, and a second only if another type has taken the first key. */
 export async function readAttempted(
@@ -56,13 +66,13 @@ export async function readAttempted(
   let open = events;
   for (const index of [0, 1]) {
     const byKey = new Map(open.map((one) => [one, subscriberKeys(receiptName, one)[index] ?? ""]));
-    const options = { columns: COLUMNS, isConsistent };
+    const options = { columns: ATTEMPTED_COLUMNS, isConsistent };
     const items = await findItems(inboxOf(context, inbox), [...byKey.values()], options);
     const displaced: EventName[] = [];
     for (const [event, key] of byKey) {
       const item = items.get(key);
       if (item && !isOfType(item, event.eventType)) displaced.push(event);
-      else if (item) attempted.set(event, { doneAt: item.done_at && Number(item.done_at.N) });
+      else if (item) attempted.set(event, toAttempted(item));
     }
     open = displaced;
   }
@@ -75,7 +85,7 @@ const ROWS_PER_EVENT = 500;
 /** Its undelivered notifications of one event, open or closed. */
 export async function readRowsOf(
   event: EventName,
-  { name }: CheckedSubscriber,
+  { name }: Pick<CheckedSubscriber, "name">,
   context: OperationsContext,
 ) {
   const rows = await queryByEvent(event.eventId, ROWS_PER_EVENT, context);

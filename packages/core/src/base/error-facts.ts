@@ -13,6 +13,9 @@ export const errorCases = [
   "handler_back",
   // An undelivered notification was sent again, and that message was missed.
   "missed_again",
+  // A job has reopened a notification, and that was missed. In the second case, its event has expired.
+  "rerun_missed",
+  "rerun_expired",
 ] as const;
 
 /** What has become of the stored refusal that a subscriber's failed attempt has got. */

@@ -140,6 +140,16 @@ export interface MissedCheckColumns {
   readonly resend?: { readonly to: number; readonly cursor?: string | undefined } | undefined;
 }
 
+/** Up to ten notifications that a job runs again. */
+export interface ReopenedColumns {
+  readonly subscriber: string;
+  readonly inbox: string;
+  /** Epoch milliseconds. Each item that the job has reopened has it as `reopened_at`. */
+  readonly at: number;
+  /** `key` is that of the item in the subscriber's inbox. */
+  readonly events: readonly { event_id: string; event_type: string; key: string }[];
+}
+
 export interface CheckedType {
   readonly type: string;
   /** The first event that came before the handler. */
@@ -412,6 +422,10 @@ export interface JobColumns {
   readonly action: string;
   /** Only of a replay: the subscriber, and the request's types and times. */
   readonly replay?: { readonly subscriber: string } | undefined;
+  /** The replay runs handled notifications again. */
+  readonly is_rerun?: true | undefined;
+  /** The replay's selection begins before this time, at which the retention ended. */
+  readonly expired_before?: string | undefined;
   readonly actor: string;
   readonly reason?: string | undefined;
   readonly rate_per_second: number;

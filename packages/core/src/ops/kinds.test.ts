@@ -51,6 +51,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   run: [kinds.run.row("TIME"), "run", "TIME", 30],
   migration: [kinds.migration.row("TABLE"), "migration", "receipts/TABLE"],
   missedCheck: [kinds.missedCheck.row("NAME", "TABLE"), "missed_check", "NAME TABLE"],
+  reopened: [kinds.reopened.row("NAME", "TIME", "HASH"), "reopened", "NAME TIME HASH"],
   minute: [kinds.minute.row("MINUTE", "TYPE"), "minute", "MINUTE#TYPE", 8],
   hour: [kinds.hour.row("HOUR", "TYPE"), "hour", "HOUR#TYPE", 400],
   waiting: [kinds.waiting.row("TIME"), "waiting", "TIME", 8],

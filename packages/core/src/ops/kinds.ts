@@ -19,6 +19,7 @@ import type {
   MissedCheckColumns,
   ProgressColumns,
   RedriveResultColumns,
+  ReopenedColumns,
   RetryColumns,
   RetrySnapshotColumns,
   RollbackColumns,
@@ -226,6 +227,12 @@ export const kinds = {
     kind: "missed_check",
     id: (subscriber: string, inbox: string) => `${subscriber} ${inbox}`,
     columns: columns<MissedCheckColumns>(),
+  }),
+  /** A job writes it before it reopens receipts. The sweeper deletes it when it has checked them. */
+  reopened: many({
+    kind: "reopened",
+    id: (subscriber: string, at: string, hash: string) => `${subscriber} ${at} ${hash}`,
+    columns: columns<ReopenedColumns>(),
   }),
 
   // Charts

@@ -145,6 +145,7 @@ export class Attempt {
       if (name === "once") this.#forbid({ code: "once_after_return" });
       this.#forbid({ code: "step_after_return", name });
     }
+    if (name !== "send") this.claim.noteStep(name);
     // A fallback in `catch` must not run. Its `once` would write the receipt without the first rows, and
     // its `send` would report a refusal that the retry may not meet.
     this.#assertNotFailed();

@@ -11,6 +11,7 @@ import type { Item } from "../dynamodb/attribute-value.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
 import { type FollowUps, mergeFollowUps, readFollowUps } from "./follow-ups.ts";
 import { type EventName, isOfType, subscriberKeys } from "./key.ts";
+import { usedBefore, usedStepColumns } from "./used-step.ts";
 
 export interface Inbox {
   readonly dynamodb: DynamoDBClient;
@@ -40,6 +41,8 @@ export interface NotificationClaim {
   readonly givenUp: readonly string[];
   /** The handler has sent an event. The receipt or the release stores that. */
   addFollowUp(followUp: FollowUp): void;
+  /** The handler has called this step, with any result. The receipt or the release stores that. */
+  noteStep(name: "once" | "remember"): void;
   /** For the transaction of `once`. */
   receipt(): Write;
   /** Stores the events that were sent after `receipt()`, as in a SQL function. Usually it makes no call. */
@@ -148,9 +151,11 @@ async function claimItem(
   );
   let item: Item | undefined;
   let followsCrash = false;
+  let earlierAttempts = 0;
   try {
     item = (await update(take, "ALL_OLD")).Attributes;
     followsCrash = Number(item?.claimed_until?.N) > 0;
+    if (item?.event_id) earlierAttempts = Number(item.attempts?.N);
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
     if (onlyIfTried && error.Item === undefined) return { kind: "untried" };
@@ -159,8 +164,12 @@ async function claimItem(
     // If the answer is lost, the SDK sends the request again, and that finds the first one's claim.
     if (error.Item?.claim?.S !== claim) return { kind: "claimed-elsewhere" };
     item = error.Item;
+    earlierAttempts = Number(item.attempts?.N) - 1;
   }
 
+  let usedStep = usedBefore(item ?? {}, earlierAttempts);
+  const used = (write: "receipt" | "release") =>
+    usedStepColumns(usedStep, earlierAttempts + 1, write);
   const sentBefore = readFollowUps(item);
   const followUps: FollowUp[] = [];
   let countInReceipt = 0;
@@ -179,7 +188,10 @@ async function claimItem(
     countInReceipt = followUps.length;
     // Without `claimed_until`, the condition of every later claim fails.
     const waited = item?.waited ? ", waited" : "";
-    return set({ done_at: now }, ` REMOVE claim, claimed_until, remembered, refusals${waited}`);
+    return set(
+      { done_at: now, ...used("receipt") },
+      ` REMOVE claim, claimed_until, remembered, refusals${waited}`,
+    );
   };
   // The receipt has removed the claim. DynamoDB refuses a value that no expression uses.
   const HAS_RECEIPT = { ConditionExpression: "attribute_exists(done_at) OR claim = :claim" };
@@ -195,6 +207,9 @@ async function claimItem(
     followsCrash,
     givenUp: item?.given_up?.SS ?? [],
     addFollowUp: (followUp) => void followUps.push(followUp),
+    noteStep(name) {
+      if (usedStep !== "once") usedStep = name;
+    },
     receipt,
     storeLateFollowUps: async () =>
       followUps.length > countInReceipt && update(set({}, "", HAS_RECEIPT)),
@@ -208,6 +223,6 @@ async function claimItem(
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
     storeRefusals: (text) => update(change("SET refusals = :text", { ":text": text })),
     addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),
-    release: (columns) => update(set({ claimed_until: 0, ...columns })),
+    release: (columns) => update(set({ claimed_until: 0, ...columns, ...used("release") })),
   };
 }

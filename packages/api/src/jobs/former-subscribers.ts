@@ -1,0 +1,91 @@
+// Receipts belong to one subscriber. If a handler has moved, its new subscriber has none for the earlier
+// events, and would do their work again. Only the team knows whether it is the same work, so this warns.
+import type { InboxRow } from "@todoke/core/inbox/row";
+import type { ProgressColumns } from "@todoke/core/ops/columns";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsQuery, readOpsItem } from "@todoke/core/ops/store";
+import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
+import { storedNames } from "@todoke/core/telemetry/subscriber-names";
+import type { OperationsContext } from "../base/context.ts";
+import { readSubscriberItems } from "../base/subscriber-receipts.ts";
+import type { Subscription } from "../base/subscriptions.ts";
+import type * as c from "../contract.ts";
+import { queryAll } from "../dead-letters/query.ts";
+import { reportsNoHandler } from "./replay-handlers.ts";
+
+/** One event that one subscriber has handled. */
+export type Former = Omit<c.FormerSubscriber, "count">;
+
+/**
+ * @param recipient the subscriber that gets the events, unless they go to all
+ * @returns the subscribers that have handled these events, and no longer have the handler
+ */
+export async function findFormerSubscribers(
+  rows: readonly InboxRow[],
+  recipient: string | undefined,
+  subscriptions: readonly Subscription[],
+  context: OperationsContext,
+): Promise<Former[]> {
+  if (rows.length === 0) return [];
+  const { items } = await queryAll(opsQuery(kinds.subscriberProgress, context), context);
+  const reports = items.map((item) => readOpsItem(kinds.subscriberProgress, item));
+  const deployed = subscriptions.flatMap((one) =>
+    one.own ? { ...one, report: reports.find(({ id }) => id === one.endpoint) ?? {} } : [],
+  );
+  const target = deployed.find(({ name }) => name === recipient);
+  const others = deployed.filter((one) => one !== target && !hasReceiptsOf(target, one.report));
+  // A report stays when its queue is deleted. The queue may only have been replaced, as for FIFO.
+  const removed = reports.filter(
+    (report) =>
+      !subscriptions.some(({ endpoint }) => endpoint === report.id) &&
+      !deployed.some((one) => hasReceiptsOf(one, report) || mayContinue(one, report)),
+  );
+  const found = await Promise.all(others.map((one) => ofDeployed(rows, one, context)));
+  return [...found.flat(), ...ofRemoved(rows, removed)];
+}
+
+type Deployed = Subscription & { readonly report: ProgressColumns };
+
+/** Two functions with one `name` and one inbox share their receipts. */
+const hasReceiptsOf = (one: Deployed | undefined, { names }: ProgressColumns): boolean =>
+  [...(names ?? [])].some((name) => one?.report.names?.has(name));
+
+/** It has the inbox of this report, and has not run since it got its queue. */
+const mayContinue = ({ inbox, report }: Deployed, earlier: ProgressColumns): boolean =>
+  report.names === undefined && storedNames(earlier).some((one) => one.inbox === inbox);
+
+async function ofDeployed(
+  rows: readonly InboxRow[],
+  { name: subscriber, inbox, types, report }: Deployed,
+  context: OperationsContext,
+): Promise<Former[]> {
+  if (inbox === undefined) return [];
+  const events = rows
+    .map((row) => ({ eventId: row.event_id, eventType: row.event_type ?? "" }))
+    .filter(
+      ({ eventType: type }) => types?.includes(type) === false || reportsNoHandler(report, type),
+    );
+  const names = storedNames(report).flatMap((one) => (one.inbox === inbox ? one.name : []));
+  // One unreadable inbox must not prevent a replay to another subscriber.
+  const itemOf = await readSubscriberItems(events, { inbox, names }, ["done_at"], context).catch(
+    () => undefined,
+  );
+  const evidence = itemOf ? "receipts" : "unreadable";
+  return events
+    .filter((event) => !itemOf || names.some((name) => itemOf(name, event)?.done_at))
+    .map(({ eventType: event_type }) => ({ subscriber, event_type, evidence }));
+}
+
+/** Access to an inbox ends with its subscriber. So this goes by its last batch. */
+function ofRemoved(rows: readonly InboxRow[], reports: readonly ProgressColumns[]): Former[] {
+  return rows.flatMap(({ event_type = "", recorded_at = "" }) => {
+    const ranAfter = ({ finished_at = 0 }: ProgressColumns) =>
+      finished_at + REPEAT_MILLISECONDS >= Date.parse(recorded_at);
+    const names = reports
+      .filter((report) => ranAfter(report) && !reportsNoHandler(report, event_type))
+      .flatMap((report) => storedNames(report).map(({ name }) => name));
+    return [...new Set(names)].map(
+      (subscriber): Former => ({ subscriber, event_type, evidence: "removed" }),
+    );
+  });
+}

@@ -1,0 +1,83 @@
+// Running again is a replay that first reopens the subscriber's receipts.
+import { abortBefore, isoTime } from "@todoke/core/base/time";
+import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { kinds } from "@todoke/core/ops/kinds";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import type { EventName } from "@todoke/core/subscriber/key";
+import {
+  REOPEN_COLUMNS,
+  type Rerun,
+  reopenReceipt,
+  whyNotReopened,
+} from "@todoke/core/subscriber/reopen";
+import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import type { OperationsContext } from "../base/context.ts";
+import { inboxOf } from "../base/items.ts";
+import { readSubscriberItems } from "../base/subscriber-receipts.ts";
+import type * as c from "../contract.ts";
+import type { Target } from "./replay-target.ts";
+import type { Worker } from "./worker.ts";
+
+/**
+ * The name with which today's code writes its receipts. A function with several subscribers has none,
+ * because the message would also reach those that have not handled the event.
+ */
+function receiptNameOf({ report, inbox }: Target): string | undefined {
+  const current = storedNames(report).filter(
+    (one) => report.created?.includes(`${one.inbox}/${one.name}`) ?? true,
+  );
+  if (!hasAllNames(report) || new Set(current.map(({ name }) => name)).size !== 1) return undefined;
+  return current.find((one) => one.inbox === inbox)?.name;
+}
+
+/** @returns for each event, the key of the receipt that can be reopened, or why it has none */
+export async function readRerunnable(
+  events: readonly EventName[],
+  rerun: Rerun,
+  target: Target,
+  context: OperationsContext,
+): Promise<(event: EventName) => { key?: string | undefined; skip?: c.RerunSkip }> {
+  const name = receiptNameOf(target);
+  if (name === undefined) return () => ({ skip: "receipts_unknown" });
+  const { inbox, report } = target;
+  const names = [...new Set(storedNames(report).map((one) => one.name))];
+  const itemOf = await readSubscriberItems(events, { inbox, names }, REOPEN_COLUMNS, context);
+  return (event) => {
+    const item = itemOf(name, event);
+    // Under an earlier `name`, the same handler may have written its rows.
+    const receipts = names.map((one) => itemOf(one, event)).filter((one) => one?.done_at);
+    const whyNot = (one: Item | undefined) => whyNotReopened(one, rerun) ?? [];
+    const [skip] = [...receipts, item].flatMap(whyNot);
+    return skip ? { skip } : { key: item?.event_id?.S };
+  };
+}
+
+/**
+ * Call it just before their messages are sent. It first stores the row from which the sweeper checks
+ * that they get a new receipt. So none is forgotten if the job is stopped, or never continues.
+ *
+ * @returns the result of {@link reopenReceipt} for each event, in the order given
+ */
+export async function reopenAll(
+  events: readonly (EventName & { readonly key: string })[],
+  handledBy: number,
+  { name: subscriber, inbox }: Target,
+  { job, context, timeLeft }: Worker,
+) {
+  if (events.length === 0) return [];
+  const at = context.clock();
+  const listed = events.map(({ eventId, eventType, key }) => ({
+    event_id: eventId,
+    event_type: eventType,
+    key,
+  }));
+  const hash = sha256Hex(JSON.stringify(listed)).slice(0, 16);
+  const row = kinds.reopened.row(subscriber, isoTime(at), hash);
+  await putOpsItem(opsItem(row, { subscriber, inbox, at, events: listed }, at), context);
+  const rerun = { jobId: job.id, handledBy, at };
+  const options = { abortSignal: abortBefore(timeLeft, 1_000) };
+  return Promise.all(
+    events.map(({ key }) => reopenReceipt(inboxOf(context, inbox), key, rerun, options)),
+  );
+}

@@ -1,0 +1,77 @@
+// A job that runs a handler again removes its receipt. If the new message is lost or never sent, the
+// notification becomes undelivered. The job has stored the keys, so this also works for a subscriber
+// whose other notifications cannot be checked.
+import { limits } from "@todoke/core/base/limits";
+import { findItems } from "@todoke/core/inbox/reads";
+import type { MissedCheckColumns as Check, ReopenedColumns } from "@todoke/core/ops/columns";
+import { kinds } from "@todoke/core/ops/kinds";
+import { deleteOpsRow, queryOpsRows, type Stored } from "@todoke/core/ops/store";
+import { inboxOf } from "../base/items.ts";
+import { isImported } from "../dead-letters/unread.ts";
+import { countOpen, hasTime, type Run, storeMissed } from "./report.ts";
+import { isRowOfRerun, waitOf } from "./rule.ts";
+import { ATTEMPTED_COLUMNS, readRowsOf, toAttempted } from "./subscriber.ts";
+
+type Batch = Stored<ReopenedColumns>;
+
+const BATCHES_PER_PAGE = 25;
+
+/** @returns the oldest batches of each subscriber that has any. Without any, it makes one call. */
+export async function readReopened(run: Run): Promise<ReadonlyMap<string, Batch[]>> {
+  const found = new Map<string, Batch[]>();
+  for (let cursor: string | undefined; ; ) {
+    const rows = await readPage(cursor, run);
+    const subscriber = rows[0]?.subscriber;
+    if (subscriber === undefined) return found;
+    found.set(subscriber, batchesOf(subscriber, rows));
+    // `~` sorts after every time.
+    cursor = kinds.reopened.row(subscriber, "~", "").id;
+  }
+}
+
+const readPage = async (cursor: string | undefined, run: Run): Promise<Batch[]> =>
+  (await queryOpsRows(kinds.reopened, run, { limit: BATCHES_PER_PAGE, cursor })).rows;
+
+const batchesOf = (name: string, all: readonly Batch[]): Batch[] =>
+  all.filter(({ subscriber }) => subscriber === name);
+
+export const deleteBatch = ({ id }: Batch, run: Run): Promise<unknown> =>
+  deleteOpsRow({ ...kinds.reopened, id }, run);
+
+/** Checks one subscriber's batches that have left its queue. @param oldest from {@link readReopened} */
+export async function checkReopened(
+  oldest: readonly Batch[],
+  check: Check,
+  run: Run,
+): Promise<void> {
+  for (let page = oldest; page[0] !== undefined; ) {
+    // One at a time, so that the rows keep the order of a FIFO group.
+    for (const batch of page) {
+      if (!hasTime(run) || waitOf(check, { sentAt: batch.at })) return;
+      if (!(await reportBatch(batch, check, run))) return;
+      await deleteBatch(batch, run);
+    }
+    page = batchesOf(page[0].subscriber, await readPage(page.at(-1)?.id, run));
+  }
+}
+
+/** @returns false if a later run must check it again */
+async function reportBatch(batch: Batch, { inbox }: Check, run: Run): Promise<boolean> {
+  const subscriber = { name: batch.subscriber };
+  const keys = batch.events.map(({ key }) => key);
+  const items = await findItems(inboxOf(run, inbox), keys, { columns: ATTEMPTED_COLUMNS });
+  const unhandled = batch.events.flatMap(({ event_id: eventId, event_type: eventType, key }) => {
+    const { reopenedAt } = toAttempted(items.get(key) ?? {});
+    // With another time, another batch has it, and its message may still be in the queue.
+    return reopenedAt === batch.at ? { eventId, eventType, reopenedAt } : [];
+  });
+  if (unhandled.length === 0) return true;
+  if (!(await isImported("undelivered", run.startedAt, run))) return false;
+  if ((await countOpen(subscriber, run)) >= limits.maxOpenMissed) return false;
+  const missed = unhandled.map(async (event) => {
+    const rows = await readRowsOf(event, subscriber, run);
+    return rows.some((row) => isRowOfRerun(row, batch.at)) ? [] : event;
+  });
+  await storeMissed((await Promise.all(missed)).flat(), subscriber, run);
+  return true;
+}

@@ -1,0 +1,77 @@
+// A job that runs a handler again turns its receipt into a released claim. Every version of a
+// subscriber handles such a notification, with the same key.
+import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { type Item, toItem } from "../dynamodb/attribute-value.ts";
+import type { CallOptions, InboxTable } from "../inbox/requests.ts";
+import { USED_NO_STEP, USED_STEP_COLUMNS, usedStepOf } from "./used-step.ts";
+
+export interface Rerun {
+  /** Undefined in a preview. */
+  readonly jobId?: string | undefined;
+  /** Epoch milliseconds. A later receipt is not the one that the admin has chosen. */
+  readonly handledBy: number;
+}
+
+/** Why a receipt is not reopened. The API's `RerunSkip` explains the values. */
+export type NotReopened =
+  "used_once" | "used_remember" | "steps_unknown" | "not_handled" | "handled_later";
+
+export const REOPEN_COLUMNS = ["done_at", "reopened_by", ...USED_STEP_COLUMNS];
+
+const BY_STEP = { once: "used_once", remember: "used_remember", unknown: "steps_unknown" } as const;
+
+const isReopenedBy = (item: Item | undefined, jobId = ""): boolean =>
+  item?.reopened_by?.SS?.includes(jobId) === true;
+
+/** @returns undefined if the job may reopen it, or has done so already */
+export function whyNotReopened(item: Item | undefined, rerun: Rerun): NotReopened | undefined {
+  if (isReopenedBy(item, rerun.jobId)) return undefined;
+  if (item?.done_at === undefined) return "not_handled";
+  const used = usedStepOf(item);
+  if (used !== "none") return BY_STEP[used];
+  return Number(item.done_at.N) > rerun.handledBy ? "handled_later" : undefined;
+}
+
+/** No delivery has claimed it since it was reopened. A receipt removes `claim`, and a release does not. */
+export const waitsForRerun = ({ reopened_at, claim, done_at }: Item): boolean =>
+  reopened_at !== undefined && claim === undefined && done_at === undefined;
+
+/**
+ * One write removes the mark and stores the job's id. The ids are a set: a job that continues after a
+ * crash must find its own, also if another job has reopened the receipt meanwhile.
+ *
+ * @param rerun.at epoch milliseconds, just before the message is sent
+ * @returns `waiting` if the message must be sent, and `started` if this job has reopened it before and
+ *   a delivery has claimed it since
+ * @throws DynamoDB's error
+ */
+export async function reopenReceipt(
+  { dynamodb, tableName }: InboxTable,
+  key: string,
+  rerun: Rerun & { readonly jobId: string; readonly at: number },
+  options: CallOptions = {},
+): Promise<"waiting" | "started" | NotReopened> {
+  const { jobId, handledBy, at } = rerun;
+  const isOwn = "contains(reopened_by, :job)";
+  const isMarked = `${USED_NO_STEP} AND done_at <= :by AND NOT ${isOwn}`;
+  const isWaiting = `${isOwn} AND attribute_not_exists(done_at) AND attribute_not_exists(claim)`;
+  const values = { ":job": jobId, ":jobs": new Set([jobId]), ":at": at, ":by": handledBy };
+  const update = new UpdateItemCommand({
+    TableName: tableName,
+    Key: { event_id: { S: key } },
+    UpdateExpression:
+      "SET claimed_until = :released, reopened_at = :at ADD reopened_by :jobs REMOVE done_at, used_step",
+    ConditionExpression: `(${isMarked}) OR (${isWaiting})`,
+    ExpressionAttributeValues: toItem({ ...values, ":released": 0, ":none": "none" }, tableName),
+    ReturnValuesOnConditionCheckFailure: "ALL_OLD",
+  });
+  try {
+    await dynamodb.send(update, options);
+    return "waiting";
+  } catch (error) {
+    if (!(error instanceof ConditionalCheckFailedException)) throw error;
+    const result = isReopenedBy(error.Item, jobId) ? "started" : whyNotReopened(error.Item, rerun);
+    if (result === undefined) throw error;
+    return result;
+  }
+}

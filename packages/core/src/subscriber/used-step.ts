@@ -1,0 +1,36 @@
+// Whether a handler has called `once` or `remember` for a notification, in any attempt. An admin may
+// run it again only if it has called neither. The notification's item has two columns for that:
+//
+// - `used_step` is `once` or `remember`. Only a receipt can have `none`, which is the mark that allows
+//   another run. Version 0.6 would keep that of a claim, and could then call `once`.
+// - `plain_attempts` counts the attempts that are known to have called neither. An attempt that crashes
+//   or has older code only adds to `attempts`. The two then differ, and the answer is unknown.
+import type { Item } from "../dynamodb/attribute-value.ts";
+
+export const usedSteps = ["none", "once", "remember", "unknown"] as const;
+export type UsedStep = (typeof usedSteps)[number];
+
+export const USED_STEP_COLUMNS = ["used_step", "attempts", "plain_attempts"];
+
+/** In a condition, with the value `:none`. It says the same as {@link usedStepOf}. */
+export const USED_NO_STEP = "used_step = :none AND plain_attempts = attempts";
+
+/** @param receipt an item with `done_at` */
+export function usedStepOf(receipt: Item): UsedStep {
+  const used = usedBefore(receipt, Number(receipt.attempts?.N));
+  return used === "none" && receipt.used_step?.S !== "none" ? "unknown" : used;
+}
+
+/** @param attempts how many have ended. NaN for an item of a version that did not count them. */
+export function usedBefore(item: Item, attempts: number): UsedStep {
+  if (item.used_step?.S === "once" || item.refusals) return "once";
+  if (item.used_step?.S === "remember" || item.remembered) return "remember";
+  return Number(item.plain_attempts?.N ?? 0) === attempts ? "none" : "unknown";
+}
+
+/** @param attempts with the one that now ends */
+export function usedStepColumns(used: UsedStep, attempts: number, write: "receipt" | "release") {
+  if (used === "unknown") return {};
+  if (used !== "none") return { used_step: used };
+  return { plain_attempts: attempts, used_step: write === "receipt" ? used : undefined };
+}
