@@ -155,7 +155,7 @@ async function claimItem(
   try {
     item = (await update(take, "ALL_OLD")).Attributes;
     followsCrash = Number(item?.claimed_until?.N) > 0;
-    if (item?.event_id) earlierAttempts = Number(item.attempts?.N);
+    if (item?.claimed_until) earlierAttempts = Number(item.attempts?.N);
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
     if (onlyIfTried && error.Item === undefined) return { kind: "untried" };
