@@ -61,6 +61,7 @@ test("a subscriber whose types lack the event skips it, unless there is evidence
   expect(await delivery("A-2", subscriber)).toEqual({
     subscriber,
     state: "handled",
+    used_step: "unknown",
     at: "1970-01-01T00:00:00.000Z",
     attempts: 3,
   });

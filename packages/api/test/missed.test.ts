@@ -1,5 +1,7 @@
 // What missed-model.test.ts does not reach. The check runs on the local engines, with the sweeper's role.
 import { isoTime } from "@todoke/core/base/time";
+import { kinds } from "@todoke/core/ops/kinds";
+import { queryOpsRows } from "@todoke/core/ops/store";
 import { createFunctionClients } from "@todoke/local/base/clients";
 import { pass } from "@todoke/local/faults/gateway";
 import { errorAnswer } from "@todoke/local/faults/wire";
@@ -226,7 +228,7 @@ test("a check without time says so, skips nothing, and keeps the order of a FIFO
   expect(new Set(rows.map((row) => row.message_group_id))).toEqual(new Set(["C-42"]));
 });
 
-test("an idle minute takes one call, and an event whose counters were lost is still checked", async () => {
+test("an idle minute takes two calls, and an event whose counters were lost is still checked", async () => {
   const read = createScheduledOverview(world.context, { probes: false });
   await deploy("Mail");
   await lose("A");
@@ -238,7 +240,7 @@ test("an idle minute takes one call, and an event whose counters were lost is st
     }),
   );
   await sweepAfter(30, { read });
-  expect(calls).toEqual(["Query"]);
+  expect(calls).toEqual(["Query", "Query"]);
   await settle(read);
   expect(await missed()).toEqual(["A"]);
 });
@@ -354,4 +356,57 @@ test("a queue that is never empty is checked if CloudWatch's age is 0, and not i
   }
   await settle(readWith(async () => ({ at: world.clock() - MINUTE, ageSeconds: 0 })));
   expect(await missed()).toEqual(["A"]);
+});
+
+const MARKED = { ...PLACED, used_step: "none", attempts: 1, plain_attempts: 1 };
+const runAgain = (...event_ids: string[]) =>
+  world.post("/jobs", { action: "subscriber.rerun", subscriber: "Mail", events: { event_ids } });
+
+test("a reopened notification is missed only when its new message is gone", async () => {
+  const mail = await deploy("Mail");
+  await lose("lost", "handled");
+  for (const id of ["lost", "handled"]) await mail.handle(`mail/${id}`, MARKED);
+  // The check is about to reach these events, and has seen an empty queue.
+  await sweepAfter(19);
+  await runAgain("lost", "handled");
+  // SQS's counts can miss a new message.
+  await mail.take();
+  for (const minutes of [3, 3, 3]) await sweepAfter(minutes);
+  expect(await missed()).toEqual([]);
+  await mail.handle("mail/handled", PLACED);
+  await settle();
+  expect(await world.list("kind=undelivered")).toMatchObject([
+    { event_id: "lost", error_case: "rerun_missed" },
+  ]);
+  await sendAgain();
+  expect(await mail.takeIds()).toEqual(["lost"]);
+  const { rows } = await queryOpsRows(kinds.reopened, world.context);
+  expect(rows).toEqual([]);
+});
+
+test("a stopped job forgets nothing, even if the event expires and the subscriber is not checked", async () => {
+  const mail = await deploy("Mail");
+  const created = [`${mail.inbox}/mail`];
+  await mail.storeName({
+    handlers: null,
+    handlers_at: 1,
+    names: new Set([...created, `${mail.inbox}/old`]),
+    created,
+  });
+  await lose("kept", ["expires", { ttl: Math.floor(world.clock() / 1_000) + 60 }]);
+  for (const id of ["kept", "expires"]) await mail.handle(`mail/${id}`, MARKED);
+  const fault = { kind: "fail-entries", entries: () => true } as const;
+  world.faults.add({ operation: "SendMessageBatch", times: 1, fault });
+  const { id } = await runAgain("kept", "expires");
+  expect(await world.post(`/jobs/${id}/stop`, {})).toMatchObject({ state: "stopped" });
+  await world.pass(2 * MINUTE);
+  await settle();
+  expect([await stateOf(), await missed()]).toEqual(["several_names", ["kept", "expires"]]);
+  expect((await sendAgain()).outcomes).toContainEqual({
+    outcome: "not_sent",
+    detail: "event_expired",
+    count: 1,
+  });
+  expect(await mail.takeIds()).toEqual(["kept"]);
+  expect(await world.list("kind=undelivered")).toMatchObject([{ error_case: "rerun_expired" }]);
 });

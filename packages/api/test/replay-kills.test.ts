@@ -14,15 +14,20 @@ import { expect, onTestFinished, test } from "vitest";
 // Real processes and SIGKILL: once before the sweeper's first write, and once after each write.
 
 const anHourAgo = Date.now() - 3_600_000;
-const operator = { name: "test", role: "operator" } as const;
+const admin = { name: "test", role: "admin" } as const;
 
 const isWrite = ({ operation, body }: Call): boolean =>
   /^(TransactWrite|SendMessage)/.test(operation) ||
-  (operation === "UpdateItem" && body.includes('"job"'));
+  (/^(Update|Put)Item/.test(operation) && /"job"|reopened/.test(body));
 
-test.each([false, true])(
-  "a killed replay loses nothing and counts each event once, FIFO: %s",
-  async (fifo) => {
+test.each([
+  ["subscriber.replay", false],
+  ["subscriber.replay", true],
+  // FIFO would drop a second message, and hide a second run.
+  ["subscriber.rerun", false],
+] as const)(
+  "a killed %s runs each handler once and counts each event once, FIFO: %s",
+  async (action, fifo) => {
     const subscribers = { Mailer: { module: appFile("order-mailer.ts") } };
     const { system, stop } = await startWhole({
       app: { ...app, subscribers },
@@ -44,20 +49,25 @@ test.each([false, true])(
         { ...rowWithoutNotification(`${point}-silent`), recorded_at: isoTime(start) },
       ]);
       const events = { from: isoTime(start), to: isoTime(start + 999) };
+      const request = {
+        action,
+        subscriber: "Mailer",
+        events,
+        reason: "kills",
+        rate_per_second: 50,
+      };
+      if (action === "subscriber.rerun") {
+        await createJob(
+          { ...request, action: "subscriber.replay" },
+          admin,
+          undefined,
+          () => 20_000,
+          context,
+        );
+        await untilHandled();
+      }
       // Enough time to store the job, and too little to start it.
-      const { id } = await createJob(
-        {
-          action: "subscriber.replay",
-          subscriber: "Mailer",
-          events,
-          reason: "kills",
-          rate_per_second: 50,
-        },
-        operator,
-        undefined,
-        () => 4_999,
-        context,
-      );
+      const { id } = await createJob(request, admin, undefined, () => 4_999, context);
 
       let writes = 0;
       wasKilled = false;
@@ -85,6 +95,8 @@ test.each([false, true])(
         ],
       });
       const { Items = [] } = await dynamodb.send(new ScanCommand({ TableName: "MailerInbox" }));
+      const runs = Items.map(({ done_at, attempts }) => done_at && attempts?.N);
+      expect(new Set(runs)).toEqual(new Set([action === "subscriber.rerun" ? "2" : "1"]));
       const handled = Items.toSorted((a, b) => Number(a.done_at?.N) - Number(b.done_at?.N))
         .map(({ event_id }) => event_id?.S?.replace("order-mail/", ""))
         .filter((one) => one?.startsWith(`${point}-`));

@@ -5,7 +5,7 @@ import { createRemember } from "./remember.ts";
 function memory(store: () => Promise<void>, timeLeft = 30_000) {
   const warn = vi.fn();
   const pauses = { sleep: async () => {}, random: () => 0 };
-  const attempt = new Attempt({ store } as never, warn);
+  const attempt = new Attempt({ noteStep() {}, store } as never, warn);
   return { warn, remember: createRemember(attempt, () => timeLeft, pauses) };
 }
 

@@ -74,6 +74,7 @@ test("one call is made although the next step fails ten times, and the receipt r
   expect(await item()).toEqual({
     event_id: `ship/${eventId}`,
     event_type: "order.paid",
+    used_step: "remember",
     attempts: 11,
     done_at: time.now,
   });
