@@ -184,7 +184,7 @@ const subscribers = {
     `The subscriber's name has changed from ${before} to ${after}, so it handles a copy of an earlier event again. Its receipts are under the old name. Change the name back`,
   /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
   handler_removed: () =>
-    "A notification was retrying, and is skipped because its handler is gone. Add the handler again, and send it the event",
+    "A notification was retrying, and is skipped because its handler is gone. If the handler has moved, send the event to its new subscriber. Otherwise add the handler again, and send it the event",
   /** It compares with the first 20 events that were sent. See [chains](subscribers.md#chains). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,

@@ -1,5 +1,6 @@
 // What the sweeper, the API and the commands do in a subscriber's inbox. The subscriber's own
-// writes are in subscriber/claim.ts. Each call throws the error of DynamoDB.
+// writes are in subscriber/claim.ts, and subscriber/reopen.ts undoes its receipt for another run.
+// Each call throws the error of DynamoDB.
 //
 // The updates are written by hand. ElectroDB would add two columns to a receipt, which is permanent.
 import {
