@@ -1,6 +1,7 @@
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
+import { block } from "@todoke/testing/manual";
 import { beforeAll, expect, test } from "vitest";
 import { isPrepared } from "../../../infra/platform.ts";
 import { compile, root } from "./snippets/compile.ts";
@@ -43,10 +44,20 @@ const mistakes: [string, Snippet[], string][] = [
   ],
 ];
 
+/** The manual's subscriber, without its check for the old body. */
+const unchecked: Snippet = {
+  source: "docs/changing-events.md",
+  kind: "block",
+  code: block("changing-events.md", "// src/cashback.ts").replace(
+    /"cashback" in .*/,
+    "body.cashback;",
+  ),
+};
+
 let errors: Map<Snippet, string>;
 beforeAll(async () => {
   while (!isPrepared()) await wait(500);
-  errors = compile([...snippets, ...mistakes.flatMap(([, found]) => found)]);
+  errors = compile([...snippets, unchecked, ...mistakes.flatMap(([, found]) => found)]);
 });
 
 test("every snippet of the docs, docstrings, messages and dashboard compiles", () => {
@@ -64,4 +75,8 @@ test("every snippet of the docs, docstrings, messages and dashboard compiles", (
 
 test.each(mistakes)("a mistake in %s is found", (_, found, words) => {
   expect(found.map((one) => errors.get(one))).toEqual([expect.stringContaining(words)]);
+});
+
+test("with the manual's return type of notify, a subscriber cannot forget the old body", () => {
+  expect(errors.get(unchecked)).toContain("'cashback' does not exist");
 });

@@ -30,13 +30,27 @@ export interface Code {
   readonly events?: string;
   readonly Mail?: string;
   readonly Points?: string;
+  readonly Bonus?: string;
+  /** Whole modules as in the manual, by name. `consumer` and a subscriber's name are the functions. */
+  readonly modules?: Readonly<Record<string, string>>;
 }
+
+const fromSources = (code: string): string =>
+  code
+    .replace(
+      '{ createConsumer } from "todoke"',
+      '{ createConsumer } from "@todoke/functions/create-consumer"',
+    )
+    .replace('"todoke/subscriber"', '"@todoke/functions/create-subscriber"')
+    .replace('"todoke"', '"@todoke/core/definition/event"');
 
 /** `counts(NAME)` is a handler that adds one to `times` in the row `NAME EVENT_ID` of Orders. */
 export function createChangingApp(first: Code) {
   const folder = mkdtempSync(join(import.meta.dirname, ".changing-"));
-  const moduleOf = (name: string) => ({ module: join(folder, `${name}.js`) });
-  function write({ events, ...subscribers }: Code): void {
+  const moduleOf = (name: string) => ({ module: join(folder, `${name}.ts`) });
+  function write({ events, modules = {}, ...subscribers }: Code): void {
+    for (const [name, code] of Object.entries(modules))
+      writeFileSync(moduleOf(name).module, fromSources(code));
     const save = (name: string, call: string) =>
       writeFileSync(moduleOf(name).module, `${START}export const handler = ${call};`);
     if (events) save("consumer", `createConsumer({ events: [${events}] })`);
@@ -50,6 +64,10 @@ export function createChangingApp(first: Code) {
     appWith: (subscribers: Readonly<Record<string, object>>): App => ({
       ...app,
       alerts: {},
+      tables: {
+        ...app.tables,
+        Billing: { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } },
+      },
       consumer: moduleOf("consumer"),
       subscribers: Object.fromEntries(
         Object.entries(subscribers).map(([name, more]) => [name, { ...moduleOf(name), ...more }]),

@@ -69,6 +69,7 @@ export const parts = {
       "functions/test/cached-connection.test.ts",
       "functions/test/changes.test.ts",
       "functions/test/retries.test.ts",
+      "functions/test/subscriber-changes.test.ts",
       "functions/test/subscriber-names.test.ts",
       "functions/test/telemetry.test.ts",
       "functions/test/webhook-recipes.test.ts",
