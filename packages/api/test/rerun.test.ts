@@ -1,10 +1,13 @@
 import { isoTime } from "@todoke/core/base/time";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import type { QueueRecord } from "@todoke/core/messages/message";
+import { kinds } from "@todoke/core/ops/kinds";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { claimNotification } from "@todoke/core/subscriber/claim";
 import type { Handler } from "@todoke/core/subscriber/dispatch";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
+import { createProgressReporter } from "@todoke/core/telemetry/progress";
 import { createTables } from "@todoke/local/engines/tables";
 import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
@@ -140,7 +143,7 @@ test("only a notification whose handler has called neither once nor remember run
   };
   await putRows(world.direct, "ProcessedEvents", [silent]);
 
-  const kinds = {
+  const expected = {
     sent: 2,
     used_once: 2,
     used_remember: 3,
@@ -148,7 +151,7 @@ test("only a notification whose handler has called neither once nor remember run
     not_handled: 2,
     no_notification: 1,
   };
-  expect(counts((await preview()).items)).toEqual({ ...kinds, runs_again: 2, left_out: 9 });
+  expect(counts((await preview()).items)).toEqual({ ...expected, runs_again: 2, left_out: 9 });
   const deliveries = await Promise.all(["plain", "once", "remember", "old"].map(deliveryOf));
   expect(deliveries.map(({ used_step }) => used_step)).toEqual([
     "none",
@@ -156,7 +159,7 @@ test("only a notification whose handler has called neither once nor remember run
     "remember",
     "unknown",
   ]);
-  expect(counts((await rerun()).outcomes)).toEqual(kinds);
+  expect(counts((await rerun()).outcomes)).toEqual(expected);
   expect((await mail.takeIds()).toSorted()).toEqual(["plain", "retried"]);
   expect(await mail.run("once", addPoint)).toBe("skipped");
 });
@@ -232,6 +235,25 @@ test("two admins who have seen the same preview run it one time", async () => {
   expect(await outcomes()).toEqual({ handled_later: 1 });
 });
 
+test("a notification whose handler was running during the preview is not run again", async () => {
+  const mail = await deploy();
+  await record("A");
+  const confirmed = { at: "" };
+  await mail.run("A", async () => {
+    confirmed.at = (await preview()).at;
+    world.time.ahead += 1;
+  });
+  expect(counts((await rerun(ALL, { confirmed })).outcomes)).toEqual({ handled_later: 1 });
+});
+
+test("a receipt stays if the handler is gone", async () => {
+  const mail = await deploy("Mail", { handlers: ["other"] });
+  await record("A");
+  await mail.run("A");
+  expect(counts((await rerun()).outcomes)).toEqual({ handler_gone: 1 });
+  expect(await mail.run("A")).toBe("skipped");
+});
+
 test("a receipt that version 0.6 writes after a rollback has no valid mark", async () => {
   const mail = await deploy();
   await record("reopened", "failed", "forgotten");
@@ -255,7 +277,11 @@ test("it reopens only the receipt of this type, and only under a name that is ce
   await record("A", "B");
   await mail.run("A", undefined, "refund");
   for (const id of ["A", "B"]) await mail.run(id);
-  await mail.handle("earlier/B", { used_step: "once" });
+  await world.rows.put(mail.inbox, {
+    event_id: "earlier/B",
+    used_step: "remember",
+    claimed_until: 0,
+  });
   const [name, earlier] = [`${mail.inbox}/mail`, `${mail.inbox}/earlier`];
   const names = new Set([name, earlier]);
   for (const report of [
@@ -268,7 +294,7 @@ test("it reopens only the receipt of this type, and only under a name that is ce
     expect(counts((await rerun()).outcomes)).toEqual({ receipts_unknown: 2 });
   }
   await mail.storeName({ names, created: [name] });
-  expect(counts((await rerun()).outcomes)).toEqual({ sent: 1, used_once: 1 });
+  expect(counts((await rerun()).outcomes)).toEqual({ sent: 1, used_remember: 1 });
   expect([await mail.run("A", undefined, "refund"), await mail.run("A")]).toEqual([
     "skipped",
     "done",
@@ -288,16 +314,37 @@ describe.each(["subscriber.replay", "subscriber.rerun"])("%s", (action) => {
     expect(await former()).toBeUndefined();
 
     const warning = [{ subscriber: "Loyalty", event_type: PLACED, evidence: "receipts", count: 2 }];
-    await loyalty.storeName({ handlers: ["other"] });
+    // Neither a reopened receipt nor a changed `name` hides it.
+    await rerun({ event_ids: ["A"] }, { subscriber: "Loyalty" });
+    const created = [`${loyalty.inbox}/new`];
+    await loyalty.storeName({
+      handlers: ["other"],
+      created,
+      names: new Set([...created, `${loyalty.inbox}/mail`]),
+    });
     expect([await former(), await former({ event_ids: ["in-the-gap"] })]).toEqual([
       warning,
       undefined,
     ]);
     // An idle subscriber still reports the handler.
-    await loyalty.storeName({ handlers: [PLACED], finished_at: world.clock() });
+    await loyalty.storeName({ handlers: [PLACED] });
     await loyalty.filter(["other"]);
     expect(await former()).toEqual(warning);
 
+    // As in a merge, it runs without the handler before it is removed.
+    for (const handlers of [[PLACED], []]) {
+      const report = createProgressReporter({
+        dynamodb: world.direct,
+        tableName: "Ops",
+        clock: world.clock,
+      });
+      const finished = [{ eventSourceARN: loyalty.arn } as QueueRecord];
+      await report(
+        kinds.subscriberProgress.row(loyalty.arn),
+        { finished, handlers, retrySeconds: 30 },
+        () => 10_000,
+      );
+    }
     await loyalty.unsubscribe();
     world.time.ahead += DAY;
     await record("after-its-removal");
@@ -336,4 +383,15 @@ describe.each(["subscriber.replay", "subscriber.rerun"])("%s", (action) => {
         ).toBe(days);
     }
   });
+});
+
+test("a republish names the end of the retention only if it takes sent events", async () => {
+  const says = async (events: object, force: boolean) =>
+    "expired_before" in (await preview(events, { action: "event.republish", force }));
+  const old = { from: isoTime(world.clock() - 57 * DAY) };
+  expect([
+    await says(old, true),
+    await says(old, false),
+    await says({ state: "pending" }, true),
+  ]).toEqual([true, false, false]);
 });

@@ -40,6 +40,7 @@ export async function subscribe(world: World, name: string, more = {}, Attribute
   return {
     inbox,
     url: QueueUrl,
+    arn: Endpoint,
     filter: (types: readonly string[] | undefined) => {
       const AttributeValue = JSON.stringify({ event_type: types });
       const change = { SubscriptionArn, AttributeName: "FilterPolicy", AttributeValue };

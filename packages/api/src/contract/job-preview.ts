@@ -59,7 +59,7 @@ export const SubscriberForecast = z
       "`no_handler`: it had no handler for the type when it last ran. A deploy may have added one. " +
       "`unconfirmed`: SNS delivers nothing until the subscription is confirmed. " +
       "`no_queue`: Todoke knows no queue for it, so only the topic reaches it. " +
-      "`runs_again`: the job removes its receipt, so its handler runs again. With `no_handler` it does the same, and the notification becomes undelivered if the handler is still missing.",
+      "`runs_again`: the job removes its receipt, so its handler runs again.",
   });
 export type SubscriberForecast = z.infer<typeof SubscriberForecast>;
 
@@ -71,7 +71,7 @@ export const FormerSubscriber = z
       .enum(["receipts", "removed", "unreadable"])
       .describe(
         "`receipts`: it has handled these events. With the others, it may have. " +
-          "`removed`: the subscriber is gone, and had the handler in its last run. `unreadable`: its inbox could not be read.",
+          "`removed`: the subscriber is gone, has had the handler, and has run after these events. It has the `name` of its receipts here. `unreadable`: its inbox could not be read.",
       ),
     count: Whole,
   })

@@ -33,6 +33,7 @@ export const RerunSkip = z
     "steps_unknown",
     "not_handled",
     "handled_later",
+    "handler_gone",
     "receipts_unknown",
   ])
   .openapi("RerunSkip", {
@@ -41,12 +42,13 @@ export const RerunSkip = z
       "`used_remember`: it has called `remember`, whose call is never repeated. " +
       "`steps_unknown`: it may have called one of them, because an attempt has crashed, timed out, or run with a version before 0.7. " +
       "`not_handled`: it has no receipt. `handled_later`: its receipt is newer than the selection, as after another job. " +
+      "`handler_gone`: the subscriber had no handler for the type when it last ran. " +
       "`receipts_unknown`: the function has several subscribers, uses another inbox, or has not stored its name yet.",
   });
 export type RerunSkip = z.infer<typeof RerunSkip>;
 
 export const ExpiredBefore = Instant.optional().describe(
-  "Set if a replay's selection has no `from`, or begins before the retention. " +
+  "Set if a selection of sent events has no `from`, or begins before the retention. " +
     "Events that were sent before this time may have expired. Those are neither counted nor sent.",
 );
 

@@ -54,6 +54,9 @@ const hasReceiptsOf = (one: Deployed | undefined, { names }: ProgressColumns): b
 const mayContinue = ({ inbox, report }: Deployed, earlier: ProgressColumns): boolean =>
   report.names === undefined && storedNames(earlier).some((one) => one.inbox === inbox);
 
+/** Each shows that it was handled. */
+const COLUMNS = ["done_at", "reopened_at"];
+
 async function ofDeployed(
   rows: readonly InboxRow[],
   { name: subscriber, inbox, types, report }: Deployed,
@@ -67,22 +70,26 @@ async function ofDeployed(
     );
   const names = storedNames(report).flatMap((one) => (one.inbox === inbox ? one.name : []));
   // One unreadable inbox must not prevent a replay to another subscriber.
-  const itemOf = await readSubscriberItems(events, { inbox, names }, ["done_at"], context).catch(
+  const itemOf = await readSubscriberItems(events, { inbox, names }, COLUMNS, context).catch(
     () => undefined,
   );
   const evidence = itemOf ? "receipts" : "unreadable";
   return events
-    .filter((event) => !itemOf || names.some((name) => itemOf(name, event)?.done_at))
+    .filter(
+      (event) => !itemOf || names.some((name) => COLUMNS.some((one) => itemOf(name, event)?.[one])),
+    )
     .map(({ eventType: event_type }) => ({ subscriber, event_type, evidence }));
 }
 
-/** Access to an inbox ends with its subscriber. So this goes by its last batch. */
+/** Access to an inbox ends with its subscriber. So this goes by its report. */
 function ofRemoved(rows: readonly InboxRow[], reports: readonly ProgressColumns[]): Former[] {
   return rows.flatMap(({ event_type = "", recorded_at = "" }) => {
     const ranAfter = ({ finished_at = 0 }: ProgressColumns) =>
       finished_at + REPEAT_MILLISECONDS >= Date.parse(recorded_at);
+    const hadHandler = (report: ProgressColumns) =>
+      report.all_handlers?.has(event_type) || !reportsNoHandler(report, event_type);
     const names = reports
-      .filter((report) => ranAfter(report) && !reportsNoHandler(report, event_type))
+      .filter((report) => ranAfter(report) && hadHandler(report))
       .flatMap((report) => storedNames(report).map(({ name }) => name));
     return [...new Set(names)].map(
       (subscriber): Former => ({ subscriber, event_type, evidence: "removed" }),

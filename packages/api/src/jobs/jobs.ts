@@ -17,8 +17,9 @@ import { countMatches } from "../dead-letters/query.ts";
 import { countEvents } from "../events/events.ts";
 import { workOnDeadLetters } from "./dead-letters.ts";
 import { isReplay, replayEvents, replayTotal } from "./replay.ts";
-import { earliest, expiredBefore } from "./replay-selection.ts";
+import { earliest } from "./replay-selection.ts";
 import { republishEvents } from "./republish.ts";
+import { expiredBeforeOf } from "./retention.ts";
 import { changeOpenJobs, IS_OPEN, type JobRow, jobKey } from "./rows.ts";
 import { filterOf } from "./selection.ts";
 import { getJob } from "./view.ts";
@@ -68,9 +69,7 @@ export async function newJobWrites(
   const { rate_per_second } = request;
   const job = {
     ...actionColumns(request),
-    expired_before: isReplay(request)
-      ? expiredBefore(request.events, Date.parse(at), context)
-      : undefined,
+    expired_before: expiredBeforeOf(request, Date.parse(at), context),
     actor,
     reason,
     rate_per_second,

@@ -18,17 +18,10 @@ import { listRows, readReceipts, readRows } from "../events/events.ts";
 import { lacksNotification, queuesByName } from "./dead-letters.ts";
 import { keyOf, type Reaction, readReactions } from "./forecast.ts";
 import { type Former, findFormerSubscribers } from "./former-subscribers.ts";
-import { reportsNoHandler } from "./replay-handlers.ts";
-import {
-  earliest,
-  expiredBefore,
-  obstacleOf,
-  type Skip,
-  skipOf,
-  wasCounted,
-} from "./replay-selection.ts";
+import { earliest, obstacleOf, type Skip, skipOf, wasCounted } from "./replay-selection.ts";
 import { findTarget, type Target } from "./replay-target.ts";
 import { readRerunnable } from "./rerun.ts";
+import { expiredBeforeOf } from "./retention.ts";
 import { filterAsSeen } from "./selection.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
@@ -102,8 +95,7 @@ export async function previewJob(
       ...countEqual(forecasts.map(({ event_type, job }) => ({ forecast: job, event_type }))),
     ],
     former_subscribers: former.length > 0 ? countEqual(former) : undefined,
-    expired_before:
-      "subscriber" in request ? expiredBefore(request.events, context.clock(), context) : undefined,
+    expired_before: expiredBeforeOf(request, context.clock(), context),
     at: start.at,
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
     ...(isFirst &&
@@ -222,16 +214,16 @@ async function previewEvents(
   }
   const found = await forecast();
   const atRisk = rows.filter((_, index) =>
-    found[index]?.deliveries.some(
-      (one) => MAY_RUN.includes(one.forecast) && (target || one.forecast === "gets"),
+    found[index]?.deliveries.some((one) =>
+      target ? !NO_RISK.includes(one.forecast) : one.forecast === "gets",
     ),
   );
   const former = await findFormerSubscribers(atRisk, target?.name, subscriptions, context);
   return { forecasts: [...found, ...unsent("not_found", missing)], former, next };
 }
 
-/** A deploy may have added the handler. After `not_handled`, a replay is the admin's next step. */
-const MAY_RUN = ["gets", "unchecked", "no_handler", "runs_again", "not_handled"];
+/** Other events that are not run again do get the warning, because the admin will repair them in another way. */
+const NO_RISK = ["handled", "filtered", "handler_gone"];
 
 const unsent = (job: c.JobForecast, length: number): Forecast[] =>
   Array.from({ length }, () => ({ event_type: "", job, deliveries: [] }));
@@ -298,10 +290,8 @@ async function runningAgain(
 ): Promise<Forecast[]> {
   const verdictOf = await readRerunnable(rows.map(nameOf), { handledBy }, target, context);
   return rows.map((row) => {
-    const event = nameOf(row);
-    const skip = skipOf(row, target.types, verdictOf(event).skip);
-    const ifSent = reportsNoHandler(target.report, event.eventType) ? "no_handler" : "runs_again";
-    return ofOneSubscriber(row, target.name, skip, ifSent);
+    const skip = skipOf(row, target.types, verdictOf(nameOf(row)).skip);
+    return ofOneSubscriber(row, target.name, skip, "runs_again");
   });
 }
 

@@ -5,7 +5,7 @@
 // event out for that. It sends, and reads the report that its own messages cause.
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
-import { storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { isOneSubscriber, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import type { Target } from "./replay-target.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
@@ -17,7 +17,7 @@ const POLL_MILLISECONDS = 500;
 
 /** False if unknown. If the function calls several subscribers, the report has the handlers of only one. */
 export const reportsNoHandler = (report: ProgressColumns, eventType: string): boolean =>
-  new Set(storedNames(report).map(({ name }) => name)).size <= 1 &&
+  (isOneSubscriber(report) || new Set(storedNames(report).map(({ name }) => name)).size <= 1) &&
   report.handlers?.includes(eventType) === false;
 
 /** @returns a function for the types of a batch that was just sent. It never throws. */

@@ -1,4 +1,4 @@
-import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import type { EventName } from "@todoke/core/subscriber/key";
@@ -20,6 +20,7 @@ import {
 import { reportsNoHandler } from "./replay-handlers.ts";
 import { findTarget, type Target } from "./replay-target.ts";
 import { readRerunnable } from "./rerun.ts";
+import { expiredBefore } from "./retention.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
 // Which events a replay sends, and in which order. The count and the job read the same pages.
@@ -197,21 +198,6 @@ export async function countReplay(
     expired_before: expiredBefore(query, now, context),
     next_cursor: from && writeCursor({ from, to }),
   };
-}
-
-/**
- * An expired event leaves no entry in the timeline, so a selection by time cannot count it.
- *
- * @param now epoch milliseconds
- * @returns where the retention ends, if the selection begins before that
- */
-export function expiredBefore(
-  { from = "", event_ids }: c.ReplayEvents,
-  now: number,
-  { retentionDays = limits.defaultRetentionDays }: OperationsContext,
-): string | undefined {
-  const end = isoTime(now - daysToSeconds(retentionDays) * 1_000);
-  return event_ids === undefined && from < end ? end : undefined;
 }
 
 export const earliest = (time: string, other: string | undefined): string =>

@@ -69,7 +69,8 @@ export async function replayTotal(
 
 /**
  * Works through the selected events that have no result yet, oldest first. It sends before it stores
- * the results: after a crash in between, the subscriber gets up to ten copies, and skips them.
+ * the results: after a crash in between, the subscriber gets up to ten copies. It skips each
+ * that it has handled.
  */
 export async function replayEvents(
   { action, subscriber, events, confirmed }: ReplayRequest,

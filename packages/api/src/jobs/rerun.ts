@@ -1,6 +1,5 @@
 // Running again is a replay that first reopens the subscriber's receipts.
 import { abortBefore, isoTime } from "@todoke/core/base/time";
-import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsItem, putOpsItem } from "@todoke/core/ops/store";
@@ -9,6 +8,7 @@ import {
   REOPEN_COLUMNS,
   type Rerun,
   reopenReceipt,
+  whyNotByEarlierName,
   whyNotReopened,
 } from "@todoke/core/subscriber/reopen";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
@@ -16,6 +16,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type * as c from "../contract.ts";
+import { reportsNoHandler } from "./replay-handlers.ts";
 import type { Target } from "./replay-target.ts";
 import type { Worker } from "./worker.ts";
 
@@ -44,11 +45,14 @@ export async function readRerunnable(
   const names = [...new Set(storedNames(report).map((one) => one.name))];
   const itemOf = await readSubscriberItems(events, { inbox, names }, REOPEN_COLUMNS, context);
   return (event) => {
+    // The report can be older than a deploy. But a skipped event can be selected again, and a removed
+    // receipt cannot be restored.
+    if (reportsNoHandler(report, event.eventType)) return { skip: "handler_gone" };
     const item = itemOf(name, event);
-    // Under an earlier `name`, the same handler may have written its rows.
-    const receipts = names.map((one) => itemOf(one, event)).filter((one) => one?.done_at);
-    const whyNot = (one: Item | undefined) => whyNotReopened(one, rerun) ?? [];
-    const [skip] = [...receipts, item].flatMap(whyNot);
+    const earlier = names.filter((one) => one !== name).map((one) => itemOf(one, event));
+    const skip =
+      earlier.map((one) => one && whyNotByEarlierName(one)).find(Boolean) ??
+      whyNotReopened(item, rerun);
     return skip ? { skip } : { key: item?.event_id?.S };
   };
 }

@@ -91,7 +91,7 @@ export function forgetHandled(table: string, key: string, doneAt: number): Trans
     Update: {
       TableName: table,
       Key: { event_id: { S: key } },
-      UpdateExpression: "SET claimed_until = :released REMOVE done_at",
+      UpdateExpression: "SET claimed_until = :released REMOVE done_at, reopened_at",
       ConditionExpression: "done_at = :done_at OR claimed_until = :released",
       ExpressionAttributeValues: { ":done_at": { N: String(doneAt) }, ":released": { N: "0" } },
     },

@@ -100,6 +100,8 @@ export interface ProgressColumns {
   readonly handlers?: readonly string[] | null;
   /** When it reported them. After a rollback of Todoke, only `finished_at` is renewed. */
   readonly handlers_at?: number;
+  /** Each type that `handlers` has ever had. Since 0.7. */
+  readonly all_handlers?: ReadonlySet<string>;
   /** `INBOX/NAME` of each `createSubscriber` that has read this queue. */
   readonly names?: ReadonlySet<string>;
   /** `finished_at`, or 0, when a name was last stored. Versions up to 0.4 renew only `finished_at`. */
@@ -424,7 +426,7 @@ export interface JobColumns {
   readonly replay?: { readonly subscriber: string } | undefined;
   /** The replay runs handled notifications again. */
   readonly is_rerun?: true | undefined;
-  /** The replay's selection begins before this time, at which the retention ended. */
+  /** The selection begins before this time, at which the retention ended. */
   readonly expired_before?: string | undefined;
   readonly actor: string;
   readonly reason?: string | undefined;

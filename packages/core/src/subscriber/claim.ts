@@ -189,7 +189,7 @@ async function claimItem(
     // Without `claimed_until`, the condition of every later claim fails.
     const waited = item?.waited ? ", waited" : "";
     return set(
-      { done_at: now, ...used("receipt") },
+      { done_at: clock(), ...used("receipt") },
       ` REMOVE claim, claimed_until, remembered, refusals${waited}`,
     );
   };

@@ -3,7 +3,7 @@
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import type { CallOptions, InboxTable } from "../inbox/requests.ts";
-import { USED_NO_STEP, USED_STEP_COLUMNS, usedStepOf } from "./used-step.ts";
+import { USED_NO_STEP, USED_STEP_COLUMNS, usedBefore, usedStepOf } from "./used-step.ts";
 
 export interface Rerun {
   /** Undefined in a preview. */
@@ -30,6 +30,12 @@ export function whyNotReopened(item: Item | undefined, rerun: Rerun): NotReopene
   const used = usedStepOf(item);
   if (used !== "none") return BY_STEP[used];
   return Number(item.done_at.N) > rerun.handledBy ? "handled_later" : undefined;
+}
+
+/** For the claim or receipt that a notification has under an earlier `name` of its subscriber. */
+export function whyNotByEarlierName(item: Item): NotReopened | undefined {
+  const used = usedBefore(item, Number(item.attempts?.N));
+  return used === "none" ? undefined : BY_STEP[used];
 }
 
 /** No delivery has claimed it since it was reopened. A receipt removes `claim`, and a release does not. */

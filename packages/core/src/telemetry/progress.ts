@@ -75,12 +75,14 @@ export function createProgressReporter(table: ReportTable) {
         "finished :finished",
         ...(unsavedGivenUp > 0 ? ["given_up :givenUp"] : []),
         ...(name ? ["#names :name"] : []),
+        ...(handlers?.length ? ["all_handlers :allHandlers"] : []),
       ];
       const values = {
         ":now": now,
         ":finished": unsaved,
         ":givenUp": unsavedGivenUp || undefined,
         ":handlers": handlers,
+        ":allHandlers": handlers?.length ? new Set(handlers) : undefined,
         ":name": name && toNameSet(name),
       };
       lastWasLate = wasLate;

@@ -24,7 +24,13 @@ test("a subscriber gets only its types, and is warned of a handler that they lac
   // The queue with which the local system counts notifications is in neither list.
   await expect.poll(deliveries("O-1")).toEqual([
     { subscriber: "Audit", state: "not_seen", reason: "not_in_types" },
-    { subscriber: "Mail", state: "handled", attempts: 1, at: expect.any(String) },
+    {
+      subscriber: "Mail",
+      state: "handled",
+      attempts: 1,
+      at: expect.any(String),
+      used_step: expect.any(String),
+    },
   ]);
   await expect.poll(deliveries("C-1")).toEqual([
     { subscriber: "Audit", state: "not_seen" },

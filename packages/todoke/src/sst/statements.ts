@@ -212,7 +212,8 @@ export const apiStatements = (
 /**
  * The actions of the sweeper and the API on a subscriber's inbox. The sweeper removes the TTL that
  * version 0.1.0 set on its rows. The API shows whether the subscriber has handled an event, and
- * erases stored results and refusals. In a replay, both read which events it has handled.
+ * erases stored results and refusals. In a replay, both read which events it has handled. To run one
+ * again, both reopen its receipt.
  */
 export const subscriberInboxActions = {
   sweeper: ["dynamodb:Scan", "dynamodb:BatchGetItem", "dynamodb:UpdateItem"],
