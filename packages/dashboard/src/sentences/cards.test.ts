@@ -66,11 +66,22 @@ test.each([
   ["handler_late", /after the first events.*only guesses.*use Discard/],
   ["handler_back", /took it again.*only guesses.*use Discard/],
   ["missed_again", /still has no receipt.*Fix the cause first/],
+  ["rerun_missed", /Run again has removed the receipt.*use Send again/],
+  ["rerun_expired", /cannot be sent.*by hand, then use Discard/],
 ] as const)("missed notifications are explained by their case: %s", (error_case, text) => {
   const group = { kind: "undelivered", reason: "missed", error_case, example: "Stored" } as const;
   const card = linesOfGroup(group).join(" ");
   expect(card).toMatch(text);
   expect(card).not.toMatch(/Stored|error|fail|\blog|Fix the subscriber/i);
+});
+
+test("the advice for a removed handler allows for a move", () => {
+  const reason = "handler_removed";
+  const move = /only if no other subscriber.*If it has moved, replay only/;
+  expect(linesOfGroup({ kind: "undelivered", reason }).at(-1)).toMatch(move);
+  const lost = { code: "lost_work", failed_at: at(0), deadline: at(60) } as const;
+  expect(cardOf({ ...lost, reason }).advice).toMatch(move);
+  expect(cardOf({ ...lost, reason: "follow_up_id_changed" }).advice).toMatch(/^Fix the code/);
 });
 
 test("crashes are called crashes", () => {

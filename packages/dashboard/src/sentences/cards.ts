@@ -5,7 +5,14 @@ import { causeTable, shortError } from "@todoke/api/contract/causes";
 import { describeEarlierAttemptOfAny } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";
 import { describeHeldGroups } from "./held-groups.ts";
-import { adviceOf, hasOwnText, isMissed, textsOf, titleOfReason } from "./reasons.ts";
+import {
+  adviceOf,
+  hasOwnText,
+  isMissed,
+  lacksNotification,
+  textsOf,
+  titleOfReason,
+} from "./reasons.ts";
 
 /** One problem in words: its cause, its effect and what to do. */
 export interface Card {
@@ -233,10 +240,11 @@ function describe(cause: Cause, overview: Overview, format: Format): Wording | W
       const { reason = "", warning = "", event_id, failed_at = "", deadline = "" } = cause;
       const words = cards.lostWork;
       const lastSeen = words.lastSeen(moment(failed_at));
+      const advice = reason === "handler_removed" ? words.handlerRemoved : words.advice;
       return {
         title: words.title(cause.subscriber ?? cards.sources.consumer, types),
         effect: warning,
-        advice: words.advice + lastSeen + words.stays(moment(deadline)),
+        advice: advice + lastSeen + words.stays(moment(deadline)),
         afterwards: lastSeen + words.mayRemain,
         // Only the consumer's deploys are known.
         notes: [
@@ -452,6 +460,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const error = isCrash || isOnlyFunction ? undefined : text;
   const isSaid = isCrash || (error && !hasOwnText(reason));
   const sinceNote = cards.since(moment(group.first_at));
+  const needsOtherStep = reason === "handler_removed" || lacksNotification(group);
   const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: titleOf(),
@@ -470,7 +479,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       deployed_at && cards.afterDeploy(moment(deployed_at)),
     ],
     sinceNote,
-    button: buttons[kind],
+    button: buttons[needsOtherStep ? "dead_letter" : kind],
     href: `/dead-letters?${new URLSearchParams({ kind, group: id })}`,
     ...(isMissed(group) && describeMissed(group, format)),
   };

@@ -10,6 +10,10 @@ export type Advised = Pick<DeadLetterGroup, "reason" | "error_case" | "quiet_sin
 export const isMissed = ({ reason }: { readonly reason?: string | undefined }): boolean =>
   reason === "missed";
 
+/** Its event had expired when the sweeper found it, so it cannot be sent. */
+export const lacksNotification = ({ error_case }: Pick<Advised, "error_case">): boolean =>
+  error_case === "rerun_expired";
+
 /** @returns undefined for a reason that this version does not know */
 export function textsOf({ reason, error_case }: Advised, { t }: Format) {
   const { reasons, undeliveredReasons } = t().deadLetters;

@@ -6,6 +6,7 @@ import * as events from "./en/events.ts";
 import * as missed from "./en/missed.ts";
 import * as pipeline from "./en/pipeline.ts";
 import * as retrying from "./en/retrying.ts";
+import * as runAgain from "./en/run-again.ts";
 import * as sandbox from "./en/sandbox.ts";
 import * as sendAgain from "./en/send-again.ts";
 import * as status from "./en/status.ts";
@@ -17,6 +18,7 @@ const actions = {
   ...events.actions,
   ...deadLetters.actions,
   ...sendAgain.actions,
+  ...runAgain.actions,
   ...erase.actions,
   ...system.actions,
   ...sweeper.actions,
@@ -34,6 +36,7 @@ export const words = {
   ...deadLetters.words,
   ...missed.words,
   ...sendAgain.words,
+  ...runAgain.words,
   ...types.words,
   ...erase.words,
   ...sweeper.words,

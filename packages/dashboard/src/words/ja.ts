@@ -7,6 +7,7 @@ import * as events from "./ja/events.ts";
 import * as missed from "./ja/missed.ts";
 import * as pipeline from "./ja/pipeline.ts";
 import * as retrying from "./ja/retrying.ts";
+import * as runAgain from "./ja/run-again.ts";
 import * as sandbox from "./ja/sandbox.ts";
 import * as sendAgain from "./ja/send-again.ts";
 import * as status from "./ja/status.ts";
@@ -18,6 +19,7 @@ const actions = {
   ...events.actions,
   ...deadLetters.actions,
   ...sendAgain.actions,
+  ...runAgain.actions,
   ...erase.actions,
   ...system.actions,
   ...sweeper.actions,
@@ -35,6 +37,7 @@ export const words: typeof english = {
   ...deadLetters.words,
   ...missed.words,
   ...sendAgain.words,
+  ...runAgain.words,
   ...types.words,
   ...erase.words,
   ...sweeper.words,

@@ -35,24 +35,40 @@ export async function untilAccepted(answer: Promise<unknown>): Promise<undefined
   });
 }
 
+export const expiredText = (before: string): string => t().sendAgain.expiredBefore(moment(before));
+
 export const startJob = (json: JobBody, once: Once): Promise<undefined> =>
-  untilAccepted(ask(api.jobs.$post({ json, ...once })));
+  untilAccepted(
+    ask(api.jobs.$post({ json, ...once })).then(({ expired_before }) => {
+      if (expired_before) showToast({ tone: "warn", text: expiredText(expired_before) });
+    }),
+  );
 
 const isOpen = ({ state }: Job): boolean => state === "running" || state === "watching";
 
 type Outcome = Pick<JobResult, "outcome" | "detail">;
 
+type Causes = Readonly<Record<string, string>>;
+
+const sendingCauses = (): Causes => ({ ...t().sendAgain.forecasts, ...t().sendAgain.causes });
+
+/** Why an event is not run again. */
+export const rerunCauses = (): Causes => ({ ...sendingCauses(), ...t().runAgain.skips });
+
 /** The name of an outcome, and its cause if it has one. */
 function outcomeWords(
   { outcome, detail }: Outcome,
-  { action, replay }: Job,
+  { action, kind, replay }: Job,
 ): [string, (string | undefined)?] {
   const { jobs, sendAgain } = t();
   if (outcome === "conflict" && action !== "event.republish") {
     return [jobs.byOthers[detail ?? "taken"] ?? jobs.outcome.conflict];
   }
+  const isRerun = kind === "subscriber.rerun";
+  // The job ends when the queue has the message. It does not wait for the handler.
+  if (isRerun && outcome === "sent") return [t().runAgain.queued];
   const name = replay && outcome === "ignored" ? sendAgain.skipped : jobs.outcome[outcome];
-  const causes: Readonly<Record<string, string>> = { ...sendAgain.forecasts, ...sendAgain.causes };
+  const causes = isRerun ? rerunCauses() : sendingCauses();
   return [name, detail && (causes[detail] ?? reasonTitle(detail))];
 }
 
@@ -131,9 +147,14 @@ export function JobProgress(props: { job: Job }): JSX.Element {
         )}
         <Show when={done() > 0}> {outcomesText(props.job)}</Show>
         <Show when={props.job.replay}>
-          {(replay) => <span class="quiet small replay-selection"> {selectionText(replay())}</span>}
+          {(replay) => (
+            <span class="quiet small replay-selection"> {selectionText(replay(), props.job)}</span>
+          )}
         </Show>
       </p>
+      <Show when={props.job.expired_before}>
+        {(at) => <p class="small">{expiredText(at())}</p>}
+      </Show>
       <Show when={isOpen(props.job)}>
         <Show when={props.job.total} fallback={<progress aria-label={state()} />}>
           {(most) => <progress aria-label={state()} max={most()} value={done()} />}
@@ -149,9 +170,13 @@ export function JobProgress(props: { job: Job }): JSX.Element {
 }
 
 /** "To Mail · order.placed · May 19, 00:00 – May 19, 23:59" */
-function selectionText({ subscriber, event_types, from, to }: NonNullable<Job["replay"]>): string {
+function selectionText(
+  { subscriber, event_types, from, to }: NonNullable<Job["replay"]>,
+  { kind }: Job,
+): string {
   const times = (from || to) && [from, to].map((at) => (at ? moment(at) : "")).join(" – ");
-  return [t().sendAgain.to(subscriber), event_types?.join(t().jobs.list), times]
+  const action = kind === "subscriber.rerun" && t().runAgain.title;
+  return [action, t().sendAgain.to(subscriber), event_types?.join(t().jobs.list), times]
     .filter(Boolean)
     .join(" · ");
 }
@@ -181,12 +206,17 @@ export function RateField(props: {
   );
 }
 
-const SENDING_AGAIN = ["event.republish", "subscriber.replay", "undelivered.resend"] as const;
+const ON_NOTIFICATIONS = [
+  "event.republish",
+  "subscriber.replay",
+  "subscriber.rerun",
+  "undelivered.resend",
+] as const;
 const ACTIONS_ON = {
-  event: SENDING_AGAIN,
+  event: ON_NOTIFICATIONS,
   dead_letter: ["dead_letters.redrive", "dead_letters.discard", "dead_letters.restore"],
   undelivered: ["undelivered.resend", "dead_letters.discard", "dead_letters.restore"],
-  subscriber: SENDING_AGAIN,
+  subscriber: ON_NOTIFICATIONS,
 } as const;
 
 /** The running jobs of all operators, and the last one that has ended while this page was open. */

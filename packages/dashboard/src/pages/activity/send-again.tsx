@@ -1,55 +1,68 @@
-import type { Event, EventFilter, JobBody, JobPreview, JobPreviewBody } from "@todoke/api/contract";
-import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
-import { createSteps } from "../../api/steps.ts";
+import type { JobBody, JobPreview, JobPreviewBody } from "@todoke/api/contract";
+import { createMemo, createSignal, type JSX, Show } from "solid-js";
+import { api, ask } from "../../api/client.ts";
 import { Button } from "../../elements/button.tsx";
-import { ProblemNote } from "../../elements/loaded.tsx";
 import { Id } from "../../elements/values.tsx";
 import { ActionDialog, type Once } from "../../forms/action-dialog.tsx";
-import { Checkbox, Select, TextField } from "../../forms/fields.tsx";
-import { me } from "../../state/session.ts";
+import { Checkbox, Select } from "../../forms/fields.tsx";
 import type { Toast } from "../../state/toasts.ts";
-import { fromField, number, t, toField, zoneName } from "../../text/text.ts";
-import { countOf, type Rate, RateField, startJob } from "./jobs.tsx";
+import { number, t } from "../../text/text.ts";
+import { type Rate, RateField, startJob } from "./jobs.tsx";
+import {
+  confirmedOf,
+  createPreview,
+  createRange,
+  exactCountOf,
+  type Items,
+  type Range,
+  type Selection,
+} from "./preview.ts";
+import { Forecast, RangeFields } from "./preview-view.tsx";
+import { RunAgainDialog } from "./run-again.tsx";
 
 // "Send again". The recipient decides which of the API's three actions it is: a republish for all
 // subscribers, a resend for an undelivered notification, and otherwise a replay.
 
-/** What to send. It has one of the first four, but a subscriber can also have `letters`. */
-interface Selection {
-  /** Without a state if its inbox row has expired. */
-  readonly event?: Pick<Event, "event_id"> & Partial<Pick<Event, "state">>;
-  readonly events?: EventFilter | { event_ids: string[] };
+/** It has `event`, `events`, `letters` or `subscriber`. A subscriber can also have `letters`. */
+interface Props extends Selection {
   /** Undelivered notifications. */
   readonly letters?: Extract<JobBody, { letters: unknown }>["letters"] | undefined;
-  /** The dialog asks for times and types. */
-  readonly subscriber?: string | undefined;
-  /** Of `events` or `letters`. For a filter, `read_at` is when the API counted. */
-  readonly total?:
-    | { readonly count: number; readonly capped?: boolean; readonly read_at?: string | undefined }
-    | undefined;
+  readonly onSent?: (() => void) | undefined;
+  readonly onClose: () => void;
 }
 
 const ALL = "";
-const DAY_MILLISECONDS = 86_400_000;
 /** With these, a handler may run. */
-const MAY_BE_HANDLED = ["gets", "unchecked"];
+const MAY_BE_HANDLED = ["gets", "unchecked"] as const;
+
+/** For handled events, an admin can go on to Run again with the same selection. */
+export function SendAgainDialog(props: Props): JSX.Element {
+  const range = createRange();
+  const [rerun, setRerun] = createSignal<Pick<Selection, "subscriber">>();
+  return (
+    <Show
+      when={rerun()}
+      keyed
+      fallback={
+        <Sending {...props} range={range} onRunAgain={(subscriber) => setRerun({ subscriber })} />
+      }
+    >
+      {({ subscriber }) => <RunAgainDialog {...props} range={range} subscriber={subscriber} />}
+    </Show>
+  );
+}
 
 /** Asks to whom, shows what each subscriber would do, and sends. */
-export function SendAgainDialog(
-  props: Selection & { onSent?: (() => void) | undefined; onClose: () => void },
+function Sending(
+  props: Props & { range: Range; onRunAgain: (recipient: string) => void },
 ): JSX.Element {
   const words = () => t().sendAgain;
   // Not reactive: the selection must not change while the operator reads the dialog.
-  const { event, events, letters, subscriber, total } = props;
-  const exactTotal = total?.capped ? undefined : total?.count;
+  const { event, events, letters, subscriber, total, range } = props;
+  const exactTotal = exactCountOf(total);
   const [isFixed, setFixed] = createSignal(!!letters);
   const [recipients, setRecipients] = createSignal<JobPreview["recipients"]>();
   const [chosen, setChosen] = createSignal(subscriber);
-  const openedAt = now();
-  const yesterday = toField(new Date(openedAt - DAY_MILLISECONDS).toISOString());
-  const [times, setTimes] = createSignal({ from: yesterday, to: "" });
-  const [leftOut, setLeftOut] = createSignal(new Set<string>());
   const [force, setForce] = createSignal(false);
   const [isPending, setPending] = createSignal((event?.state ?? "sent") !== "sent");
   const [chosenRate, setRate] = createSignal<Rate>();
@@ -69,47 +82,24 @@ export function SendAgainDialog(
 
   function request(): JobPreviewBody {
     const failed = undelivered();
-    const confirmed =
-      total?.read_at && !isRange() ? { at: total.read_at, count: exactTotal } : undefined;
+    const confirmed = isRange() ? undefined : confirmedOf(total);
     if (failed) return { action: "undelivered.resend", letters: failed, confirmed };
-    // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
-    const end = (Date.parse(fromField(times().to) ?? "") || openedAt) + 59_999;
-    const range = { from: fromField(times().from), to: new Date(end).toISOString() };
-    const selected = event ? { event_ids: [event.event_id] } : (events ?? range);
+    const selected = event ? { event_ids: [event.event_id] } : (events ?? range.filter());
     // For one event, the operator sees what the consent is for before giving it.
     return isToAll()
       ? { action: "event.republish", events: selected, force: !!event || force(), confirmed }
       : { action: "subscriber.replay", events: selected, subscriber: recipient(), confirmed };
   }
 
-  // Another request starts a new preview, and ends the old one.
-  const preview = createMemo(() => {
-    const json = request();
-    return createSteps(async (cursor, signal) => {
-      const step = { json: { ...json, cursor }, header: {} };
-      const answer = await ask(api["job-preview"].$post(step, until(signal)));
+  const preview = createPreview({
+    request,
+    ticks: () => (isRange() && isReplay() ? range : undefined),
+    onAnswer(answer) {
       if (!recipients()) setRecipients(answer.recipients);
       if (chosen() === undefined && !isPending()) setChosen(answer.only_undelivered_to);
-      return answer;
-    });
+    },
   });
-  const first = () => preview().answers()[0];
-  const isCounted = () => preview().state() === "done";
-  const found = () =>
-    preview()
-      .answers()
-      .flatMap((answer) => answer.items);
-  // The preview has all types, so a tick needs no request.
-  const hasTypes = () => isRange() && isReplay();
-  /** The job leaves out what the subscriber does not take. It would store a result for each event. */
-  const types = () => {
-    const typesOf = (some: Items) => new Set(some.map((one) => one.event_type));
-    const filtered = typesOf(found().filter((one) => one.forecast === "filtered"));
-    return hasTypes() ? [...typesOf(found()).difference(filtered)].toSorted() : [];
-  };
-  const items = () => found().filter((one) => !hasTypes() || !leftOut().has(one.event_type));
-  const countWith = (...forecasts: string[]) =>
-    countOf(items().filter(({ forecast }) => forecasts.includes(forecast)));
+  const { isCounted, countWith } = preview;
   const count = () => (isCounted() ? countWith("sent") : isRange() ? undefined : exactTotal);
   const isMany = () => !event && (isRange() || total?.count !== 1);
 
@@ -137,27 +127,12 @@ export function SendAgainDialog(
       if (outcome === "sent") return { tone: "good", text: words().done };
       return { tone: "warn", text: words().stillPending(error ?? "") };
     }
-    const job = { ...request(), reason, rate_per_second: rate() };
-    const event_types = types().filter((type) => !leftOut().has(type));
-    const selected = items().filter((one) => !hasTypes() || event_types.includes(one.event_type));
-    if (isCounted()) job.confirmed = { at: first()?.at ?? "", count: countOf(ofJob(selected)) };
-    if (job.action === "subscriber.replay" && isRange())
-      job.events = { ...job.events, event_types };
+    const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // After a lost answer, sending to another recipient is no repetition.
     const key = once.header["idempotency-key"] + names().indexOf(recipient());
     await startJob(job, { header: { "idempotency-key": key } });
     props.onSent?.();
   }
-
-  const bound = (name: "from" | "to") => (
-    <TextField
-      label={t().events.filters[name]}
-      hint={t().events.filters.zone(zoneName())}
-      type="datetime-local"
-      value={times()[name]}
-      onChange={(text) => setTimes({ ...times(), [name]: text })}
-    />
-  );
 
   return (
     <ActionDialog
@@ -196,28 +171,7 @@ export function SendAgainDialog(
           </Checkbox>
         )}
         <Show when={isRange()}>
-          <div class="line">
-            {bound("from")}
-            {bound("to")}
-          </div>
-          <Show when={first()?.retention_days}>
-            {(days) => <p class="quiet small">{words().kept(number(days()))}</p>}
-          </Show>
-        </Show>
-        <Show when={types().length > 0}>
-          <fieldset class="field">
-            <legend>{t().frame.places.types}</legend>
-            <For each={types()}>
-              {(type) => (
-                <Checkbox
-                  checked={!leftOut().has(type)}
-                  onChange={() => setLeftOut(leftOut().symmetricDifference(new Set([type])))}
-                >
-                  {type} {countText(ofJob(found()).filter((one) => one.event_type === type))}
-                </Checkbox>
-              )}
-            </For>
-          </fieldset>
+          <RangeFields range={range} preview={preview} />
         </Show>
         <Show when={asksConsent()}>
           <Checkbox
@@ -231,34 +185,25 @@ export function SendAgainDialog(
             {words().consent}
           </Checkbox>
         </Show>
-        <div class="whom" role="status">
-          <Show
-            when={isCounted()}
-            fallback={preview().error() ? words().noPreview : t().common.loading}
-          >
-            <strong>{verdict()}</strong>
-            <For each={linesOf(items())}>
-              {([line, equal]) => (
-                <p>
-                  {line} {isMany() && countText(equal)}
-                </p>
-              )}
-            </For>
-          </Show>
-        </div>
+        <Forecast
+          preview={preview}
+          verdict={verdict()}
+          unknown={words().noPreview}
+          lineOf={lineOf}
+          hasCounts={isMany()}
+        />
         {/* A replay leaves out what has a receipt. Through the topic, the subscriber decides. */}
         <Show when={!isReplay() && countWith("handled") > 0}>
           <p class="quiet small">{words().byLastRun}</p>
         </Show>
-        <Show when={preview().state() === "paused"}>
-          <Show
-            when={preview().error()}
-            fallback={<Button onPress={preview().resume}>{t().events.countMore}</Button>}
-          >
-            {(error) => <ProblemNote error={error()} onRetry={preview().resume} />}
-          </Show>
+        <Show when={!undelivered() && countWith("handled", "already_sent") > 0}>
+          <div class="line">
+            <p class="quiet small">{t().runAgain.instead}</p>
+            <Button small needs="admin" onPress={() => props.onRunAgain(recipient())}>
+              {t().runAgain.open}
+            </Button>
+          </div>
         </Show>
-        <OrderWarning />
         <Show when={isMany() && count() !== 0}>
           <RateField count={count()} value={rate()} onChange={setRate} />
         </Show>
@@ -267,27 +212,7 @@ export function SendAgainDialog(
   );
 }
 
-type Items = JobPreview["items"];
-
-/** Without a subscriber, an item says what the job does. These count each event once. */
-const ofJob = (items: Items): Items => items.filter((one) => one.subscriber === undefined);
-
-const countText = (items: Items): string => `(${number(countOf(items))})`;
-
-/** "Mail: skips it", with the items that say so. Events that are not sent at all come last. */
-function linesOf(items: Items): [string, Items][] {
-  const { forecasts, notSent } = t().sendAgain;
-  const lines = Map.groupBy(items, ({ subscriber = notSent, forecast }) =>
-    forecast === "sent" || forecast === "left_out" ? "" : `${subscriber}: ${forecasts[forecast]}`,
-  );
-  return [...lines].filter(([line]) => line);
-}
-
-/** A FIFO group goes on without its dead letter, so later events may have overtaken it. */
-export function OrderWarning(): JSX.Element {
-  return (
-    <Show when={me.data?.fifo}>
-      <p class="caution">{t().deadLetters.outOfOrder}</p>
-    </Show>
-  );
+function lineOf({ subscriber = t().sendAgain.notSent, forecast }: Items[number]): string {
+  const forecasts: Readonly<Record<string, string>> = t().sendAgain.forecasts;
+  return `${subscriber}: ${forecasts[forecast] ?? forecast}`;
 }

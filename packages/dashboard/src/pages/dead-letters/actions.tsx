@@ -4,7 +4,8 @@ import { Button, type ButtonProps } from "../../elements/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
-import { OrderWarning, SendAgainDialog } from "../activity/send-again.tsx";
+import { OrderWarning } from "../activity/preview-view.tsx";
+import { SendAgainDialog } from "../activity/send-again.tsx";
 
 type Request = Extract<JobBody, { letters: unknown }>;
 
@@ -103,6 +104,7 @@ export function ResendButton(props: Props): JSX.Element {
 export function DeadLetterActions(
   props: Props & {
     status: string;
+    cannotBeSent?: boolean;
     /** Further actions on open dead letters. They stand before Discard. */
     children?: JSX.Element;
   },
@@ -110,7 +112,9 @@ export function DeadLetterActions(
   return (
     <>
       <Show when={props.status === "open"}>
-        <ResendButton {...props} look="main" />
+        <Show when={!props.cannotBeSent}>
+          <ResendButton {...props} look="main" />
+        </Show>
         {props.children}
         <JobButton {...props} action="dead_letters.discard" look="caution" />
       </Show>

@@ -6,7 +6,7 @@ import { Pill } from "../../elements/pill.tsx";
 import { More } from "../../elements/table.tsx";
 import { Advice, adviceText, deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { type ListFilter, toSearch } from "../../rows/list-filter.ts";
-import { isMissed, standingOfGroup } from "../../sentences/reasons.ts";
+import { isMissed, lacksNotification, standingOfGroup } from "../../sentences/reasons.ts";
 import { format, moment, number, t } from "../../text/text.ts";
 import { ResendButton } from "./actions.tsx";
 
@@ -122,12 +122,14 @@ function Group(props: {
           </a>
         </p>
       </div>
-      <ResendButton
-        kind={props.group.kind}
-        count={props.group.count}
-        countedAt={props.countedAt}
-        filter={filter()}
-      />
+      <Show when={!lacksNotification(props.group)}>
+        <ResendButton
+          kind={props.group.kind}
+          count={props.group.count}
+          countedAt={props.countedAt}
+          filter={filter()}
+        />
+      </Show>
     </article>
   );
 }

@@ -10,7 +10,7 @@ import { reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { editable, splitSnsEnvelope } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
 import { untilAccepted } from "../activity/jobs.tsx";
-import { OrderWarning } from "../activity/send-again.tsx";
+import { OrderWarning } from "../activity/preview-view.tsx";
 
 const routes = api["dead-letters"][":message_id"];
 

@@ -16,7 +16,7 @@ import {
   reasonTitle,
 } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
-import { isMissed } from "../../sentences/reasons.ts";
+import { isMissed, lacksNotification } from "../../sentences/reasons.ts";
 import { has } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";
 import { splitSnsEnvelope } from "../../text/message-body.ts";
@@ -75,6 +75,7 @@ function Details(props: { id: string }): JSX.Element {
               <DeadLetterActions
                 kind={kind()}
                 status={one().status}
+                cannotBeSent={lacksNotification(one())}
                 count={1}
                 filter={{ message_ids: [id] }}
               >
@@ -87,7 +88,10 @@ function Details(props: { id: string }): JSX.Element {
             </div>
             <Failure of={one()} />
             <Panel title={words().message}>
-              <Show when={one().body} fallback={<p class="quiet">{whyNoBody(one())}</p>}>
+              <Show
+                when={!lacksNotification(one()) && one().body}
+                fallback={<p class="quiet">{whyNoBody(one())}</p>}
+              >
                 {(body) => (
                   <>
                     <Body
@@ -133,7 +137,8 @@ function Details(props: { id: string }): JSX.Element {
   );
 }
 
-function whyNoBody({ erased_at }: DeadLetterDetail): string {
+function whyNoBody({ erased_at, error_case }: DeadLetterDetail): string {
+  if (lacksNotification({ error_case })) return t().event.expiredBody;
   if (erased_at) return t().erase.erasedAt(moment(erased_at));
   return has("operator") ? t().deadLetters.bodyExpired : t().deadLetters.bodyHidden;
 }

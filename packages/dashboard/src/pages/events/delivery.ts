@@ -1,7 +1,8 @@
 // What the timeline says about an event at one subscriber.
-import type { Delivery, RetryingEvent } from "@todoke/api/contract";
+import type { Delivery, RetryingEvent, Step } from "@todoke/api/contract";
 import { hasFailed, retryReasonText } from "../../rows/retrying-table.tsx";
 import { t } from "../../text/text.ts";
+import { isRerunOf } from "./timeline-order.ts";
 
 export interface DeliveryView {
   readonly tone: "idle" | "good" | "warn" | "bad" | "accent";
@@ -34,6 +35,7 @@ export const isSkipped = (delivery: Delivery, retries: readonly RetryingEvent[])
 export function describeDelivery(
   delivery: Delivery,
   retries: readonly RetryingEvent[],
+  steps: readonly Step[] = [],
 ): DeliveryView {
   const { subscriber, state, reason, attempts, at, detail } = delivery;
   const words = t().event;
@@ -48,6 +50,13 @@ export function describeDelivery(
       error: retry.error,
     };
   }
+  if (reason === "reopened") {
+    const title = words.delivery.reopened(subscriber);
+    return { tone: "accent", title, note: words.notSeen.reopened, at, error: undefined };
+  }
+  // After Run again, "2 attempts" would suggest that the first one has failed.
+  const wasRerun = attempts !== 1 && steps.some((step) => isRerunOf(delivery, step));
+  const countText = wasRerun ? t().runAgain.starts : words.steps.attempts;
   const found = delivery.missed ? t().missed.inTimeline : "";
   const isAddedLater = reason === "added_later";
   const note =
@@ -55,7 +64,7 @@ export function describeDelivery(
   return {
     tone: TONES[state],
     title: words.delivery[isAddedLater ? reason : state](subscriber),
-    note: [attempts && words.steps.attempts(attempts), found + note].filter(Boolean).join(" · "),
+    note: [attempts && countText(attempts), found + note].filter(Boolean).join(" · "),
     at,
     // While the handler runs again, the error of its last attempt stays.
     error: state === "handling" ? retry?.error : detail,

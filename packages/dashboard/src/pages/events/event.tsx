@@ -26,6 +26,7 @@ import { createShortcuts } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
 import { moment, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
+import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 import { describeDelivery } from "./delivery.ts";
 import { createDeliveries, Timeline } from "./timeline.tsx";
@@ -63,6 +64,7 @@ function OneEvent(props: { id: string }): JSX.Element {
           (one) => one.kind === "undelivered" && one.status === "open",
         );
   const [acting, setActing] = createSignal<"send" | "restart">();
+  const [rerunOf, setRerunOf] = createSignal<string>();
   const close = () => setActing(undefined);
   createShortcuts({
     keys: "r",
@@ -133,7 +135,12 @@ function OneEvent(props: { id: string }): JSX.Element {
             <Loaded of={detail}>
               {(known) => (
                 <Details detail={known()}>
-                  <Timeline detail={known()} retries={retries()} deliveries={deliveries()} />
+                  <Timeline
+                    detail={known()}
+                    retries={retries()}
+                    deliveries={deliveries()}
+                    onRunAgain={setRerunOf}
+                  />
                 </Details>
               )}
             </Loaded>
@@ -155,6 +162,13 @@ function OneEvent(props: { id: string }): JSX.Element {
       </Show>
       <Show when={acting() === "send"}>
         <SendAgainDialog event={event() ?? { event_id: props.id }} onClose={close} />
+      </Show>
+      <Show when={rerunOf()}>
+        <RunAgainDialog
+          event={{ event_id: props.id }}
+          subscriber={rerunOf()}
+          onClose={() => setRerunOf(undefined)}
+        />
       </Show>
       <Show when={acting() === "restart"}>
         <ActionDialog

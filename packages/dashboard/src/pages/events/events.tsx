@@ -28,6 +28,7 @@ import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
 import { has, overview, recountTabs } from "../../state/session.ts";
 import { countText, moment, number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
+import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 import { createChangeReader } from "./changes.ts";
 import {
@@ -232,6 +233,12 @@ function EventList(props: {
     setSelection({ list: props.name, ids: new Set(chosen), all });
   const toggle = (id: string) => choose(ids().symmetricDifference(new Set([id])));
   const [republishing, setRepublishing] = createSignal<string | "selection">();
+  const [isRerunning, setRerunning] = createSignal(false);
+  const selected = () => ({
+    events: mine()?.all && jobFilter ? everyOf(jobFilter) : { event_ids: [...ids()] },
+    total: mine()?.all ? props.total : { count: ids().size, capped: false },
+    onSent: () => choose([]),
+  });
   createHold("selecting", () => ids().size > 0);
   createRowKeys();
   createShortcuts({
@@ -330,6 +337,11 @@ function EventList(props: {
           <Button look="quiet" onPress={() => choose([])}>
             {t().events.clearSelection}
           </Button>
+          <Show when={has("admin") && (props.filter.state ?? "sent") === "sent"}>
+            <Button needs="admin" onPress={() => setRerunning(true)}>
+              {t().runAgain.open}
+            </Button>
+          </Show>
           <Button
             icon="send"
             look="main"
@@ -341,13 +353,11 @@ function EventList(props: {
         </fieldset>
       </Show>
       <Switch>
+        <Match when={isRerunning()}>
+          <RunAgainDialog {...selected()} onClose={() => setRerunning(false)} />
+        </Match>
         <Match when={republishing() === "selection"}>
-          <SendAgainDialog
-            events={mine()?.all && jobFilter ? everyOf(jobFilter) : { event_ids: [...ids()] }}
-            total={mine()?.all ? props.total : { count: ids().size, capped: false }}
-            onSent={() => choose([])}
-            onClose={() => setRepublishing(undefined)}
-          />
+          <SendAgainDialog {...selected()} onClose={() => setRepublishing(undefined)} />
         </Match>
         <Match when={list.items.find(({ event_id }) => event_id === republishing())}>
           {(event) => (

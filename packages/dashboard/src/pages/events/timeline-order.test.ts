@@ -21,3 +21,17 @@ test("a replay stands between the subscribers that handled the event before and 
   );
   expect(names).toEqual(["recorded", "sent", "Quick", "Mail", "action", "Audit", "Failing"]);
 });
+
+test("a delivery follows its own Run again, also if it has finished before the job", () => {
+  const sent = { kind: "sent", at: at(1) } as const;
+  const rerun = {
+    kind: "action",
+    at: at(5),
+    action: "subscriber.rerun",
+    actor: "hanako",
+    subscriber: "Mail",
+  } as const;
+  const mail = { subscriber: "Mail", state: "handled", at: at(4) } as const;
+  const audit = { ...mail, subscriber: "Audit" };
+  expect(inTimeOrder([sent, rerun], [mail, audit])).toEqual([sent, audit, rerun, mail]);
+});

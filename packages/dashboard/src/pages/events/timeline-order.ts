@@ -1,9 +1,13 @@
 import type { Delivery, Step } from "@todoke/api/contract";
 
+export const isRerunOf = ({ subscriber }: Delivery, entry: Step | Delivery): boolean =>
+  "action" in entry && entry.action === "subscriber.rerun" && entry.subscriber === subscriber;
+
 /**
  * Puts the deliveries among the steps, which keep their order.
  *
  * A subscriber can finish before the row is marked, so no delivery stands before the first `sent`.
+ * It can also finish before a job has stored its result, so none stands before its own Run again.
  * An unfinished delivery comes last: each attempt changes its time, and would move it.
  */
 export function inTimeOrder(
@@ -19,7 +23,11 @@ export function inTimeOrder(
       unfinished.push(delivery);
       continue;
     }
-    const later = entries.findIndex((entry, index) => index > firstSent && (entry.at ?? "") > at);
+    const cause = Math.max(
+      firstSent,
+      entries.findLastIndex((entry) => isRerunOf(delivery, entry)),
+    );
+    const later = entries.findIndex((entry, index) => index > cause && (entry.at ?? "") > at);
     entries.splice(later === -1 ? entries.length : later, 0, delivery);
   }
   return [...entries, ...unfinished];

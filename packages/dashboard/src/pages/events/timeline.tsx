@@ -2,10 +2,12 @@ import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/api/con
 import { createMemo, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
+import { Button } from "../../elements/button.tsx";
 import { Icon, type IconName } from "../../elements/icon.tsx";
 import { ProblemNote } from "../../elements/loaded.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
+import { has } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
 import { describeDelivery, isSkipped } from "./delivery.ts";
@@ -16,6 +18,7 @@ export function Timeline(props: {
   detail: EventDetail;
   retries: readonly RetryingEvent[];
   deliveries: PolledDeliveries | undefined;
+  onRunAgain: (subscriber: string) => void;
 }): JSX.Element {
   const steps = () => props.detail.timeline;
   const isMarked = () => props.detail.receipt?.marked;
@@ -24,6 +27,8 @@ export function Timeline(props: {
     deliveries()
       .filter((one) => one.reason === reason && isSkipped(one, props.retries))
       .map(({ subscriber }) => subscriber);
+  const mayRunAgain = () =>
+    has("admin") && props.detail.event?.state === "sent" && !props.detail.event.erased_at;
   const entries = () =>
     inTimeOrder(
       steps().filter(({ kind }) => kind !== "expires"),
@@ -45,7 +50,12 @@ export function Timeline(props: {
             "kind" in entry ? (
               <StepItem step={entry} />
             ) : (
-              <Item icon="subscribers" {...describeDelivery(entry, props.retries)}>
+              <Item icon="subscribers" {...describeDelivery(entry, props.retries, steps())}>
+                <Show when={mayRunAgain() && entry.used_step === "none"}>
+                  <Button small needs="admin" onPress={() => props.onRunAgain(entry.subscriber)}>
+                    {t().runAgain.open}
+                  </Button>
+                </Show>
                 <Show when={entry.message_id}>
                   {(id) => (
                     <a class="small" href={deadLetterPath(id())}>
@@ -72,6 +82,9 @@ export function Timeline(props: {
           {(step) => <StepItem step={step()} />}
         </Show>
       </ol>
+      <Show when={mayRunAgain()}>
+        <WhyNoRerun deliveries={deliveries()} />
+      </Show>
       <For each={["no_handler", "not_in_types"] as const}>
         {(reason) => (
           <Show when={skipping(reason).length > 0}>
@@ -82,6 +95,38 @@ export function Timeline(props: {
         )}
       </For>
     </>
+  );
+}
+
+const SKIPS = { once: "used_once", remember: "used_remember", unknown: "steps_unknown" } as const;
+
+/** One folded line for all subscribers, because most handlers of a healthy app call `once`. */
+function WhyNoRerun(props: { deliveries: readonly Delivery[] }): JSX.Element {
+  const words = () => t().runAgain;
+  const refused = () =>
+    props.deliveries.flatMap(({ subscriber, used_step = "none" }) =>
+      used_step === "none" ? [] : { subscriber, why: words().skips[SKIPS[used_step]] },
+    );
+  return (
+    <Show when={refused().length > 0}>
+      <details class="small quiet why-no-rerun">
+        <summary>
+          {words().whyNot(
+            refused()
+              .map((one) => one.subscriber)
+              .join(t().jobs.list),
+          )}
+        </summary>
+        <For each={refused()}>
+          {({ subscriber, why }) => (
+            <p>
+              {subscriber}: {why}
+            </p>
+          )}
+        </For>
+        <p>{words().wrongRows}</p>
+      </details>
+    </Show>
   );
 }
 

@@ -165,7 +165,8 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   handler_removed: {
     title: "The handler was removed",
     means: "The subscriber was retrying this notification, and a deploy has removed its handler.",
-    action: "Deploy the handler again, then send it again. Discard it if it is not needed.",
+    action:
+      "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only these events to the new subscriber, and then discard them here. Also discard what is not needed.",
   },
   delivery_failed: {
     title: "SNS could not deliver",

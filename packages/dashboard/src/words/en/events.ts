@@ -158,6 +158,7 @@ export const words = {
       undelivered: (name: string) => `Undelivered to ${name}`,
       not_seen: (name: string) => `${name} has no record of it`,
       untracked: (name: string) => `${name}: no failure reported`,
+      reopened: (name: string) => `${name} will run it again`,
       added_later: (name: string) => `${name} was added after it was sent`,
     },
     deliveryNote: {
@@ -171,6 +172,7 @@ export const words = {
       untracked: "SNS does not confirm single deliveries to this subscriber.",
     },
     notSeen: {
+      reopened: "A job has removed its receipt, and the handler has not started again yet.",
       added_later: "It gets this event only if you send it again.",
       types_unknown:
         "It may skip this type. To read its types, the API's role needs sns:GetSubscriptionAttributes.",

@@ -50,6 +50,18 @@ export const words = {
         action:
           "Fix the cause first: check that the handler is deployed, and that nothing else empties the queue. Then use Send again.",
       },
+      rerun_missed: {
+        title: "Run again did not finish",
+        means: "Run again has removed the receipt, and the subscriber has no new one.",
+        action:
+          "Check that the handler is deployed, and that nothing else empties the queue. Then use Send again.",
+      },
+      rerun_expired: {
+        title: "Run again did not finish, and the event has expired",
+        means:
+          "Run again has removed the receipt, and the subscriber has no new one. The event has expired, so it cannot be sent.",
+        action: "Do the handler's work by hand, then use Discard.",
+      },
     },
     found: "Found",
     foundAt: (at: string) => `Found at ${at}`,

@@ -14,6 +14,16 @@ export const words = {
     pending: "A pending or stopped event can only go to all subscribers.",
     onlyUndelivered: "Only the undelivered notifications",
     kept: (days: string) => `Events expire ${of(days, "day")} after they were sent.`,
+    expiredBefore: (at: string) =>
+      `Events that were sent before ${at} may have expired. Expired events are not included.`,
+    doneTwice: "If the handler has moved, its work is done twice, also that of once().",
+    former: {
+      receipts: (name: string) => `${name} no longer has the handler, and has already handled:`,
+      removed: (name: string) => `${name} was removed, and may have handled:`,
+      unreadable: (name: string) =>
+        `${name} has no handler now, and its inbox could not be read. It may have handled:`,
+    },
+    howToMove: "See docs/procedures.md#move-split-or-merge-handlers.",
     consent: "Publish again what is already sent",
     consentFirst: "Tick the box to publish it again.",
     noPreview: "It is unknown who will get it.",
@@ -43,6 +53,7 @@ export const words = {
       handled: "already handled",
       no_handler: "but skipped: no handler for this type",
       handler_unknown: "result unknown: it had no handler for this type when it last ran",
+      event_expired: "the event has expired: do its work by hand, then discard it",
       access_denied: "the queue's policy must allow Todoke's API and sweeper",
       refused: "SQS refused it: check the queue's maximum message size",
     },

@@ -210,6 +210,8 @@ export const words = {
         title: (name: string, type: string) =>
           `${name} has lost or doubled work${type && ` for ${type}`}`,
         advice: "Fix the code, then correct the rows of the affected events. ",
+        handlerRemoved:
+          "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only the skipped events to the new subscriber. ",
         lastSeen: (at: string) => `It was last seen at ${at}. `,
         stays: (at: string) => `Without a further warning, this stays until ${at}.`,
         mayRemain: "Todoke cannot tell whether the code and the rows have been corrected.",

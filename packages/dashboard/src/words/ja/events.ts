@@ -157,6 +157,7 @@ export const words: typeof english = {
       undelivered: (name) => `${name} に未配信`,
       not_seen: (name) => `${name} に処理の記録なし`,
       untracked: (name) => `${name}：失敗の報告なし`,
+      reopened: (name) => `${name} で再実行待ち`,
       added_later: (name) => `${name} は送信後に追加されました`,
     },
     deliveryNote: {
@@ -169,6 +170,7 @@ export const words: typeof english = {
       untracked: "このサブスクライバーへの配信結果は、SNS から個別には取得できません。",
     },
     notSeen: {
+      reopened: "ジョブがレシートを取り消しました。ハンドラーはまだ開始していません。",
       added_later: "このイベントを届けるには、再送が必要です。",
       types_unknown:
         "処理対象外の種別かもしれません。確認するには、API のロールに sns:GetSubscriptionAttributes が必要です。",

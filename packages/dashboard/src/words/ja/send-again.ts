@@ -16,6 +16,16 @@ export const words: typeof english.words = {
     pending: "未送信や送信停止のイベントは、宛先を指定できません。",
     onlyUndelivered: "未配信の通知だけ",
     kept: (days) => `イベントは送信から ${days} 日で期限切れになります。`,
+    expiredBefore: (at) =>
+      `${at} より前に送信されたイベントは、期限切れの可能性があります。期限切れのイベントは対象に含まれません。`,
+    doneTwice: "ハンドラーを移動した場合は、once() の書き込みも含めて二重に処理されます。",
+    former: {
+      receipts: (name) => `${name}（現在はハンドラーなし）で処理済み：`,
+      removed: (name) => `${name}（削除済み）で処理済みの可能性あり：`,
+      unreadable: (name) =>
+        `${name}（現在はハンドラーなし、インボックスの読み取りに失敗）で処理済みの可能性あり：`,
+    },
+    howToMove: "手順：docs/procedures.md#move-split-or-merge-handlers",
     consent: "送信済みでも、もう一度送信する",
     consentFirst: "再送するには、チェックを入れてください。",
     noPreview: "届く宛先を確認できません。",
@@ -44,6 +54,7 @@ export const words: typeof english.words = {
       handled: "処理済み",
       no_handler: "この種別のハンドラーがないため未処理",
       handler_unknown: "結果は不明。前回の実行時はこの種別のハンドラーなし",
+      event_expired: "イベントが期限切れです。手作業で対応してから破棄してください",
       access_denied: "キューのポリシーで API とスイーパーを許可してください",
       refused: "SQS が拒否しました。キューの最大メッセージサイズを確認してください",
     },

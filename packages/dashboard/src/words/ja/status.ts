@@ -199,6 +199,8 @@ export const words: typeof english = {
       lostWork: {
         title: (name, type) => `${name} で${type && ` ${type} の`}処理の欠落または重複が起きました`,
         advice: "コードを修正してから、影響を受けたイベントの行を直してください。",
+        handlerRemoved:
+          "ほかのサブスクライバーが処理を引き継いでいない場合に限り、ハンドラーをデプロイし直して再送してください。移動済みなら、該当するイベントだけを移動先に再送してください。",
         lastSeen: (at) => `最後の検出は ${at} です。`,
         stays: (at) => `新しい警告がなければ、${at} まで表示されます。`,
         mayRemain: "コードと行が修正されたかどうかは、Todoke では判断できません。",

@@ -1,0 +1,124 @@
+// How Send again and Run again show a preview: the times and types, the forecast, and the warnings.
+import { For, type JSX, Show } from "solid-js";
+import { Button } from "../../elements/button.tsx";
+import { ProblemNote } from "../../elements/loaded.tsx";
+import { Checkbox, TextField } from "../../forms/fields.tsx";
+import { me } from "../../state/session.ts";
+import { number, t, zoneName } from "../../text/text.ts";
+import { countOf, expiredText } from "./jobs.tsx";
+import type { Items, Preview, Range } from "./preview.ts";
+
+export function RangeFields(props: { range: Range; preview: Preview }): JSX.Element {
+  const { range, preview } = props; // Constant while the dialog is open.
+  const bound = (name: "from" | "to") => (
+    <TextField
+      label={t().events.filters[name]}
+      hint={t().events.filters.zone(zoneName())}
+      type="datetime-local"
+      value={range.times()[name]}
+      onChange={(text) => range.setTimes({ ...range.times(), [name]: text })}
+    />
+  );
+  return (
+    <>
+      <div class="line">
+        {bound("from")}
+        {bound("to")}
+      </div>
+      <Show when={preview.first()?.retention_days}>
+        {(days) => <p class="quiet small">{t().sendAgain.kept(number(days()))}</p>}
+      </Show>
+      <Show when={preview.types().length > 0}>
+        <fieldset class="field">
+          <legend>{t().frame.places.types}</legend>
+          <For each={preview.types()}>
+            {(type) => (
+              <Checkbox checked={range.hasType(type)} onChange={() => range.toggleType(type)}>
+                {type} ({number(preview.countOfType(type))})
+              </Checkbox>
+            )}
+          </For>
+        </fieldset>
+      </Show>
+    </>
+  );
+}
+
+/** What the job would do, and what the user must know before starting it. */
+export function Forecast(props: {
+  preview: Preview;
+  verdict: string | false;
+  /** Shown if the preview has failed. */
+  unknown: string;
+  /** "Mail: skips it". Items with the same line are added up. */
+  lineOf: (item: Items[number]) => string;
+  hasCounts: boolean;
+}): JSX.Element {
+  const { steps, items, isCounted, first } = props.preview; // Constant while the dialog is open.
+  const shown = () =>
+    items().filter(({ forecast }) => forecast !== "sent" && forecast !== "left_out");
+  const resume = () => steps()?.resume();
+  return (
+    <>
+      <div class="whom" role="status">
+        <Show when={isCounted()} fallback={steps()?.error() ? props.unknown : t().common.loading}>
+          <strong>{props.verdict}</strong>
+          <For each={[...Map.groupBy(shown(), props.lineOf)]}>
+            {([line, equal]) => (
+              <p>
+                {line} {props.hasCounts && `(${number(countOf(equal))})`}
+              </p>
+            )}
+          </For>
+        </Show>
+      </div>
+      <Show when={steps()?.state() === "paused"}>
+        <Show
+          when={steps()?.error()}
+          fallback={<Button onPress={resume}>{t().events.countMore}</Button>}
+        >
+          {(error) => <ProblemNote error={error()} onRetry={resume} />}
+        </Show>
+      </Show>
+      <Show when={first()?.expired_before}>{(at) => <p>{expiredText(at())}</p>}</Show>
+      <FormerSubscribers preview={props.preview} />
+      <OrderWarning />
+    </>
+  );
+}
+
+/** Receipts belong to one subscriber, so they do not protect the work of a handler that has moved. */
+function FormerSubscribers(props: { preview: Preview }): JSX.Element {
+  const words = () => t().sendAgain;
+  const lines = () =>
+    Map.groupBy(props.preview.formerSubscribers(), ({ evidence, subscriber }) =>
+      words().former[evidence](subscriber),
+    );
+  return (
+    <Show when={lines().size > 0}>
+      <div class="caution" role="alert">
+        <strong>{words().doneTwice}</strong>
+        <For each={[...lines()]}>
+          {([line, equal]) => (
+            <p>
+              {line}{" "}
+              {[...Map.groupBy(equal, (one) => one.event_type)]
+                .map(([type, pages]) => `${type} (${number(countOf(pages))})`)
+                .join(t().jobs.list)}
+            </p>
+          )}
+        </For>
+        <p class="small">{words().howToMove}</p>
+      </div>
+    </Show>
+  );
+}
+
+/** A FIFO group goes on without its dead letter, so later events may have overtaken it. */
+export function OrderWarning(): JSX.Element {
+  return (
+    <Show when={me.data?.fifo}>
+      <p class="caution">{t().deadLetters.outOfOrder}</p>
+    </Show>
+  );
+}

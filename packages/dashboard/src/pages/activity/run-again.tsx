@@ -1,0 +1,130 @@
+// "Run again": one subscriber's handler runs once more for notifications that it has handled.
+import type { JobPreviewBody } from "@todoke/api/contract";
+import { createMemo, createSignal, type JSX, Show } from "solid-js";
+import { api, ask, until } from "../../api/client.ts";
+import { createSteps } from "../../api/steps.ts";
+import { ProblemNote } from "../../elements/loaded.tsx";
+import { Id } from "../../elements/values.tsx";
+import { ActionDialog, type Once } from "../../forms/action-dialog.tsx";
+import { Select } from "../../forms/fields.tsx";
+import { number, t } from "../../text/text.ts";
+import { type Rate, RateField, rerunCauses, startJob } from "./jobs.tsx";
+import {
+  confirmedOf,
+  createPreview,
+  createRange,
+  type Items,
+  type Range,
+  type Selection,
+} from "./preview.ts";
+import { Forecast, RangeFields } from "./preview-view.tsx";
+
+/** Asks for the subscriber unless it is given, shows what would run, and starts the job. */
+export function RunAgainDialog(
+  props: Selection & {
+    /** What the user has already chosen in Send again. */
+    range?: Range;
+    onSent?: (() => void) | undefined;
+    onClose: () => void;
+  },
+): JSX.Element {
+  const words = () => t().runAgain;
+  // Not reactive: the selection must not change while the admin reads the dialog.
+  const { event, subscriber: given, range = createRange() } = props;
+  const events = event ? { event_ids: [event.event_id] } : props.events;
+  const total = events && props.total;
+  const confirmed = confirmedOf(total);
+  const isMany = !event && total?.count !== 1;
+  const [rate, setRate] = createSignal<Rate>(10);
+
+  const listed = given ? undefined : createSteps((_, signal) => loadSubscribers(signal));
+  const names = () => (given ? [given] : (listed?.answers()[0]?.names ?? []));
+  const [chosen, setChosen] = createSignal("");
+  const subscriber = createMemo(() => (names().length === 1 && names()[0]) || chosen());
+
+  const request = (): JobPreviewBody => ({
+    action: "subscriber.rerun",
+    subscriber: subscriber(),
+    events: events ?? range.filter(),
+    confirmed,
+  });
+  const preview = createPreview({
+    request: () => (subscriber() ? request() : undefined),
+    ticks: () => (events ? undefined : range),
+  });
+  const count = () => (preview.isCounted() ? preview.countWith("sent") : undefined);
+  const runsMany = () => isMany && !!count();
+  function refusal(): string | undefined {
+    if (!subscriber()) return words().choose;
+    if (!preview.isCounted()) return words().noPreview;
+    return count() === 0 ? words().nothing : undefined;
+  }
+
+  async function run(reason: string, once: Once): Promise<undefined> {
+    const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
+    // After a lost answer, a job for another subscriber is no repetition.
+    const key = once.header["idempotency-key"] + names().indexOf(subscriber());
+    await startJob(job, { header: { "idempotency-key": key } });
+    props.onSent?.();
+  }
+
+  return (
+    <ActionDialog
+      title={words().title}
+      submit={runsMany() ? words().submit(number(count() ?? 0)) : words().title}
+      needs="admin"
+      refusal={refusal()}
+      phrase={runsMany() ? `run ${count()}` : undefined}
+      onClose={props.onClose}
+      act={run}
+    >
+      {/* With the focus on the reason, a phone would scroll past the warning. */}
+      <div autofocus tabindex="-1" class="stack send-again">
+        {event && <Id whole text={event.event_id} />}
+        <p class="caution">
+          <strong>{words().repeats}</strong> {words().sameKey}
+        </p>
+        <Select
+          label={words().subscriber}
+          value={subscriber()}
+          options={(subscriber() ? names() : ["", ...names()]).map((value) => ({
+            value,
+            label: value || words().choose,
+          }))}
+          onChange={setChosen}
+        />
+        <Show when={listed?.error()}>
+          {(error) => <ProblemNote error={error()} onRetry={() => listed?.resume()} />}
+        </Show>
+        {!events && <RangeFields range={range} preview={preview} />}
+        <Show when={subscriber()}>
+          <Forecast
+            preview={preview}
+            verdict={count() === 0 && words().nothing}
+            unknown={words().noPreview}
+            lineOf={lineOf}
+            hasCounts={isMany}
+          />
+        </Show>
+        <p class="quiet small">{words().wrongRows}</p>
+        <Show when={runsMany()}>
+          <RateField count={count()} value={rate()} onChange={setRate} />
+        </Show>
+      </div>
+    </ActionDialog>
+  );
+}
+
+async function loadSubscribers(signal: AbortSignal) {
+  const { items } = await ask(api.subscribers.$get({}, until(signal)));
+  // Only those that `subscribe` has made have a progress.
+  const names = items.flatMap(({ name, progress }) => (progress ? name : []));
+  return { names: names.toSorted(), next_cursor: undefined };
+}
+
+function lineOf({ forecast }: Items[number]): string {
+  const { forecasts, notRun } = t().runAgain;
+  return forecast === "runs_again" || forecast === "no_handler"
+    ? forecasts[forecast]
+    : notRun(rerunCauses()[forecast] ?? forecast);
+}

@@ -1,0 +1,44 @@
+import type { RerunSkip } from "@todoke/api/contract";
+
+export const actions = { "subscriber.rerun": "Run again for one subscriber" };
+
+const skips: Readonly<Record<RerunSkip | "pending", string>> = {
+  used_once: "the handler has called once()",
+  used_remember: "the handler has called remember()",
+  steps_unknown:
+    "the handler may have called once() or remember(), in an attempt that crashed, timed out or ran with an older Todoke",
+  not_handled: "not handled by this subscriber",
+  handled_later: "handled after the selection was made",
+  receipts_unknown:
+    "its receipts cannot be checked, because the function has several subscribers, uses another inbox or has not run yet",
+  pending: "not published yet",
+};
+
+export const words = {
+  runAgain: {
+    open: "Run again …",
+    title: "Run again",
+    submit: (count: string) => `Run ${count} again`,
+    subscriber: "Subscriber",
+    choose: "Choose a subscriber",
+    repeats:
+      "The whole handler runs again. Mails and other calls are repeated, also writes with your app's own client.",
+    sameKey:
+      "The idempotency key stays the same, so a service that has seen it may ignore the call.",
+    wrongRows:
+      "If the handler has called once() or remember() for an event, it is not run again. Wrong rows need a correcting event. See docs/procedures.md#repair-after-a-bug.",
+    noPreview: "It is unknown what would run.",
+    nothing: "There is nothing to run again.",
+    forecasts: {
+      runs_again: "Runs again",
+      no_handler:
+        "Queued, but the subscriber had no handler for this type when it last ran. It becomes undelivered if the handler is still missing",
+    },
+    notRun: (why: string) => `Not run: ${why}`,
+    skips,
+    queued: "queued to run again",
+    instead: "Did a handler succeed without doing its work? An admin can run it again.",
+    whyNot: (names: string) => `Why is Run again not offered for ${names}?`,
+    starts: (count: number) => `Started ${count} times, including Run again`,
+  },
+};
