@@ -197,7 +197,7 @@ test("undelivered notifications show their subscriber and reason, and are sent a
   await page
     .getByRole("listitem")
     .filter({ hasText: "Mailer" })
-    .getByRole("button", { name: /again/ })
+    .getByRole("button", { name: "Send again …" })
     .click();
   await confirm(page, "Wrong totals", /again/);
   await expect.poll(() => handled.size).toBe(7);

@@ -155,9 +155,10 @@ test("an undelivered notification has no other recipient", async () => {
   await expect.poll(() => mails(lost(4))).toBe(1);
 });
 
-test("a subscriber has one button, for its undelivered notifications and for a time range", async () => {
+test("a subscriber has one Send again, for its undelivered notifications and for a time range", async () => {
   const page = await open("/subscribers");
-  await page.getByRole("listitem").filter({ hasText: "Mailer" }).getByRole("button").click();
+  const mailer = page.getByRole("listitem").filter({ hasText: "Mailer" });
+  await mailer.getByRole("button", { name: "Send again …" }).click();
   // The sweeper has not yet closed the two that the selection has settled.
   await says(forecast(page), "Mailer: gets it (2)");
   await says(forecast(page), "Mailer: skips it because it has a receipt (2)");
