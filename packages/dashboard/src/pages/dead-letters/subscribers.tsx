@@ -169,7 +169,7 @@ function SubscriberItem(props: {
       action={
         // Only those that `subscribe` has made have a progress.
         <Show when={one().progress || one().undelivered > 0}>
-          <div class="line">
+          <div class="line finding-actions">
             <Button icon="send" needs="operator" onPress={props.onSendAgain}>
               {t().sendAgain.open}
             </Button>
