@@ -63,8 +63,8 @@ test("send with tx needs one more SQL round trip, and no more AWS calls", () => 
 
 test("the check for missed notifications reads half a unit for each event and each receipt", () => {
   // The rest is for the timeline and for the check's own rows.
-  expect(figuresOf(/^the check for/).map(({ readUnits }) => readUnits)).toEqual([2.03, 1.03, 1.15]);
-  expect(figuresOf(/an idle minute/)).toMatchObject([{ usual: 1, most: 20, mean: 1.63 }]);
+  expect(figuresOf(/^the check for/).map(({ readUnits }) => readUnits)).toEqual([2.03, 1.03, 1.16]);
+  expect(figuresOf(/an idle minute/)).toMatchObject([{ usual: 2, most: 21, mean: 2.63 }]);
   expect(figuresOf(/^a run of the check/)).toMatchObject([
     { events: 601, behindMinutes: 0 },
     { events: 2_401, behindMinutes: 0 },

@@ -82,7 +82,8 @@ export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualCl
     if (operation === "Query" && input.IndexName === "timeline") return queryTimeline(input);
     const isOnOps = input.TableName === localTableNames.Ops;
     if (operation === "Query" && isOnOps) {
-      const Items = [...checks.values()];
+      const [kind] = Object.values(input.ExpressionAttributeValues ?? {});
+      const Items = [...checks.values()].filter((item) => item.kind?.S === kind?.S);
       used.readUnits += readUnitsOf(JSON.stringify(Items).length, input.ConsistentRead);
       return { Items };
     }
