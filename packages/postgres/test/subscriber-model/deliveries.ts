@@ -1,6 +1,8 @@
 // Delivers notifications to a real subscriber, and its follow-ups to the real consumer, until both queues
-// are empty. Then a deploy fixes the handler, and all notifications are replayed.
+// are empty. Then a deploy fixes the handler, and all notifications are replayed. Last, a job tries to
+// reopen their receipts.
 import { randomUUID } from "node:crypto";
+import type { SQSClient } from "@aws-sdk/client-sqs";
 import { errorText, RetryAfter } from "@todoke/core/base/errors";
 import { readLabel } from "@todoke/core/messages/attributes";
 import { type QueueRecord, receiveCount } from "@todoke/core/messages/message";
@@ -10,6 +12,7 @@ import { sendEvents } from "@todoke/core/sending/send";
 import { endOfBatch, handleInGroups } from "@todoke/core/subscriber/batch";
 import type { Handled } from "@todoke/core/subscriber/dispatch";
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
+import { reopenReceipt } from "@todoke/core/subscriber/reopen";
 import {
   handleNotification,
   readNotification,
@@ -26,7 +29,15 @@ import { type Faults, injectFaults, withSqlFault } from "../model/faults.ts";
 import { purses } from "../model/purses.ts";
 import type { SqlWorld } from "../world.ts";
 import { handle, type Outside } from "./handler.ts";
-import { type Call, fixed, isSql, keyOf, type Notification, type State } from "./model.ts";
+import {
+  type Call,
+  callsStep,
+  fixed,
+  isSql,
+  keyOf,
+  type Notification,
+  type State,
+} from "./model.ts";
 import { clientOf, createQueue } from "./queues.ts";
 import { createRace } from "./race.ts";
 
@@ -111,7 +122,19 @@ export async function deliverAll(world: SqlWorld, pool: pg.Pool, run: Run): Prom
   const beforeDeploy = await runUntilEmpty(system, run.notifications, run.turns[0]);
   const replayed = [...new Set(run.notifications)].map(fixed);
   const afterReplay = await runUntilEmpty(system, replayed, run.turns[1]);
+  await expectNoRerun(system, replayed.filter(callsStep));
   return { beforeDeploy, afterReplay, consumer: await observe(world), features: system.features };
+}
+
+async function expectNoRerun({ aws, time, features }: System, some: readonly Notification[]) {
+  const inbox = { dynamodb: aws.host.dynamodb, tableName: "Inbox" };
+  const rerun = { jobId: "job", handledBy: time.now, at: time.now };
+  const options = { abortSignal: AbortSignal.timeout(30_000) };
+  const answers = await Promise.all(
+    some.map(({ id }) => reopenReceipt(inbox, `jars/${id}`, rerun, options)),
+  );
+  expect(answers, "running again").not.toContain("waiting");
+  for (const answer of answers) features.add(answer);
 }
 
 async function runUntilEmpty(
@@ -163,6 +186,19 @@ function toMessage(notification: Notification) {
   return { body: inSns(JSON.stringify(notification), attributes), messageAttributes: {} };
 }
 
+export function createSubscriber(
+  host: Pick<Subscriber, "dynamodb" | "clock">,
+  events: { readonly sqs: SQSClient; readonly queueUrl: string },
+): Subscriber {
+  const inbox = { ...host, tableName: "Inbox", sleep: async () => {}, random: Math.random };
+  return {
+    ...inbox,
+    name: "jars",
+    recorder: withSql(createRecorder(inbox), { ...inbox, component: "subscribers", claimed: true }),
+    sendEvents: (some, timeLeft) => sendEvents(some, timeLeft, { ...inbox, ...events }),
+  };
+}
+
 async function deliverToSubscriber(
   system: System,
   turn: Turn,
@@ -172,20 +208,10 @@ async function deliverToSubscriber(
   const { faults = {}, noMail = [] } = turn;
   const calls = injectFaults(faults);
   const sqs = calls.through(clientOf(events, undelivered));
-  const inbox = {
-    dynamodb: calls.through(aws.host.dynamodb),
-    tableName: "Inbox",
-    clock: () => time.now,
-    sleep: async () => {},
-    random: Math.random,
-  };
-  const subscriber: Subscriber = {
-    ...inbox,
-    name: "jars",
-    recorder: withSql(createRecorder(inbox), { ...inbox, component: "subscribers", claimed: true }),
-    sendEvents: (some, timeLeft) =>
-      sendEvents(some, timeLeft, { ...inbox, sqs, queueUrl: events.url }),
-  };
+  const subscriber = createSubscriber(
+    { dynamodb: calls.through(aws.host.dynamodb), clock: () => time.now },
+    { sqs, queueUrl: events.url },
+  );
   const timeLeft = () => 30_000 - 50 * calls.count();
   const deliveries = records.map((record) => ({
     record,

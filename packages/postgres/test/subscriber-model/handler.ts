@@ -26,7 +26,10 @@ export interface Outside {
   onRefusal(call: Call): void;
 }
 
-type Writes = (notification: Notification, pool: pg.Pool) => readonly WriteInput[];
+type Writes = (
+  notification: Pick<Notification, "jar" | "coins">,
+  pool: pg.Pool,
+) => readonly WriteInput[];
 
 const TableName = "Jars";
 const IS_NEW = "attribute_not_exists(jar)";

@@ -1,5 +1,6 @@
 // Compares a real subscriber, and the consumer of its follow-ups, with the reference model.
 // TODOKE_TEST_SEED and TODOKE_TEST_RUNS try more.
+import { randomUUID } from "node:crypto";
 import { isDeepStrictEqual } from "node:util";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { tables } from "@todoke/testing/domain";
@@ -27,6 +28,8 @@ import {
   tryEarlier,
   tryLast,
 } from "./model.ts";
+import type { Delivery, History, Reopening } from "./rerun-model.ts";
+import { playReruns } from "./reruns.ts";
 
 let world: SqlWorld;
 let pool: pg.Pool;
@@ -264,21 +267,19 @@ const races: fc.Arbitrary<Run> = fc
 const { TODOKE_TEST_SEED, TODOKE_TEST_RUNS } = process.env;
 
 /** @param wanted the features that the default runs must reach. Other seeds may miss some. */
-async function forAll(
-  all: fc.Arbitrary<Run>,
+async function playAll<Input>(
+  all: fc.Arbitrary<Input>,
+  defaultRuns: number,
   wanted: readonly string[],
-  check: (run: Run, observed: Observed) => void,
+  play: (input: Input) => Promise<Iterable<string>>,
 ) {
   const reached = new Set<string>();
-  const property = fc.asyncProperty(all, async (run) => {
-    const observed = await deliverAll(world, pool, run);
-    check(run, observed);
-    for (const feature of [...observed.features, ...featuresOf(run, observed)])
-      reached.add(feature);
+  const property = fc.asyncProperty(all, async (input) => {
+    for (const feature of await play(input)) reached.add(feature);
   });
   await fc.assert(property, {
     seed: Number(TODOKE_TEST_SEED ?? 1),
-    numRuns: Number(TODOKE_TEST_RUNS ?? 40),
+    numRuns: Number(TODOKE_TEST_RUNS ?? defaultRuns),
     unbiased: true,
     endOnFailure: true,
   });
@@ -289,9 +290,21 @@ async function forAll(
   ).toEqual([]);
 }
 
+const forAll = (
+  all: fc.Arbitrary<Run>,
+  wanted: readonly string[],
+  check: (run: Run, observed: Observed) => void,
+) =>
+  playAll(all, 40, wanted, async (run) => {
+    const observed = await deliverAll(world, pool, run);
+    check(run, observed);
+    return [...observed.features, ...featuresOf(run, observed)];
+  });
+
 const FEATURES = [
   ...["done", "skipped", "given-up", "not_yet", "handler_failed", "unavailable"],
   ...["fail", "lose answer", "repeat", "conflict", "crash", "a fault in the consumer"],
+  ...["used_once", "used_remember"],
   "RetryAfter",
   "a remembered result",
   "a row in Postgres",
@@ -465,6 +478,72 @@ test("two orders with fallbacks on one row have the model's result, with any fau
     FALLBACK_FEATURES,
     likeModel,
   ));
+
+// Running again
+
+const reopening: fc.Arbitrary<Reopening> = fc.record({
+  job: fc.constantFrom("A", "A", "B", "B", "C"),
+  fault: sometimes(fc.constantFrom("fail", "lose answer", "repeat"), 4),
+});
+
+const delivery = (calls: Delivery["calls"][], ends: Delivery["end"][]): fc.Arbitrary<Delivery> =>
+  fc.record({
+    calls: fc.constantFrom(...calls),
+    end: fc.constantFrom(...ends),
+    claimFault: sometimes(fc.constantFrom("lose answer", "repeat", "repeat", "repeat"), 6),
+    isOldVersion: sometimes(fc.constant(true), calls.includes("once") ? 4 : 15).map(Boolean),
+    meanwhile: sometimes(reopening, 4),
+  });
+
+const plainDelivery = delivery(["nothing"], ["return", "return", "return", "throw"]);
+const anyDelivery = delivery(
+  ["nothing", "once", "once", "once", "refused once", "remember", "failed remember"],
+  ["return", "throw", "crash", "no receipt"],
+);
+
+/** A delivery, and then some writes of jobs. */
+const rounds = (one: fc.Arbitrary<Delivery>, minLength: number, maxLength: number) =>
+  fc
+    .array(fc.tuple(one, fc.array(reopening, { minLength: 1, maxLength: 2 })), {
+      minLength,
+      maxLength,
+    })
+    .map((all) => all.flat(2));
+
+const histories: fc.Arbitrary<History> = fc.record({
+  database: fc.constantFrom("DynamoDB", "Postgres"),
+  // Clocks differ, so a time alone must not be what keeps a job from a second run.
+  handledBy: fc.record({ A: fc.constant(99), B: fc.constant(99), C: fc.nat(4) }),
+  // After a call or a crash, no job reopens the receipt. So most histories begin without them.
+  steps: fc
+    .tuple(
+      rounds(plainDelivery, 0, 2),
+      rounds(anyDelivery, 1, 1),
+      rounds(fc.oneof(plainDelivery, plainDelivery, anyDelivery), 1, 2),
+    )
+    .map((all) => all.flat()),
+});
+
+const RERUN_FEATURES = [
+  ...["waiting", "not_handled", "handled_later"].map((answer) => `${answer} for a new job`),
+  ...["started", "not_handled", "used_once"].map((answer) => `${answer} while the handler runs`),
+  ...["used_once", "used_remember", "steps_unknown"].map(
+    (answer) => `${answer} after a call in an earlier attempt`,
+  ),
+  "waiting for a second job",
+  "waiting for a repeated write",
+  "waiting after a failed attempt",
+  "started for a repeated write after its run",
+  "started for a repeated write after another job's run",
+  "used_once after a later run has written to DynamoDB",
+  "used_once after a later run has written to Postgres",
+  "used_once after an earlier attempt has written to Postgres",
+  "used_remember after a later run has paid",
+  "version 0.6 calls once in a later run",
+];
+
+test("running again writes rows once, repeats no call in remember, and adds one run for each job", () =>
+  playAll(histories, 120, RERUN_FEATURES, (one) => playReruns(world, pool, randomUUID(), one)));
 
 // Stories that a seed could miss
 

@@ -103,6 +103,8 @@ const writes = {
 export const isSql = ({ write }: Call): boolean => write.startsWith("sql");
 export const keyOf = (call: Call): string => (isSql(call) ? `sql/${call.jar}` : call.jar);
 export const callsOf = (one: Notification): Call[] => (one.fallback ? [one, one.fallback] : [one]);
+/** Such a notification is never run again. rerun-model.ts has the other rules for that. */
+export const callsStep = ({ buys, write }: Notification): boolean => buys || write !== "nothing";
 
 const union = (some: readonly string[], more: readonly string[]) => [
   ...new Set([...some, ...more]),
