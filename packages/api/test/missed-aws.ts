@@ -1,6 +1,7 @@
 // The calls of `findMissed`, answered from memory. The model makes too many for the local engines.
 import {
   type BatchGetItemInput,
+  type DeleteItemInput,
   type PutItemInput,
   type QueryInput,
   TransactionCanceledException,
@@ -46,9 +47,13 @@ export function createAws({ subscribers, countUndelivered, onRow }: Outside) {
     const values = Object.values(ExpressionAttributeValues).map(({ S }) => S);
     const [partition, from = "", to = "~", subscriber] = values;
     const placeOf = (item: Item) => item[range]?.S ?? "";
+    const start = input.ExclusiveStartKey && placeOf(input.ExclusiveStartKey);
     const all = [...table(TableName).values()]
       .filter((one) => one[hash]?.S === partition && placeOf(one) >= from && placeOf(one) <= to)
       .filter((one) => subscriber === undefined || one.subscriber?.S === subscriber)
+      .filter(
+        (one) => !start || (input.ScanIndexForward ? placeOf(one) > start : placeOf(one) < start),
+      )
       .sort((a, b) => (placeOf(a) < placeOf(b) ? -1 : 1));
     const Items = (input.ScanIndexForward ? all : all.reverse()).slice(0, Limit);
     return { Items, LastEvaluatedKey: Items.length === Limit ? Items.at(-1) : undefined };
@@ -76,6 +81,10 @@ export function createAws({ subscribers, countUndelivered, onRow }: Outside) {
   const answers: Record<string, (input: never) => object> = {
     QueryCommand: query,
     PutItemCommand: put,
+    DeleteItemCommand({ TableName, Key = {} }: DeleteItemInput) {
+      table(TableName).delete(keyOf(Key));
+      return {};
+    },
     TransactWriteItemsCommand: transact,
     BatchGetItemCommand({ RequestItems = {} }: BatchGetItemInput) {
       const found = Object.entries(RequestItems).map(([name, { Keys = [] }]) => [
@@ -108,6 +117,7 @@ export function createAws({ subscribers, countUndelivered, onRow }: Outside) {
     answers,
     /** The undelivered notifications. */
     rows,
+    hasOpsRow: (kind: string) => [...table("Ops").values()].some((one) => one.kind?.S === kind),
     put: (TableName: string, item: Record<string, unknown>) =>
       put({ TableName, Item: toItem(item, TableName) }),
   };

@@ -17,6 +17,7 @@ import type { Run } from "../src/missed/report.ts";
 import { factsAt, queueAt, runAt } from "./facts.ts";
 import { ARN, createAws } from "./missed-aws.ts";
 import { createOracle } from "./missed-oracle.ts";
+import { createRerun } from "./missed-rerun.ts";
 import { type Event, MINUTE, MODES, STEP, Subscriber } from "./missed-subscriber.ts";
 
 const START = 1_800_000_000_000;
@@ -40,6 +41,10 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
   const newTypes = new Map<string, number>();
   const events = new Map<string | undefined, Event>();
   const pending = new Map<Event, number>();
+  /** Each job that runs notifications again, with the time of its next try. */
+  const jobs = new Map<() => Promise<boolean>, number>();
+  /** A row that was closed before a reopening says nothing about the new run. */
+  const earlierRows = new Set<DeadLetterRow>();
 
   const put = (table: string, item: Record<string, unknown>): void => void aws.put(table, item);
   const some = ["a", "b"];
@@ -56,7 +61,7 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
     [...aws.rows.values()].filter(({ subscriber }) => subscriber === name);
   /** Its rows that are open or discarded. */
   const isKnown = (rows: readonly DeadLetterRow[], { id }: Event) =>
-    rows.some(({ event_id, status }) => event_id === id && status !== "resolved");
+    rows.some((row) => row.event_id === id && row.status !== "resolved" && !earlierRows.has(row));
   const complain = ({ name }: Subscriber, { id }: Event, text: string) =>
     wrong.push(`Minute ${(now - START) / MINUTE}, ${name}: ${id} ${text}`);
 
@@ -65,11 +70,18 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
     const one = subscribers.find(({ name }) => name === row.subscriber);
     const event = events.get(row.event_id);
     if (!one || !event) throw new Error(`${row.message_id} is of no subscriber or event`);
-    const objection = oracles.get(one)?.objection(event, before !== undefined);
+    const objection = oracles.get(one)?.objection(event, before !== undefined, now);
     if (objection) complain(one, event, objection);
     if (pending.has(event)) complain(one, event, "is pending");
     if (isKnown(rowsOf(one), event)) complain(one, event, "is reported twice");
     saw(`reported: ${row.error_facts?.case ?? "plain"}`);
+    if (row.error_facts?.case !== "rerun_missed") return;
+    saw(`rerun: ${one.rerunMessages.get(event)}`);
+    const age = (one.reopenedAt.get(event) ?? 0) - event.at;
+    if (age < 20 * MINUTE) saw("rerun: before the first check");
+    if (age > 24 * 60 * MINUTE) saw("rerun: days later");
+    for (const { event_id, history } of rowsOf(one))
+      if (event_id === event.id) saw(`rerun: earlier row ${history.at(-1)?.action}`);
   }
 
   function createRun(fault?: (typeof FAULTS)[number]): Run {
@@ -177,8 +189,48 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
     }
   }
 
-  async function close(one: Subscriber, action: "sent" | "discarded"): Promise<void> {
-    const rows = rowsOf(one).filter(({ status }) => status === "open");
+  /** So a discarded notification can get a receipt. */
+  function replayDiscarded(one: Subscriber): void {
+    const rows = rowsOf(one).filter((row) => row.status === "discarded" && !earlierRows.has(row));
+    const event = events.get(pick(rows)?.event_id);
+    if (event) one.enqueue(event, false);
+  }
+
+  function startRerun(one: Subscriber): void {
+    const handled = [...one.handled];
+    const withRow = new Set(rowsOf(one).map(({ event_id }) => event_id));
+    const chosen = [
+      // The check is about to reach these two: a new event, and one that was sent again.
+      handled.findLast(({ at }) => now - at > 15 * MINUTE),
+      handled.findLast(({ id }) => withRow.has(id)),
+      pick(handled),
+      pick(handled.filter(({ id }) => withRow.has(id))),
+      pick(handled.filter((event) => withRow.has(event.id) && one.reopenedAt.has(event))),
+    ].filter((event) => event !== undefined);
+    function onReopened({ id }: Event): void {
+      for (const row of rowsOf(one))
+        if (row.event_id === id && row.status !== "open") earlierRows.add(row);
+    }
+    jobs.set(createRerun(one, [...new Set(chosen)], onReopened, { clock, random, saw, put }), now);
+  }
+
+  async function runJobs(): Promise<void> {
+    for (const [tryJob, at] of jobs) {
+      if (at > now) continue;
+      // Some jobs never continue after a crash.
+      if ((await tryJob()) || random() < 0.3) jobs.delete(tryJob);
+      else jobs.set(tryJob, now + random() * 60 * MINUTE);
+    }
+  }
+
+  async function close(one: Subscriber, action: "sent" | "discarded" | "handled"): Promise<void> {
+    const isHandled = ({ event_id }: DeadLetterRow) => {
+      const event = events.get(event_id);
+      return event !== undefined && one.handled.has(event);
+    };
+    const rows = rowsOf(one).filter(
+      (row) => row.status === "open" && (action !== "handled" || isHandled(row)),
+    );
     if (rows.length === 0) return;
     saw(action);
     if (action === "sent") {
@@ -197,15 +249,16 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
     if (every(80)) addType();
     if (every(150)) sweeperDownUntil = now + random() * 40 * MINUTE;
     if (every(60)) importDownUntil = now + random() * 40 * MINUTE;
+    await runJobs();
     for (const one of subscribers) {
+      if (every(30)) replayDiscarded(one);
+      if (every(30)) startRerun(one);
+      if (every(10)) await close(one, "handled");
       if (every(25)) deploy(one);
       if (every(20)) one.mode = pick(MODES) ?? one.mode;
       if (every(20)) one.hasCloudWatch = random() < 0.8;
       if (every(30)) await close(one, random() < 0.75 ? "sent" : "discarded");
-      if (every(60) && one.queue.size > 0) {
-        one.queue.clear();
-        saw("purge");
-      }
+      if (every(60) && one.queue.size > 0) one.purge();
     }
   }
 
@@ -242,6 +295,7 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
       await pass(minutes);
     }
     checkedTypes = types.length;
+    if (aws.hasOpsRow("reopened")) wrong.push("A list of reopened notifications is not deleted");
     for (const [one, oracle] of oracles) {
       const rows = rowsOf(one);
       for (const event of events.values()) {
@@ -284,6 +338,11 @@ test("the check reports each covered loss once, reports nothing else, and sends 
     ...["cannot start", "pending", "late import", "late counts", "no age", "sent", "discarded"],
     ...["two runs at once", ...FAULTS],
     ...["plain", "handler_late", "handler_back", "missed_again"].map((one) => `reported: ${one}`),
+    ...[
+      ...["never sent", "purged", "long in the queue", "repeated write"],
+      ...["before the first check", "days later"],
+      ...["earlier row sent", "earlier row discarded", "earlier row handled"],
+    ].map((one) => `rerun: ${one}`),
   ];
   expect(features.filter((one) => !seen.has(one))).toEqual([]);
 }, 1_800_000);

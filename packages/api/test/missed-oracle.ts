@@ -33,9 +33,11 @@ export function createOracle(subscriber: Subscriber, newTypes: ReadonlyMap<strin
       for (const type of handlers.keys()) if (!subscriber.wants(type)) handlers.delete(type);
     },
     /** @returns why this event must not be reported now */
-    objection(event: Event, isResent: boolean): string | undefined {
+    objection(event: Event, isResent: boolean, now: number): string | undefined {
       if (subscriber.handled.has(event)) return "is handled";
       if (subscriber.holds(event)) return "is still queued";
+      // The check cannot know so soon that the job's message is lost.
+      if (now - (subscriber.reopenedAt.get(event) ?? 0) < 15 * MINUTE) return "was just reopened";
       if (isResent || subscriber.claimed.has(event)) return undefined;
       if (!seemsWanted(event.type)) return "has no handler";
       // Until its next batch, a function that had all types also seems to want a new one.
@@ -46,6 +48,7 @@ export function createOracle(subscriber: Subscriber, newTypes: ReadonlyMap<strin
     },
     isCovered(event: Event): boolean {
       const { knownAt = Infinity } = handlers.get(event.type) ?? {};
+      if (subscriber.reopenedAt.has(event)) return true;
       if (!subscriber.wants(event.type)) return false;
       // A new handler for an old type is covered once its deploy has taken effect.
       const rollout = subscriber.types ? 15 * MINUTE : MINUTE;

@@ -19,6 +19,8 @@ export interface Event {
   readonly at: number;
 }
 
+export const keyOf = ({ id }: Event): string => `mail/${id}`;
+
 interface Message {
   readonly event: Event;
   readonly sentAt: number;
@@ -54,6 +56,11 @@ export class Subscriber {
   readonly queue = new Set<Message>();
   readonly claimed = new Set<Event>();
   readonly handled = new Set<Event>();
+  readonly reopenedAt = new Map<Event, number>();
+  /** Reopened, and not claimed since. */
+  readonly waiting = new Set<Event>();
+  /** What has become of the message of each reopened event. */
+  readonly rerunMessages = new Map<Event, "never sent" | "sent" | "purged">();
   /** In the undelivered queue, and without a row. */
   readonly givenUp: Event[] = [];
   #old: { on: Types; types: Types; codeUntil: number; filterUntil: number } | undefined;
@@ -95,6 +102,30 @@ export class Subscriber {
     const failsUntil = fails ? sentAt + random() * 50 * MINUTE : 0;
     const givesUp = fails && random() < 0.4;
     this.queue.add({ event, sentAt, failsUntil, givesUp, visibleAt: sentAt, receives: 0 });
+    if (this.rerunMessages.has(event)) this.rerunMessages.set(event, "sent");
+  }
+
+  purge(): void {
+    for (const { event } of this.queue)
+      if (this.rerunMessages.has(event)) this.rerunMessages.set(event, "purged");
+    this.queue.clear();
+    this.#world.saw("purge");
+  }
+
+  reopen(event: Event, at: number): void {
+    this.handled.delete(event);
+    this.waiting.add(event);
+    this.reopenedAt.set(event, at);
+    this.rerunMessages.set(event, "never sent");
+    this.#world.put(this.name, this.#claimOf(event));
+  }
+
+  #claimOf(event: Event) {
+    return {
+      event_id: keyOf(event),
+      event_type: event.type,
+      reopened_at: this.reopenedAt.get(event),
+    };
   }
 
   holds(event: Event): boolean {
@@ -121,11 +152,15 @@ export class Subscriber {
     const { on } = this.#old && now < this.#old.codeUntil ? this.#old : this;
     message.receives += 1;
     message.visibleAt = now + visibilitySeconds * 1_000;
+    if (this.waiting.has(event) && now - message.sentAt > 30 * MINUTE)
+      saw("rerun: long in the queue");
     if (this.mode === "cannot start") return void saw(this.mode);
-    if (has(on, event.type)) {
-      const claim = { event_id: `mail/${event.id}`, event_type: event.type };
+    if (this.handled.has(event)) saw("skipped copy");
+    else if (has(on, event.type)) {
+      const claim = this.#claimOf(event);
       put(this.name, claim);
       this.claimed.add(event);
+      this.waiting.delete(event);
       message.nextAt = message.visibleAt;
       if (now < message.failsUntil) return;
       if (message.givesUp) this.givenUp.push(event);
