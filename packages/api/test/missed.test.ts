@@ -410,3 +410,32 @@ test("a stopped job forgets nothing, even if the event expires and the subscribe
   expect(await mail.takeIds()).toEqual(["kept"]);
   expect(await world.list("kind=undelivered")).toMatchObject([{ error_case: "rerun_expired" }]);
 });
+
+test("each subscriber's reopened notifications are checked, however many another one has", async () => {
+  const [busy, mail] = [await deploy("Busy"), await deploy("Mail")];
+  await world.put(busy.url, "It waits, and has an unknown age");
+  const at = world.clock();
+  for (const [subscriber, inbox, count] of [
+    ["Busy", busy.inbox, 26],
+    ["Mail", mail.inbox, 26],
+    ["Removed", "Gone", 1],
+  ] as const) {
+    const batch = (index: number) => {
+      const { kind, id } = kinds.reopened.row(subscriber, isoTime(at), String(index));
+      return { kind, id, subscriber, inbox, at, events: [] };
+    };
+    await putRows(
+      world.direct,
+      "Ops",
+      Array.from({ length: count }, (_, index) => batch(index)),
+    );
+  }
+  await lose("A");
+  await mail.handle("mail/A", MARKED);
+  await runAgain("A");
+  await mail.take();
+  await settle();
+  expect(await missed()).toEqual(["A"]);
+  const { rows } = await queryOpsRows(kinds.reopened, world.context);
+  expect(rows.map(({ subscriber }) => subscriber)).toEqual(Array(26).fill("Busy"));
+});

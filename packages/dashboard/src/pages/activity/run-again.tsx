@@ -123,8 +123,6 @@ async function loadSubscribers(signal: AbortSignal) {
 }
 
 function lineOf({ forecast }: Items[number]): string {
-  const { forecasts, notRun } = t().runAgain;
-  return forecast === "runs_again" || forecast === "no_handler"
-    ? forecasts[forecast]
-    : notRun(rerunCauses()[forecast] ?? forecast);
+  const { runs, notRun } = t().runAgain;
+  return forecast === "runs_again" ? runs : notRun(rerunCauses()[forecast] ?? forecast);
 }

@@ -9,6 +9,7 @@ const skips: Readonly<Record<RerunSkip | "pending", string>> = {
     "the handler may have called once() or remember(), in an attempt that crashed, timed out or ran with an older Todoke",
   not_handled: "not handled by this subscriber",
   handled_later: "handled after the selection was made",
+  handler_gone: "the subscriber had no handler for this type when it last ran",
   receipts_unknown:
     "its receipts cannot be checked, because the function has several subscribers, uses another inbox or has not run yet",
   pending: "not published yet",
@@ -29,11 +30,7 @@ export const words = {
       "If the handler has called once() or remember() for an event, it is not run again. Wrong rows need a correcting event. See docs/procedures.md#repair-after-a-bug.",
     noPreview: "It is unknown what would run.",
     nothing: "There is nothing to run again.",
-    forecasts: {
-      runs_again: "Runs again",
-      no_handler:
-        "Queued, but the subscriber had no handler for this type when it last ran. It becomes undelivered if the handler is still missing",
-    },
+    runs: "Runs again",
     notRun: (why: string) => `Not run: ${why}`,
     skips,
     queued: "queued to run again",

@@ -18,11 +18,7 @@ export const words: typeof english.words = {
       "ハンドラーが once() や remember() を呼び出したイベントは再実行しません。誤った行は、訂正用のイベントで直してください。手順：docs/procedures.md#repair-after-a-bug",
     noPreview: "再実行の対象を確認できません。",
     nothing: "再実行できるイベントはありません。",
-    forecasts: {
-      runs_again: "再実行します",
-      no_handler:
-        "キューに入れますが、前回の実行時はこの種別のハンドラーがありませんでした。今もなければ未配信になります",
-    },
+    runs: "再実行します",
     notRun: (why) => `対象外：${why}`,
     skips: {
       used_once: "once() を呼び出し済み",
@@ -31,6 +27,7 @@ export const words: typeof english.words = {
         "クラッシュ、タイムアウト、または旧バージョンの Todoke での試行があり、once() や remember() を呼び出したか不明",
       not_handled: "このサブスクライバーでは未処理",
       handled_later: "対象を選択した後に処理済み",
+      handler_gone: "前回の実行時はこの種別のハンドラーなし",
       receipts_unknown:
         "関数に複数のサブスクライバーがある、別のインボックスを使っている、または未実行のため、レシートを確認できません",
       pending: "未送信",
