@@ -18,7 +18,7 @@ const admin = { name: "test", role: "admin" } as const;
 
 const isWrite = ({ operation, body }: Call): boolean =>
   /^(TransactWrite|SendMessage)/.test(operation) ||
-  (/^(Update|Put)Item/.test(operation) && /"job"|reopened/.test(body));
+  (/^(Update|Put)Item/.test(operation) && /"job"|reopened/.test(String(body)));
 
 test.each([
   ["subscriber.replay", false],
