@@ -246,6 +246,26 @@ test("a notification whose handler was running during the preview is not run aga
   expect(counts((await rerun(ALL, { confirmed })).outcomes)).toEqual({ handled_later: 1 });
 });
 
+test("a job runs nothing that its preview has left out", async () => {
+  const mail = await deploy("Mail", { handlers: [PLACED] });
+  const row = (id: string, more = {}) =>
+    world.rows.putInbox({ ...sentRow(id, "C-42", world.clock() - 1_000), ...more });
+  await Promise.all([
+    row("A"),
+    row("pending", { status: "pending" }),
+    row("refund", { event_type: "refund" }),
+  ]);
+  await Promise.all([mail.run("A"), mail.run("pending"), mail.run("refund", undefined, "refund")]);
+  const events = { event_ids: ["A", "pending", "refund"] };
+  const { at, items } = await preview(events);
+  expect(counts(items)).toMatchObject({ runs_again: 1, pending: 1, handler_gone: 1 });
+  world.time.ahead += 1;
+  await row("pending", { sent_at: isoTime(world.clock()) });
+  await mail.storeName({ handlers: [PLACED, "refund"] });
+  const { outcomes } = await rerun(events, { confirmed: { at, event_types: [PLACED] } });
+  expect(counts(outcomes)).toEqual({ sent: 1, not_confirmed: 2 });
+});
+
 test("a receipt stays if the handler is gone", async () => {
   const mail = await deploy("Mail", { handlers: ["other"] });
   await record("A");

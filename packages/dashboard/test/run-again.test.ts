@@ -190,7 +190,7 @@ const chooseMarch = (page: Page) =>
 test("both dialogs warn of a moved handler and of the retention, and so does the job", async () => {
   const page = await open("/subscribers");
   const dialog = page.getByRole("dialog");
-  const moved = /done twice, also that of once.*Points no longer has the handler.*rode \(2\)/;
+  const moved = /done twice, even with once.*Points no longer has the handler.*rode \(2\)/;
   const expired = /sent before Apr 20.* may have expired/;
   await ofMail(page).getByRole("button", { name: "Send again …" }).click();
   await says(dialog.getByRole("alert"), moved);

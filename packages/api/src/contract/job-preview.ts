@@ -15,7 +15,8 @@ export const JobPreviewBody = z
     RerunJob.omit(unused).extend(step),
   ])
   .openapi("JobPreviewBody", {
-    description: "The body of the job. It needs no reason, and `confirmed.count` is not applied.",
+    description:
+      "The body of the job. It needs no reason, and only `at` of `confirmed` is applied.",
   });
 export type JobPreviewBody = z.infer<typeof JobPreviewBody>;
 

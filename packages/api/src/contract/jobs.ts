@@ -78,6 +78,15 @@ export const RerunJob = ReplayJob.extend({
       "For admins. Runs the handler again for events that the subscriber has handled, unless it has called `once` or `remember`. " +
         "Mails and other calls are repeated, with the same idempotency key.",
     ),
+  confirmed: common.confirmed
+    .unwrap()
+    .extend({
+      event_types: ReplayEvents.shape.event_types.describe(
+        "The types that had `runs_again` in the preview. Others are not run, even if their handler is back by now.",
+      ),
+    })
+    .optional()
+    .describe("What the admin saw in the preview. What was sent or handled later is not run."),
 });
 
 export const JobBody = z

@@ -33,6 +33,7 @@ export const RerunSkip = z
     "steps_unknown",
     "not_handled",
     "handled_later",
+    "not_confirmed",
     "handler_gone",
     "receipts_unknown",
   ])
@@ -42,6 +43,7 @@ export const RerunSkip = z
       "`used_remember`: it has called `remember`, whose call is never repeated. " +
       "`steps_unknown`: it may have called one of them, because an attempt has crashed, timed out, or run with a version before 0.7. " +
       "`not_handled`: it has no receipt. `handled_later`: its receipt is newer than the selection, as after another job. " +
+      "`not_confirmed`: it was sent after the selection, or `confirmed` lacks its type. " +
       "`handler_gone`: the subscriber had no handler for the type when it last ran. " +
       "`receipts_unknown`: the function has several subscribers, uses another inbox, or has not stored its name yet.",
   });

@@ -1,3 +1,4 @@
+import type { InboxRow } from "@todoke/core/inbox/row";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import type { EventName } from "@todoke/core/subscriber/key";
@@ -37,6 +38,11 @@ export async function readReactions(
     return isCertain ? "gets" : "unchecked";
   };
 }
+
+export const nameOf = (row: InboxRow): EventName => ({
+  eventId: row.event_id,
+  eventType: row.event_type ?? "",
+});
 
 /** Two components on one topic can publish the same id with different types. */
 export const keyOf = ({ eventId, eventType }: EventName): string =>

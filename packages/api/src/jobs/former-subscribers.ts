@@ -11,6 +11,7 @@ import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { queryAll } from "../dead-letters/query.ts";
+import { nameOf } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 
 /** One event that one subscriber has handled. */
@@ -64,7 +65,7 @@ async function ofDeployed(
 ): Promise<Former[]> {
   if (inbox === undefined) return [];
   const events = rows
-    .map((row) => ({ eventId: row.event_id, eventType: row.event_type ?? "" }))
+    .map(nameOf)
     .filter(
       ({ eventType: type }) => types?.includes(type) === false || reportsNoHandler(report, type),
     );

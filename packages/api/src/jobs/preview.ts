@@ -16,7 +16,7 @@ import { queryRows, readCounters } from "../dead-letters/query.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
 import { listRows, readReceipts, readRows } from "../events/events.ts";
 import { lacksNotification, queuesByName } from "./dead-letters.ts";
-import { keyOf, type Reaction, readReactions } from "./forecast.ts";
+import { keyOf, nameOf, type Reaction, readReactions } from "./forecast.ts";
 import { type Former, findFormerSubscribers } from "./former-subscribers.ts";
 import { earliest, obstacleOf, type Skip, skipOf, wasCounted } from "./replay-selection.ts";
 import { findTarget, type Target } from "./replay-target.ts";
@@ -194,8 +194,6 @@ async function readEvents(request: EventsRequest, position: Position, context: A
   };
 }
 
-const nameOf = (row: InboxRow) => ({ eventId: row.event_id, eventType: row.event_type ?? "" });
-
 async function previewEvents(
   request: EventsRequest,
   position: Position,
@@ -288,9 +286,9 @@ async function runningAgain(
   target: Target,
   context: ApiContext,
 ): Promise<Forecast[]> {
-  const verdictOf = await readRerunnable(rows.map(nameOf), { handledBy }, target, context);
+  const verdictOf = await readRerunnable(rows, { handledBy }, target, context);
   return rows.map((row) => {
-    const skip = skipOf(row, target.types, verdictOf(nameOf(row)).skip);
+    const skip = skipOf(row, target.types, verdictOf(row).skip);
     return ofOneSubscriber(row, target.name, skip, "runs_again");
   });
 }

@@ -1,8 +1,6 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
-import type { EventName } from "@todoke/core/subscriber/key";
-import type { Rerun } from "@todoke/core/subscriber/reopen";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
@@ -17,9 +15,9 @@ import {
   type Range,
   readTimeline,
 } from "../events/timeline.ts";
+import { nameOf } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 import { findTarget, type Target } from "./replay-target.ts";
-import { readRerunnable } from "./rerun.ts";
 import { expiredBefore } from "./retention.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
@@ -39,21 +37,16 @@ export interface SelectedEvent {
 
 /** What the subscriber's receipts say about each of these events. */
 export type JudgeReceipts = (
-  events: readonly EventName[],
-) => Promise<(event: EventName) => Partial<Pick<SelectedEvent, "skip" | "key">>>;
+  rows: readonly InboxRow[],
+) => Promise<(row: InboxRow) => Partial<Pick<SelectedEvent, "skip" | "key">>>;
 
 /** A replay skips what the subscriber had handled at this time, in epoch milliseconds. */
 export const forReplay =
   (handledBy: number, target: Target): JudgeReceipts =>
-  async (events) => {
-    const handled = await target.handledBy(handledBy, events);
-    return ({ eventId }) => (handled.has(eventId) ? { skip: "handled" } : {});
+  async (rows) => {
+    const handled = await target.handledBy(handledBy, rows.map(nameOf));
+    return ({ event_id }) => (handled.has(event_id) ? { skip: "handled" } : {});
   };
-
-export const forRerun =
-  (rerun: Rerun, target: Target, context: OperationsContext): JudgeReceipts =>
-  (events) =>
-    readRerunnable(events, rerun, target, context);
 
 export interface Selection
   extends Range,
@@ -114,17 +107,12 @@ export async function openIds(
 }
 
 async function toEvents(rows: readonly InboxRow[], judge: JudgeReceipts, target: Target) {
-  const named = rows.map((row) => ({
-    row,
-    eventId: row.event_id,
-    eventType: row.event_type ?? "",
-  }));
-  const verdictOf = await judge(named);
-  return named
-    .map(({ row, eventId, eventType }): SelectedEvent => {
-      const { skip: byReceipt, key } = verdictOf({ eventId, eventType });
+  const verdictOf = await judge(rows);
+  return rows
+    .map((row): SelectedEvent => {
+      const { skip: byReceipt, key } = verdictOf(row);
       const skip = skipOf(row, target.types, byReceipt);
-      return { eventId, eventType, position: positionOf(row), skip, key };
+      return { ...nameOf(row), position: positionOf(row), skip, key };
     })
     .toSorted(byPosition);
 }

@@ -19,7 +19,7 @@ import {
   countReplay,
   earliest,
   forReplay,
-  forRerun,
+  type JudgeReceipts,
   obstacleOf,
   openIds,
   readPage,
@@ -27,7 +27,7 @@ import {
   type Skip,
 } from "./replay-selection.ts";
 import { findTarget, type Target } from "./replay-target.ts";
-import { reopenAll } from "./rerun.ts";
+import { readRerunnable, reopenAll } from "./rerun.ts";
 import { type JobRow, kindOf, readOutcomes } from "./rows.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
@@ -73,17 +73,19 @@ export async function replayTotal(
  * that it has handled.
  */
 export async function replayEvents(
-  { action, subscriber, events, confirmed }: ReplayRequest,
+  request: ReplayRequest,
   worker: Worker,
 ): Promise<"running" | "done"> {
+  const { subscriber, events, confirmed } = request;
   const { job, context, timeLeft } = worker;
   const target = await findTarget(subscriber, context);
-  const isRerun = action === "subscriber.rerun";
+  const isRerun = request.action === "subscriber.rerun";
   const checkHandlers = createHandlerCheck(target, worker);
   const countedAt = earliest(job.created_at, confirmed?.at);
   const handledBy = Date.parse(countedAt);
-  const judge = isRerun
-    ? forRerun({ jobId: job.id, handledBy }, target, context)
+  const eventTypes = isRerun ? request.confirmed?.event_types : undefined;
+  const judge: JudgeReceipts = isRerun
+    ? (rows) => readRerunnable(rows, { jobId: job.id, handledBy, eventTypes }, target, context)
     : // Not now: after a crash, an event that this job has sent would be reported as skipped.
       forReplay(Date.parse(job.created_at), target);
   const selection = { ...events, to: earliest(countedAt, events.to), countedAt, judge };

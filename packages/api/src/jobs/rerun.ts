@@ -1,5 +1,6 @@
 // Running again is a replay that first reopens the subscriber's receipts.
 import { abortBefore, isoTime } from "@todoke/core/base/time";
+import type { InboxRow } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsItem, putOpsItem } from "@todoke/core/ops/store";
@@ -16,6 +17,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type * as c from "../contract.ts";
+import { nameOf } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 import type { Target } from "./replay-target.ts";
 import type { Worker } from "./worker.ts";
@@ -32,19 +34,30 @@ function receiptNameOf({ report, inbox }: Target): string | undefined {
   return current.find((one) => one.inbox === inbox)?.name;
 }
 
+export interface Confirmed extends Rerun {
+  /** By default, all. */
+  readonly eventTypes?: readonly string[] | undefined;
+}
+
 /** @returns for each event, the key of the receipt that can be reopened, or why it has none */
 export async function readRerunnable(
-  events: readonly EventName[],
-  rerun: Rerun,
+  rows: readonly InboxRow[],
+  rerun: Confirmed,
   target: Target,
   context: OperationsContext,
-): Promise<(event: EventName) => { key?: string | undefined; skip?: c.RerunSkip }> {
+): Promise<(row: InboxRow) => { key?: string | undefined; skip?: c.RerunSkip }> {
   const name = receiptNameOf(target);
   if (name === undefined) return () => ({ skip: "receipts_unknown" });
   const { inbox, report } = target;
   const names = [...new Set(storedNames(report).map((one) => one.name))];
-  const itemOf = await readSubscriberItems(events, { inbox, names }, REOPEN_COLUMNS, context);
-  return (event) => {
+  const itemOf = await readSubscriberItems(
+    rows.map(nameOf),
+    { inbox, names },
+    REOPEN_COLUMNS,
+    context,
+  );
+  return (row) => {
+    const event = nameOf(row);
     // The report can be older than a deploy. But a skipped event can be selected again, and a removed
     // receipt cannot be restored.
     if (reportsNoHandler(report, event.eventType)) return { skip: "handler_gone" };
@@ -53,7 +66,12 @@ export async function readRerunnable(
     const skip =
       earlier.map((one) => one && whyNotByEarlierName(one)).find(Boolean) ??
       whyNotReopened(item, rerun);
-    return skip ? { skip } : { key: item?.event_id?.S };
+    if (skip) return { skip };
+    // The preview has left out an event that was still pending, and a type that had no handler.
+    const isNew =
+      Date.parse(row.sent_at ?? "") > rerun.handledBy ||
+      rerun.eventTypes?.includes(event.eventType) === false;
+    return isNew ? { skip: "not_confirmed" } : { key: item?.event_id?.S };
   };
 }
 

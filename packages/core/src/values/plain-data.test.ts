@@ -177,6 +177,7 @@ const boundaries: [name: string, Cross, Forms][] = [
       // `remember` uses only these fields of a claim.
       const claim = {
         remembered: undefined,
+        noteStep() {},
         store: async () => {},
       } as unknown as NotificationClaim;
       const time = { sleep: async () => {}, random: Math.random };

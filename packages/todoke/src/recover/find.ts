@@ -118,7 +118,7 @@ function whyUnsure(event: Recorded, row?: InboxRow, period?: Period): LostEvent[
   if (timeOf(event) > period.last) return "after_last";
   // Only the inbox row shows that the consumer wrote nothing to DynamoDB.
   if (row === undefined) return "expired";
-  // Nothing shows whether a subscriber called `once` with a transaction.
+  // A subscriber's receipt does not show to which database its `once` has written.
   if (event.subscriber !== undefined) return "subscriber";
   // Erasing removes the list of rows, so the event only looks as if it had written none.
   return row.erased_at === undefined ? undefined : "erased";

@@ -40,7 +40,9 @@ export const expiredText = (before: string): string => t().sendAgain.expiredBefo
 export const startJob = (json: JobBody, once: Once): Promise<undefined> =>
   untilAccepted(
     ask(api.jobs.$post({ json, ...once })).then(({ expired_before }) => {
-      if (expired_before) showToast({ tone: "warn", text: expiredText(expired_before) });
+      // Without a chosen time, the note on the job is enough.
+      const hasTime = "events" in json && "from" in json.events && json.events.from;
+      if (expired_before && hasTime) showToast({ tone: "warn", text: expiredText(expired_before) });
     }),
   );
 

@@ -106,6 +106,13 @@ export function createPreview(options: {
       const selected = items().filter((one) => !ticks() || event_types.includes(one.event_type));
       if (isCounted()) job.confirmed = { at: first()?.at ?? "", count: countOf(ofJob(selected)) };
       if ("subscriber" in job && ticks()) job.events = { ...job.events, event_types };
+      if (job.action === "subscriber.rerun" && job.confirmed) {
+        const running = selected.filter(({ forecast }) => forecast === "runs_again");
+        job.confirmed = {
+          ...job.confirmed,
+          event_types: [...new Set(running.map((one) => one.event_type))],
+        };
+      }
       return job;
     },
   };

@@ -21,7 +21,7 @@ const states = ({ delay, most }: Limits): Readonly<Record<MissedCheck["state"], 
 });
 
 const guess =
-  "Todoke only guesses that these events were wanted. If so, use Send again. If you meant to skip them, use Discard.";
+  "Todoke only guesses that these events were wanted. If so, use Send again. If you meant to skip them, or another subscriber has done the work, use Discard.";
 
 export const words = {
   missed: {

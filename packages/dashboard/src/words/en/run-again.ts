@@ -9,6 +9,7 @@ const skips: Readonly<Record<RerunSkip | "pending", string>> = {
     "the handler may have called once() or remember(), in an attempt that crashed, timed out or ran with an older Todoke",
   not_handled: "not handled by this subscriber",
   handled_later: "handled after the selection was made",
+  not_confirmed: "changed after the selection was made",
   handler_gone: "the subscriber had no handler for this type when it last ran",
   receipts_unknown:
     "its receipts cannot be checked, because the function has several subscribers, uses another inbox or has not run yet",
@@ -23,7 +24,7 @@ export const words = {
     subscriber: "Subscriber",
     choose: "Choose a subscriber",
     repeats:
-      "The whole handler runs again. Mails and other calls are repeated, also writes with your app's own client.",
+      "The whole handler runs again. Mails and other calls are repeated. So are writes with your app's own client.",
     sameKey:
       "The idempotency key stays the same, so a service that has seen it may ignore the call.",
     wrongRows:

@@ -16,7 +16,8 @@ export const words = {
     kept: (days: string) => `Events expire ${of(days, "day")} after they were sent.`,
     expiredBefore: (at: string) =>
       `Events that were sent before ${at} may have expired. Expired events are not included.`,
-    doneTwice: "If the handler has moved, its work is done twice, also that of once().",
+    doneTwice:
+      "If the handler has moved without a guard, its work is done twice, even with once().",
     former: {
       receipts: (name: string) => `${name} no longer has the handler, and has already handled:`,
       removed: (name: string) => `${name} was removed, and may have handled:`,

@@ -1,7 +1,7 @@
 import type { words as english } from "../en/missed.ts";
 
 const guess =
-  "処理が必要だったというのは Todoke の推測です。必要なら再送し、意図したスキップなら破棄してください。";
+  "処理が必要だったというのは Todoke の推測です。必要なら再送し、意図したスキップや、別のサブスクライバーで処理済みなら破棄してください。";
 
 export const words: typeof english = {
   missed: {

@@ -27,6 +27,7 @@ export const words: typeof english.words = {
         "クラッシュ、タイムアウト、または旧バージョンの Todoke での試行があり、once() や remember() を呼び出したか不明",
       not_handled: "このサブスクライバーでは未処理",
       handled_later: "対象を選択した後に処理済み",
+      not_confirmed: "対象を選択した後に状態が変化",
       handler_gone: "前回の実行時はこの種別のハンドラーなし",
       receipts_unknown:
         "関数に複数のサブスクライバーがある、別のインボックスを使っている、または未実行のため、レシートを確認できません",

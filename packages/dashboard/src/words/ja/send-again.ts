@@ -18,7 +18,8 @@ export const words: typeof english.words = {
     kept: (days) => `イベントは送信から ${days} 日で期限切れになります。`,
     expiredBefore: (at) =>
       `${at} より前に送信されたイベントは、期限切れの可能性があります。期限切れのイベントは対象に含まれません。`,
-    doneTwice: "ハンドラーを移動した場合は、once() の書き込みも含めて二重に処理されます。",
+    doneTwice:
+      "ガードなしでハンドラーを移動した場合は、once() の書き込みも含めて二重に処理されます。",
     former: {
       receipts: (name) => `${name}（現在はハンドラーなし）で処理済み：`,
       removed: (name) => `${name}（削除済み）で処理済みの可能性あり：`,
