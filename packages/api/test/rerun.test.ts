@@ -233,6 +233,7 @@ test("two admins who have seen the same preview run it one time", async () => {
   expect([await outcomes(), await outcomes()]).toEqual([{ sent: 1 }, { not_handled: 1 }]);
   await mail.run("A");
   expect(await outcomes()).toEqual({ handled_later: 1 });
+  expect(counts((await preview()).items)).toEqual({ repeats_rerun: 1, sent: 1 });
 });
 
 test("a notification whose handler was running during the preview is not run again", async () => {

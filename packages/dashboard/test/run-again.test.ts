@@ -124,7 +124,11 @@ test("five swallowed mails of twenty are run again under traffic, and each membe
   async function repair(): Promise<void> {
     try {
       await expect.poll(mails).toContain("live-0");
+      const posted = page.waitForRequest(
+        (one) => one.method() === "POST" && one.url().endsWith("/jobs"),
+      );
       await confirm(page, "Swallowed mails", "Run 5 again");
+      expect((await posted).postDataJSON().confirmed.event_types).toHaveLength(1);
       await updatesTo(
         page.getByRole("list", { name: "Jobs" }),
         /Done.*5 queued to run again Run again · To Mail/,
@@ -146,6 +150,10 @@ test("five swallowed mails of twenty are run again under traffic, and each membe
   await says(main, /Run again for one subscriber by local “Swallowed mails”/);
   expect(await textOf(main)).not.toMatch(/\bsent\b|expired/i);
   expect((await exportCsv(page))[1]).toContain('"subscriber.rerun"');
+
+  await page.goto("/subscribers");
+  await runAgain(page).first().click();
+  await says(dialog, /An earlier job has already run 5 of the selected events again/);
 });
 
 test("one event is run again from its page, which then claims no failure", async () => {

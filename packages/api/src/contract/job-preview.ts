@@ -51,6 +51,7 @@ export const SubscriberForecast = z
     "unconfirmed",
     "no_queue",
     "runs_again",
+    "repeats_rerun",
   ])
   .openapi("SubscriberForecast", {
     description:
@@ -60,7 +61,8 @@ export const SubscriberForecast = z
       "`no_handler`: it had no handler for the type when it last ran. A deploy may have added one. " +
       "`unconfirmed`: SNS delivers nothing until the subscription is confirmed. " +
       "`no_queue`: Todoke knows no queue for it, so only the topic reaches it. " +
-      "`runs_again`: the job removes its receipt, so its handler runs again.",
+      "`runs_again`: the job removes its receipt, so its handler runs again. " +
+      "`repeats_rerun`: the same, although an earlier job has already run it again.",
   });
 export type SubscriberForecast = z.infer<typeof SubscriberForecast>;
 

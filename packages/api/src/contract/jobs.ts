@@ -82,7 +82,7 @@ export const RerunJob = ReplayJob.extend({
     .unwrap()
     .extend({
       event_types: ReplayEvents.shape.event_types.describe(
-        "The types that had `runs_again` in the preview. Others are not run, even if their handler is back by now.",
+        "The types of which the preview would run any event. Others are not run, even if their handler is back by now.",
       ),
     })
     .optional()

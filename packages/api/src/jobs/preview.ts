@@ -288,8 +288,9 @@ async function runningAgain(
 ): Promise<Forecast[]> {
   const verdictOf = await readRerunnable(rows, { handledBy }, target, context);
   return rows.map((row) => {
-    const skip = skipOf(row, target.types, verdictOf(row).skip);
-    return ofOneSubscriber(row, target.name, skip, "runs_again");
+    const { skip: byReceipt, wasReopened } = verdictOf(row);
+    const skip = skipOf(row, target.types, byReceipt);
+    return ofOneSubscriber(row, target.name, skip, wasReopened ? "repeats_rerun" : "runs_again");
   });
 }
 

@@ -39,13 +39,20 @@ export interface Confirmed extends Rerun {
   readonly eventTypes?: readonly string[] | undefined;
 }
 
-/** @returns for each event, the key of the receipt that can be reopened, or why it has none */
+/** Of one event. It has `key` or `skip`. */
+interface Verdict {
+  /** Of the receipt that can be reopened. */
+  readonly key?: string | undefined;
+  readonly wasReopened?: boolean;
+  readonly skip?: c.RerunSkip;
+}
+
 export async function readRerunnable(
   rows: readonly InboxRow[],
   rerun: Confirmed,
   target: Target,
   context: OperationsContext,
-): Promise<(row: InboxRow) => { key?: string | undefined; skip?: c.RerunSkip }> {
+): Promise<(row: InboxRow) => Verdict> {
   const name = receiptNameOf(target);
   if (name === undefined) return () => ({ skip: "receipts_unknown" });
   const { inbox, report } = target;
@@ -71,7 +78,8 @@ export async function readRerunnable(
     const isNew =
       Date.parse(row.sent_at ?? "") > rerun.handledBy ||
       rerun.eventTypes?.includes(event.eventType) === false;
-    return isNew ? { skip: "not_confirmed" } : { key: item?.event_id?.S };
+    if (isNew) return { skip: "not_confirmed" };
+    return { key: item?.event_id?.S, wasReopened: item?.reopened_by !== undefined };
   };
 }
 

@@ -107,7 +107,7 @@ export function createPreview(options: {
       if (isCounted()) job.confirmed = { at: first()?.at ?? "", count: countOf(ofJob(selected)) };
       if ("subscriber" in job && ticks()) job.events = { ...job.events, event_types };
       if (job.action === "subscriber.rerun" && job.confirmed) {
-        const running = selected.filter(({ forecast }) => forecast === "runs_again");
+        const running = selected.filter(({ forecast }) => forecast === "sent");
         job.confirmed = {
           ...job.confirmed,
           event_types: [...new Set(running.map((one) => one.event_type))],

@@ -106,6 +106,13 @@ export function RunAgainDialog(
             hasCounts={isMany}
           />
         </Show>
+        <Show when={preview.countWith("repeats_rerun")}>
+          {(repeated) => (
+            <p class="caution" role="alert">
+              {words().ranBefore(number(repeated()))}
+            </p>
+          )}
+        </Show>
         <p class="quiet small">{words().wrongRows}</p>
         <Show when={runsMany()}>
           <RateField count={count()} value={rate()} onChange={setRate} />
@@ -124,5 +131,7 @@ async function loadSubscribers(signal: AbortSignal) {
 
 function lineOf({ forecast }: Items[number]): string {
   const { runs, notRun } = t().runAgain;
-  return forecast === "runs_again" ? runs : notRun(rerunCauses()[forecast] ?? forecast);
+  return forecast === "runs_again" || forecast === "repeats_rerun"
+    ? runs
+    : notRun(rerunCauses()[forecast] ?? forecast);
 }

@@ -32,6 +32,8 @@ export const words = {
     noPreview: "It is unknown what would run.",
     nothing: "There is nothing to run again.",
     runs: "Runs again",
+    ranBefore: (count: string) =>
+      `An earlier job has already run ${count} of the selected events again. This job repeats that work.`,
     notRun: (why: string) => `Not run: ${why}`,
     skips,
     queued: "queued to run again",

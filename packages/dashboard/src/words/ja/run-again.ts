@@ -19,6 +19,8 @@ export const words: typeof english.words = {
     noPreview: "再実行の対象を確認できません。",
     nothing: "再実行できるイベントはありません。",
     runs: "再実行します",
+    ranBefore: (count) =>
+      `${count} 件は以前のジョブで再実行済みです。続けると、もう一度実行されます。`,
     notRun: (why) => `対象外：${why}`,
     skips: {
       used_once: "once() を呼び出し済み",
