@@ -212,7 +212,7 @@ test("both dialogs warn of a moved handler and of the retention, and so does the
   await says(dialog.getByRole("alert"), moved);
   await says(dialog, expired);
   await dialog.getByRole("checkbox", { name: "rode" }).uncheck();
-  expect(await dialog.getByRole("alert").count()).toBe(0);
+  expect(await textOf(dialog)).not.toMatch(/done twice/);
   await dialog.getByRole("checkbox", { name: "rode" }).check();
 
   const count = new Set(mails()).size;
