@@ -69,6 +69,13 @@ test("after each random fault and recovery, the overview says what really happen
     }
   }
 
+  /** The endless loops can take so much CPU that a read times out. The overview then lacks a part, and says so. */
+  async function readWholeOverview(triesLeft = 2): Promise<Overview> {
+    const overview: Overview = await get("/overview");
+    const isWhole = overview.unanswered.every((service) => service === "Lambda");
+    return isWhole || triesLeft === 0 ? overview : readWholeOverview(triesLeft - 1);
+  }
+
   async function compare(step: string): Promise<void> {
     await settle();
     await get("/overview");
@@ -76,7 +83,7 @@ test("after each random fault and recovery, the overview says what really happen
     await settle();
     await get("/overview");
     system.clock.advance(95_000);
-    const { pipeline, subscribers = [], causes }: Overview = await get("/overview");
+    const { pipeline, subscribers = [], causes } = await readWholeOverview();
     const mailer = subscribers.find(({ name }) => name === "Mailer")?.progress;
     const codes = {
       consumer: "not_recording",
