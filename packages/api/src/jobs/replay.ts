@@ -33,7 +33,7 @@ import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A replay sends stored notifications straight to one subscriber's queue. It does not use the topic,
 // and it changes no inbox row. The sweeper closes an undelivered notification of a replayed event
-// when the subscriber has handled it. rerun.ts has what differs if it runs handled ones again.
+// when the subscriber has handled it. To run handled events again, it first reopens them with rerun.ts.
 
 export type ReplayRequest = Extract<c.JobBody, { subscriber: string }>;
 
