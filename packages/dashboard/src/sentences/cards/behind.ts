@@ -1,0 +1,33 @@
+import type { Wording } from "./card.ts";
+import type { CardFacts } from "./facts.ts";
+
+/**
+ * It has a title only if the queue has grown.
+ *
+ * @param queued the sentence that says how much waits
+ */
+export function describeBehind(
+  name: string,
+  queued: string,
+  { cause, progress, overview, format, cards }: CardFacts,
+): Partial<Wording> & Pick<Wording, "advice"> {
+  const { since = "", reason, count = 0 } = cause;
+  const { moment, number } = format;
+  const {
+    growing_since,
+    arriving_per_minute: arriving = 0,
+    finished_per_minute: finished = 0,
+  } = progress ?? {};
+  const isHotRow = reason === "row_changed" || reason === "transaction_conflict";
+  const retried = isHotRow ? cards.conflicts(number(count)) : cards.retried(number(count));
+  const why = reason === undefined ? "" : retried;
+  const topic = isHotRow ? "hotRow" : "behind";
+  const advice = cards.advice[topic] + (overview.fifo ? cards.fifo[topic] : "");
+  if (growing_since === undefined)
+    return { effect: queued + (since && cards.oldestFrom(moment(since))) + why, advice };
+  return {
+    title: arriving < finished ? cards.shrinks(name) : cards.grows(name),
+    effect: queued + cards.rates(number(arriving), number(finished)) + why,
+    advice,
+  };
+}

@@ -1,0 +1,145 @@
+// The consumer fails, is behind, or does not run.
+
+import type { Overview } from "@todoke/api/contract";
+import type { Format } from "../format.ts";
+import { describeBehind } from "./behind.ts";
+import type { Wording } from "./card.ts";
+import type { CardFacts } from "./facts.ts";
+
+export const consumerCards = {
+  not_recording(facts: CardFacts): Wording {
+    const { cause, format, cards, since, queued, toRetrying, outageTitle } = facts;
+    const { number } = format;
+    const { source } = cause;
+    if (source === undefined) {
+      return {
+        ...ofConsumer(facts),
+        title: cards.consumerStalled,
+        effect: cards.nothingFinished(since) + queued,
+        advice: cards.advice.stalled,
+      };
+    }
+    const isTable = cause.error_case === "table_inaccessible";
+    const advice = cards.advice[isTable ? "table" : source];
+    if (cause.failed_minutes) {
+      return {
+        ...ofConsumer(facts),
+        ...toRetrying(),
+        title: cards.recurs(cards.sources[source]),
+        effect: cards.failedMinutes(number(cause.failed_minutes)) + queued,
+        advice,
+      };
+    }
+    const title = outageTitle(cards.outages[source](since), cards.sources[source]);
+    return { ...ofConsumer(facts), title, advice };
+  },
+
+  consumer_behind(facts: CardFacts): Wording {
+    const { cards, waited, queued } = facts;
+    return {
+      ...ofConsumer(facts),
+      title: cards.consumerBehind(waited),
+      ...describeBehind(cards.sources.consumer, queued, facts),
+    };
+  },
+
+  consumer_slow(facts: CardFacts): Wording {
+    const { cards, waited } = facts;
+    return { ...ofConsumer(facts), title: cards.consumerSlow(waited), advice: cards.advice.slow };
+  },
+
+  load_failing({
+    cause,
+    overview,
+    format,
+    cards,
+    since,
+    types,
+    lastDeploy,
+    held,
+    toRetrying,
+    outageTitle,
+  }: CardFacts): Wording {
+    const { number } = format;
+    const isSql = cause.error_function === "transaction()";
+    const name = isSql ? cards.transactionOf(types) : cards.loadOf(types);
+    const advice = isSql ? cards.advice.transaction : cards.advice.load;
+    return {
+      title: outageTitle(cards.failing(name, since), name),
+      effect: cards.retried(number(cause.count ?? 0)) + held,
+      advice: (overview.fifo ? cards.fifo.othersContinue : cards.othersContinue) + advice,
+      notes: [lastDeploy],
+      ...toRetrying({ reason: "load_failed", type: types }),
+    };
+  },
+
+  no_database({ cards, queued, held, toRetrying }: CardFacts): Wording {
+    return {
+      title: cards.noDatabase,
+      effect: queued + held,
+      advice: cards.advice.noDatabase,
+      ...toRetrying({ reason: "no_database" }),
+    };
+  },
+
+  commit_unknown({ cards, queued, held, toRetrying }: CardFacts): Wording {
+    return {
+      title: cards.commitUnknown,
+      effect: queued + held,
+      advice: cards.advice.commitUnknown,
+      ...toRetrying({ reason: "commit_unknown" }),
+    };
+  },
+
+  consumer_paused({ overview, format, queued }: CardFacts): Wording {
+    return { ...describePause(overview, format), effect: queued };
+  },
+
+  dev_not_running({ cards, queued }: CardFacts): Wording {
+    return { title: cards.devStopped, effect: queued, advice: cards.advice.devStopped };
+  },
+
+  awaiting_retry({ cards, queued, toRetrying }: CardFacts): Wording {
+    return {
+      title: cards.recovered,
+      effect: queued,
+      advice: cards.advice.recovered,
+      ...toRetrying(),
+    };
+  },
+};
+
+function ofConsumer({
+  cause,
+  overview,
+  buttons,
+  queued,
+  types,
+  lastDeploy,
+  held,
+  isListed,
+  toRetrying,
+}: CardFacts): Partial<Wording> {
+  const { log_url } = overview;
+  const unlisted = log_url ? { button: buttons.log, href: log_url } : toRetrying();
+  return {
+    effect: queued + held,
+    notes: [types, lastDeploy],
+    ...(isListed ? toRetrying({ reason: cause.reason }) : unlisted),
+  };
+}
+
+function describePause({ consumer }: Overview, { t, moment }: Format): Wording {
+  const { cards, buttons } = t().overview;
+  const { state = "paused", pause, error } = consumer ?? {};
+  const isPaused = state === "paused";
+  return {
+    title:
+      isPaused && pause
+        ? cards.consumerPaused(pause.by, moment(pause.at))
+        : t().consumer.states[state === "running" ? "resuming" : state],
+    advice: isPaused ? cards.advice.paused : error ? cards.changeRefused : cards.changing,
+    notes: [pause ? cards.reason(pause.reason) : isPaused && cards.pausedElsewhere],
+    button: buttons.system,
+  };
+}

@@ -1,0 +1,105 @@
+// Dead letters and undelivered notifications. Each group has its own card.
+
+import type { DeadLetterGroup, Overview } from "@todoke/api/contract";
+import { shortError } from "@todoke/api/contract/causes";
+import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
+import type { Format } from "../format.ts";
+import {
+  adviceOf,
+  hasOwnText,
+  isMissed,
+  lacksNotification,
+  textsOf,
+  titleOfReason,
+} from "../reasons.ts";
+import type { Wording } from "./card.ts";
+import type { CardFacts } from "./facts.ts";
+
+export const groupCards = {
+  dead_letters({ cause, overview, format }: CardFacts): Wording[] {
+    const total = cause.count ?? overview.dead_letters?.count ?? 0;
+    return describeGroups("dead_letter", total, overview, format);
+  },
+
+  undelivered({ overview, format }: CardFacts): Wording[] {
+    return describeGroups("undelivered", overview.undelivered ?? 0, overview, format);
+  },
+};
+
+function describeGroups(
+  kind: DeadLetterGroup["kind"],
+  total: number,
+  overview: Overview,
+  format: Format,
+): Wording[] {
+  const { cards, buttons } = format.t().overview;
+  const groups = overview.groups.filter((group) => group.kind === kind);
+  const others = total - groups.reduce((sum, { count }) => sum + count, 0);
+  const rest = {
+    title: cards.count[kind](format.number(others)),
+    advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet[kind],
+    button: buttons[kind],
+    href: `/dead-letters?kind=${kind}`,
+  };
+  return [...groups.map((group) => describeGroup(group, format)), ...(others > 0 ? [rest] : [])];
+}
+
+/** The cause is said once: by the error, or else by the name of the reason. */
+function describeGroup(group: DeadLetterGroup, format: Format): Wording {
+  const { t, number, moment, relative } = format;
+  const { cards, buttons } = t().overview;
+  const { id, kind, reason, event_type: type, out_of = 0, deployed_at } = group;
+  const count = number(group.count);
+  const isCrash = reason === "ended_process";
+  const titleOf = () => {
+    if (kind === "undelivered")
+      return cards.undelivered(count, group.subscriber ?? cards.noSubscriber);
+    if (isCrash) return cards.crashed(count);
+    if (type === undefined) return cards.messagesFailed(count);
+    return out_of > group.count
+      ? cards.failedOf(count, number(out_of), type)
+      : cards.failed(count, type);
+  };
+  const text = group.example ?? group.error;
+  // The title names a crash. For a viewer, only the name of the function may be left.
+  const isOnlyFunction = group.error_class === undefined && text === shortError(group);
+  const error = isCrash || isOnlyFunction ? undefined : text;
+  const isSaid = isCrash || (error && !hasOwnText(reason));
+  const sinceNote = cards.since(moment(group.first_at));
+  const needsOtherStep = reason === "handler_removed" || lacksNotification(group);
+  const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
+  return {
+    title: titleOf(),
+    effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(group, format)),
+    advice:
+      kind === "undelivered" && reason !== "handler_removed"
+        ? (sendAgain + describeEarlierAttemptOfAny(group, format)).trim()
+        : adviceOf(group, format, { isBrief: true }),
+    group,
+    error,
+    notes: [
+      kind === "dead_letter" && t().deadLetters.kinds.dead_letter,
+      (kind === "undelivered" || isCrash) && type,
+      sinceNote,
+      cards.latest(relative(group.last_at, 1)),
+      deployed_at && cards.afterDeploy(moment(deployed_at)),
+    ],
+    sinceNote,
+    button: buttons[needsOtherStep ? "dead_letter" : kind],
+    href: `/dead-letters?${new URLSearchParams({ kind, group: id })}`,
+    ...(isMissed(group) && describeMissed(group, format)),
+  };
+}
+
+function describeMissed(group: DeadLetterGroup, format: Format): Partial<Wording> {
+  const { t, moment, relative } = format;
+  const { means = "", action = "" } = textsOf(group, format) ?? {};
+  const sinceNote = t().missed.foundAt(moment(group.first_at));
+  return {
+    effect: `${means} `,
+    advice: action,
+    error: undefined,
+    notes: [group.event_type, sinceNote, t().missed.lastFound(relative(group.last_at, 1))],
+    sinceNote,
+  };
+}

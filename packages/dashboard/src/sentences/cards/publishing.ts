@@ -1,0 +1,78 @@
+// Notifications that are not sent, and the sweeper that retries them.
+
+import type { Wording } from "./card.ts";
+import type { CardFacts } from "./facts.ts";
+
+export const publishingCards = {
+  not_announcing({
+    cause,
+    overview,
+    cards,
+    buttons,
+    since,
+    pending,
+    outageTitle,
+  }: CardFacts): Wording {
+    const { sweeper } = overview;
+    const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
+    const urgent = cause.source || cause.error ? cards.advice.sns : cards.advice.publishing;
+    return {
+      title: cause.source ? outageTitle(cards.outages.sns(since), "SNS") : cards.notSent(since),
+      effect: cards.pending(pending),
+      advice: cause.severity === "info" ? later : urgent,
+      button: buttons.events,
+    };
+  },
+
+  catching_up({ cause, format, cards, buttons, since, pending }: CardFacts): Wording {
+    const { duration } = format;
+    const left = duration(Math.ceil((cause.seconds_left ?? 0) / 60) * 60);
+    return {
+      title: cards.catchingUp(pending, left),
+      effect: cards.oldestFrom(since),
+      advice: cards.advice.catchingUp,
+      button: buttons.events,
+    };
+  },
+
+  parked({ overview, format, cards, buttons }: CardFacts): Wording {
+    const { countText } = format;
+    const { backlog } = overview;
+    return {
+      title: cards.stopped(countText(backlog.parked)),
+      advice: cards.advice.stopped,
+      button: buttons.events,
+    };
+  },
+
+  sweeper_late(facts: CardFacts): Wording {
+    const { cards, since } = facts;
+    return { ...ofSweeper(facts), title: since ? cards.sweeperLate(since) : cards.sweeperNever };
+  },
+
+  sweeper_failing(facts: CardFacts): Wording {
+    const { cards } = facts;
+    return { ...ofSweeper(facts), title: cards.sweeperFailing };
+  },
+
+  sweeper_paused(facts: CardFacts): Wording {
+    const { overview, format, cards, since } = facts;
+    const { relative } = format;
+    const { sweeper } = overview;
+    const { by = "", reason = "", until } = sweeper.pause ?? {};
+    return {
+      ...ofSweeper(facts),
+      title: cards.sweeperPaused(by, since),
+      advice: cards.advice.sweeperPaused,
+      notes: [cards.reason(reason), until && cards.resumes(relative(until))],
+    };
+  },
+};
+
+function ofSweeper({ cards, buttons, pending }: CardFacts): Omit<Wording, "title"> {
+  return {
+    effect: cards.notRetried(pending),
+    advice: cards.advice.sweeper,
+    button: buttons.sweeper,
+  };
+}
