@@ -2,6 +2,7 @@
 // the screen. A missing value is left out, never null.
 
 export type { KnownReason, OwnTextReason, UndeliveredReason } from "@todoke/core/base/reasons";
+export type { LostWorkCode } from "@todoke/core/diagnostics/warning-table";
 export * from "./contract/activity.ts";
 export * from "./contract/chain.ts";
 export * from "./contract/common.ts";
@@ -11,6 +12,7 @@ export * from "./contract/event-detail.ts";
 export * from "./contract/events.ts";
 export * from "./contract/job-preview.ts";
 export * from "./contract/jobs.ts";
+export * from "./contract/lost-work.ts";
 export * from "./contract/overview-query.ts";
 export * from "./contract/problems.ts";
 export * from "./contract/replay.ts";

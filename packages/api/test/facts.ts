@@ -132,7 +132,7 @@ export function createAlerts(stored: KnownCauses = {}) {
   return (whole: c.Overview, now: number, closedGroups: Seen["closedGroups"] = new Map()) => {
     time = now;
     const overview = forRole(c.Overview, whole, "viewer");
-    const openGroups = new Set(overview.groups.map(({ id }) => id));
+    const openGroups = new Map(overview.groups.map((group) => [group.id, group]));
     const cards = cardsOf(overview, format);
     const plan = planAlerts(known, { overview, cards, openGroups, closedGroups, now });
     known = plan.alerts.reduce(withSent, plan.problems);

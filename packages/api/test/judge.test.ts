@@ -9,11 +9,13 @@ import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { describe, expect, test } from "vitest";
 import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { headingOf } from "../../dashboard/src/sentences/heading.ts";
+import { firesActionNeeded } from "../../functions/src/library/alarmed-causes.ts";
 import { formatOf, messageOf } from "../../functions/src/library/alerts/message.ts";
 import { type CauseCode, causeTable } from "../src/contract/causes.ts";
 import { forRole } from "../src/contract/visibility.ts";
 import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
+import { hasRecentLoss } from "../src/health/judge/lost-work.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
 import type { RetryRow } from "../src/retrying/rows.ts";
 import { createAlerts, factsAt, minuteAt, queueAt, runAt, waitAt } from "./facts.ts";
@@ -323,6 +325,15 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "Mail has lost or doubled work for order.paid",
     "warning Mail#lost once_repeated order.paid",
   ],
+  [
+    "task_failing",
+    (now) => {
+      const jobs = { since: began, failed_at: isoTime(now), error: "AccessDeniedException: No" };
+      return { sweeper: { ...factsAt(now).sweeper, flag: { failed_tasks: { jobs } } } };
+    },
+    "The sweeper's task “jobs” keeps failing",
+    "task#failing jobs",
+  ],
   ["type_missed", mailFilters, "Mail misses order.paid events", "handlers Mail#missed order.paid"],
   [
     "sent_again",
@@ -457,6 +468,37 @@ test("only the causes that no alert can report need action without one", () => {
     ([, change, , subject]) => !subject && pageOf(change).heading.startsWith("Action needed"),
   );
   expect(silent.map(([code]) => code)).toEqual(["sweeper_late", "alerts_failing"]);
+});
+
+test("what needs action and has no alarm of its own fires ActionNeeded", () => {
+  const firing = examples.filter(([, one]) => pageOf(one).overview.causes.some(firesActionNeeded));
+  expect(new Set(firing.map(([code]) => code))).toEqual(
+    new Set([
+      ...["all_ignored", "type_ignored", "all_rolled_back", "no_database", "commit_unknown"],
+      ...["type_missed", "subscriber_missing", "not_yet", "sweeper_paused"],
+      ...["webhooks_unknown", "alerts_failing"],
+      // Only the fault that recurs.
+      "not_recording",
+    ]),
+  );
+});
+
+test("lost work alerts again, and fires its alarm again, only after a quiet hour or a mark", () => {
+  const alert = createAlerts();
+  const warnings = [0, 50, 100, 159, 230, 240];
+  const [alerts, alarm]: [string[], number[]] = [[], []];
+  let row: Facts["lostWork"][number] = lostRows;
+  for (let minute = 0; minute < 260; minute++) {
+    const now = NOW + minute * MINUTE;
+    if (minute === 240 || minute === 250) row = { ...row, fixed_up_to: row.last_at };
+    if (warnings.includes(minute)) row = { ...row, last_at: isoTime(now) };
+    const facts = { ...factsAt(now), lostWork: [row] };
+    alerts.push(...alert(judge(facts, {}).overview, now).map(({ kind }) => `${minute} ${kind}`));
+    if (hasRecentLoss(facts) !== (alarm.length % 2 === 1)) alarm.push(minute);
+  }
+  expect(alerts).toEqual(["1 problem", "230 problem", "240 problem", "251 over"]);
+  // The minutes in which it fires and ends.
+  expect(alarm).toEqual([0, 219, 230, 250]);
 });
 
 test("a stored subject leads to one part and one evidence of its end", () => {

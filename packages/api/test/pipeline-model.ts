@@ -6,6 +6,7 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { activityOf } from "../../dashboard/src/sentences/heading.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
+import type { DeadLetterGroup } from "../src/contract.ts";
 import type { Facts } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
@@ -21,7 +22,7 @@ const QUICK = [2, 5, 15, 45];
 export const FAULTS = ["throws", "exits", "loops", "cannot start", "disabled"] as const;
 /**
  * `hot row`: one order in four seconds is finished. `recurs`: `throws` for 20 seconds of each minute.
- * `gives up`: each order becomes a dead letter, or undelivered. Their groups are not in the model.
+ * `gives up`: each order becomes a dead letter, or undelivered. Only `giveUp` makes a group.
  */
 export type Mode = "healthy" | "slow" | "hot row" | "recurs" | "gives up" | (typeof FAULTS)[number];
 
@@ -66,6 +67,8 @@ export function createModel(options: Options = {}) {
   const report = { finished: 0, late_at: 0, given_up: 0, gave_up_at: 0 };
   const alertsOf = createAlerts();
   let memory: Memory = {};
+  /** Its messages wait in the queue of failures until the sweeper has imported them. */
+  let givenUp: { readonly group: DeadLetterGroup; readonly importedAt: number } | undefined;
   let sent = 0;
   let doneAt = 0;
   /** `oldestAt` is of the messages that do not wait on purpose. */
@@ -164,6 +167,16 @@ export function createModel(options: Options = {}) {
     };
   }
 
+  function readGivenUp(): Partial<Facts> {
+    if (givenUp === undefined) return {};
+    const { group, importedAt } = givenUp;
+    const [stored, queued] = truth.now < importedAt ? [0, group.count] : [group.count, 0];
+    const groups = stored > 0 ? [group] : [];
+    return isSubscriber
+      ? { groups, undelivered: { stored, queued } }
+      : { groups, deadLetters: { count: stored, reasons: [] }, queuedDeadLetters: queued };
+  }
+
   /** A FIFO queue delivers nothing of a group that has a message in flight. */
   function deliverable(): Message[] {
     const all = [...messages];
@@ -227,7 +240,7 @@ export function createModel(options: Options = {}) {
     const waits = ({ row }: Message) => row?.reason === "not_yet" && row.expires_at > time;
     truth.oldestAt = all.find((one) => !waits(one))?.sentAt ?? Infinity;
     if (now % pollSeconds !== 0) return undefined;
-    const { overview, memory: next } = judge(readFacts(), memory);
+    const { overview, memory: next } = judge({ ...readFacts(), ...readGivenUp() }, memory);
     memory = next;
     const progress = isSubscriber
       ? overview.subscribers?.[0]?.progress
@@ -254,5 +267,26 @@ export function createModel(options: Options = {}) {
   function release(habit: Habit): void {
     for (const one of messages) if (one.habit === habit) one.habit = undefined;
   }
-  return { step, run, send, release, truth };
+
+  /** The events with this habit become dead letters, or undelivered. @returns what closes them */
+  function giveUp(habit: Habit, reason: string, importSeconds: number): () => void {
+    const failed = [...messages].filter((one) => one.habit === habit);
+    for (const one of failed) messages.delete(one);
+    const group: DeadLetterGroup = {
+      id: reason,
+      reason,
+      ...(isSubscriber ? { kind: "undelivered", subscriber: "Mail" } : { kind: "dead_letter" }),
+      event_type: habit,
+      count: failed.length,
+      first_at: iso(truth.now),
+      last_at: iso(truth.now),
+      latest_message_id: "m",
+      ongoing: true,
+    };
+    givenUp = { group, importedAt: truth.now + importSeconds };
+    return () => {
+      givenUp = undefined;
+    };
+  }
+  return { step, run, send, release, giveUp, truth };
 }

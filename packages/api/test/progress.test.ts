@@ -1,3 +1,4 @@
+import { knownReasons, undeliveredReasons } from "@todoke/core/base/reasons";
 import { expect, test, vi } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
 import { observe, progressOf } from "../src/health/judge/progress.ts";
@@ -188,6 +189,40 @@ test.each([false, true])(
     expect(step("healthy", 0)?.causes).toMatchObject([
       { code: "not_yet", message_group_id: "K-1" },
     ]);
+  },
+);
+
+test.each([...knownReasons, "of_a_newer_version"].map((reason, seed) => ({ reason, seed })))(
+  "failures that end as $reason are over only when those are closed",
+  ({ reason, seed }) => {
+    const isSubscriber = undeliveredReasons.includes(reason);
+    // With traffic, some events fail. Without it, the function is stalled.
+    for (const [habit, everySeconds] of [
+      ["throws", 20],
+      ["throws", Infinity],
+      ["exits", Infinity],
+    ] as const) {
+      const { step, send, giveUp, pick } = createRandomModel(seed, 60, { isSubscriber });
+      const pass = (minutes: number, every = 20) =>
+        Array.from(
+          { length: minutes * 60 },
+          (_, second) => step("healthy", Number((second + 1) % every === 0))?.alerts ?? [],
+        )
+          .flat()
+          .map(({ kind, subject }) =>
+            subject.startsWith("group") ? `${kind} of the group` : kind,
+          );
+      for (let count = 0; count < 3; count++) send(habit);
+      const failing = pass(11, everySeconds);
+      const close = giveUp(habit, reason, pick([0, 60, 360]));
+      const open = pass(10);
+      close();
+      expect([failing, open, pass(3).toSorted()], `${habit}, ${everySeconds}`).toEqual([
+        ["problem"],
+        ["problem of the group"],
+        ["over", "over of the group"],
+      ]);
+    }
   },
 );
 

@@ -66,7 +66,7 @@ test("an event that waits, its group and a failing subscriber can be seen until 
   const list = await open("/retrying?reader=consumer");
   await says(list.getByRole("main"), "gift-1");
   await send("seasons", ["season.opened", { id: "summer" }]);
-  await updatesTo(main, /Recorded, with its business rows/);
+  await updatesTo(main, /Received from SQS.*Recorded/);
   await updatesTo(list.getByRole("main"), "Nothing is retrying");
 });
 

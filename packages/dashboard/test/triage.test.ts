@@ -15,7 +15,7 @@ test("an order is found by the beginning of its id and republished, and keeps it
   await page.keyboard.press("Enter");
   await page.getByRole("link", { name: "order-77" }).click();
   const timeline = page.getByRole("region", { name: "Timeline" });
-  await says(timeline, /Recorded, with its business rows.*Sent by consumer/);
+  await says(timeline, /Recorded.*Sent by consumer/);
   await says(page.getByRole("region", { name: "Business rows" }), /Orders order-77/);
 
   await page.keyboard.press("r");

@@ -112,7 +112,7 @@ test("a notification that keeps crashing is retrying and has a card, beside heal
   await expect.poll(app.retrying, PATIENCE).toEqual([]);
 });
 
-test("lost work is an alert without the event's id, and its last alert claims no fix", async () => {
+test("lost work is an alert without the event's id, and only a mark calls it fixed", async () => {
   const app = await start({
     events: 'event("paid", { write() {} })',
     Mail: 'on: { paid: counts("Mail") }',
@@ -131,6 +131,26 @@ test("lost work is an alert without the event's id, and its last alert claims no
   expect(app.alerts).toHaveLength(2);
   expect(app.alerts[1]).toMatch(/Not seen for a day: .*\nIt was last seen at .* cannot tell/);
   expect(app.alerts.join()).not.toMatch(/yamada|is over/);
+
+  /** @returns the problem, after the sweeper has seen one more loss */
+  async function lose(id: string) {
+    await app.send("paid", id);
+    await expect.poll(() => app.causes("lost_work"), PATIENCE).toMatchObject([{ event_id: id }]);
+    await expect.poll(app.rows, PATIENCE).toHaveProperty([`Mail ${id}`]);
+    await app.sweep(2);
+    return (await app.causes("lost_work"))[0];
+  }
+  const mark = ({ reason: warning_code, failed_at: up_to }: Record<string, string>) =>
+    app.ask("/lost-work/mark-fixed", { warning_code, event_type: "paid", up_to, reason: "Fixed" });
+  await mark(await lose("second"));
+  // No run of the sweeper sees the problem closed.
+  await mark(await lose("third"));
+  await app.sweep(2);
+  expect(app.alerts.slice(2)).toEqual([
+    expect.stringMatching(/Action needed.*\/events\?event_type=paid&from=.*&to=/s),
+    expect.stringMatching(/Action needed.*come back after it was marked/s),
+    expect.stringContaining("Marked as fixed: The consumer has lost"),
+  ]);
 });
 
 test("each mistake that loses or doubles work is a problem of its own", async () => {

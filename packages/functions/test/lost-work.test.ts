@@ -1,5 +1,8 @@
 // Real subscribers report warnings of lost work, and the real API shows them.
+import { isoTime } from "@todoke/core/base/time";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { receiptKey } from "@todoke/core/inbox/receipt";
+import { createLostWorkReporter } from "@todoke/core/telemetry/lost-work";
 import { createSubscriber, notificationEvent } from "@todoke/functions/create-subscriber";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { createTables } from "@todoke/local/engines/tables";
@@ -7,6 +10,7 @@ import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";
 import type { Context } from "aws-lambda";
 import { beforeAll, beforeEach, expect, test, vi } from "vitest";
+import { seededRandom } from "../../lab/src/explore/random.ts";
 
 const world = useWorld(startApiWorld);
 const HOUR = 3_600_000;
@@ -45,11 +49,18 @@ type On = Extract<Parameters<typeof createSubscriber>[0]["on"], (...args: never[
 /** @returns the function that delivers one notification */
 function start(on: On) {
   const handler = createSubscriber({ name: prefix, inbox: "MailInbox", on });
-  return (eventId: string) =>
-    handler(
-      notificationEvent({ eventId, eventType: "order.placed", body: { name: "Yamada" } }),
-      context,
-    );
+  return (eventId: string, sentAt = Date.now(), attributes = {}) => {
+    const event = notificationEvent({
+      eventId,
+      eventType: "order.placed",
+      body: { name: "Yamada" },
+    });
+    for (const record of event.Records) {
+      record.attributes.SentTimestamp = String(sentAt);
+      Object.assign(record.messageAttributes, attributes);
+    }
+    return handler(event, context);
+  };
 }
 
 const lostWork = async (role?: "viewer") =>
@@ -116,21 +127,103 @@ test("a viewer gets the warning's text, and only the class of the app's error", 
   expect(ofViewer.warning).toMatch(/^The handler failed after once.* then call once\(\)\.$/);
 });
 
-test("a recurrence is reported at most once a minute, and keeps the first event", async () => {
+test("each batch reports its warnings, and the range has every affected event", async () => {
   const deliver = start(callsTwice);
-  const lastAfter = async () => {
-    const [{ event_id, since, failed_at }] = await lostWork();
-    return [event_id, Date.parse(failed_at) - Date.parse(since)];
+  const began = Date.now();
+  const seen = async () => {
+    const [{ event_id, count, recorded_from, failed_at }] = await lostWork();
+    return [event_id, count, Date.parse(recorded_from) - began, Date.parse(failed_at) - began];
   };
   await deliver("A");
-  passed.milliseconds += 30_000;
+  passed.milliseconds += 1;
   await deliver("B");
-  expect(await lastAfter()).toEqual(["A", 0]);
-  passed.milliseconds += 30_000;
-  // A copy gives no warning, but its batch saves the one that has waited.
-  await deliver("A");
-  expect(await lastAfter()).toEqual(["A", 30_000]);
+  expect(await seen()).toEqual(["A", 2, -30_000, 1]);
+  await deliver("long in the queue", began - HOUR);
+  expect(await seen()).toEqual(["A", 3, -HOUR - 30_000, 1]);
+  await deliver("replayed", began, { todoke_resent: { dataType: "String", stringValue: "true" } });
+  expect((await lostWork())[0]).not.toHaveProperty("recorded_from");
 });
+
+test("the range has a first event that was published long after it was recorded", async () => {
+  const recorded_at = isoTime(Date.now() - 5 * HOUR);
+  await world.rows.put("ProcessedEvents", { event_id: receiptKey("late"), recorded_at });
+  await start(callsTwice)("late");
+  expect(Date.parse((await lostWork())[0].recorded_from)).toBe(Date.parse(recorded_at) - 30_000);
+});
+
+const mark = (up_to: string, change = {}, as: "viewer" | "operator" = "operator") => {
+  const problem = { warning_code: "once_repeated", subscriber: prefix, event_type: "order.placed" };
+  const body = { ...problem, up_to, reason: "Deployed", ...change };
+  return world.ask("POST /lost-work/mark-fixed", { as, body });
+};
+
+test("a mark closes the problem, with one audit row, and a later warning begins anew", async () => {
+  const deliver = start(callsTwice);
+  await deliver("A");
+  const [{ failed_at }] = await lostWork();
+  const refused = [
+    await mark(failed_at, {}, "viewer"),
+    await mark(failed_at, { subscriber: undefined }),
+    await mark(failed_at, { subscriber: "あ".repeat(200), event_type: "あ".repeat(200) }),
+    await mark(isoTime(Date.now() + 1)),
+  ];
+  expect(refused.map(({ status }) => status)).toEqual([403, 404, 404, 400]);
+  expect(await lostWork()).toHaveLength(1);
+
+  expect((await mark(failed_at)).body).toEqual({ still_open: false });
+  expect((await mark(failed_at)).status).toBe(409);
+  expect(await lostWork()).toEqual([]);
+  expect((await world.get("/activity")).items).toMatchObject([
+    {
+      action: "lost_work.mark_fixed",
+      target: `${prefix} order.placed once_repeated`,
+      up_to: failed_at,
+      reason: "Deployed",
+    },
+  ]);
+  passed.milliseconds += 1;
+  await deliver("B");
+  expect(await lostWork()).toMatchObject([{ event_id: "B", count: 1, fixed_up_to: failed_at }]);
+});
+
+test.each([1, 2, 3])(
+  "a mark hides only what the operator saw, however late warnings are saved: seed %i",
+  async (seed) => {
+    const random = seededRandom(seed);
+    const table = { dynamodb: world.direct, tableName: "Ops", clock: () => Date.now() };
+    const processes = [0, 1, 2].map(() => ({
+      reporter: createLostWorkReporter(table, prefix),
+      unsaved: [] as number[],
+    }));
+    const saved: number[] = [];
+    let [seenAt, markedAt, marks] = [0, 0, 0];
+    for (let step = 0; step < 30; step++) {
+      passed.milliseconds += 60_000;
+      for (const { reporter, unsaved } of processes.filter(() => random() < 0.2)) {
+        passed.milliseconds += 1;
+        const source = { type: "order.placed", eventId: `e${step}` };
+        reporter.beside(undefined)({ code: "once_repeated" }, source);
+        unsaved.push(Date.now());
+      }
+      const saving = processes.filter(() => random() < 0.4);
+      await Promise.all(saving.map(({ reporter }) => reporter.save(() => 30_000)));
+      saved.push(...saving.flatMap(({ unsaved }) => unsaved.splice(0)));
+      if (seenAt > markedAt && random() < 0.5) {
+        const still_open = saved.some((at) => at > seenAt);
+        expect((await mark(isoTime(seenAt))).body).toEqual({ still_open });
+        [markedAt, marks] = [seenAt, marks + 1];
+      }
+      const open = saved.filter((at) => at > markedAt);
+      const [cause] = await lostWork();
+      expect(cause?.failed_at).toBe(open.length > 0 ? isoTime(Math.max(...open)) : undefined);
+      if (cause === undefined) continue;
+      expect(Date.parse(cause.recorded_from)).toBeLessThan(Math.min(...open));
+      expect(cause.count).toBeGreaterThanOrEqual(open.length);
+      if (random() < 0.6) seenAt = Date.parse(cause.failed_at);
+    }
+    expect(marks).toBeGreaterThan(1);
+  },
+);
 
 test("the problem ends a day after its last warning, and a later one begins anew", async () => {
   const deliver = start(callsTwice);

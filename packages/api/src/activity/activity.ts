@@ -26,6 +26,7 @@ export type AuditAction =
   | "consumer.pause"
   | "consumer.resume"
   | "job.stop"
+  | "lost_work.mark_fixed"
   | "sweeper.run"
   | "sweeper.pause"
   | "sweeper.resume";
@@ -105,8 +106,8 @@ export async function listActivity(
   const { rows, next_cursor } = await listNewest(kinds.audit, page, context);
   const jobs = await jobsOf(rows.flatMap(({ job_id }) => job_id ?? []));
   const items = rows.map(
-    ({ id, at, action, actor, reason = "", event_id, target, job_id = "" }) => {
-      return { id, at, action, actor, reason, event_id, target, job: jobs.get(job_id) };
+    ({ id, at, action, actor, reason = "", event_id, target, up_to, job_id = "" }) => {
+      return { id, at, action, actor, reason, event_id, target, up_to, job: jobs.get(job_id) };
     },
   );
   if (page.cursor !== undefined) return { items, next_cursor };

@@ -14,8 +14,9 @@ export const AuditEntry = z
     reason: PublicText,
     event_id: PublicText.optional(),
     target: PublicText.optional().describe(
-      "The id of what was erased. An event has only `event_id`.",
+      "The id of what was erased. An event has only `event_id`. For lost work: its subscriber, type and warning.",
     ),
+    up_to: Instant.optional().describe("The last warning that was marked as fixed."),
     job: Job.optional().describe("The current state of the action's job."),
   })
   .openapi("AuditEntry");

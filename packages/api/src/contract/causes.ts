@@ -42,14 +42,15 @@ export interface AlertRule {
    * The evidence that it is over, once the overview no longer shows it.
    *
    * - `flow`: its part is idle or flowing, without a backlog.
-   * - `progress`: the same, and after a critical alert the part has also finished something.
-   * - `success`: as `progress`, and the dead letters that the failures have become are closed.
+   * - `progress`: the same, and after a critical alert the part has also finished something. Its
+   *   groups of dead letters that have begun since are closed.
+   * - `success`: as `progress`, and so are older groups that have grown since.
    * - `sending`: as `flow`, and the events that were pending then are no longer left to the sweeper.
    * - `waiting`: as `flow`, and the dead letters that the waits have become are closed.
    * - `recording`: events are recorded.
    * - `closing`: all dead letters of the group are handled or discarded, also those that have moved.
    * - `absence`: nothing more. Use it only if the overview fails when the cause's facts cannot be read.
-   * - `silence`: as `absence`, but nothing shows that it is fixed, and the last alert does not say so.
+   * - `silence`: as `absence`, but only an operator's mark shows that it is fixed.
    */
   readonly endsWith:
     | "flow"
@@ -176,7 +177,7 @@ const rows = {
     mark: "none",
     rank: 110,
     page: "/subscribers",
-    alert: { about: "subscriber", endsWith: "progress" },
+    alert: { about: "subscriber", endsWith: "success" },
   },
   consumer_behind: {
     part: "consumer",
@@ -239,6 +240,14 @@ const rows = {
     rankAsInfo: OF_SOME_EVENTS,
     page: "/subscribers",
     alert: { about: "subscriber", name: "failing", endsWith: "success" },
+  },
+  task_failing: {
+    part: "none",
+    mark: "none",
+    rank: 205,
+    page: "/sweeper",
+    alert: { about: "task", name: "failing", per: ["reason"], endsWith: "absence" },
+    error: "aws",
   },
   parked: {
     part: "topic",
@@ -351,6 +360,7 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   load_failing:
     "`load` of one event type throws or hangs, or its SQL function throws `RetryAfter`. It is `info` until these events make the consumer behind or stalled, and lasts while they are retried",
   subscriber_failing: "a subscriber reports errors",
+  task_failing: "a task of the sweeper keeps failing. Its `reason` is the task's name",
   parked: "there are stopped events",
   dead_letters:
     "there are open dead letters. With `count`, they are only in the dead-letter queue until the sweeper's next run",

@@ -221,7 +221,7 @@ export const Cause = z
     reason: PublicText.optional().describe(
       "The most common reason of its retrying events, or why `webhook` has refused requests.",
     ),
-    count: Whole.optional().describe("How many events or requests it concerns."),
+    count: Whole.optional().describe("How many events, requests or warnings it concerns."),
     webhook: PublicText.optional().describe("For `webhook_refused`, if its name is known."),
     accepted_at: Instant.optional().describe("`webhook` has accepted a request after `failed_at`."),
     deadline: Instant.optional().describe(
@@ -232,6 +232,15 @@ export const Cause = z
       "For `not_yet`, and with `held_groups`: the event that has waited longest. For `lost_work`: the first event.",
     ),
     warning: PublicText.optional().describe("For `lost_work`: the warning's text."),
+    warning_parts: markPublic(z.record(z.string(), z.string()))
+      .optional()
+      .describe("The variable parts of `warning`, for translations. `at` is its file and line."),
+    recorded_from: Instant.optional().describe(
+      "For `lost_work`: its events were recorded between this time and `failed_at`. Absent if they can be of any age.",
+    ),
+    fixed_up_to: Instant.optional().describe(
+      "For `lost_work`: an operator has marked the warnings up to this time as fixed.",
+    ),
     wanted: PublicText.optional().describe("For `type_missed`: the alias or the misspelling."),
     message_group_id: PayloadText.optional().describe(
       "The FIFO group that this event holds back, for operators.",

@@ -30,11 +30,40 @@ export const Pause = z
   .openapi("Pause");
 export type Pause = z.infer<typeof Pause>;
 
+/** What the sweeper function does beside the sweep. The names are stored, so do not change one. */
+export const taskNames = [
+  "jobs",
+  "consumer pause",
+  "deploys",
+  "known types",
+  "receipts",
+  "dead letters",
+  "retry rows",
+  "dropped events",
+  "webhooks",
+  "overview",
+  "alerts",
+  "ignored types",
+  "missed notifications",
+] as const;
+export type TaskName = (typeof taskNames)[number];
+
+const FailingTask = z.object({
+  name: PublicText.describe(`One of: ${taskNames.join(", ")}.`),
+  since: Instant,
+  failed_at: Instant,
+  error: AwsError,
+});
+
 export const Sweeper = z
   .object({
     state: z.enum(["on_schedule", "late", "failing", "paused", "never_ran"]),
     pause: Pause.optional().describe("Only while it is paused."),
     last_run: SweepRun.optional(),
+    failing_tasks: z
+      .array(FailingTask)
+      .optional()
+      .describe("Tasks beside the sweep that have failed each time for five minutes or more."),
     missed_runs: Whole,
     next_run_at: Instant.optional().describe("Approximate."),
     interval_seconds: z.number(),

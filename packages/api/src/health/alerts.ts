@@ -1,4 +1,5 @@
 // What the overview and the alerts need from each other. The sweeper function sends the alerts.
+import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
@@ -6,15 +7,32 @@ import type * as c from "../contract.ts";
 import { readCounters } from "../dead-letters/query.ts";
 import { type ClosedGroup, type Followed, followClosedGroup } from "./closed-groups.ts";
 
+export type OpenGroup = Pick<
+  c.DeadLetterGroup,
+  "kind" | "subscriber" | "event_type" | "first_at" | "last_at"
+>;
+
 export interface GroupStates {
-  /** The ids of all groups with open rows, including those for which the overview has no room. */
-  readonly openGroups: ReadonlySet<string>;
+  /** By id, all groups with open rows, including those for which the overview has no room. */
+  readonly openGroups: ReadonlyMap<string, OpenGroup>;
   /** By id, the groups that have an alert and no open rows. */
   readonly closedGroups: ReadonlyMap<string, Followed>;
 }
 
 /** The other alerts wait for this. A group that is not checked in time is continued by the next run. */
 const FOLLOW_MILLISECONDS = 4_000;
+
+/** A group has one counter in each shard. */
+function toOpenGroups(kind: OpenGroup["kind"], counters: readonly GroupCounter[]) {
+  const groups = new Map<string, OpenGroup>();
+  for (const { group, subscriber, event_type, first, latest } of counters) {
+    const known = groups.get(group);
+    const first_at = known && known.first_at < first.at ? known.first_at : first.at;
+    const last_at = known && known.last_at > latest.at ? known.last_at : latest.at;
+    groups.set(group, { kind, subscriber, event_type, first_at, last_at });
+  }
+  return groups;
+}
 
 /** @param reported the groups that have an alert */
 export async function readGroupStates(
@@ -28,7 +46,10 @@ export async function readGroupStates(
       ? readCounters(kind, context)
       : [];
   const [deadLetters, undelivered] = await Promise.all([read("dead_letter"), read("undelivered")]);
-  const openGroups = new Set([...deadLetters, ...undelivered].map(({ group }) => group));
+  const openGroups = new Map([
+    ...toOpenGroups("dead_letter", deadLetters),
+    ...toOpenGroups("undelivered", undelivered),
+  ]);
   const end = context.clock() + FOLLOW_MILLISECONDS;
 
   async function follow(group: ClosedGroup): Promise<[string, Followed]> {

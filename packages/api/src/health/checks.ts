@@ -60,7 +60,7 @@ async function subscriptions(
 }
 
 async function schedule(context: ScheduleContext): Promise<Result> {
-  const { state, missed_runs, interval_seconds } = await readSweeper(context);
+  const { state, missed_runs, interval_seconds, failing_tasks } = await readSweeper(context);
   const results = {
     on_schedule: "ok",
     never_ran: "note",
@@ -68,7 +68,12 @@ async function schedule(context: ScheduleContext): Promise<Result> {
     late: "failure",
     failing: "failure",
   } as const;
-  return { result: results[state], facts: { state, missed_runs, interval_seconds } };
+  const facts = { state, missed_runs, interval_seconds };
+  if (failing_tasks === undefined) return { result: results[state], facts };
+  return {
+    result: results[state] === "failure" ? "failure" : "warning",
+    facts: { ...facts, failing_tasks: failing_tasks.map(({ name }) => name).join(", ") },
+  };
 }
 
 /** With a TTL, DynamoDB would delete an event that was never published. */

@@ -39,7 +39,7 @@ export interface FirstFacts {
   readonly undelivered: { readonly stored: number; readonly queued: number };
   readonly groups: c.Overview["groups"];
   readonly ignoredTypes: readonly IgnoredType[];
-  readonly lostWork: readonly LostWorkColumns[];
+  readonly lostWork: readonly LostWork[];
   /** Undefined until the consumer has run. */
   readonly definitions: DefinitionsColumns | undefined;
   /** Since then, many events were sent with `tx`, and none had a commit. */
@@ -61,6 +61,11 @@ export interface Facts extends FirstFacts {
   readonly countedUntil: number | undefined;
   /** It is read only if all events of the last minutes were ignored. */
   readonly aroundDeploy: AroundDeploy | undefined;
+}
+
+export interface LostWork extends LostWorkColumns {
+  /** Of its first event. The second round reads it. */
+  readonly firstRecordedAt?: string | undefined;
 }
 
 /** A queue, and the function that reads it. */

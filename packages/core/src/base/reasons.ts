@@ -72,6 +72,8 @@ const reasonsWith = <Field extends keyof Row>(
 
 // The list and the type select the same rows.
 export const deadLetterReasons = reasonsWith("source", "consumer") as readonly DeadLetterReason[];
+export const undeliveredReasons = reasonsWith("source", "delivery");
+export const knownReasons: readonly string[] = Object.keys(REASONS);
 export const adviceReasons = reasonsWith("error", "advice");
 export const thrownReasons = reasonsWith("error", "thrown", "own_text");
 export const codeReasons = reasonsWith("fault", "code");

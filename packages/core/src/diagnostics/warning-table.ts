@@ -318,7 +318,7 @@ export const WARNING_TEXTS = {
  * warning that correct code can give: split it, or set `isOnlyLogged` in those cases. Viewers get the
  * text, except its `cause`.
  */
-export const LOST_WORK: ReadonlySet<string> = new Set<keyof typeof WARNING_TEXTS>([
+const LOST_WORK_CODES = [
   "unstable_id",
   "write_returned_nothing",
   "write_misspelled",
@@ -335,4 +335,7 @@ export const LOST_WORK: ReadonlySet<string> = new Set<keyof typeof WARNING_TEXTS
   "transaction_awaited",
   "sql_late_query",
   "sql_nested_transaction",
-]);
+] satisfies (keyof typeof WARNING_TEXTS)[];
+
+export type LostWorkCode = (typeof LOST_WORK_CODES)[number];
+export const LOST_WORK: ReadonlySet<string> = new Set(LOST_WORK_CODES);

@@ -183,6 +183,17 @@ export interface LostWorkColumns {
   readonly first_event_id?: string | undefined;
   readonly first_at: string;
   readonly last_at: string;
+  // Version 0.6 does not write the columns below.
+  /** The variable parts of the text, for translations. `at` is its file and line. */
+  readonly parts?: Readonly<Record<string, string>>;
+  /** How many warnings. An event counts once in each batch. */
+  readonly count?: number;
+  /** A warning can be saved long after `first_at`. */
+  readonly first_saved_at?: string;
+  /** The earliest warning, or when the oldest of their notifications was sent. 1970 if that is unknown. */
+  readonly first_sent_at?: string;
+  /** An operator has marked the warnings up to this time as fixed. */
+  readonly fixed_up_to?: string;
 }
 
 /** One of the consumer's definitions. */
@@ -327,6 +338,15 @@ export interface SweeperColumns {
   readonly may_have_parked?: boolean;
   /** When `may_have_parked` was last set. */
   readonly parked_noted_at?: string;
+  /** By name, the tasks that have failed when they last ran. */
+  readonly failed_tasks?: Readonly<Record<string, FailedTask>>;
+}
+
+/** Each run of a task has failed from `since` to `failed_at`. */
+export interface FailedTask {
+  readonly since: string;
+  readonly failed_at: string;
+  readonly error: string;
 }
 
 /** A queue of dead letters, as the sweeper has last left it. */
@@ -413,6 +433,8 @@ export interface AuditColumns {
   readonly job_id?: string | undefined;
   /** The id of what was erased. An event has only `event_id`. */
   readonly target?: string | undefined;
+  /** The last warning that was marked as fixed. */
+  readonly up_to?: string;
   /** The subscriber that the event was replayed to. */
   readonly subscriber?: string | undefined;
   /** Columns of the event's row that the action has overwritten. Never a payload. */

@@ -12,7 +12,7 @@ import type { LazySqs } from "../retrying/client.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
 import { type EndOfBatch, type RetryingEvent, retryLater } from "../retrying/retry-later.ts";
 import { createRetryRows, isWantedBy, retryRow } from "../retrying/rows.ts";
-import { createLostWorkReporter } from "../telemetry/lost-work.ts";
+import { createLostWorkReporter, type SentTimes } from "../telemetry/lost-work.ts";
 import { createProgressReporter } from "../telemetry/progress.ts";
 import { createNameReporter, type SubscriberName } from "../telemetry/subscriber-names.ts";
 import { deliveryOf } from "./delivery.ts";
@@ -83,6 +83,7 @@ export function createBatchHandler(given: BatchContext) {
     };
     const retrying = { ...context, retryPolicy, retryRows };
     const deliveries = records.map((record) => toDelivery(record, context));
+    lostWork?.beginBatch(sentTimesOf(deliveries));
     const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
     const renamed = row && (await reportName?.(row, context.created?.(), timeLeft));
     if (renamed) {
@@ -154,6 +155,15 @@ export function createBatchHandler(given: BatchContext) {
     return end;
   };
 }
+
+/** What an operator has sent again has a new time in SQS, and can be of any age. */
+const sentTimesOf = (deliveries: readonly Delivery[]): SentTimes =>
+  new Map(
+    deliveries.map(({ record, notification }) => [
+      notification?.eventId,
+      isResent(record) ? 0 : Number(record.attributes.SentTimestamp) || 0,
+    ]),
+  );
 
 function toDelivery(record: QueueRecord, { on, name }: Dispatcher): Delivery {
   const texts = Object.entries(record.messageAttributes).map(([key, one]) => [

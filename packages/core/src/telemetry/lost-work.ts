@@ -1,10 +1,10 @@
 // A warning that means lost or doubled work is stored in Ops, and the overview shows it. There is one
 // row for each function, code and event type.
-import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
+import { sourceLocation } from "../diagnostics/source-location.ts";
 import { LOST_WORK } from "../diagnostics/warning-table.ts";
 import {
   locationOf,
@@ -13,19 +13,12 @@ import {
   type Warnings,
   warningText,
 } from "../diagnostics/warnings.ts";
-import type { LostWorkColumns } from "../ops/columns.ts";
-import { kinds, type OpsRow } from "../ops/kinds.ts";
-import { opsTtl } from "../ops/store.ts";
-import { type ReportTable, TIMEOUT_MILLISECONDS, updateReport } from "./reporting.ts";
+import { kinds } from "../ops/kinds.ts";
+import { addWarnings, type NewWarnings } from "./lost-work-row.ts";
+import { type ReportTable, TIMEOUT_MILLISECONDS } from "./reporting.ts";
 import { typeLabel } from "./type-columns.ts";
 
-/**
- * No event shows that the code is fixed, so the problem stays this long after its last warning. A loss
- * at night is then still on the overview in the morning.
- */
-export const SHOWN_MILLISECONDS = 24 * 3_600_000;
-/** Of one row, in one process. A failed write is tried again sooner. */
-const REPEAT_MILLISECONDS = 60_000;
+/** After a failed write, so that a table that throttles does not slow each batch. */
 const RETRY_MILLISECONDS = 5_000;
 /** A subscriber can get any type that another program publishes. */
 const MOST_ROWS = 200;
@@ -37,19 +30,33 @@ interface Unsaved {
   /** Epoch milliseconds. */
   readonly firstAt: number;
   readonly lastAt: number;
+  readonly sentAt: number;
+  readonly count: number;
 }
 
+/** By event id, when its notification was first sent, in epoch milliseconds. 0 if that is unknown. */
+export type SentTimes = ReadonlyMap<string | undefined, number>;
+
+const join = (first: Unsaved, later: Unsaved): Unsaved => ({
+  ...first,
+  lastAt: later.lastAt,
+  sentAt: Math.min(first.sentAt, later.sentAt),
+  count: first.count + later.count,
+});
+
 /**
- * For one process. It makes no call without such a warning.
+ * For one process. It makes no call without such a warning. Each batch saves its own, because the
+ * deploy of a fix ends the process, and the list of affected events would lack the last ones.
  *
  * @param subscriber undefined for the consumer
  */
 export function createLostWorkReporter(table: ReportTable, subscriber?: string) {
   const { clock } = table;
   const unsaved = new Map<string, Unsaved>();
-  const lastTries = new Map<string, { readonly at: number; readonly pause: number }>();
-  /** The events that have had a warning since the last `save`. */
-  const warned = new Set<string | undefined>();
+  let failedAt = Number.NEGATIVE_INFINITY;
+  /** By event id, the codes of its warnings since the last `save`. */
+  const warned = new Map<string | undefined, Set<string>>();
+  let sentTimes: readonly SentTimes[] = [];
 
   const rowOf = ({ code }: Warning, { type = "" }: WarningSource) =>
     kinds.lostWork.row(subscriber, code, typeLabel(type));
@@ -58,18 +65,22 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     if (!LOST_WORK.has(warning.code) || warning.isOnlyLogged) return;
     const { id } = rowOf(warning, source);
     const now = clock();
-    const first = unsaved.get(id) ?? { warning, source, firstAt: now };
-    if (unsaved.has(id) || unsaved.size < MOST_ROWS) unsaved.set(id, { ...first, lastAt: now });
-    warned.add(source.eventId);
-  }
-
-  function isDue(id: string): boolean {
-    const last = lastTries.get(id);
-    // A reset of the sandbox moves the clock back.
-    return last === undefined || Math.abs(clock() - last.at) >= last.pause;
+    const { eventId } = source;
+    const codes = warned.get(eventId) ?? new Set();
+    const sentAt = Math.min(now, ...sentTimes.flatMap((times) => times.get(eventId) ?? []));
+    const first = unsaved.get(id);
+    const count = first && codes.has(warning.code) ? 0 : 1;
+    const next = { warning, source, firstAt: now, lastAt: now, sentAt, count };
+    if (first || unsaved.size < MOST_ROWS) unsaved.set(id, first ? join(first, next) : next);
+    warned.set(eventId, codes.add(warning.code));
   }
 
   return {
+    /** A subscriber can get a notification hours after its event was recorded. */
+    beginBatch(times: SentTimes): void {
+      // Work that a handler has not awaited warns during the next batch.
+      sentTimes = [times, ...sentTimes.slice(0, 1)];
+    },
     /** @returns a function that logs each warning with `log`, and notes those that mean lost work */
     beside:
       (log: Warnings | undefined): Warnings =>
@@ -84,28 +95,39 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     /** It never throws. What it has not saved waits for a later batch. */
     async save(timeLeft: TimeLeft): Promise<void> {
       warned.clear();
-      const due = [...unsaved].filter(([id]) => isDue(id));
-      if (due.length === 0 || timeLeft() < TIMEOUT_MILLISECONDS + 200) return;
+      // A reset of the sandbox moves the clock back.
+      if (unsaved.size === 0 || Math.abs(clock() - failedAt) < RETRY_MILLISECONDS) return;
+      if (timeLeft() < TIMEOUT_MILLISECONDS + 200) return;
       const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
-      const saveOne = async ([id, one]: (typeof due)[number]) => {
-        lastTries.set(id, { at: clock(), pause: RETRY_MILLISECONDS });
-        const row = rowOf(one.warning, one.source);
-        await write(row, toColumns(one, subscriber), table, abortSignal);
-        lastTries.set(id, { at: clock(), pause: REPEAT_MILLISECONDS });
-        if (unsaved.get(id) === one) unsaved.delete(id);
-      };
-      await pMap(due, (one) => saveOne(one).catch(() => {}), { concurrency: limits.batchSize });
+      const due = [...unsaved];
+      unsaved.clear();
+      async function saveOne([id, one]: readonly [string, Unsaved]): Promise<void> {
+        try {
+          const row = rowOf(one.warning, one.source);
+          await addWarnings(row, toColumns(one, subscriber), table, abortSignal);
+        } catch {
+          failedAt = clock();
+          const later = unsaved.get(id);
+          unsaved.set(id, later ? join(one, later) : one);
+        }
+      }
+      await pMap(due, saveOne, { concurrency: limits.batchSize });
     },
   };
 }
 
-function toColumns(unsaved: Unsaved, subscriber: string | undefined): LostWorkColumns {
-  const { warning, source, firstAt, lastAt } = unsaved;
+function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarnings {
+  const { warning, source, firstAt, lastAt, sentAt, count } = unsaved;
   // A cause is an error of the app, which can hold any text.
   const [shown, error] =
     "cause" in warning ? [{ ...warning, cause: "" }, warning.cause] : [warning];
+  const { code, calledAt = source.definedAt, ...others } = shown;
+  const parts = Object.entries({ ...others, at: sourceLocation(calledAt) }).flatMap(
+    ([name, part]) => (part && typeof part === "string" ? [[name, printable(part, 200)]] : []),
+  );
   return {
-    code: warning.code,
+    code,
+    parts: Object.fromEntries(parts),
     text: printable(warningText(shown).trim() + locationOf(warning, source), 500),
     error: error && printable(error, 500),
     subscriber,
@@ -114,43 +136,7 @@ function toColumns(unsaved: Unsaved, subscriber: string | undefined): LostWorkCo
     first_event_id: source.eventId && printable(source.eventId, limits.eventIdBytes),
     first_at: isoTime(firstAt),
     last_at: isoTime(lastAt),
+    first_sent_at: isoTime(sentAt),
+    count,
   };
-}
-
-/** A problem that the overview still shows keeps its first event. Otherwise this begins a new one. */
-async function write(
-  row: OpsRow<LostWorkColumns>,
-  columns: LostWorkColumns,
-  table: ReportTable,
-  abortSignal: AbortSignal,
-): Promise<void> {
-  const now = table.clock();
-  const all = Object.entries({ ...columns, ttl: opsTtl(row, now) }).filter(([, value]) => value);
-  const update = (
-    expressionOf: (name: string) => string,
-    ConditionExpression: string,
-    values: Record<string, string>,
-  ) => {
-    const UpdateExpression = `SET ${all.map(([name]) => `#${name} = ${expressionOf(name)}`).join(", ")}`;
-    const input = {
-      UpdateExpression,
-      ConditionExpression,
-      ExpressionAttributeNames: Object.fromEntries(all.map(([name]) => [`#${name}`, name])),
-      values: { ...Object.fromEntries(all.map(([name, one]) => [`:${name}`, one])), ...values },
-    };
-    return updateReport(table, row, input, abortSignal).then(
-      () => true,
-      (error: unknown) => {
-        if (error instanceof ConditionalCheckFailedException) return false;
-        throw error;
-      },
-    );
-  };
-  const values = { ":ended": isoTime(now - SHOWN_MILLISECONDS) };
-  const keepingFirst = (name: string) =>
-    name.startsWith("first_") ? `if_not_exists(#${name}, :${name})` : `:${name}`;
-  // Another process may have saved a later warning. Then both conditions fail.
-  const isContinued = "attribute_not_exists(id) OR (#last_at >= :ended AND #last_at <= :last_at)";
-  if (await update(keepingFirst, isContinued, values)) return;
-  await update((name) => `:${name}`, "#last_at < :ended", values);
 }

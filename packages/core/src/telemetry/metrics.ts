@@ -44,6 +44,10 @@ export const metrics = {
     /** These two are 1 while the overview says so, and otherwise not written. They have a third dimension, `subscriber`. */
     subscriberStalled: "SubscriberStalled",
     subscriberBehind: "SubscriberBehind",
+    /** These three are 1 while the alarm of that name should fire, and otherwise not written. */
+    lostWork: "LostWork",
+    taskFailing: "TaskFailing",
+    actionNeeded: "ActionNeeded",
   },
   webhook: {
     /** Requests that have a signature and were not accepted. The app's own function writes it. */

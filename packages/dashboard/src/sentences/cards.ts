@@ -10,6 +10,7 @@ import { intakeCards } from "./cards/intake.ts";
 import { lostWorkCards } from "./cards/lost-work.ts";
 import { publishingCards } from "./cards/publishing.ts";
 import { subscriberCards } from "./cards/subscribers.ts";
+import { taskCards } from "./cards/tasks.ts";
 import { waitCards } from "./cards/waits.ts";
 import type { Format } from "./format.ts";
 
@@ -63,6 +64,7 @@ const describers = {
   ...publishingCards,
   ...subscriberCards,
   ...groupCards,
+  ...taskCards,
 };
 
 const hasDescriber = (code: Cause["code"]): code is keyof typeof describers => code in describers;

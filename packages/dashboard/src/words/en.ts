@@ -3,6 +3,7 @@ import * as common from "./en/common.ts";
 import * as deadLetters from "./en/dead-letters.ts";
 import * as erase from "./en/erase.ts";
 import * as events from "./en/events.ts";
+import * as lostWork from "./en/lost-work.ts";
 import * as missed from "./en/missed.ts";
 import * as pipeline from "./en/pipeline.ts";
 import * as retrying from "./en/retrying.ts";
@@ -20,6 +21,7 @@ const actions = {
   ...sendAgain.actions,
   ...runAgain.actions,
   ...erase.actions,
+  ...lostWork.actions,
   ...system.actions,
   ...sweeper.actions,
 };
@@ -35,6 +37,7 @@ export const words = {
   ...retrying.words,
   ...deadLetters.words,
   ...missed.words,
+  ...lostWork.words,
   ...sendAgain.words,
   ...runAgain.words,
   ...types.words,

@@ -4,6 +4,7 @@ import * as common from "./ja/common.ts";
 import * as deadLetters from "./ja/dead-letters.ts";
 import * as erase from "./ja/erase.ts";
 import * as events from "./ja/events.ts";
+import * as lostWork from "./ja/lost-work.ts";
 import * as missed from "./ja/missed.ts";
 import * as pipeline from "./ja/pipeline.ts";
 import * as retrying from "./ja/retrying.ts";
@@ -21,6 +22,7 @@ const actions = {
   ...sendAgain.actions,
   ...runAgain.actions,
   ...erase.actions,
+  ...lostWork.actions,
   ...system.actions,
   ...sweeper.actions,
 };
@@ -36,6 +38,7 @@ export const words: typeof english = {
   ...retrying.words,
   ...deadLetters.words,
   ...missed.words,
+  ...lostWork.words,
   ...sendAgain.words,
   ...runAgain.words,
   ...types.words,

@@ -39,7 +39,12 @@ test("every problem code has a text", () => {
 test("every text is used by a page or an alert", () => {
   const source = join(import.meta.dirname, "..");
   const files = readdirSync(source, { recursive: true, encoding: "utf8" });
-  const code = [...files, "../../functions/src/library/alerts/message.ts"]
+  // Activity looks up its labels by the API's actions.
+  const others = [
+    "../../functions/src/library/alerts/message.ts",
+    "../../api/src/activity/activity.ts",
+  ];
+  const code = [...files, ...others]
     .filter((file) => /\.tsx?$/.test(file) && !/words|\.test/.test(file))
     .map((file) => readFileSync(join(source, file), "utf8"))
     .join("\n");

@@ -4,7 +4,6 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
-import { SHOWN_MILLISECONDS } from "@todoke/core/telemetry/lost-work";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
 import {
@@ -17,6 +16,7 @@ import {
 import type { Compared } from "./handlers.ts";
 import { describeHeldGroups } from "./held-groups.ts";
 import { newlyIgnored } from "./ignored.ts";
+import { describeLostWork } from "./lost-work.ts";
 import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { type FailedRetry, failingOf, failuresOf, findEarlierAttempt } from "./retries.ts";
@@ -57,11 +57,12 @@ export const causesOf = (situation: Situation): c.Cause[] =>
     ...describeWaits(situation.consumerQueue),
     ...ignoring(situation),
     ...dropping(situation),
-    ...losing(situation),
+    ...describeLostWork(situation),
     ...missingTypes(situation),
     ...publishing(situation),
     ...subscribing(situation),
     ...sweeping(situation),
+    ...failingTasks(situation),
     ...givenUp(situation),
     ...alerting(situation),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -207,23 +208,6 @@ function ignoring(situation: Situation): c.Cause[] {
 
 const dropping = ({ rolledBackSince: since }: Situation): c.Cause[] =>
   since === undefined ? [] : [{ code: "all_rolled_back", severity: "warning", since }];
-
-const losing = ({ lostWork, now }: Situation): c.Cause[] =>
-  lostWork
-    .map(({ code, text, error, subscriber, event_type, first_event_id, first_at, last_at }) => ({
-      code: "lost_work" as const,
-      severity: "warning" as const,
-      reason: code,
-      warning: text,
-      error,
-      subscriber,
-      event_types: event_type === undefined ? undefined : [event_type],
-      event_id: first_event_id,
-      since: first_at,
-      failed_at: last_at,
-      deadline: isoTime(Date.parse(last_at) + SHOWN_MILLISECONDS),
-    }))
-    .filter(({ deadline }) => Date.parse(deadline) > now);
 
 const missingTypes = ({ compared }: Situation): c.Cause[] =>
   [...compared.values()].flatMap(({ subscriber, missed }) =>
@@ -373,6 +357,14 @@ function sweeping(situation: Situation): c.Cause[] {
   if (state !== "late" && !shouldHaveRun) return [];
   return [{ code: "sweeper_late", severity: "critical", since: last_run?.started_at }];
 }
+
+const failingTasks = ({ sweeper }: Situation): c.Cause[] =>
+  (sweeper.failing_tasks ?? []).map(({ name, ...failure }) => ({
+    code: "task_failing",
+    severity: "warning",
+    reason: name,
+    ...failure,
+  }));
 
 const alerting = ({ alertError: error }: Situation): c.Cause[] =>
   error === undefined ? [] : [{ code: "alerts_failing", severity: "warning", error }];

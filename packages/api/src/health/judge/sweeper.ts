@@ -1,5 +1,6 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
+import type { FailedTask } from "@todoke/core/ops/columns";
 import { pauseOf, type SweepRun } from "@todoke/core/sweeper/runs";
 import type * as c from "../../contract.ts";
 import type { SweeperFacts } from "../facts.ts";
@@ -8,6 +9,12 @@ import type { SweeperFacts } from "../facts.ts";
 const wasKilled = (run: SweepRun, now: number): boolean =>
   run.status === "running" &&
   now - Date.parse(run.started_at) > limits.sweeperTimeoutSeconds * 1_000;
+
+/** A short outage or a deploy can make a few runs fail. */
+const FAILING_MILLISECONDS = 5 * 60_000;
+
+export const keepsFailing = ({ since, failed_at }: FailedTask): boolean =>
+  Date.parse(failed_at) - Date.parse(since) >= FAILING_MILLISECONDS;
 
 /** The sweeper's state, from its last runs and its pause. */
 export function judgeSweeper(
@@ -32,8 +39,13 @@ export function judgeSweeper(
       ? "failing"
       : "on_schedule";
   };
+  const failing = Object.entries(flag?.failed_tasks ?? {})
+    .map(([name, task]) => ({ name, ...task }))
+    .filter(keepsFailing)
+    .toSorted((a, b) => a.name.localeCompare(b.name));
   return {
     state: state(),
+    failing_tasks: failing.length > 0 ? failing : undefined,
     pause,
     last_run: last,
     missed_runs: missed,

@@ -14,6 +14,7 @@ import { judgeQueue, type Memory } from "../judge/parts.ts";
 import { failuresOf } from "../judge/retries.ts";
 import { countOnlyIgnored, hadEvents } from "../judge/traffic.ts";
 import { readFigures } from "../metrics.ts";
+import { withRecordedTimes } from "./lost-work.ts";
 import { completeQueue } from "./queues.ts";
 import { required, type Sources } from "./sources.ts";
 
@@ -25,6 +26,7 @@ export async function readSecondRound(
 ): Promise<Facts> {
   const { deployedAt, backlog, minutes } = first;
   const [events, ...others] = first.queues;
+  const readingLostWork = withRecordedTimes(first.lostWork, sources.cache, context);
   const queues = await Promise.all([
     completeQueue(events, memory, sources, context),
     ...others.map((queue) => completeQueue(queue, memory, sources, context)),
@@ -46,8 +48,19 @@ export async function readSecondRound(
         : undefined,
     ]),
   );
+  const lostWork = await readingLostWork;
   const now = context.clock();
-  return { ...first, now, queues, probed, publishFailure, newestRows, countedUntil, aroundDeploy };
+  return {
+    ...first,
+    now,
+    lostWork,
+    queues,
+    probed,
+    publishFailure,
+    newestRows,
+    countedUntil,
+    aroundDeploy,
+  };
 }
 
 async function readNewestRows(limit: number, context: HealthContext): Promise<NewestRow[]> {

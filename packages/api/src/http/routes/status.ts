@@ -6,6 +6,7 @@ import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { runChecks } from "../../health/checks.ts";
 import { readConsumer, setConsumerPaused } from "../../health/consumer.ts";
+import { markFixed } from "../../health/mark-fixed.ts";
 import { createMemoryStore } from "../../health/memory.ts";
 import { readMetrics } from "../../health/metrics.ts";
 import { readOverview, readSubscribers } from "../../health/overview.ts";
@@ -31,6 +32,16 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
       async (http) => {
         const { overview } = await readOverview(http.req.valid("query"), sources, context);
         return http.json(overview, 200);
+      },
+    )
+    .openapi(
+      route("post", "/lost-work/mark-fixed", "operator", "Mark lost work as fixed", c.MarkedFixed, {
+        body: c.MarkFixedBody,
+      }),
+      async (http) => {
+        const body = http.req.valid("json");
+        const actor = actorOf(http, body);
+        return http.json(await markFixed(body, actor, http.var.timeLeft, context), 200);
       },
     )
     .openapi(

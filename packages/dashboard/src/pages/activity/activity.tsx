@@ -8,7 +8,7 @@ import { More } from "../../elements/table.tsx";
 import { EventLink, Id, Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
-import { number, t } from "../../text/text.ts";
+import { moment, number, t } from "../../text/text.ts";
 import { JobLink, JobProgress } from "./jobs.tsx";
 
 /** The log of manual actions, with the progress of their jobs. */
@@ -31,7 +31,7 @@ export function ActivityPage(): JSX.Element {
         actions={
           <ExportButton
             name="activity"
-            columns={["at", "action", "actor", "reason", "event_id", "job_id"]}
+            columns={["at", "action", "actor", "reason", "event_id", "job_id", "target", "up_to"]}
             load={async (cursor, signal) => {
               const page = await ask(
                 api.activity.$get({ query: { cursor, limit: 200 } }, until(signal)),
@@ -89,6 +89,13 @@ function Entry(props: { entry: AuditEntry }): JSX.Element {
               <a href={deadLetterPath(id())}>
                 <Id whole text={props.entry.event_id ?? id()} />
               </a>
+            )}
+          </Show>
+          <Show when={props.entry.up_to}>
+            {(at) => (
+              <>
+                <code>{props.entry.target}</code> {t().lostWork.upTo(moment(at()))}
+              </>
             )}
           </Show>
         </p>

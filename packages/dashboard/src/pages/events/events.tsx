@@ -42,6 +42,7 @@ import {
   toJobFilter,
   toQuery,
 } from "./filter.ts";
+import { LostWorkNotes } from "./lost-work.tsx";
 import { NoEvents } from "./no-events.tsx";
 import { createTotal, type Total } from "./total.ts";
 
@@ -152,6 +153,7 @@ export function RecordedTab(): JSX.Element {
           />
         </Show>
       </ListBar>
+      <LostWorkNotes filter={filter()} />
       {/* Keyed: a job that has ended on one tab is not shown on the next. */}
       <Show keyed when={tab()}>
         {(_) => <JobsUnderWay about="event" onProgress={changes.forget} />}

@@ -11,6 +11,7 @@ import { has } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
 import { describeDelivery, isSkipped } from "./delivery.ts";
+import { describeLoss } from "./lost-work.tsx";
 import { inTimeOrder } from "./timeline-order.ts";
 
 /** One event from the event queue to each subscriber, and then its expiry. */
@@ -48,9 +49,13 @@ export function Timeline(props: {
         <For each={entries()}>
           {(entry) =>
             "kind" in entry ? (
-              <StepItem step={entry} />
+              <StepItem step={entry} detail={props.detail} />
             ) : (
-              <Item icon="subscribers" {...describeDelivery(entry, props.retries, steps())}>
+              <Item
+                icon="subscribers"
+                {...describeDelivery(entry, props.retries, steps())}
+                {...(entry.state === "handled" && describeLoss(props.detail, entry.subscriber))}
+              >
                 <Show when={mayRunAgain() && entry.used_step === "none"}>
                   <Button small needs="admin" onPress={() => props.onRunAgain(entry.subscriber)}>
                     {t().runAgain.open}
@@ -79,7 +84,7 @@ export function Timeline(props: {
           </Item>
         </Show>
         <Show when={steps().find(({ kind }) => kind === "expires")}>
-          {(step) => <StepItem step={step()} />}
+          {(step) => <StepItem step={step()} detail={props.detail} />}
         </Show>
       </ol>
       <Show when={mayRunAgain()}>
@@ -194,7 +199,7 @@ function describeStep(step: Step, isAhead: boolean): StepView {
   }
 }
 
-function StepItem(props: { step: Step }): JSX.Element {
+function StepItem(props: { step: Step; detail: EventDetail }): JSX.Element {
   const isAhead = () =>
     ["due", "expires"].includes(props.step.kind) && Date.parse(props.step.at ?? "") > now();
   const error = () => ("last_error" in props.step ? props.step.last_error : undefined);
@@ -205,6 +210,7 @@ function StepItem(props: { step: Step }): JSX.Element {
       at={props.step.at}
       ahead={isAhead()}
       error={error()}
+      {...(props.step.kind === "recorded" && describeLoss(props.detail, undefined))}
     >
       <Show when={job()}>{(id) => <JobLink id={id()}>{t().event.steps.ofMany}</JobLink>}</Show>
     </Item>

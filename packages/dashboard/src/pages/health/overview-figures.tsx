@@ -54,10 +54,17 @@ const tones: Readonly<Record<Sweeper["state"], Tone>> = {
 
 export const SENT_BY_SWEEPER = "/events?state=sent&sent_by=sweeper";
 
-export function SweeperPill(props: { state: Sweeper["state"] | undefined }): JSX.Element {
+export function SweeperPill(props: { sweeper: Sweeper | undefined }): JSX.Element {
   return (
-    <Show when={props.state}>
-      {(state) => <Pill tone={tones[state()]}>{t().sweeper.states[state()]}</Pill>}
+    <Show when={props.sweeper?.state}>
+      {(state) => (
+        <Show
+          when={state() === "on_schedule" && props.sweeper?.failing_tasks}
+          fallback={<Pill tone={tones[state()]}>{t().sweeper.states[state()]}</Pill>}
+        >
+          <Pill tone="warn">{t().sweeper.tasks.state}</Pill>
+        </Show>
+      )}
     </Show>
   );
 }
@@ -69,7 +76,7 @@ export function SweeperPanel(props: {
 }): JSX.Element {
   const words = () => t().sweeper;
   return (
-    <Panel flush title={words().title} actions={<SweeperPill state={props.sweeper?.state} />}>
+    <Panel flush title={words().title} actions={<SweeperPill sweeper={props.sweeper} />}>
       <dl class="figures">
         <Figure name={words().figures.last} note={words().figures.job} href="/sweeper">
           <Moment at={props.sweeper?.last_run?.started_at} as="relative" />

@@ -14,7 +14,7 @@ import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { followOverview, overview } from "../../state/session.ts";
-import { duration, fromField, milliseconds, number, t, zoneName } from "../../text/text.ts";
+import { duration, fromField, milliseconds, moment, number, t, zoneName } from "../../text/text.ts";
 import { SENT_BY_SWEEPER, SweeperPill } from "./overview-figures.tsx";
 
 /** The sweeper's status, its runs, and the buttons to run, pause and resume it. */
@@ -29,7 +29,7 @@ export function SweeperPage(): JSX.Element {
     <>
       <PageHead
         title={words().title}
-        beside={<SweeperPill state={overview.error ? undefined : sweeper()?.state} />}
+        beside={<SweeperPill sweeper={overview.error ? undefined : sweeper()} />}
         actions={
           <>
             <Button
@@ -94,6 +94,17 @@ function Status(props: { sweeper: Sweeper }): JSX.Element {
         )}
       </p>
       <Show when={props.sweeper.pause}>{(pause) => <Paused pause={pause()} />}</Show>
+      <For each={props.sweeper.failing_tasks}>
+        {(task) => (
+          <div class="caution">
+            <p>
+              <strong>{t().sweeper.tasks.title(task.name)}</strong>
+              {` · ${t().overview.cards.since(moment(task.since))}`}
+            </p>
+            <code class="cause-error">{task.error}</code>
+          </div>
+        )}
+      </For>
     </>
   );
 }

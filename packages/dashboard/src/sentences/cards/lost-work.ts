@@ -1,33 +1,45 @@
 // Warnings that mean lost or doubled work.
 
+import type { Cause } from "@todoke/api/contract";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
+/** A renamed subscriber doubles copies of earlier events, and no list has those. */
+export const hasAffectedEvents = ({ code, reason }: Cause): boolean =>
+  code === "lost_work" && reason !== "subscriber_renamed";
+
+function affectedPath({ event_types, recorded_from: from, failed_at: to }: Cause): string {
+  const query = new URLSearchParams();
+  for (const [name, value] of Object.entries({ event_type: event_types?.[0], from, to }))
+    if (value) query.set(name, value);
+  return `/events?${query}`;
+}
+
 export const lostWorkCards = {
-  lost_work({
-    cause,
-    format,
-    cards,
-    buttons,
-    types,
-    subscriber,
-    lastDeploy,
-    sinceNote,
-  }: CardFacts): Wording {
-    const { moment } = format;
-    const { reason = "", warning = "", event_id, failed_at = "", deadline = "" } = cause;
-    const words = cards.lostWork;
+  lost_work({ cause, format, cards, buttons, types, lastDeploy, sinceNote }: CardFacts): Wording {
+    const { t, moment } = format;
+    const { reason, subscriber, event_id, failed_at = "", deadline = "" } = cause;
+    const words = t().lostWork;
     const lastSeen = words.lastSeen(moment(failed_at));
-    const advice = reason === "handler_removed" ? words.handlerRemoved : words.advice;
+    const fix = reason === "handler_removed" ? words.handlerRemoved : words.advice;
+    const next = hasAffectedEvents(cause)
+      ? { advice: fix + words.list, button: buttons.events, href: affectedPath(cause) }
+      : { advice: words.renamed, button: buttons.subscribers, href: "/subscribers" };
     return {
-      title: words.title(cause.subscriber ?? cards.sources.consumer, types),
-      effect: warning,
-      advice: advice + lastSeen + words.stays(moment(deadline)),
+      ...next,
+      title: words.title(subscriber ?? cards.sources.consumer, types),
+      effect: words.warning(cause),
+      advice: (cause.fixed_up_to ? words.returned : "") + next.advice + lastSeen,
       afterwards: lastSeen + words.mayRemain,
-      // Only the consumer's deploys are known.
-      notes: [reason, event_id && words.firstEvent(event_id), sinceNote, !subscriber && lastDeploy],
+      notes: [
+        reason,
+        event_id && words.firstEvent(event_id),
+        sinceNote,
+        words.stays(moment(deadline)),
+        // Only the consumer's deploys are known.
+        !subscriber && lastDeploy,
+      ],
       sinceNote,
-      ...(event_id && { button: buttons.event, href: `/events/${encodeURIComponent(event_id)}` }),
     };
   },
 };

@@ -140,7 +140,7 @@ export const words = {
     steps: {
       received: "Received from SQS",
       receives: (times: string) => `delivered ${times} times`,
-      recorded: "Recorded, with its business rows",
+      recorded: "Recorded",
       sent: (by?: string) => (by ? `Sent by ${by}` : "Sent"),
       attempts: (attempts: number) => (attempts === 1 ? "1 attempt" : `${attempts} attempts`),
       final: "Its definition made none, so nothing is published and no subscriber gets it.",

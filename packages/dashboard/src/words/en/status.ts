@@ -53,7 +53,6 @@ export const words = {
     waiting: "Waiting",
     retrying: "Retrying",
     buttons: {
-      event: "Show the first event",
       events: "Show the events",
       retrying: "Show the retrying events",
       sweeper: "Open Sweeper",
@@ -205,17 +204,6 @@ export const words = {
           not_sent: refusal("it cannot send to SQS", "The route's log has the error. "),
         },
         unknown: refusal("see its log", "Search the logs of your routes for `refused`. "),
-      },
-      lostWork: {
-        title: (name: string, type: string) =>
-          `${name} has lost or doubled work${type && ` for ${type}`}`,
-        advice: "Fix the code, then correct the rows of the affected events. ",
-        handlerRemoved:
-          "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only the skipped events to the new subscriber. ",
-        lastSeen: (at: string) => `It was last seen at ${at}. `,
-        stays: (at: string) => `Without a further warning, this stays until ${at}.`,
-        mayRemain: "Todoke cannot tell whether the code and the rows have been corrected.",
-        firstEvent: (id: string) => `First event: ${id}`,
       },
       typeMissed: {
         title: (name: string, type: string) => `${name} misses ${type} events`,

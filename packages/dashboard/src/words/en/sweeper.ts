@@ -1,3 +1,4 @@
+import type { TaskName } from "@todoke/api/contract";
 import { of } from "./plural.ts";
 
 /** Labels in Activity, by the action of the audit row. */
@@ -18,6 +19,31 @@ export const words = {
       failing: "Failing",
       paused: "Paused",
       never_ran: "Has not run yet",
+    },
+    tasks: {
+      state: "A task fails",
+      title: (name: string) => `The sweeper's task “${name}” keeps failing`,
+      denied: "AWS refuses a call. Allow it in the sweeper's role, or in the resource's policy.",
+      advice: "The page Sweeper has the error. The task is retried automatically.",
+      checkJobs:
+        "Check in Activity that the job is done. After an hour without progress, it fails.",
+      unread:
+        "The sweeper cannot read them from their queue, so they are not listed. Fix that first.",
+      effects: {
+        jobs: "A job makes no progress. ",
+        "consumer pause": "A request to pause or resume the consumer is not retried. ",
+        deploys: "Deploys are not recorded. ",
+        "known types": "The page Types can lack older types. ",
+        receipts: "Events of version 0.1 get no permanent receipt. ",
+        "dead letters": "New dead letters and undelivered notifications may not be listed. ",
+        "retry rows": "Old rows of retrying events are not removed. ",
+        "dropped events": "Events that were dropped as rolled back are not checked again. ",
+        webhooks: "Refused webhooks are not found. ",
+        overview: "Other problems may get no alert. ",
+        alerts: "Alerts are not sent. ",
+        "ignored types": "A type that is ignored by mistake may not be found. ",
+        "missed notifications": "Notifications that a subscriber has missed are not found. ",
+      } satisfies Record<TaskName, string>,
     },
     pausedUntil: "Resumes",
     figures: {

@@ -5,6 +5,7 @@ const facts: Readonly<Record<string, string>> = {
   awaiting_confirmation: "Awaiting confirmation",
   state: "State",
   missed_runs: "Missed runs",
+  failing_tasks: "Failing tasks",
   interval_seconds: "Every",
   examined: "Rows checked",
   with_ttl: "With a TTL",
@@ -94,10 +95,10 @@ export const words = {
         remedy: "Open the confirmation link that SNS sent to the subscriber.",
       },
       schedule: {
-        title: "The sweeper's schedule",
+        title: "The sweeper's schedule and tasks",
         why: "The sweeper publishes what the consumer could not.",
         note: "It has not run yet, or an operator has paused it.",
-        remedy: "Check that its schedule is enabled, and read its last runs under Sweeper.",
+        remedy: "The page Sweeper has its errors. If it does not run, enable its schedule.",
       },
       pending_ttl: {
         title: "No TTL on pending rows",

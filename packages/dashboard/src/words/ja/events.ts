@@ -138,7 +138,7 @@ export const words: typeof english = {
     steps: {
       received: "SQS から受信",
       receives: (times) => `配信 ${times} 回目`,
-      recorded: "業務データとともに記録",
+      recorded: "記録",
       sent: (by) => (by ? `${by}が送信` : "送信"),
       attempts: (attempts) => `試行 ${attempts} 回`,
       final:

@@ -58,7 +58,6 @@ export const words: typeof english = {
       dead_letter: "確認して対処",
       undelivered: "確認して再送",
       types: "イベント種別を開く",
-      event: "最初のイベントを表示",
     },
     alerts: {
       over: "次の問題は解消しました：",
@@ -195,16 +194,6 @@ export const words: typeof english = {
           not_sent: ["SQS への送信失敗", "エラーはルートのログで確認できます。"],
         },
         unknown: ["ログを参照", "ルートのログで `refused` を検索してください。"],
-      },
-      lostWork: {
-        title: (name, type) => `${name} で${type && ` ${type} の`}処理の欠落または重複が起きました`,
-        advice: "コードを修正してから、影響を受けたイベントの行を直してください。",
-        handlerRemoved:
-          "ほかのサブスクライバーが処理を引き継いでいない場合に限り、ハンドラーをデプロイし直して再送してください。移動済みなら、該当するイベントだけを移動先に再送してください。",
-        lastSeen: (at) => `最後の検出は ${at} です。`,
-        stays: (at) => `新しい警告がなければ、${at} まで表示されます。`,
-        mayRemain: "コードと行が修正されたかどうかは、Todoke では判断できません。",
-        firstEvent: (id) => `最初のイベント：${id}`,
       },
       typeMissed: {
         title: (name, type) => `${name} が ${type} のイベントを取りこぼしています`,

@@ -5,6 +5,7 @@ const facts: Readonly<Record<string, string>> = {
   awaiting_confirmation: "承認待ち",
   state: "状態",
   missed_runs: "未実行の回数",
+  failing_tasks: "失敗中のタスク",
   interval_seconds: "間隔",
   examined: "調べた行",
   with_ttl: "有効期限のある行",
@@ -94,10 +95,11 @@ export const words: typeof english = {
         remedy: "SNS からサブスクライバーに届いた確認リンクを開いてください。",
       },
       schedule: {
-        title: "スイーパーのスケジュール",
+        title: "スイーパーのスケジュールとタスク",
         why: "コンシューマーが送信できなかった通知は、スイーパーが送信します。",
         note: "まだ実行されていないか、一時停止中です。",
-        remedy: "スケジュールが有効かを確認し、スイーパーのページで実行履歴を確認してください。",
+        remedy:
+          "エラーはスイーパーのページで確認できます。実行されていない場合は、スケジュールを有効にしてください。",
       },
       pending_ttl: {
         title: "未送信の行に TTL がないこと",

@@ -47,10 +47,13 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
   const startOf = ({ since, isMissed }: Known) =>
     (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
-    const { title, href, afterwards, followed } = alert.known;
+    const { title, href, afterwards, followed, calmAt = 0, expiresAt = 0 } = alert.known;
     const began = `${startOf(alert.known)} · ${zone}`;
     if (followed?.hasUnconfirmed)
       return message(alerts.unconfirmed + state.sentence(title), [alerts.noReceipts, began], href);
+    // Only a mark ends lost work before its time.
+    if (calmAt < expiresAt)
+      return message(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
     const isFixed = readSubject(alert.subject).endsWith !== "silence";
     return message(
       (isFixed ? alerts.over : alerts.silent) + state.sentence(title),

@@ -9,7 +9,7 @@ const at = (minute: number) => new Date(minute * 60_000).toISOString();
 /** @returns a function for each run of the sweeper, which returns the alerts of that run */
 function createRuns(stored: KnownCauses = {}) {
   let problems = stored;
-  return (change: object, hiddenGroups: readonly string[] = []): string[] => {
+  return (change: object, hiddenGroups: Overview["groups"] = []): string[] => {
     // Only what the cards and the plan read.
     const overview = Object({
       causes: [],
@@ -28,7 +28,7 @@ function createRuns(stored: KnownCauses = {}) {
       overview,
       formatOf({ name: "" }, () => 0),
     );
-    const openGroups = new Set([...overview.groups.map(({ id }) => id), ...hiddenGroups]);
+    const openGroups = new Map([...overview.groups, ...hiddenGroups].map((one) => [one.id, one]));
     const plan = planAlerts(problems, {
       overview,
       cards,
@@ -103,8 +103,18 @@ test.each([
 test("a group is over when it is resolved, not when others take its place on the overview", () => {
   const run = createRuns();
   expect([run(letters(0)), run(letters(1))].flat()).toEqual(["problem group g"]);
-  expect([run({}, ["g"]), run({}, ["g"]), run(letters(1))].flat()).toEqual([]);
+  const hidden = Object(letters(1).groups);
+  expect([run({}, hidden), run({}, hidden), run(letters(1))].flat()).toEqual([]);
   expect([run({}), run({})].flat()).toEqual(["over group g"]);
+});
+
+test("failures are not over while a group has them that the overview has no room for", () => {
+  const run = createRuns();
+  const fails = consumer("behind", "load_failing", "warning");
+  const hidden = Object(letters(1).groups);
+  expect([run(fails), run(fails)].flat()).toEqual(["problem consumer#load"]);
+  expect([run({}, hidden), run({}, hidden), run({}, hidden)].flat()).toEqual([]);
+  expect([run({}), run({})].flat()).toEqual(["over consumer#load"]);
 });
 
 test("new dead letters of an open group are reported again only after a pause of an hour", () => {

@@ -4,6 +4,7 @@ import type { Cause, Overview, Progress } from "@todoke/api/contract";
 import type { CauseRow } from "@todoke/api/contract/causes";
 import type { GroupStates } from "@todoke/api/health/alerts";
 import type { ClosedGroup, Followed } from "@todoke/api/health/closed-groups";
+import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import type { Card } from "@todoke/dashboard/sentences/cards";
 import { isAboutSame, readSubject, subjectOf } from "./subject.ts";
 
@@ -17,8 +18,11 @@ export interface Known {
   readonly since: number;
   /** The last run saw it as critical, and it was reported as a warning. Or it has come back. */
   readonly isWorse?: boolean | undefined;
-  /** The latest failure of a group of dead letters. */
+  /** The latest failure of a group of dead letters, or the latest warning of lost work. */
   readonly lastAt?: number | undefined;
+  /** Of lost work: the operator's last mark, and when it ends without a new one. */
+  readonly fixedUpTo?: string | undefined;
+  readonly expiresAt?: number | undefined;
   /** Its group has the reason `missed`, so `since` is when that was found. */
   readonly isMissed?: boolean | undefined;
   /** See {@link ClosedGroup.isReopened}. */
@@ -47,15 +51,16 @@ export interface Seen extends GroupStates {
   readonly now: number;
 }
 
-/** Dead letters after this long a pause are a new problem, although older ones are still open. */
-const PAUSE_MILLISECONDS = 3_600_000;
-/** The same for any other problem. It is less than half of the usual waiting time. */
+/**
+ * After this long without a need for action, a problem is a new one. It is less than half of the usual
+ * waiting time. Dead letters and lost work stay open, so for them a quiet hour counts instead.
+ */
 const CALM_MILLISECONDS = 15 * 60_000;
 
 /**
  * Two runs in a row must agree, so that a single wrong figure wakes no one. A problem gets one alert
  * however many events it concerns, and its count is not updated. A second alert follows only if a
- * warning becomes critical, or if the problem returns after a pause.
+ * warning becomes critical, or if the problem returns after a pause or an operator's mark.
  *
  * @returns `problems` as they are while none of the alerts is sent
  */
@@ -70,14 +75,19 @@ export function planAlerts(
   for (const [subject, card] of urgent) {
     const { title, href, cause, group, afterwards } = card;
     const known = before[subject];
-    const lastAt = group && Date.parse(group.last_at);
-    const since = known?.since ?? (Date.parse(group?.first_at ?? cause.since ?? "") || seen.now);
+    const lost = cause.code === "lost_work" ? cause : undefined;
+    const lastAt = group ? Date.parse(group.last_at) : lost && Date.parse(lost.failed_at ?? "");
+    const expiresAt = lost && Date.parse(lost.deadline ?? "");
+    const began = Date.parse(group?.first_at ?? cause.since ?? "") || seen.now;
+    const since = lost ? began : (known?.since ?? began);
     const current = {
       severity: cause.severity,
       title,
       href,
       since,
       lastAt,
+      fixedUpTo: cause.fixed_up_to,
+      expiresAt,
       afterwards,
       isMissed: group?.reason === "missed" || undefined,
       isReopened: group?.error_case === "missed_again" || undefined,
@@ -91,7 +101,10 @@ export function planAlerts(
     const isBack =
       !group && !areSameFailures && seen.now - (known.calmAt ?? Infinity) > CALM_MILLISECONDS;
     const isWorse = isBack || (cause.severity === "critical" && known.severity !== "critical");
-    const hasReturned = (lastAt ?? 0) - (known.lastAt ?? Infinity) > PAUSE_MILLISECONDS;
+    // A mark and the next warning can both come between two runs.
+    const isAfterMark = (cause.fixed_up_to ?? "") > (known.fixedUpTo ?? "");
+    const hasReturned =
+      isAfterMark || (lastAt ?? 0) - (known.lastAt ?? Infinity) > QUIET_MILLISECONDS;
     // A webhook that accepts again can stay open for hours. Its next outage needs an alert.
     const severity = cause.accepted_at ? cause.severity : known.severity;
     const calmAt = isBack ? known.calmAt : undefined;
@@ -103,6 +116,9 @@ export function planAlerts(
         ...known,
         severity,
         lastAt,
+        expiresAt,
+        // The list of lost work grows with each warning.
+        href: lost ? href : known.href,
         isWorse,
         calmAt,
         afterwards,
@@ -184,26 +200,32 @@ export function withSent(problems: KnownCauses, alert: Alert): KnownCauses {
   return alert.kind === "problem" ? { ...others, [alert.subject]: alert.reported } : others;
 }
 
-/** The reasons of a dead letter, or an undelivered notification, whose attempts were used up. */
-const AFTER_FAILURES: readonly string[] = ["too_many_receives", "subscriber_failed"];
-/** The same, or its waiting time was over. */
-const AFTER_A_WAIT: readonly string[] = ["not_yet", "row_missing", ...AFTER_FAILURES];
-
-/** They are remembered, because newer groups can take their place on the overview. */
+/**
+ * The groups that its work can have become, whatever their reason: a deploy can remove a handler, or
+ * make it give up. They are remembered, because a group also closes when its work only moves.
+ */
 function endedIn(subject: string, { since, groups = [] }: Known, seen: Seen): string[] | undefined {
-  const { endsWith, owner, value } = readSubject(subject);
-  if (endsWith !== "waiting" && endsWith !== "success") return undefined;
-  const reasons = endsWith === "waiting" ? AFTER_A_WAIT : AFTER_FAILURES;
-  const current = seen.overview.groups.filter(
-    ({ subscriber = "", event_type = value, reason, last_at }) =>
+  const { endsWith, part, owner, eventType } = readSubject(subject);
+  if (endsWith !== "waiting" && endsWith !== "success" && endsWith !== "progress") return undefined;
+  // A group without a subscriber or a type can be of any.
+  const current = [...seen.openGroups].filter(
+    ([, { kind, subscriber = owner, event_type = eventType, first_at, last_at }]) =>
+      kind === (part === "subscriber" ? "undelivered" : "dead_letter") &&
       subscriber === owner &&
-      // A subscriber's failures have one alert for all types.
-      (event_type === value || value === "") &&
-      reasons.includes(reason) &&
-      Date.parse(last_at) >= since,
+      (eventType === undefined || event_type === eventType) &&
+      // A producer that has long sent invalid events must not keep the alert of an outage open.
+      Date.parse(endsWith === "progress" ? first_at : last_at) >= since,
   );
-  return [...new Set([...groups, ...current.map(({ id }) => id)])];
+  return [...new Set([...groups, ...current.map(([id]) => id)])];
 }
+
+/** Failures that the sweeper has not read from their queue are in no group yet. */
+const mayHaveUnread = (part: CauseRow["part"], { causes }: Overview): boolean =>
+  causes.some(({ code, count, reason }) =>
+    code === "task_failing"
+      ? reason === "dead letters"
+      : code === (part === "subscriber" ? "undelivered" : "dead_letters") && count !== undefined,
+  );
 
 /**
  * A cause that the overview no longer shows is over only with the evidence that its row asks for.
@@ -228,7 +250,7 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
       ({ cause }) => cause.past_half !== 0 && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
     );
   const isOpen = (id: string) => seen.openGroups.has(id) || seen.closedGroups.get(id)?.isOpen;
-  const areClosed = !known.groups?.some(isOpen);
+  const areClosed = !known.groups?.some(isOpen) && !mayHaveUnread(part, seen.overview);
   const arePending = seen.cards.some(
     ({ cause }) =>
       cause.code === "not_announcing" && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
@@ -237,7 +259,6 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
     case "flow":
       return progress.every(flows);
     case "progress":
-      return !remains && progress.every(flows) && progress.every(hasFinished);
     case "success":
       return !remains && progress.every(flows) && progress.every(hasFinished) && areClosed;
     case "sending":

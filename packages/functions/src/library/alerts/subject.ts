@@ -24,8 +24,8 @@ export const isAboutSame = (a: string, b: string): boolean => startOf(a) === sta
 interface Subject extends Pick<CauseRow, "part">, Pick<AlertRule, "endsWith"> {
   /** The subscriber's name or the group's id, if it is about one. */
   readonly owner: string;
-  /** Of the fields in its row's `per`. */
-  readonly value: string;
+  /** Undefined if it is not about one event type only. */
+  readonly eventType: string | undefined;
   readonly isUnexplained: boolean;
 }
 
@@ -45,12 +45,13 @@ export function readSubject(subject: string): Subject {
     part = "none",
     endsWith = "absence",
     isUnexplained = false,
+    per = [],
   } = ruleNamed(name) ?? ruleNamed(undefined) ?? {};
   return {
     part: owner && about !== "group" ? "subscriber" : part,
     endsWith,
     owner,
-    value,
+    eventType: (per.join() === "event_types" && value) || undefined,
     isUnexplained: isUnexplained || subject === start,
   };
 }

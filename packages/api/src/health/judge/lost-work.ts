@@ -1,0 +1,49 @@
+import { limits } from "@todoke/core/base/limits";
+import { isoTime } from "@todoke/core/base/time";
+import {
+  isOpen,
+  QUIET_MILLISECONDS,
+  SHOWN_MILLISECONDS,
+} from "@todoke/core/telemetry/lost-work-row";
+import type * as c from "../../contract.ts";
+import type { Facts, LostWork } from "../facts.ts";
+
+type Known = Pick<Facts, "lostWork" | "now">;
+
+export const describeLostWork = ({ lostWork, now }: Known): c.Cause[] =>
+  lostWork
+    .filter((row) => isOpen(row, now))
+    .map((row) => ({
+      code: "lost_work",
+      severity: "warning",
+      reason: row.code,
+      warning: row.text,
+      warning_parts: row.parts,
+      error: row.error,
+      subscriber: row.subscriber,
+      event_types: row.event_type === undefined ? undefined : [row.event_type],
+      event_id: row.first_event_id,
+      count: row.count,
+      since: row.first_at,
+      failed_at: row.last_at,
+      recorded_from: recordedFrom(row),
+      fixed_up_to: row.fixed_up_to,
+      deadline: isoTime(Date.parse(row.last_at) + SHOWN_MILLISECONDS),
+    }));
+
+/** An event has the time at which its batch began. Its warning and its notification come later. */
+function recordedFrom({ first_at, first_sent_at, firstRecordedAt }: LostWork): string | undefined {
+  const times = [first_at, first_sent_at, firstRecordedAt].flatMap((at) => at ?? []);
+  const from = Math.min(...times.map(Date.parse)) - limits.consumerTimeoutSeconds * 1_000;
+  return from > 0 ? isoTime(from) : undefined;
+}
+
+/** For the alarm. It ends after a quiet hour, so that it fires again if the loss returns. */
+export const hasRecentLoss = ({ lostWork, now }: Known): boolean =>
+  lostWork.some(
+    (row) =>
+      isOpen(row, now) &&
+      [row.last_at, row.first_saved_at].some(
+        (at) => at && now - Date.parse(at) < QUIET_MILLISECONDS,
+      ),
+  );

@@ -1,0 +1,89 @@
+// The row of one problem of lost work. Several processes add their warnings to it, in any order.
+import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
+import { isoTime } from "../base/time.ts";
+import type { LostWorkColumns } from "../ops/columns.ts";
+import type { OpsRow } from "../ops/kinds.ts";
+import { opsTtl } from "../ops/store.ts";
+import { type ReportTable, updateReport } from "./reporting.ts";
+
+/**
+ * No event shows that the code is fixed. Unless an operator marks it as fixed, the problem stays this
+ * long after its last warning. A loss at night is then still on the overview in the morning.
+ */
+export const SHOWN_MILLISECONDS = 24 * 3_600_000;
+/** A warning after a longer gap gets a new alert, and fires the alarm again. */
+export const QUIET_MILLISECONDS = 3_600_000;
+
+/** Whether the overview shows it. @param now epoch milliseconds */
+export const isOpen = ({ last_at, fixed_up_to = "" }: LostWorkColumns, now: number): boolean =>
+  last_at > fixed_up_to && Date.parse(last_at) + SHOWN_MILLISECONDS > now;
+
+export type NewWarnings = LostWorkColumns &
+  Required<Pick<LostWorkColumns, "count" | "first_sent_at">>;
+
+const IS_OPEN =
+  "#last_at > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < #last_at)";
+
+/**
+ * An open problem keeps its first event. Otherwise a later warning begins a new one. This usually
+ * takes one call, and throws the error of DynamoDB.
+ */
+export async function addWarnings(
+  row: OpsRow<LostWorkColumns>,
+  warnings: NewWarnings,
+  table: ReportTable,
+  abortSignal: AbortSignal,
+): Promise<void> {
+  const now = table.clock();
+  const { count, first_sent_at } = warnings;
+  const columns = { ...warnings, first_saved_at: isoTime(now), ttl: opsTtl(row, now) };
+  const all = Object.entries(columns).filter(([, value]) => value);
+
+  /** @returns undefined if its condition fails */
+  const update = (input: Parameters<typeof updateReport>[2]) =>
+    updateReport(table, row, { ...input, ReturnValues: "ALL_NEW" }, abortSignal).catch((error) => {
+      if (error instanceof ConditionalCheckFailedException) return undefined;
+      throw error;
+    });
+  const withAll = {
+    ExpressionAttributeNames: Object.fromEntries(all.map(([name]) => [`#${name}`, name])),
+    values: {
+      ...Object.fromEntries(all.map(([name, value]) => [`:${name}`, value])),
+      ":ended": isoTime(now - SHOWN_MILLISECONDS),
+    },
+  };
+  const names = all.map(([name]) => name);
+  const set = (name: string) => `#${name} = :${name}`;
+  const keepingFirst = names
+    .filter((name) => name !== "count")
+    .map((name) =>
+      name.startsWith("first_") ? `#${name} = if_not_exists(#${name}, :${name})` : set(name),
+    );
+  const extend = {
+    ...withAll,
+    UpdateExpression: `SET ${keepingFirst.join(", ")} ADD #count :count`,
+    ConditionExpression: `attribute_not_exists(id) OR (${IS_OPEN} AND #last_at <= :last_at)`,
+  };
+  const beginAnew = {
+    ...withAll,
+    UpdateExpression: `SET ${names.map(set).join(", ")}`,
+    ConditionExpression: `NOT (${IS_OPEN}) AND #last_at < :last_at`,
+  };
+  const onlyCount = {
+    UpdateExpression: "ADD #count :count",
+    ConditionExpression: "last_at >= :last_at",
+    ExpressionAttributeNames: { "#count": "count" },
+    values: { ":count": count, ":last_at": warnings.last_at },
+  };
+
+  let saved: Awaited<ReturnType<typeof update>>;
+  // One condition is always true. All fail only if the row changes in between, and the signal ends that.
+  while (saved === undefined)
+    saved = (await update(extend)) ?? (await update(beginAnew)) ?? (await update(onlyCount));
+  if ((saved.Attributes?.first_sent_at?.S ?? "") <= first_sent_at) return;
+  await update({
+    UpdateExpression: "SET first_sent_at = :sent",
+    ConditionExpression: "first_sent_at > :sent",
+    values: { ":sent": first_sent_at },
+  });
+}

@@ -1,0 +1,53 @@
+// What the pages of events say while a problem of lost work is open.
+import type { Cause, EventDetail } from "@todoke/api/contract";
+import { For, type JSX } from "solid-js";
+import { hasAffectedEvents } from "../../sentences/cards/lost-work.ts";
+import { overview } from "../../state/session.ts";
+import { t } from "../../text/text.ts";
+import type { Filter } from "./filter.ts";
+
+const openOfType = (type: string | undefined): Cause[] =>
+  (overview.data?.causes ?? []).filter(
+    (cause) => hasAffectedEvents(cause) && cause.event_types?.[0] === type,
+  );
+
+/** On the list that a card leads to. */
+export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
+  const causes = () =>
+    openOfType(props.filter.event_type).filter(
+      ({ recorded_from }) => props.filter.to && recorded_from === props.filter.from,
+    );
+  const titleOf = ({ subscriber = t().overview.cards.sources.consumer }: Cause) =>
+    t().overview.state.sentence(t().lostWork.title(subscriber, props.filter.event_type ?? ""));
+  return (
+    <For each={[...new Set(causes().map(titleOf))]}>
+      {(title) => (
+        <p class="caution">
+          {title} {t().lostWork.list}
+        </p>
+      )}
+    </For>
+  );
+}
+
+/**
+ * A step that has ended well can still have lost work.
+ *
+ * @param subscriber undefined for the consumer
+ * @returns how the step looks then
+ */
+export function describeLoss(
+  { event_id, event }: EventDetail,
+  subscriber: string | undefined,
+): { tone: "warn"; note: string; error: string } | undefined {
+  const at = event?.recorded_at ?? "";
+  const own = openOfType(event?.event_type).filter((one) => one.subscriber === subscriber);
+  const named = own.find((one) => one.event_id === event_id);
+  const cause =
+    named ??
+    own.find(({ recorded_from = "", failed_at = "" }) => recorded_from <= at && at <= failed_at);
+  if (cause === undefined) return undefined;
+  const words = t().lostWork;
+  const note = named ? words.affected : words.mayBeAffected;
+  return { tone: "warn", note, error: words.warning(cause) };
+}

@@ -1,0 +1,35 @@
+import type { Cause } from "@todoke/api/contract";
+import type { JSX } from "solid-js";
+import { api, ask } from "../../api/client.ts";
+import { ActionDialog } from "../../forms/action-dialog.tsx";
+import { moment, t } from "../../text/text.ts";
+
+export function MarkFixedDialog(props: {
+  cause: Cause;
+  title: string;
+  onClose: () => void;
+}): JSX.Element {
+  // Read once: a warning that arrives while the dialog is open must not be marked.
+  const { reason: warning_code = "", subscriber, event_types, failed_at: up_to = "" } = props.cause;
+  const seen = { warning_code, subscriber, event_type: event_types?.[0], up_to };
+  const words = () => t().lostWork.mark;
+  return (
+    <ActionDialog
+      {...words()}
+      needs="operator"
+      onClose={props.onClose}
+      act={async (reason, once) => {
+        const request = { json: { ...seen, reason }, ...once };
+        const { still_open } = await ask(api["lost-work"]["mark-fixed"].$post(request));
+        return still_open
+          ? { tone: "warn", text: words().stillOpen }
+          : { tone: "good", text: words().done };
+      }}
+    >
+      <p>
+        <strong>{props.title}</strong> <code>{warning_code}</code>
+      </p>
+      <p>{words().body(moment(up_to))}</p>
+    </ActionDialog>
+  );
+}

@@ -1,0 +1,80 @@
+import type { Cause, LostWorkCode } from "@todoke/api/contract";
+import type { words as english } from "../en/lost-work.ts";
+
+export const actions = { "lost_work.mark_fixed": "処理の欠落を対応済みに変更" };
+
+type Parts = Readonly<Partial<Record<string, string>>>;
+
+const warningsOf = ({
+  key = "…",
+  before = "…",
+  after = "…",
+  type = "…",
+  name = "…",
+}: Parts): Record<LostWorkCode, string> => ({
+  unstable_id:
+    "eventId() が毎回違う ID を返すため、再配信のたびに書き込まれます。ID は生成せず、送信元の ID を返してください。",
+  write_returned_nothing:
+    "write() が何も返さないため、行が書き込まれません。書き込みか空の配列を返してください。",
+  write_misspelled: `定義に write() がなく、キー ${key} があるため、行が書き込まれません。名前を write に直してください。`,
+  subscriber_renamed: `サブスクライバーの名前が ${before} から ${after} に変わったため、処理済みのイベントが再び届くと二重に処理されます。名前を元に戻してください。`,
+  handler_removed: "再試行中の通知が、ハンドラーの削除によりスキップされました。",
+  follow_up_id_changed: `再試行で ${type} が前回と違う ID で送信されたため、両方が適用されます。ID は、通知と remember() の結果だけから作ってください。`,
+  failed_after_once:
+    "once() のコミット後にハンドラーが失敗しました。再実行はされません。ほかの処理をすべて await してから once() を呼んでください。",
+  once_repeated:
+    "once() が 2 回呼ばれ、2 回目は何も書き込んでいません。書き込みは 1 回の呼び出しにまとめてください。",
+  once_after_return:
+    "ハンドラーの終了後に once() が呼ばれ、何も書き込んでいません。await してください。",
+  step_after_once: `once() の後に ${name}() が呼ばれ、実行されていません。once() は最後に呼んでください。`,
+  step_after_return: `ハンドラーの終了後に ${name}() が呼ばれ、実行されていません。await してください。`,
+  handler_returned_writes: "ハンドラーが返した書き込みは実行されません。once() に渡してください。",
+  handler_work_failed:
+    "ハンドラーが await していない処理が失敗しました。await するか、エラーを catch してください。",
+  transaction_awaited:
+    "transaction() を once() に渡さずに await したため、行が書き込まれていません。await once(transaction(…)) と書いてください。",
+  sql_late_query:
+    "トランザクションの終了後に tx が使われました。クエリは拒否され、行が書き込まれていません。各クエリを await してください。",
+  sql_nested_transaction:
+    "SQL 関数の中で transaction() が呼ばれています。内側の関数は実行されません。代わりに tx を渡してください。",
+});
+
+function translate({ reason = "", warning = "", warning_parts: parts }: Cause): string {
+  const text = new Map(Object.entries(warningsOf(parts ?? {}))).get(reason);
+  if (text === undefined) return warning;
+  // Version 0.6 has stored names and the place only in the English text.
+  const details = parts ? parts.at : warning;
+  return details ? `${text}（${details}）` : text;
+}
+
+export const words: typeof english = {
+  lostWork: {
+    title: (name, type) => `${name} で${type && ` ${type} の`}処理の欠落または重複が起きました`,
+    count: (count) => `警告 ${count} 件`,
+    warning: translate,
+    advice: "コードと、影響を受けたイベントのデータを直してから、対応済みにしてください。",
+    renamed: "その後、対応済みにしてください。",
+    handlerRemoved:
+      "ほかのサブスクライバーが処理を引き継いでいない場合に限り、ハンドラーをデプロイし直して再送してください。移動済みなら、該当するイベントだけを移動先に再送してください。",
+    list: "一覧は最初の警告から最後の警告までのイベントで、正常なものも含まれることがあります。",
+    lastSeen: (at) => `最後の検出は ${at} です。`,
+    stays: (at) => `表示期限：${at}`,
+    returned: "対応済みにした後で再発しました。",
+    mayRemain: "コードと行が修正されたかどうかは、Todoke では判断できません。",
+    firstEvent: (id) => `最初のイベント：${id}`,
+    affected: "このイベントには、処理の欠落または重複の警告があります",
+    mayBeAffected: "このイベントの処理は、欠落または重複している可能性があります",
+    marked: "対応済みになりました：",
+    upTo: (at) => `${at} まで`,
+    mark: {
+      open: "対応済みにする…",
+      title: "この問題を対応済みにする",
+      submit: "対応済みにする",
+      placeholder: "修正をデプロイし、欠けた行を書き込んだ",
+      body: (at) =>
+        `${at} までの警告を閉じます。行は変更されないので、先に直してください。これより後の警告があれば再び表示され、アラートも届きます。`,
+      done: "対応済みにしました。",
+      stillOpen: "新しい警告があるため、この問題は残ります。",
+    },
+  },
+};
