@@ -194,3 +194,36 @@ test("when DynamoDB refuses every write, the alert is still sent, and only once"
     expect.stringContaining("Action needed. DynamoDB has refused writes since"),
   ]);
 });
+
+test("a task that keeps failing has one alert and one end, and a short failure has none", async () => {
+  const { system, minutes, ask } = await start();
+  const refuse = () =>
+    system.faults.add({
+      caller: "sweeper",
+      operation: "ReceiveMessage",
+      fault: { kind: "refuse" },
+    });
+  const arrive = (body: string) =>
+    sendMessages(system.clients.sqs, system.messaging.deadLetters.url, [toMessage(body)]);
+  const ofTasks = async (count: number) =>
+    (await minutes(count))
+      .map((text) => text.split("\n")[0])
+      .filter((one) => one?.includes("task"));
+  const title = "The sweeper's task “dead letters” keeps failing.";
+
+  const short = refuse();
+  await arrive("first");
+  expect(await ofTasks(4)).toEqual([]);
+  short.remove();
+  await minutes(1);
+  const long = refuse();
+  await arrive("second");
+  expect(await ofTasks(4)).toEqual([]);
+  expect(await ofTasks(5)).toEqual([`[shop production Orders] Action needed. ${title}`]);
+  expect((await ask("/sweeper")).failing_tasks).toMatchObject([{ name: "dead letters" }]);
+  expect((await ask("/system/checks")).checks).toContainEqual(
+    expect.objectContaining({ id: "schedule", result: "warning" }),
+  );
+  long.remove();
+  expect(await ofTasks(3)).toEqual([`[shop production Orders] This problem is over: ${title}`]);
+});

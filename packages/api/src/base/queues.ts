@@ -11,6 +11,9 @@ interface QueueCounts {
   readonly visibilitySeconds: number;
 }
 
+/** Without it, each call to a service that hangs would keep one of the client's 50 connections. */
+const TIMEOUT_MILLISECONDS = 10_000;
+
 export async function countMessages(
   QueueUrl: string,
   { sqs }: Pick<OperationsContext, "sqs">,
@@ -23,6 +26,7 @@ export async function countMessages(
   ] as const;
   const { Attributes = {} } = await sqs.send(
     new GetQueueAttributesCommand({ QueueUrl, AttributeNames: [...AttributeNames] }),
+    { abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) },
   );
   const [ready = 0, delayed = 0, hidden = 0, visibilitySeconds = 0] = AttributeNames.map((name) =>
     Number(Attributes[name] ?? 0),

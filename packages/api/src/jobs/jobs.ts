@@ -160,26 +160,33 @@ export async function stopJob(
   return getJob(id, context);
 }
 
-/** Works on one job until it ends or the time is up, unless another worker has it. */
+/**
+ * Works on one job until it ends or the time is up, unless another worker has it.
+ *
+ * @returns the error, if one has kept it from any progress
+ */
 export async function runJob(
   id: string,
   timeLeft: TimeLeft,
   context: OperationsContext,
-): Promise<void> {
+): Promise<string | undefined> {
   const worker = await leaseJob(id, timeLeft, context);
-  if (worker === undefined) return;
+  if (worker === undefined) return undefined;
+  const { progress_at } = worker.job;
   const release = (error?: string) => worker.save({ error, lease_until: isoTime(context.clock()) });
   try {
     const key = opsKey(kinds.jobRequest.row(id));
     const [item = {}] = await readItems(context, context.tables.Ops, [key]);
     const state = await work(fromStored(item), worker);
     await (state === "done" ? worker.end("done") : release());
+    return undefined;
   } catch (error) {
-    if (error instanceof LeaseLost) return;
+    if (error instanceof LeaseLost) return undefined;
     // Usually a transient error: the next worker tries again.
     const text = printable(errorText(error), 300);
     const isStalled = context.clock() - Date.parse(worker.job.progress_at) > STALLED_MILLISECONDS;
     await (isStalled ? worker.end("failed", text) : release(text)).catch(() => undefined);
+    return worker.job.progress_at === progress_at ? text : undefined;
   }
 }
 

@@ -51,11 +51,15 @@ interface Turn<Subscriber = CheckedSubscriber> {
 /**
  * Call it after the import of the undelivered queue. Two calls at once are harmless.
  *
+ * @returns an error, if a check cannot go on without a permission
  * @throws the first error, after the other subscribers have had their turn
  */
-export async function findMissed({ overview, facts }: Reading, run: Run): Promise<void> {
+export async function findMissed(
+  { overview, facts }: Reading,
+  run: Run,
+): Promise<string | undefined> {
   const { topic, queues, sweeper } = facts;
-  if (topic === undefined) return;
+  if (topic === undefined) return undefined;
   const now = run.startedAt;
   const [saved, reopened] = await Promise.all([readChecks(run), readReopened(run)]);
   // Not when only the subscription is gone: that loses notifications, which are found once it is back.
@@ -109,6 +113,8 @@ export async function findMissed({ overview, facts }: Reading, run: Run): Promis
   await checkEvents(turns.filter(isDue), run);
   await Promise.all(all.map(({ subscriber, check }) => save(subscriber.name, check)));
   for (const { error } of all) if (error !== undefined) throw error;
+  const isDenied = turns.some(({ check }) => check.hold === "filter_denied");
+  return isDenied ? "The sweeper's role lacks sns:GetSubscriptionAttributes" : undefined;
 }
 
 /** Each run looks at the queue. That alone is worth a write only if something waits for it. */

@@ -35,23 +35,24 @@ interface Position {
 /**
  * Its progress is only in memory. A new process starts a new pass, and two at once are harmless.
  *
- * @returns a step for each run of the sweeper
+ * @returns a step for each run of the sweeper, which resolves to false between two passes
  */
 export function createRetryCleaner(context: HealthContext) {
   let positions: readonly Position[] = [];
   let lastStepAt = Number.NEGATIVE_INFINITY;
 
-  return async (timeLeft: TimeLeft): Promise<void> => {
+  return async (timeLeft: TimeLeft): Promise<boolean> => {
     const unfinished = positions;
     // A reset of the sandbox moves the clock back.
     const isDue = Math.abs(context.clock() - lastStepAt) >= PAUSE_MILLISECONDS;
-    if (unfinished.length === 0 && !isDue) return;
+    if (unfinished.length === 0 && !isDue) return false;
     // After an error, the pass is over.
     positions = [];
     lastStepAt = context.clock();
     const from = unfinished.length > 0 ? unfinished : await startPass(context);
     const next = await pMap(from, (one) => cleanPage(one, timeLeft, context), { concurrency: 4 });
     positions = next.flat();
+    return true;
   };
 }
 

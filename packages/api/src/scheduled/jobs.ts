@@ -4,12 +4,21 @@ import { getOpsRow } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import { runJob } from "../jobs/jobs.ts";
 
-/** Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless. */
-export async function runJobs(context: OperationsContext, timeLeft: TimeLeft): Promise<void> {
+/**
+ * Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless.
+ *
+ * @returns the error of a job that has made no progress
+ */
+export async function runJobs(
+  context: OperationsContext,
+  timeLeft: TimeLeft,
+): Promise<string | undefined> {
   const flag = await getOpsRow(flags.openJobs, context, { isConsistent: false });
   const open = [...(flag?.open ?? [])].toSorted();
+  let error: string | undefined;
   for (const [index, id] of open.entries()) {
     const end = timeLeft() - timeLeft() / (open.length - index);
-    await runJob(id, () => timeLeft() - end, context);
+    error = (await runJob(id, () => timeLeft() - end, context)) ?? error;
   }
+  return error;
 }

@@ -1,11 +1,8 @@
 import type { OperationsContext } from "../base/context.ts";
-import { within } from "../base/deadline.ts";
 import { extendKnownTypes } from "../figures/known-types.ts";
 
 /** The counters get a new hour less often than this. */
 const PAUSE_MILLISECONDS = 15 * 60_000;
-/** A slow table must not make the sweeper time out. */
-const STEP_MILLISECONDS = 10_000;
 
 /**
  * Keeps the summary of event types up to date. It pauses unless older counters still wait.
@@ -17,7 +14,7 @@ export function createTypeSummary(context: OperationsContext) {
   return async (): Promise<void> => {
     // A reset of the sandbox moves the clock back.
     if (Math.abs(context.clock() - pausedAt) < PAUSE_MILLISECONDS) return;
-    const hasMore = await within(STEP_MILLISECONDS, "DynamoDB", extendKnownTypes(context));
+    const hasMore = await extendKnownTypes(context);
     if (!hasMore) pausedAt = context.clock();
   };
 }

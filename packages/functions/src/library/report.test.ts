@@ -2,7 +2,14 @@ import { countBatch } from "@todoke/core/consumer/counting";
 import type { EventResult, Outcome } from "@todoke/core/consumer/result";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
-import { reportBatch, reportDeadLetters, reportSubscribers, reportSweep } from "./report.ts";
+import {
+  reportBatch,
+  reportDeadLetters,
+  reportProblems,
+  reportSubscribers,
+  reportSweep,
+  reportTasks,
+} from "./report.ts";
 
 let written: string;
 beforeEach(() => {
@@ -165,4 +172,22 @@ test.each([
   reportDeadLetters({ open: 1 });
   const { log, metrics } = linesWritten();
   expect([log.length, metrics.length]).toEqual([2, lines]);
+});
+
+test("lost work, a failing task and any other need for action each have a metric, only while they last", () => {
+  const now = Date.parse("2027-01-15T08:00:00Z");
+  const report = (severity: string, row: object) => {
+    const overview = { causes: [{ code: "type_missed", severity }] };
+    reportProblems(Object({ overview, facts: { now, lostWork: [row] } }));
+  };
+  const last_at = "2027-01-15T06:00:00.000Z";
+  report("info", { last_at });
+  reportTasks(false);
+  expect(written).toBe("");
+  report("warning", { last_at, first_saved_at: "2027-01-15T07:59:00.000Z" });
+  reportTasks(true);
+  expect(linesWritten().metrics).toMatchObject([
+    { service: "sweeper", LostWork: 1, ActionNeeded: 1 },
+    { service: "sweeper", TaskFailing: 1 },
+  ]);
 });

@@ -1,8 +1,11 @@
 import type { Overview } from "@todoke/api/contract";
+import type { Facts } from "@todoke/api/health/facts";
+import { hasRecentLoss } from "@todoke/api/health/judge/lost-work";
 import { countOutcomes, WAITS } from "@todoke/core/consumer/counting";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
+import { firesActionNeeded } from "./alarmed-causes.ts";
 import { detailFields, log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";
 
@@ -143,4 +146,18 @@ export function reportSubscribers({ subscribers = [] }: Overview): void {
     };
     process.stdout.write(metricLine("sweeper", values, { subscriber }));
   }
+}
+
+/** For the alarms `LostWork` and `ActionNeeded`. */
+export function reportProblems(read: { readonly overview: Overview; readonly facts: Facts }): void {
+  const names = metrics.sweeper;
+  const values = {
+    [names.lostWork]: hasRecentLoss(read.facts) ? 1 : undefined,
+    [names.actionNeeded]: read.overview.causes.some(firesActionNeeded) ? 1 : undefined,
+  };
+  process.stdout.write(metricLine("sweeper", values));
+}
+
+export function reportTasks(isFailing: boolean): void {
+  if (isFailing) process.stdout.write(metricLine("sweeper", { [metrics.sweeper.taskFailing]: 1 }));
 }

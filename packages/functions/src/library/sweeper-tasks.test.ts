@@ -10,13 +10,16 @@ test.each([
   ["alerts", ["ignored types", "missed notifications"]],
 ])("while the task %s runs, %j wait", async (slow, expected) => {
   const tasks = sweeperTasks(() => 50_000, Promise.resolve());
-  const waiting = new Set(tasks.map(({ name }) => name));
+  const waiting = new Set<string>(tasks.map(({ name }) => name));
   const end = Promise.withResolvers<void>();
   async function run(name: string): Promise<void> {
     waiting.delete(name);
     if (name === slow) await end.promise;
   }
-  const running = runTasks(tasks.map((task) => ({ ...task, run: () => run(task.name) })));
+  const running = runTasks(
+    tasks.map((task) => ({ ...task, run: () => run(task.name) })),
+    () => 50_000,
+  );
   await setImmediate();
   expect([...waiting]).toEqual(expected);
   end.resolve();

@@ -1,6 +1,7 @@
 // Everything that the sweeper function does beside the sweep.
+import { setTimeout as wait } from "node:timers/promises";
 import { recordDeploy } from "@todoke/api/activity/deploys";
-import { within } from "@todoke/api/base/deadline";
+import type { TaskName } from "@todoke/api/contract";
 import { applyWaitingRequest } from "@todoke/api/health/consumer";
 import { findMissed } from "@todoke/api/missed/check";
 import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
@@ -15,36 +16,38 @@ import type { TimeLeft } from "@todoke/core/base/time";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
-import { reportDeadLetters, reportSubscribers } from "./report.ts";
-import { defineTasks, type Task } from "./tasks.ts";
+import { reportDeadLetters, reportProblems, reportSubscribers } from "./report.ts";
+import { NOT_RUN, type Task } from "./tasks.ts";
 import { alert, readOverview, webhookCounts } from "./watching.ts";
+
+/** A sweep of a backlog uses all its time. The check then waits for a later run, and has not failed. */
+const LEAST_MILLISECONDS = 6_000;
 
 const settings = { sweepIntervalSeconds: limits.sweepIntervalSeconds };
 const cleanRetries = createRetryCleaner({ ...operations, settings });
 const summariseTypes = createTypeSummary(operations);
 
 /** The tasks of one run. Call it before the sweep starts. */
-export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Task[] {
+export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Task<TaskName>[] {
   const startedAt = operations.clock();
-  // For tasks that do not watch the time. A service that hangs must not make the function time out.
-  const inTime = <T>(work: Promise<T>) => within(timeLeft() - 1_000, "AWS", work);
   /** It stays undefined if the overview could not be read. */
   let read: Awaited<ReturnType<typeof readOverview>> | undefined;
-  return defineTasks([
+  return [
     { name: "jobs", run: () => runJobs(operations, timeLeft) },
     {
       name: "consumer pause",
+      hasOwnCause: true,
       run: async () => operations.consumer && applyWaitingRequest(timeLeft, operations),
     },
     { name: "deploys", run: async () => operations.consumer && recordDeploy(operations) },
-    { name: "known types", logsAs: "types not summarised", run: summariseTypes },
+    { name: "known types", logsAs: "types not summarised", limitSeconds: 10, run: summariseTypes },
     {
       name: "receipts",
       async run() {
         const { ProcessedEvents: inbox, Ops: ops } = operations.tables;
         const { written, error } = await migrateReceipts({ ...operations, inbox, ops }, timeLeft);
-        if (written > 0 || error)
-          log("sweeper", error ? "WARN" : "INFO", "receipts", { task: "receipts", written, error });
+        if (written > 0) log("sweeper", "INFO", "receipts", { task: "receipts", written });
+        return error;
       },
     },
     {
@@ -60,7 +63,7 @@ export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Tas
       // The import reads the errors of undelivered notifications from these rows.
       after: "dead letters",
       logsAs: "retry rows not removed",
-      run: () => cleanRetries(timeLeft),
+      run: async () => (await cleanRetries(timeLeft)) || NOT_RUN,
     },
     {
       name: "dropped events",
@@ -71,29 +74,36 @@ export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Tas
     {
       name: "webhooks",
       logsAs: "webhooks not read",
-      run: () => inTime(watchWebhooks(webhookCounts, operations)),
+      limitSeconds: 15,
+      hasOwnCause: true,
+      run: () => watchWebhooks(webhookCounts, operations),
     },
     {
       name: "overview",
       after: "webhooks",
       logsAs: "overview not read",
       async run() {
-        read = await inTime(readOverview());
+        read = await readOverview();
         reportSubscribers(read.overview);
+        reportProblems(read);
+        // Without these two, a stall would go unnoticed. The task "deploys" reports Lambda.
+        const silent = read.overview.unanswered.filter((service) => service !== "Lambda");
+        return silent.length > 0 ? `${silent.join(" and ")} could not be read` : undefined;
       },
     },
     {
       name: "alerts",
       after: "overview",
       logsAs: "alert not sent",
-      run: async () => read && alert && inTime(alert(read.overview, timeLeft)),
+      hasOwnCause: true,
+      run: async () => (read ? alert?.(read.overview, timeLeft) : NOT_RUN),
     },
     {
       name: "ignored types",
       // It counts how often the alerts have seen each loss, so they run first.
       after: "alerts",
       run: async () =>
-        read && inTime(trackIgnoredTypes(read.ignored, read.overview.deployed_at, operations)),
+        read ? trackIgnoredTypes(read.ignored, read.overview.deployed_at, operations) : NOT_RUN,
     },
     {
       name: "missed notifications",
@@ -101,10 +111,15 @@ export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Tas
       after: ["dead letters", "alerts"],
       logsAs: "receipts not checked",
       async run() {
-        await sweepEnded;
-        if (read && timeLeft() > limits.stopStartingMilliseconds)
-          await inTime(findMissed(read, { ...operations, startedAt, timeLeft }));
+        const timeIsOver = wait(
+          Math.max(0, timeLeft() - limits.stopStartingMilliseconds),
+          undefined,
+          { ref: false },
+        );
+        await Promise.race([sweepEnded, timeIsOver]);
+        if (!read?.facts.topic || timeLeft() <= LEAST_MILLISECONDS) return NOT_RUN;
+        return findMissed(read, { ...operations, startedAt, timeLeft });
       },
     },
-  ]);
+  ];
 }

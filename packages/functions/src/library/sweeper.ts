@@ -1,11 +1,16 @@
 import { runChecks } from "@todoke/api/health/checks";
+import { keepsFailing } from "@todoke/api/health/judge/sweeper";
+import { saveTaskResults } from "@todoke/api/scheduled/failed-tasks";
+import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
+import type { TimeLeft } from "@todoke/core/base/time";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { readProbe } from "@todoke/core/telemetry/probe";
 import type { Handler } from "aws-lambda";
+import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { reachAsOperator } from "./reach-component.ts";
-import { reportSweep } from "./report.ts";
+import { reportSweep, reportTasks } from "./report.ts";
 import { sweeperTasks } from "./sweeper-tasks.ts";
 import { runTasks } from "./tasks.ts";
 
@@ -20,7 +25,7 @@ export const handler: Handler<unknown> = async (event, context) => {
   const timeLeft = () => context.getRemainingTimeInMillis();
   const { counters } = operations;
   const sweepEnd = Promise.withResolvers<void>();
-  const tasks = runTasks(sweeperTasks(timeLeft, sweepEnd.promise));
+  const tasks = runAndSaveTasks(timeLeft, sweepEnd.promise);
   try {
     const report = await sweep(operations, timeLeft, { trigger: "schedule" });
     counters.add({ sent_sweeper: report.run.sent });
@@ -31,6 +36,21 @@ export const handler: Handler<unknown> = async (event, context) => {
     await tasks;
   }
 };
+
+/** The tasks end this long before the function does, so that a timeout can still be saved. */
+const RESERVE_MILLISECONDS = 2_000;
+
+/** It never throws. */
+async function runAndSaveTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Promise<void> {
+  const forTasks = () => timeLeft() - RESERVE_MILLISECONDS;
+  const results = await runTasks(sweeperTasks(forTasks, sweepEnded), forTasks);
+  try {
+    const abortSignal = AbortSignal.timeout(RESERVE_MILLISECONDS - 500);
+    reportTasks((await saveTaskResults(results, abortSignal, operations)).some(keepsFailing));
+  } catch (error) {
+    log("sweeper", "WARN", "task results not saved", { error: errorText(error) });
+  }
+}
 
 /** For `todoke check`. It runs the checks of the System page here, because a stage may have no API. */
 async function answerProbe() {

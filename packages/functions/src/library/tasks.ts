@@ -1,5 +1,10 @@
+import type { TaskResult } from "@todoke/api/scheduled/failed-tasks";
 import { errorText } from "@todoke/core/base/errors";
+import type { TimeLeft } from "@todoke/core/base/time";
 import { log } from "./log.ts";
+
+/** A task returns this if it was not due, or lacked its input. That shows neither a fault nor its end. */
+export const NOT_RUN = Symbol("not run");
 
 /** Periodic work of the sweeper function, beside the sweep. The next run tries a failed task again. */
 export interface Task<Name extends string = string> {
@@ -8,26 +13,55 @@ export interface Task<Name extends string = string> {
   readonly after?: NoInfer<Name> | readonly NoInfer<Name>[];
   /** The message of an error's log line. @default name */
   readonly logsAs?: string;
-  /** It may throw. It may also return the text of an error that did not stop it. */
+  /** Set it if later tasks must get their turn. @default all the time that is left */
+  readonly limitSeconds?: number;
+  /** An error that it returns is a cause of its own on the overview, and needs no second alert. */
+  readonly hasOwnCause?: true;
+  /** It may throw. It may also return `NOT_RUN`, or the text of an error that did not stop it. */
   run(): Promise<unknown>;
 }
 
-/** Lets the compiler check that each `after` is the name of one of these tasks. */
-export const defineTasks = <Name extends string>(tasks: Task<Name>[]): Task[] => tasks;
+/** With less time, a task would fail only because an earlier one was slow. */
+const LEAST_MILLISECONDS = 3_000;
 
-/** Runs the tasks in parallel, and logs their errors. It never throws. */
-export async function runTasks(tasks: readonly Task[]): Promise<void> {
-  const running = new Map<string | undefined, Promise<void>>();
+/**
+ * Runs the tasks in parallel, and logs their errors. It never throws, and ends when the time is over.
+ * A task that hangs is not cancelled, so it must be safe beside its next run.
+ */
+export async function runTasks(
+  tasks: readonly Task[],
+  timeLeft: TimeLeft,
+): Promise<ReadonlyMap<string, TaskResult>> {
+  const running = new Map<string | undefined, Promise<unknown>>();
+  const results = new Map<string, TaskResult>();
   for (const task of tasks) {
-    const earlier = [task.after].flat().map((name) => running.get(name));
-    running.set(task.name, runTask(task, Promise.all(earlier)));
+    const earlier = Promise.all([task.after].flat().map((name) => running.get(name)));
+    const run = async () => results.set(task.name, await runTask(task, timeLeft));
+    running.set(task.name, earlier.then(run));
   }
   await Promise.all(running.values());
+  return results;
 }
 
-async function runTask(task: Task, earlier: Promise<unknown>): Promise<void> {
-  await earlier;
-  const { name, logsAs = name } = task;
-  const error = await Promise.resolve().then(task.run).catch(errorText);
-  if (typeof error === "string") log("sweeper", "WARN", logsAs, { task: name, error });
+async function runTask(task: Task, timeLeft: TimeLeft): Promise<TaskResult> {
+  if (timeLeft() < LEAST_MILLISECONDS) return { kind: "not-run" };
+  const { name, logsAs = name, limitSeconds = Number.POSITIVE_INFINITY } = task;
+  function fail(error: string): TaskResult {
+    log("sweeper", "WARN", logsAs, { task: name, error });
+    return { kind: "failed", error };
+  }
+  const milliseconds = Math.min(timeLeft(), limitSeconds * 1_000);
+  const late = Promise.withResolvers<never>();
+  const text = `The task did not end within ${Math.round(milliseconds / 1_000)} s`;
+  const timer = setTimeout(() => late.reject(new DOMException(text, "TimeoutError")), milliseconds);
+  try {
+    const returned = await Promise.race([task.run(), late.promise]);
+    if (typeof returned !== "string") return { kind: returned === NOT_RUN ? "not-run" : "done" };
+    const failure = fail(returned);
+    return task.hasOwnCause ? { kind: "done" } : failure;
+  } catch (error) {
+    return fail(errorText(error));
+  } finally {
+    clearTimeout(timer);
+  }
 }

@@ -23,6 +23,12 @@ export function describeCheck({ id, result, facts }: Check, deployedAt: number):
             "Open the confirmation link that SNS sent to each.",
           );
     case "schedule":
+      if (facts.state === "on_schedule" && facts.failing_tasks) {
+        return warning(
+          `Tasks of the sweeper keep failing: ${facts.failing_tasks}.`,
+          "The dashboard's page Sweeper and the sweeper's log have the errors.",
+        );
+      }
       return describeSchedule(facts.state, Date.now() - deployedAt > FIRST_RUN_MILLISECONDS);
     case "pending_ttl":
       return result === "ok"

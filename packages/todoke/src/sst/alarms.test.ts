@@ -190,10 +190,13 @@ describe("a sweeper that skips a run now and then", () => {
     expect(statesOf(settingsOf(alarm), samples, DAY)).toEqual(["ALARM", "OK"]);
   });
 
-  test("fires SubscriberStalled once, although its metric exists only during the stall", () => {
-    const samples = runs(() => 1).filter(([second]) => second > 600 && second < 6_000);
-    expect(statesOf(settingsOf("SubscriberStalled-Mail"), samples, DAY)).toEqual(["ALARM", "OK"]);
-  });
+  test.each(["SubscriberStalled-Mail", "LostWork", "TaskFailing", "ActionNeeded"])(
+    "fires %s once, although its metric exists only during the problem",
+    (alarm) => {
+      const samples = runs(() => 1).filter(([second]) => second > 600 && second < 6_000);
+      expect(statesOf(settingsOf(alarm), samples, DAY)).toEqual(["ALARM", "OK"]);
+    },
+  );
 
   test("does not fire SweeperMissed until it stops", () => {
     const samples = runs(() => 1);

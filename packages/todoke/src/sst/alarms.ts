@@ -229,6 +229,13 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
   });
   // The sweeper reports these. If it does not run, SweeperMissed fires.
   const swept = { statistic: "Maximum", periodSeconds: 60, missingData: "ignore" } as const;
+  // The sweeper writes these only during the problem, and can skip a run.
+  const whileWritten = {
+    ...swept,
+    periods: 3,
+    rings: { above: 0 },
+    missingData: "notBreaching",
+  } as const;
 
   return {
     // Not the depth of the queue: copies stay there, so a second burst would change nothing.
@@ -328,6 +335,27 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       description:
         "Undelivered notifications are still open. They do not expire. Send them again or discard them in the dashboard.",
       metric: counted("sweeper", metrics.sweeper.openUndelivered),
+    },
+    LostWork: {
+      ...whileWritten,
+      description:
+        "The consumer or a subscriber has lost or doubled work. The dashboard's overview names the warning and leads to the events. Fix the code and the rows, then mark it as fixed. The alarm also ends after an hour without a warning, which does not mean that it is fixed.",
+      metric: counted("sweeper", metrics.sweeper.lostWork),
+    },
+    TaskFailing: {
+      ...whileWritten,
+      description:
+        "A task of the sweeper has failed for five minutes, so other problems can go unnoticed. The dashboard's overview and the sweeper's log name the task and its error. A permission is often missing.",
+      metric: counted("sweeper", metrics.sweeper.taskFailing),
+    },
+    ActionNeeded: {
+      ...whileWritten,
+      // As for an alert, two runs must agree.
+      periods: 4,
+      breaches: 2,
+      description:
+        "The dashboard's overview has a problem that needs action and has no alarm of its own, such as events that are ignored since a deploy. Open the overview.",
+      metric: counted("sweeper", metrics.sweeper.actionNeeded),
     },
     WebhooksRefused: {
       description:

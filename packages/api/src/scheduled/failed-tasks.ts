@@ -1,0 +1,43 @@
+// Each run of the sweeper can be another process, so Ops remembers since when a task fails.
+import { isDeepStrictEqual } from "node:util";
+import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { printable } from "@todoke/core/base/text";
+import { isoTime } from "@todoke/core/base/time";
+import type { FailedTask } from "@todoke/core/ops/columns";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsKey } from "@todoke/core/ops/store";
+import type { OperationsContext } from "../base/context.ts";
+import { setColumns } from "../base/items.ts";
+
+export type TaskResult =
+  { readonly kind: "done" | "not-run" } | { readonly kind: "failed"; readonly error: string };
+
+/**
+ * A task that has not run keeps its state. If no task fails, this is one read.
+ *
+ * @param results of all tasks, by name
+ * @returns the tasks that have failed when they last ran
+ * @throws the error of DynamoDB
+ */
+export async function saveTaskResults(
+  results: ReadonlyMap<string, TaskResult>,
+  abortSignal: AbortSignal,
+  context: OperationsContext,
+): Promise<FailedTask[]> {
+  const before = (await getOpsRow(flags.sweeper, context, { abortSignal }))?.failed_tasks ?? {};
+  const now = isoTime(context.clock());
+  const failed_tasks: Record<string, FailedTask> = {};
+  for (const [name, result] of results) {
+    const known = before[name];
+    if (result.kind === "not-run" && known) failed_tasks[name] = known;
+    if (result.kind !== "failed") continue;
+    const error = printable(result.error, 400);
+    failed_tasks[name] = { since: known?.since ?? now, failed_at: now, error };
+  }
+  if (!isDeepStrictEqual(before, failed_tasks)) {
+    const target = { TableName: context.tables.Ops, Key: opsKey(flags.sweeper) };
+    const update = new UpdateItemCommand({ ...target, ...setColumns({ failed_tasks }) });
+    await context.dynamodb.send(update, { abortSignal });
+  }
+  return Object.values(failed_tasks);
+}

@@ -1,0 +1,31 @@
+// A team with only `onCall` must hear of each problem that needs action, and only once.
+import type { Cause } from "@todoke/api/contract";
+
+/** Any other cause fires `ActionNeeded`, so a new one cannot be forgotten. */
+const HAVE_OWN_ALARM: ReadonlySet<Cause["code"]> = new Set([
+  // QueueAge, KeepsFailing and ConsumerErrors
+  "not_recording",
+  "consumer_paused",
+  "consumer_behind",
+  "dev_not_running",
+  "load_failing",
+  // OldestPending, Parked and SweeperMissed
+  "not_announcing",
+  "parked",
+  "sweeper_late",
+  "sweeper_failing",
+  // SubscriberStalled and SubscriberBehind
+  "subscriber_stalled",
+  "subscriber_behind",
+  "subscriber_failing",
+  // An alarm with nearly the same name
+  "dead_letters",
+  "undelivered",
+  "webhook_refused",
+  "lost_work",
+  "task_failing",
+]);
+
+/** A fault that only recurs lets each message through in the end, so the queue's alarms miss it. */
+export const firesActionNeeded = ({ code, severity, failed_minutes }: Cause): boolean =>
+  severity !== "info" && (!HAVE_OWN_ALARM.has(code) || failed_minutes !== undefined);
