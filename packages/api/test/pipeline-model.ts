@@ -26,8 +26,8 @@ export const FAULTS = ["throws", "exits", "loops", "cannot start", "disabled"] a
  */
 export type Mode = "healthy" | "slow" | "hot row" | "recurs" | "gives up" | (typeof FAULTS)[number];
 
-/** What an event does whatever the mode. `waits` is `NotYet`, and `throws` a failing `load`. */
-type Habit = "throws" | "exits" | "waits";
+/** What an event does whatever the mode. `waits` is `NotYet`, `pauses` is `RetryAfter`, and `throws` a failing `load`. */
+type Habit = "throws" | "exits" | "waits" | "pauses";
 
 interface Message {
   readonly id: string;
@@ -48,7 +48,7 @@ export interface Options {
   /** The function reports nothing. */
   readonly isSilent?: boolean;
   readonly isQuick?: boolean;
-  /** What an event with the habit `throws` asks for with `RetryAfter`. It is more than the usual pause. */
+  /** What an event with the habit `pauses` asks for. @default 120 */
   readonly requestedSeconds?: number | undefined;
   /** How late SQS's counts are, at each request. */
   readonly lateSeconds?: () => number;
@@ -58,7 +58,7 @@ const iso = (second: number) => isoTime(second * 1_000);
 
 export function createModel(options: Options = {}) {
   const { pollSeconds = 5, concurrency = 1_000, isSilent = false, isQuick = false } = options;
-  const { isSubscriber = false, isFifo = false } = options;
+  const { isSubscriber = false, isFifo = false, requestedSeconds = 120 } = options;
   const messages = new Set<Message>();
   let running: { endsAt: number; batch: Message[]; mode: Mode }[] = [];
   const counts: { waiting: number; in_flight: number }[] = [];
@@ -85,7 +85,8 @@ export function createModel(options: Options = {}) {
   }
 
   function reasonOf({ habit }: Message, mode: Mode): RetryRow["reason"] | undefined {
-    if (habit === "throws") return isSubscriber ? "handler_failed" : "load_failed";
+    if (habit === "throws" || habit === "pauses")
+      return isSubscriber ? "handler_failed" : "load_failed";
     if (mode === "throws" || (mode === "recurs" && truth.now % 60 < 20))
       return isSubscriber ? "handler_failed" : "unavailable";
     if (habit === "waits") return "not_yet";
@@ -98,6 +99,7 @@ export function createModel(options: Options = {}) {
     if (mode === "cannot start" || batch.some(crashes)) return;
     const { now } = truth;
     let isHeld = false;
+    let pausedUntil = 0;
     for (const one of batch) {
       const reason = isHeld ? "behind_a_failure" : reasonOf(one, mode);
       if (reason === undefined) {
@@ -120,9 +122,11 @@ export function createModel(options: Options = {}) {
       isHeld = isFifo;
       const hasFailed = reason !== "not_yet" && reason !== "behind_a_failure";
       if (reason === "unavailable") minute().failed_dynamodb += 1;
-      const requested = one.habit === "throws" ? options.requestedSeconds : undefined;
-      const pause = requested ?? (isQuick ? QUICK[one.receives - 1] : undefined);
-      if (pause) one.visibleAt = now + pause;
+      const isPause = hasFailed && one.habit === "pauses";
+      const quick = isQuick ? QUICK[one.receives - 1] : undefined;
+      if (quick) one.visibleAt = now + quick;
+      if (isPause) pausedUntil = Math.max(one.visibleAt, now + requestedSeconds);
+      if (isPause || (isFifo && pausedUntil)) one.visibleAt = pausedUntil;
       one.row = {
         id: one.id,
         message_id: one.id,
@@ -135,6 +139,7 @@ export function createModel(options: Options = {}) {
         failing_since: hasFailed ? (one.row?.failing_since ?? iso(now)) : undefined,
         last_at: iso(now),
         next_at: iso(one.visibleAt),
+        paused_until: isPause ? iso(one.visibleAt) : undefined,
         message_group_id: one.group,
         deadline: iso(now + 86_400),
         expires_at: iso(one.visibleAt + 160),
@@ -193,7 +198,8 @@ export function createModel(options: Options = {}) {
         same.slice(0, maxEntries),
       );
     // Waiting events get batches of their own, so they are also handled while orders crash.
-    return [...Map.groupBy(some, ({ habit }) => habit === "waits").values()].flatMap((same) =>
+    const isWaiting = ({ habit }: Message) => habit === "waits" || habit === "pauses";
+    return [...Map.groupBy(some, isWaiting).values()].flatMap((same) =>
       inBatches(same, { maxEntries }),
     );
   }
@@ -263,9 +269,9 @@ export function createModel(options: Options = {}) {
     return states.filter((state, index) => state !== states[index - 1]);
   }
 
-  /** The events with this habit succeed at their next attempt. */
-  function release(habit: Habit): void {
-    for (const one of messages) if (one.habit === habit) one.habit = undefined;
+  /** The events with this habit succeed at their next attempt, or get the `next` habit. */
+  function release(habit: Habit, next?: Habit): void {
+    for (const one of messages) if (one.habit === habit) one.habit = next;
   }
 
   /** The events with this habit become dead letters, or undelivered. @returns what closes them */

@@ -1,8 +1,9 @@
 import { knownReasons, undeliveredReasons } from "@todoke/core/base/reasons";
-import { expect, test, vi } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
 import { observe, progressOf } from "../src/health/judge/progress.ts";
-import { queueLimits } from "../src/health/judge/samples.ts";
+import { queueLimits, queueSample } from "../src/health/judge/samples.ts";
+import { queueAt, waitAt } from "./facts.ts";
 import { createModel, FAULTS, type Mode, type Options, RETRY, TIMEOUT } from "./pipeline-model.ts";
 
 // local/test/system/progress.test.ts does the same with real processes.
@@ -314,32 +315,142 @@ test("one message that keeps failing is behind after two retries, also when SQS 
 test.each([
   [false, "load_failing"],
   [true, "subscriber_failing"],
-])("a long pause of RetryAfter shows like any failure (subscriber: %s)", (isSubscriber, code) => {
+])("a long pause of RetryAfter is behind (subscriber: %s)", (isSubscriber, code) => {
   const { step } = createModel({ isSubscriber, requestedSeconds: 900 });
-  step("healthy", 1, "throws");
+  step("healthy", 1, "pauses");
   const seen = Array.from({ length: 2_000 }, () => step("healthy", 0)).flatMap((one) =>
     one ? `${one.state}: ${one.causes.map((cause) => `${cause.code} ${cause.severity}`)}` : [],
   );
   expect([...new Set(seen)]).toEqual([`flowing: ${code} info`, `behind: ${code} warning`]);
 });
 
-test("long pauses raise no cause that the same failures would not raise with usual pauses", () => {
-  function causesOf(seed: number, requestedSeconds?: number) {
-    const options = { isSubscriber: seed % 2 === 0, isFifo: seed % 3 === 0, requestedSeconds };
-    const { step, send, run, pick } = createRandomModel(seed, 60, options);
-    run(120, "healthy", 10);
-    const everySeconds = pick([10, 300, Infinity]);
-    for (let count = pick([1, 2, 15]); count > 0; count--) send("throws", pick(["a", "b"]));
-    const causes = Array.from(
-      { length: 2_000 },
-      (_, second) => step("healthy", Number((second + 1) % everySeconds === 0))?.causes ?? [],
-    );
-    return new Set(causes.flat().map(({ code, severity }) => `${code} ${severity}`));
+describe.each<Options & { pollSeconds: number }>([
+  { pollSeconds: 5 },
+  { pollSeconds: 60 },
+  ...OTHER_QUEUES,
+])("RetryAfter: %o", (options) => {
+  const failing = options.isSubscriber ? "subscriber_failing" : "load_failing";
+  const stalled = options.isSubscriber ? "subscriber_stalled" : "not_recording";
+
+  /** Some events have just been sent, and will ask for pauses. */
+  function startPauses(seed: number, requestedSeconds = [1, 30, 120, 900][seed % 4]) {
+    const model = createRandomModel(seed, options.pollSeconds, { ...options, requestedSeconds });
+    const { step, send, run, pick } = model;
+    run(120, "healthy", pick([10, Infinity]));
+    for (let count = pick([1, 3, 40]); count > 0; count--) send("pauses", pick(["a", "b"]));
+    const pass = (seconds: number, mode: Mode, everySeconds = Infinity, habit?: "pauses") => {
+      const samples = Array.from(
+        { length: seconds },
+        (_, second) => step(mode, Number((second + 1) % everySeconds === 0), habit) ?? [],
+      ).flat();
+      const causes = samples.flatMap((one) => one.causes);
+      const urgent = causes.filter(({ severity }) => severity !== "info");
+      return {
+        states: [...new Set(samples.map(({ state }) => state))],
+        urgent: [...new Set(urgent.map(({ code, severity }) => `${code} ${severity}`))],
+        alerts: samples.flatMap(({ alerts }) => alerts.map(({ kind }) => kind)),
+        last: samples.at(-1),
+      };
+    };
+    return { ...model, pass, where: `seed ${seed}` };
   }
-  for (const seed of SEEDS) {
-    const urgent = [...causesOf(seed, 900)].filter((cause) => !cause.endsWith("info"));
-    expect(new Set(urgent).difference(causesOf(seed)), `seed ${seed}`).toEqual(new Set());
-  }
+
+  test("pauses without end are never a stall, and have one warning and one end", () => {
+    for (const seed of SEEDS) {
+      const { pass, pick, release, where } = startPauses(seed);
+      const traffic = [
+        pick<Mode>(["healthy", "slow"]),
+        pick([7, 300, Infinity]),
+        pick(["pauses", undefined] as const),
+      ] as const;
+      expect(pass(150, ...traffic).urgent, where).toEqual([]);
+      expect(pass(1_200, ...traffic), where).toMatchObject({
+        urgent: [`${failing} warning`],
+        alerts: ["problem"],
+        last: { state: "behind", causes: [{ paused_until: expect.any(String) }] },
+      });
+      release("pauses");
+      const { alerts, states } = pass(1_500, "healthy");
+      expect(states, where).not.toContain("stalled");
+      expect(alerts, where).toEqual(["over"]);
+    }
+  });
+
+  test("other messages stall beside them, and the pause is not the cause", () => {
+    for (const seed of SEEDS) {
+      const { pass, pick, where } = startPauses(seed);
+      pass(100, "healthy", pick([40, Infinity]));
+      pass(120, "healthy");
+      const mode = pick<Mode>(["exits", "loops", "throws"]);
+      pass(5, mode, 1);
+      pass(240, mode);
+      const { states, last } = pass(300, mode);
+      expect(states, where).toEqual(["stalled"]);
+      const critical = last?.causes.filter(({ severity }) => severity === "critical");
+      expect(
+        critical?.map((one) => [one.code, one.paused_until]),
+        where,
+      ).toEqual([[stalled, undefined]]);
+    }
+  });
+
+  test("a function that is dead after the pause is stalled from then on", () => {
+    for (const seed of SEEDS) {
+      const { pass, pick, truth, where } = startPauses(seed, 300);
+      const endsAt = (truth.now + 300) * 1_000;
+      pass(100, "healthy", pick([40, Infinity]));
+      const mode = pick<Mode>(["cannot start", "disabled"]);
+      expect(pass(200 + TIMEOUT, mode).urgent, where).toEqual([]);
+      expect(pass(TIMEOUT + 10 + 2 * options.pollSeconds, mode).last?.state, where).toBe("stalled");
+      const { states, last } = pass(400, mode);
+      expect(states, where).toEqual(["stalled"]);
+      expect(Date.parse(last?.progress?.since ?? ""), where).toBeGreaterThan(endsAt);
+    }
+  });
+
+  test("errors after a pause are a stall", () => {
+    const { send, run, release } = createModel({ ...options, isQuick: true });
+    for (let count = 0; count < 3; count++) send("pauses");
+    expect(run(120, "healthy")).toEqual(["flowing"]);
+    release("pauses", "throws");
+    expect(run(120, "healthy").at(-1)).toBe("stalled");
+  });
+
+  test("a long pause is behind during other traffic, also when SQS hides its age", () => {
+    const { send, run, release } = createModel({
+      ...options,
+      isQuick: true,
+      requestedSeconds: 900,
+    });
+    send("throws");
+    run(15, "healthy", 5);
+    release("throws", "pauses");
+    expect(run(480, "healthy", 5)).toEqual(["flowing", "behind"]);
+  });
+
+  test("a burst of pauses is no stall, although each attempt waits for its turn", () => {
+    const { send, run } = createModel({ ...options, concurrency: 2, isQuick: true });
+    for (let count = options.isFifo ? 30 : 300; count > 0; count--) send("pauses");
+    expect(run(1_200, "slow")).toEqual(["flowing", "behind"]);
+  });
+});
+
+test.each([
+  ["this version", 120, { paused: 1, isFailing: false }],
+  ["version 0.6", undefined, { paused: undefined, isFailing: true }],
+  ["version 0.6, after a pause and a rollback", -5, { paused: undefined, isFailing: true }],
+])("a message with two failed events, in rows of %s", (_, seconds, expected) => {
+  const now = 1_800_000_000_000;
+  const at = (offset: number) => new Date(now + offset * 1_000).toISOString();
+  const failed = {
+    ...waitAt(now, "m", now - 100_000),
+    reason: "load_failed",
+    failing_since: at(-100),
+    next_at: at(120),
+  } as const;
+  const rows = [failed, { ...failed, id: "m#2", paused_until: seconds ? at(seconds) : undefined }];
+  const { content } = queueAt(now, { rows, in_flight: 1 });
+  expect(content && queueSample(content, {}, queueLimits(TIMEOUT, RETRY))).toMatchObject(expected);
 });
 
 test("a backlog that shrinks too slowly is behind, without a change of state in between", () => {

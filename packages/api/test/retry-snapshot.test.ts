@@ -109,6 +109,18 @@ test("a few failures among many waits show and end at once, also of an event tha
   expect(await rowsReadBy("/overview")).toBeLessThan(300);
 });
 
+test("the snapshot knows the pauses of RetryAfter, so they are no stall and are not read again", async () => {
+  const paused_until = new Date(world.clock() + 300_000).toISOString();
+  await add(1_000, { next_at: paused_until, paused_until });
+  await putInFlight(999);
+  await sweep();
+  seconds(50);
+  expect(await rowsReadBy("/overview")).toBeLessThan(300);
+  expect((await overview()).causes).toMatchObject([
+    { code: "load_failing", severity: "info", count: 1_000, paused_until },
+  ]);
+});
+
 test("new waits are no stall, and messages without a row are one", async () => {
   await add(1_000, WAIT);
   await putInFlight(999);

@@ -128,6 +128,10 @@ export const MissedCheck = z
   .openapi("MissedCheck");
 export type MissedCheck = z.infer<typeof MissedCheck>;
 
+const PausedUntil = Instant.optional().describe(
+  "Set if all of the failing events have thrown `RetryAfter`: the end of the last pause. It can be in the past.",
+);
+
 export const Subscriber = z
   .object({
     name: PublicText.describe("As given to `subscribe`, or a short form of the endpoint."),
@@ -144,6 +148,7 @@ export const Subscriber = z
         since: Instant,
         failed_at: Instant,
         failures: Whole,
+        paused_until: PausedUntil,
         error: markError(toClass),
         ...ErrorFields.shape,
       })
@@ -207,6 +212,7 @@ export const Cause = z
     source: Source.optional(),
     since: Instant.optional(),
     failed_at: Instant.optional().describe("The last failed attempt."),
+    paused_until: PausedUntil,
     error: markError(shortenCauseError)
       .optional()
       .describe(

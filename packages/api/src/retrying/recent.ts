@@ -4,7 +4,7 @@ import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import { kinds, type QueueReader } from "@todoke/core/ops/kinds";
 import { opsFailingQuery, opsKey, readOpsItem } from "@todoke/core/ops/store";
-import { isConflict, retryKinds, retryRow } from "@todoke/core/retrying/rows";
+import { hasAskedForPause, isConflict, retryKinds, retryRow } from "@todoke/core/retrying/rows";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
@@ -109,9 +109,9 @@ async function readFailureKeys(
   return pages.flatMap(({ Items = [] }) => Items.flatMap(({ id }) => id?.S ?? []));
 }
 
-/** A set has the rows that can share a card: those with one reason and one type. */
+/** A set has the rows that can share a card: those with one reason and one type. Pauses are apart from errors. */
 const setOf = (row: RetryRow | undefined) =>
-  row && `${row.reason} ${row.dependency} ${row.event_type}`;
+  row && `${row.reason} ${row.dependency} ${hasAskedForPause(row)} ${row.event_type}`;
 
 /** The rows of the smallest sets, and some examples of each other set. */
 function toReadAgain(

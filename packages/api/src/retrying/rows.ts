@@ -29,6 +29,7 @@ export const COLUMNS = [
   "failing_since",
   "last_at",
   "next_at",
+  "paused_until",
   "deadline",
   "expires_at",
 ] as const;

@@ -55,6 +55,7 @@ function withoutTexts(rows: readonly RetryRow[]): RetryRow[] {
     failing_since: row.failing_since,
     last_at: row.last_at,
     next_at: row.next_at,
+    paused_until: row.paused_until,
     deadline: row.deadline,
   }));
 }

@@ -43,6 +43,8 @@ export interface RetryColumns extends Partial<WaitColumns> {
   readonly last_at: string;
   /** When SQS can deliver it again. */
   readonly next_at: string;
+  /** The `next_at` of an attempt that has thrown `RetryAfter`. Read it with `hasAskedForPause`. Since 0.7. */
+  readonly paused_until?: string | undefined;
   /** It becomes a dead letter, or undelivered, at about this time if nothing changes. */
   readonly deadline: string;
   /** The row counts only until then, unless another attempt renews it. */

@@ -2,7 +2,7 @@
 // their pause, each retrying event gets its row, and the rows of finished events are removed.
 
 import type { ErrorFacts } from "../base/error-facts.ts";
-import { NotYet, requestedPauseOf, type Thrown } from "../base/errors.ts";
+import { NotYet, RetryAfter, requestedPauseOf, type Thrown } from "../base/errors.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { readLabel } from "../messages/attributes.ts";
 import { causedByOf } from "../messages/caused-by.ts";
@@ -65,6 +65,9 @@ function requestOf({ record, reason, thrown }: RetryingEvent) {
   return pause ? [{ record, pause }] : [];
 }
 
+const isOfApp = (reason: RetryingEvent["reason"]): boolean =>
+  reason === "load_failed" || reason === "handler_failed";
+
 function toUpdate(
   { row, record, reason, thrown, wait, ...event }: RetryingEvent,
   now: number,
@@ -77,6 +80,8 @@ function toUpdate(
   const endsSooner = wait?.columns.wait_reason === reason && wait.endsAt < movedAt;
   // The next attempt can start late, and can take the function's timeout: a sixth of the pause.
   const graceSeconds = 60 + policy.pauseSeconds / 2;
+  // Also if it gets only the usual pause: from the fifth attempt, that is longer than most requests.
+  const isPaused = thrown?.error instanceof RetryAfter && isOfApp(reason);
   const columns = {
     message_id: record.messageId,
     event_id: event.eventId,
@@ -93,6 +98,7 @@ function toUpdate(
     sent_at: sentAt > 0 ? isoTime(sentAt) : undefined,
     last_at: isoTime(now),
     next_at: isoTime(nextAt),
+    paused_until: isPaused ? isoTime(nextAt) : undefined,
     deadline: isoTime(endsSooner ? Math.max(wait.endsAt, nextAt) : movedAt),
     expires_at: isoTime(nextAt + graceSeconds * 1_000),
     ...wait?.columns,

@@ -24,15 +24,15 @@ function start(send = vi.fn(async (_: { input: object }) => ({})), clock = () =>
 }
 const timeLeft = () => 30_000;
 
-test("an instance writes 3,000 rows a minute, and after that only waits", async () => {
+test("an instance writes 3,000 rows a minute, and after that only waits and pauses", async () => {
   let now = 0;
   const { send, rows } = start(undefined, () => now);
   const waits = [...updates(2, { waits: 1 }), ...updates(3, { reason: "not_yet" })];
-  await rows.save([...updates(3_100), ...waits], timeLeft);
-  expect(send).toHaveBeenCalledTimes(3_005);
+  await rows.save([...updates(3_100), ...waits, ...updates(4, { paused_until: time })], timeLeft);
+  expect(send).toHaveBeenCalledTimes(3_009);
   now = 60_000;
   await rows.save(updates(1), timeLeft);
-  expect(send).toHaveBeenCalledTimes(3_006);
+  expect(send).toHaveBeenCalledTimes(3_010);
 });
 
 test("no write starts after one has failed, or in the last half second", async () => {

@@ -39,6 +39,13 @@ export const isCurrent = ({ expires_at }: Pick<RetryColumns, "expires_at">, now:
 export const isWait = (reason: RetryColumns["reason"]): boolean =>
   reason === "not_yet" || reason === "row_missing" || reason === "not_committed";
 
+/**
+ * The last attempt has thrown `RetryAfter`. After a rollback, version 0.6 keeps the column of an
+ * earlier attempt, which then differs from `next_at`.
+ */
+export const hasAskedForPause = (row: Pick<RetryColumns, "paused_until" | "next_at">): boolean =>
+  row.paused_until === row.next_at;
+
 /** The event did not get its turn, so the attempt says nothing about it. */
 export const isUntried = (reason: RetryColumns["reason"]): boolean =>
   reason === "behind_a_failure" || reason === "claimed";
@@ -79,8 +86,9 @@ export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): Ret
   const table = opsTableOf(dynamodb, tableName);
   let budget = { minute: 0, writes: 0 };
   const mayWrite = ({ columns }: RetryUpdate): boolean => {
-    // Without its count, a wait would never end. Without its row, the overview would take it for a stall.
-    if (isWait(columns.reason) || columns.waits !== undefined) return true;
+    // Without its count, a wait would never end. Without its row, a wait or a pause looks like a stall.
+    if (isWait(columns.reason) || columns.waits !== undefined || hasAskedForPause(columns))
+      return true;
     const minute = Math.floor(clock() / 60_000);
     budget = { minute, writes: minute === budget.minute ? budget.writes + 1 : 1 };
     return budget.writes <= WRITES_PER_MINUTE;
@@ -174,6 +182,7 @@ function toCommand({ row, columns, facts }: RetryUpdate, TableName: string): Upd
     ...(isFailure ? [] : ["failing_since"]),
     ...(waits_for === undefined ? ["waits_for"] : []),
     ...(columns.dependency === undefined ? ["dependency"] : []),
+    ...(columns.paused_until === undefined ? ["paused_until"] : []),
   ];
   return new UpdateItemCommand({
     TableName,

@@ -255,9 +255,24 @@ describe("RetryAfter", () => {
       error: expect.stringMatching(/^load\(\) failed: RetryAfter: .* 600 s \(at .*retries.test.ts/),
       failing_since: at(0),
       next_at: at(600),
+      paused_until: at(600),
       expires_at: at(760),
     });
+    expect((await retryRows())[1]).not.toHaveProperty("paused_until");
   });
+
+  test.each([1, Number.NaN])(
+    "a request for %d s is stored with the usual pause, until an error follows",
+    async (seconds) => {
+      const deliver = startConsumer();
+      plans.set("a", ask(seconds));
+      await deliver(queued("a"));
+      expect(await retryRows()).toMatchObject([{ paused_until: at(2) }]);
+      plans.set("a", fail);
+      await deliver(queued("a"));
+      expect((await retryRows()).map((row) => row.paused_until)).toEqual([undefined]);
+    },
+  );
 
   test.each<[string, object, RegExp]>([
     ["thrown in write()", { write: ask(600) }, /^write\(\) failed: RetryAfter has no effect here/],

@@ -66,6 +66,7 @@ test("a real queue hides the message for the requested time, and the retry finis
       ),
       failing_since: at(0),
       next_at: at(120),
+      paused_until: at(120),
       deadline: at(240),
     },
   ]);

@@ -273,7 +273,7 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       periods: 3,
       breaches: 3,
       description:
-        "The oldest message in the event queue has waited more than 400 seconds, not counting delays. SQS deletes messages after 14 days. Check whether the consumer is paused, throttled or at its maximumConcurrency.",
+        "The oldest message in the event queue has waited more than 400 seconds, not counting delays. SQS deletes messages after 14 days. Check whether the consumer is paused, throttled or at its maximumConcurrency, or whether the app throws RetryAfter.",
     },
     // QueueAge misses these: a standard queue leaves a message out of its age from the third receive.
     // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html

@@ -144,10 +144,12 @@ function failingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[] {
   return Array.from(
     Map.groupBy(all, ({ event_type }) => event_type),
     ([type, failures]) => {
+      const failing = failingOf(failures);
+      const isCritical = isStalledByLoad && failing.paused_until === undefined;
       const cause: c.Cause = {
         code: "load_failing",
-        severity: isStalledByLoad ? "critical" : severityWithoutStall(failures, queue),
-        ...failingOf(failures),
+        severity: isCritical ? "critical" : severityWithoutStall(failures, queue),
+        ...failing,
         ...describeHeldGroups(failures, queue),
         count: failures.length,
         event_types: type === undefined ? [] : [type],
@@ -313,6 +315,7 @@ function subscriberCauses(queue: JudgedQueue, failing: c.Subscriber["failing"]):
     failed_at: failing?.failed_at,
     error: failing?.error,
     error_case: failing?.error_case,
+    paused_until: failing?.paused_until,
     ...findEarlierAttempt(errors),
     ...describeHeldGroups(errors, queue),
   };

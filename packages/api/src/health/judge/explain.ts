@@ -1,7 +1,7 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
 
-import { isConflict } from "@todoke/core/retrying/rows";
+import { hasAskedForPause, isConflict } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
@@ -19,16 +19,18 @@ export function severityWithoutStall(
   some: readonly FailedRetry[],
   queue: JudgedQueue,
 ): c.Cause["severity"] {
-  const areOverdue = some.some((row) => isOverdue(row, queue.behindSeconds));
+  const areOverdue = some.some((row) => isOverdue(row, queue.behindSeconds, queue.readAt));
   return areOverdue || explainGrowth(some, queue) || explainAge(some, queue) ? "warning" : "info";
 }
 
-/** Not if they failed before the last progress, or if more messages were taken and left no row. */
+/** Not if they are pauses, if they failed before the last progress, or if more messages were taken and left no row. */
 function explainStall(
   some: readonly FailedRetry[],
   { progress, rows, inFlight }: JudgedQueue,
 ): boolean {
-  const fresh = some.filter(({ failing_since }) => failing_since > (progress.finished_at ?? ""));
+  const fresh = some.filter(
+    (row) => !hasAskedForPause(row) && row.failing_since > (progress.finished_at ?? ""),
+  );
   return progress.state === "stalled" && fresh.length >= Math.max(1, inFlight - rows.length);
 }
 
@@ -38,7 +40,8 @@ const AGE_MILLISECONDS = 60_000;
 /**
  * On a FIFO queue, a failing message stays in the queue's age. That makes the function behind up to
  * one retry before the message is overdue, and the alert of that time must already name the error.
- * On any queue, the same happens during a long pause of `RetryAfter`.
+ * On any queue, the same happens during the pauses of `RetryAfter`. In a row of version 0.6, only
+ * its length shows such a pause.
  */
 function explainAge(some: readonly FailedRetry[], queue: JudgedQueue): boolean {
   const { progress, isFifo, retrySeconds } = queue;
@@ -47,7 +50,9 @@ function explainAge(some: readonly FailedRetry[], queue: JudgedQueue): boolean {
     Date.parse(failing_since) - oldest <= AGE_MILLISECONDS;
   const hasLongPause = ({ last_at, next_at }: FailedRetry) =>
     Date.parse(next_at) - Date.parse(last_at) > retrySeconds * 1_000;
-  const candidates = isFifo ? some : some.filter(hasLongPause);
+  const candidates = isFifo
+    ? some
+    : some.filter((row) => hasAskedForPause(row) || hasLongPause(row));
   return progress.state === "behind" && candidates.some(isOldest);
 }
 
@@ -55,9 +60,8 @@ function explainAge(some: readonly FailedRetry[], queue: JudgedQueue): boolean {
 function explainGrowth(some: readonly FailedRetry[], { progress, isFifo }: JudgedQueue): boolean {
   const { growing_since, backlog = 0 } = progress;
   if (growing_since === undefined) return false;
-  return isFifo
-    ? some.some(({ failing_since }) => failing_since <= growing_since)
-    : some.length * 2 >= backlog;
+  const holdsBack = isFifo && some.some(({ failing_since }) => failing_since <= growing_since);
+  return holdsBack || some.length * 2 >= backlog;
 }
 
 /**

@@ -28,6 +28,8 @@ export interface JudgedPart {
 export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" | "isFifo"> {
   readonly rows: readonly RetryRow[];
   readonly inFlight: number;
+  /** Epoch milliseconds, or 0 if it could not be read. */
+  readonly readAt: number;
   readonly behindSeconds: number;
   /** The usual pause of a failed message. */
   readonly retrySeconds: number;
@@ -53,7 +55,7 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   const { behindSeconds } = partLimits;
   const known = { key, subscriber, isFifo, behindSeconds, retrySeconds: queue.visibilitySeconds };
   if (content === undefined)
-    return { ...known, progress: { state: "unknown" }, rows: [], inFlight: 0 };
+    return { ...known, progress: { state: "unknown" }, rows: [], inFlight: 0, readAt: 0 };
   const { rows } = content.retries;
   const sample: Sample = {
     ...queueSample(content, report ?? {}, partLimits),
@@ -65,7 +67,14 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   // A subscriber can leave out its last report. After one retry, its errors or a stall say more.
   const isRecent = content.readAt - lastResend < queue.visibilitySeconds * 1_000;
   const resentAt = lastResend > (report?.finished_at ?? 0) && isRecent ? lastResend : undefined;
-  const judged = { ...known, progress, rows, inFlight: content.in_flight, resentAt };
+  const judged = {
+    ...known,
+    progress,
+    rows,
+    inFlight: content.in_flight,
+    readAt: content.readAt,
+    resentAt,
+  };
   const { source, readAt } = content.retries;
   if (source !== "snapshot") return { ...judged, memory };
   // A snapshot lacks the newest waits, so their messages count as backlog. That must not be
@@ -76,12 +85,12 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
 /** Work waits without recent progress, and the sweeper had not yet seen a stall at `snapshotAt`. */
 function mayBeStalling(
   { at, waiting, finishedAt, stuckSince = Infinity }: PartMemory,
-  { failedEarlier = 0, isFailing }: Sample,
+  { paused = 0, failedEarlier = 0, isFailing }: Sample,
   partLimits: Limits,
   snapshotAt: number,
 ): boolean {
   const limit = limitOf(partLimits);
-  const hasWork = waiting > Math.max(failedEarlier, isFailing ? 1 : 0);
+  const hasWork = waiting - paused > Math.max(failedEarlier, isFailing ? 1 : 0);
   const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, limit);
   return hasWork && isQuiet && snapshotAt < stuckSince + limit;
 }

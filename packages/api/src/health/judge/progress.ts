@@ -13,7 +13,12 @@ export interface Sample {
   readonly waiting: number;
   /** How much of it waits on purpose. The rest is the backlog, and only that decides the state. */
   readonly onPurpose?: number | undefined;
-  /** How much of that is only a guess, for waits that have no row yet. */
+  /**
+   * How much of the backlog is in a pause of `RetryAfter`, or behind one. It can make the part behind,
+   * but for a stall it counts as a wait. It is 0 if all pauses have ended without another attempt.
+   */
+  readonly paused?: number | undefined;
+  /** How much of these two is only a guess, for messages that have no row yet. */
   readonly guessed?: number | undefined;
   /** How many waits were in their first attempt at a time, and got their row within the timeout. */
   readonly countFirstAttempts?: ((at: number) => number) | undefined;
@@ -27,7 +32,7 @@ export interface Sample {
   readonly finishedAt: number | undefined;
   /** A count of finished work that only grows. Without it, the caller knows the rate. */
   readonly finished?: number | undefined;
-  /** Some of its work has failed, and is retried. */
+  /** Some of its work has failed, and is retried. A pause does not count. */
   readonly isFailing: boolean;
   /** How much of that began to fail before the last progress. */
   readonly failedEarlier?: number | undefined;
@@ -56,12 +61,14 @@ export interface Limits {
 /** What earlier samples have shown. SQS has no current figure for how long messages have waited. */
 export interface PartMemory {
   readonly at: number;
-  /** The backlog, and the part of it that is taken. */
+  /** The backlog, and the part of it that is taken and not paused. */
   readonly waiting: number;
   readonly taken: number;
   readonly finishedAt: number;
   /** An age that was measured until then says nothing about this backlog. */
   readonly emptyAt: number;
+  /** The last sample with a pause. The age of a message from before then can include that pause. */
+  readonly pausedAt?: number | undefined;
   /** Work that waited for a retry while other work was finished. It says nothing about a stall. */
   readonly overtaken: number;
   /** Since when any work has waited without progress. */
@@ -108,9 +115,10 @@ export function observe(
   now: number,
   finishedPerMinute?: number,
 ): PartMemory {
-  const { onPurpose = 0, failedEarlier = 0, isFailing } = sample;
+  const { onPurpose = 0, paused = 0, failedEarlier = 0, isFailing } = sample;
   const waiting = Math.max(0, sample.waiting - onPurpose);
-  const taken = Math.max(0, sample.taken - onPurpose);
+  const unpaused = Math.max(0, waiting - paused);
+  const taken = Math.max(0, sample.taken - onPurpose - paused);
   const hasShrunk = sample.mayBeSilent && before !== undefined && waiting < before.waiting;
   const finishedAt = hasShrunk ? now : Math.max(sample.finishedAt ?? 0, before?.finishedAt ?? 0);
   const hasProgressed = finishedAt > (before?.finishedAt ?? 0);
@@ -125,14 +133,14 @@ export function observe(
   let overtaken = before?.overtaken ?? 0;
   if (hasProgressed) {
     // Without failures, only what was taken before, or one batch that crashed since, can be retried.
-    const retried = isFailing ? waiting : Math.min(taken, (before?.taken ?? 0) + limits.batchSize);
+    const retried = isFailing ? unpaused : Math.min(taken, (before?.taken ?? 0) + limits.batchSize);
     overtaken = Math.max(overtaken, retried);
   }
   // Nothing has overtaken work that arrived after the last progress.
   if (oldest && oldest.at > finishedAt) overtaken = 0;
-  overtaken = Math.min(overtaken, waiting);
+  overtaken = Math.min(overtaken, unpaused);
   // A burst of waits finishes nothing. Work that was taken and left no row may still have crashed.
-  const mayBeStuck = sample.isAnswering ? taken : waiting;
+  const mayBeStuck = sample.isAnswering ? taken : unpaused;
   // One message that fails with an error shows that the part runs.
   const stuck = mayBeStuck - Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
   const withoutProgress = hasProgressed ? undefined : before;
@@ -150,6 +158,7 @@ export function observe(
     finishedAt,
     overtaken,
     emptyAt,
+    pausedAt: sample.paused === undefined ? before?.pausedAt : now,
     quietSince: waiting > 0 ? (withoutProgress?.quietSince ?? now) : undefined,
     ...(stuck > 0 && stuckOf(withoutProgress, stuck, sample, now)),
     earlier,
@@ -227,8 +236,9 @@ export function progressOf(
   const state = stateOf();
   const tallied =
     memory.tally && sample.finished !== undefined ? rateOfTally(memory.tally) : undefined;
+  const hasReason = sample.isFailing || sample.paused !== undefined;
   // Some of its work may crash the function, which finishes the rest.
-  const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !sample.isFailing;
+  const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !hasReason;
   return {
     state,
     slow: (state === "flowing" && isSlow) || undefined,
@@ -255,13 +265,13 @@ const isOld = (oldest: Sample["oldest"], limits: Limits): boolean =>
 
 /** @returns since when work has waited without progress, if that is longer than the timeout */
 function stallOf(
-  { at: now, stuckSince, finishedAt }: PartMemory,
+  { at: now, stuckSince, finishedAt, pausedAt = 0 }: PartMemory,
   { oldest, isFailing, failingSince = Infinity }: Sample,
   limits: Limits,
 ): number | undefined {
   if (stuckSince === undefined) return undefined;
   // The age shows a stall that began before the first sample.
-  if (oldest && isOld(oldest, limits) && oldest.at > finishedAt && !isFailing)
+  if (oldest && isOld(oldest, limits) && oldest.at > Math.max(finishedAt, pausedAt) && !isFailing)
     return Math.min(oldest.at, stuckSince);
   // After a burst, the counts still show work that is finished. The rows of failures are not late.
   const certainSince = Math.min(finishedAt + limits.lateSeconds * 1_000, failingSince);

@@ -1,5 +1,5 @@
-// Sorts the retrying events into failures and waits.
-import { isWait } from "@todoke/core/retrying/rows";
+// Sorts the retrying events into failures, waits and pauses.
+import { hasAskedForPause, isWait } from "@todoke/core/retrying/rows";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import {
   type EarlierAttempt,
@@ -15,39 +15,58 @@ export type FailedRetry = RetryRow & { readonly failing_since: string };
 export const failuresOf = (rows: readonly RetryRow[]): FailedRetry[] =>
   rows.filter((row): row is FailedRetry => row.failing_since !== undefined);
 
+const groupOf = (row: RetryRow): string => row.message_group_id ?? row.message_id;
+
+/** These rows, and the others of their messages and FIFO groups. */
+export function withTheirGroups(some: readonly RetryRow[], rows: readonly RetryRow[]): RetryRow[] {
+  const groups = new Set(some.map(groupOf));
+  return rows.filter((row) => groups.has(groupOf(row)));
+}
+
 /** The rows that wait on purpose, and those behind one in its message or its FIFO group. */
 export function waitsOf(rows: readonly RetryRow[]): RetryRow[] {
-  const groupOf = (row: RetryRow) => row.message_group_id ?? row.message_id;
-  const held = new Set(rows.filter(({ reason }) => isWait(reason)).map(groupOf));
-  return rows.filter((row) => row.failing_since === undefined && held.has(groupOf(row)));
+  const waits = rows.filter(({ reason }) => isWait(reason));
+  return withTheirGroups(waits, rows).filter((row) => row.failing_since === undefined);
 }
 
 /** SQS counts messages, and one message can hold several events. */
 export const countMessagesOf = (rows: readonly RetryRow[]): number =>
   new Set(rows.map(({ message_id }) => message_id)).size;
 
-/** An attempt has failed although the event had been failing for too long already. */
-export const isOverdue = (
-  { failing_since, last_at }: FailedRetry,
-  behindSeconds: number,
-): boolean => Date.parse(last_at) - Date.parse(failing_since) >= behindSeconds * 1_000;
+/**
+ * An attempt has failed although the event had been failing for too long already. A pause counts while
+ * it lasts, because the next attempt can be 15 minutes away.
+ *
+ * @param now epoch milliseconds
+ */
+export function isOverdue(row: FailedRetry, behindSeconds: number, now: number): boolean {
+  const until = hasAskedForPause(row)
+    ? Math.min(now, Date.parse(row.next_at))
+    : Date.parse(row.last_at);
+  return until - Date.parse(row.failing_since) >= behindSeconds * 1_000;
+}
 
 /** Since when some events have failed, and their last error. Times are ISO 8601. */
 export interface Failing extends ErrorFields {
   readonly since: string;
   readonly failed_at: string;
   readonly error: string;
+  /** Set if all of them have thrown `RetryAfter`. */
+  readonly paused_until?: string;
 }
 
 /** @param failures at least one */
 export function failingOf(failures: readonly FailedRetry[]): Failing {
   const first = failures.reduce((a, b) => (a.failing_since <= b.failing_since ? a : b));
-  const example = lastTried(withTexts(failures));
+  const errors = failures.filter((row) => !hasAskedForPause(row));
+  const example = lastTried(withTexts(errors.length > 0 ? errors : failures));
+  const lastDue = failures.reduce((a, b) => (a.next_at >= b.next_at ? a : b));
   return {
     since: first.failing_since,
     failed_at: lastTried(failures).last_at,
     error: example.error ?? example.reason,
     ...toErrorFields(readFacts(example, example.error)),
+    ...(errors.length === 0 && { paused_until: lastDue.next_at }),
   };
 }
 

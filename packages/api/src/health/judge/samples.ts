@@ -2,10 +2,18 @@
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
+import { hasAskedForPause } from "@todoke/core/retrying/rows";
 import type { Retries, RetryRow } from "../../retrying/rows.ts";
 import type { QueueContent } from "../facts.ts";
 import { type Limits, limitOf, type Sample } from "./progress.ts";
-import { countMessagesOf, failingOf, failuresOf, isOverdue, waitsOf } from "./retries.ts";
+import {
+  countMessagesOf,
+  failingOf,
+  failuresOf,
+  isOverdue,
+  waitsOf,
+  withTheirGroups,
+} from "./retries.ts";
 
 export const queueLimits = (timeoutSeconds: number, retrySeconds: number): Limits => ({
   timeoutSeconds,
@@ -27,62 +35,91 @@ export function queueSample(
   report: ProgressColumns,
   partLimits: Limits,
 ): Sample {
-  const { behindSeconds, lateSeconds, timeoutSeconds } = partLimits;
   const { delayed, in_flight, retries, readAt: now } = queue;
+  const { rows } = retries;
   const visible = queue.waiting - delayed;
-  const waits = waitsOf(retries.rows);
-  const failures = failuresOf(retries.rows);
-  // SQS does not say which visible messages are behind a wait in their group. All are taken to be,
-  // unless the function has just been late for another group.
-  const holdsGroup =
-    waits.some((row) => row.message_group_id !== undefined) &&
-    now - (report.late_at ?? 0) > lateSeconds * 1_000;
+  // Rows from the cache lack the attempts since their read.
+  const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
+  const answeredSince = isoTime(knownUntil - limitOf(partLimits));
+  const waits = waitsOf(rows);
+  const requests = rows.filter(hasAskedForPause);
+  const isAnswering = [...waits, ...requests].some(({ last_at }) => last_at > answeredSince);
+  // The attempt after a pause can take the timeout. While the function works through its queue, that
+  // attempt can also start late.
+  const pauses = requests.filter(
+    ({ next_at }) => next_at > answeredSince || (isAnswering && visible > 0),
+  );
+  const held = new Set([...waits, ...withTheirGroups(pauses, rows)]);
+  // A pause that has ended without another attempt does not show that the function runs.
+  const failures = failuresOf(rows).filter((row) => !held.has(row) && !hasAskedForPause(row));
+  const ofWaits = countHeld(waits, failuresOf(rows), queue, report, partLimits);
+  const ofAll = countHeld([...held], failures, queue, report, partLimits);
   const isInAge = waits.some(
     ({ attempts, first_at }) =>
       attempts < AGELESS_RECEIVES && now - Date.parse(first_at) > ATTEMPT_MILLISECONDS,
   );
-  const overdue = failures.filter((row) => isOverdue(row, behindSeconds));
+  const overdue = failuresOf(rows).filter((row) => isOverdue(row, partLimits.behindSeconds, now));
   const finishedAt = isoTime(report.finished_at ?? 0);
   const fresh = failures.filter(({ failing_since }) => failing_since > finishedAt);
-  const { known, begun } = countWaits(retries, in_flight, timeoutSeconds, now);
-  // A message that is known to fail is no new wait. A few failures would vanish in the guess.
-  const withoutRow = visible + in_flight - known - countMessagesOf(failures);
-  const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
-  // Rows from the cache lack the attempts since their read.
-  const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
-  const answeredSince = isoTime(knownUntil - limitOf(partLimits));
   return {
     // The producer has asked for the delay.
     waiting: visible + in_flight,
-    onPurpose: known + guessed + (holdsGroup ? visible : 0),
-    guessed,
+    onPurpose: ofWaits.messages,
+    paused: requests.length > 0 ? Math.max(0, ofAll.messages - ofWaits.messages) : undefined,
+    guessed: ofAll.guessed,
     countFirstAttempts: (at) => {
       const [from, until] = [isoTime(at), isoTime(at + limitOf(partLimits))];
-      const ended = waits.filter(({ first_at }) => first_at > from && first_at <= until);
+      const ended = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
       return countMessagesOf(ended.filter(({ sent_at = from }) => sent_at <= from));
     },
     // With `holdsGroup`, the visible messages are already left out, and would hide those in flight.
-    isAnswering: !holdsGroup && waits.some(({ last_at }) => last_at > answeredSince),
+    isAnswering: isAnswering && !ofAll.holdsGroup,
     taken: in_flight,
-    retrying: retries.rows.length,
+    retrying: rows.length,
     finishedAt: report.finished_at,
     isFailing: failures.length > 0,
     failedEarlier: countMessagesOf(failures) - countMessagesOf(fresh),
     failingSince: countMessagesOf(fresh) > 1 ? Date.parse(failingOf(fresh).since) : undefined,
     overdueSince: overdue.length > 0 ? Date.parse(failingOf(overdue).since) : undefined,
     oldest: queue.oldest,
-    isAgeOfWait: delayed > 0 || holdsGroup || isInAge,
+    isAgeOfWait: delayed > 0 || ofWaits.holdsGroup || isInAge,
   };
 }
 
-/** How many of the messages in flight wait on purpose. */
+/**
+ * How many messages these rows stand for, with those that have no row.
+ *
+ * @param held of waits, or of waits and pauses
+ * @param failures rows that are known to be neither
+ */
+function countHeld(
+  held: readonly RetryRow[],
+  failures: readonly RetryRow[],
+  { waiting, delayed, in_flight, retries, readAt: now }: QueueContent,
+  report: ProgressColumns,
+  { lateSeconds, timeoutSeconds }: Limits,
+): { messages: number; guessed: number; holdsGroup: boolean } {
+  const visible = waiting - delayed;
+  // SQS does not say which visible messages are behind a wait in their group. All are taken to be,
+  // unless the function has just been late for another group.
+  const holdsGroup =
+    held.some((row) => row.message_group_id !== undefined) &&
+    now - (report.late_at ?? 0) > lateSeconds * 1_000;
+  const { known, begun } = countWaits(held, retries, in_flight, timeoutSeconds, now);
+  // A message that is known to fail is no new wait. A few failures would vanish in the guess.
+  const withoutRow = visible + in_flight - known - countMessagesOf(failures);
+  const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
+  return { messages: known + guessed + (holdsGroup ? visible : 0), guessed, holdsGroup };
+}
+
+/** How many of the messages in flight wait like these rows. */
 function countWaits(
+  waits: readonly RetryRow[],
   { rows, isCapped, readAt }: Retries,
   inFlight: number,
   timeoutSeconds: number,
   now: number,
 ): { known: number; begun: number } {
-  const waits = waitsOf(rows);
   if (isCapped)
     return { known: Math.round((inFlight * waits.length) / Math.max(1, rows.length)), begun: 0 };
   const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, firstAttemptMilliseconds(waits));
