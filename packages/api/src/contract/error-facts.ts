@@ -4,6 +4,7 @@ import {
   classOfError,
   type ErrorFacts,
   errorCases,
+  OWN_CLASS,
   storedRefusalStates,
 } from "@todoke/core/base/error-facts";
 import { shortError } from "./causes.ts";
@@ -19,6 +20,7 @@ export const ErrorFields = z.object({
       "`unconfirmed_subscription`: the message is SNS's request to confirm a subscription. " +
         "`may_be_committed`: an earlier delivery has probably committed the rows in Postgres. " +
         "`crashed`: the subscriber crashed or timed out. " +
+        "`timed_out`: `error_function` did not finish in time. " +
         "`handler_late`, `handler_back`: a missed notification had no handler at the time, which may have been meant. " +
         "`missed_again`: it was sent again, and has still no receipt. " +
         "`rerun_missed`: a job was to run it again, and it has no new receipt. `rerun_expired`: the same, and its event has expired, so it cannot be sent. " +
@@ -28,7 +30,7 @@ export const ErrorFields = z.object({
     "The function of the app that has failed, such as `load()` or `transaction()`.",
   ),
   error_class: PublicText.optional().describe(
-    "With `error_function`: the error's class, if it has a name such as `TypeError`.",
+    "With `error_function`: the error's class, if it has a name such as `TypeError`, or is one of Todoke's.",
   ),
   stored_refusal: z
     .enum(storedRefusalStates)
@@ -67,13 +69,22 @@ export const toEarlierAttempt = ({
 export const toErrorFields = (facts: ErrorFacts): ErrorFields => ({
   error_case: facts.case,
   error_function: facts.function,
-  error_class: facts.function && facts.class?.match(PUBLIC_CLASS)?.[0],
+  error_class:
+    facts.function && (facts.class?.match(PUBLIC_CLASS) ?? facts.class?.match(OWN_CLASS))?.[0],
   ...toEarlierAttempt(facts),
 });
 
-/** Viewers get the function and the class, or nothing if no function has failed. */
-export const toFunctionAndClass: Shorten = (_, siblings) =>
-  siblings.error_function === undefined ? undefined : shortError(siblings);
+/**
+ * Viewers get the function and the class, or nothing if no function has failed. They never get the
+ * stored message: redaction cannot find what `load` has fetched, or a value that is a field's name.
+ */
+export const toFunctionAndClass: Shorten = (_, siblings) => {
+  const { error_function, error_case } = siblings;
+  if (error_function === undefined) return undefined;
+  return error_case === "timed_out"
+    ? `${error_function} failed: It did not finish in time`
+    : shortError(siblings);
+};
 
 /** Viewers get the class. The text of a crash is all ours, so they get the whole of it. */
 export const toClass: Shorten = (error, { error_case }) =>

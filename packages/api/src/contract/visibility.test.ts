@@ -1,5 +1,6 @@
 import { z } from "@hono/zod-openapi";
 import { expect, test } from "vitest";
+import { toErrorFields } from "./error-facts.ts";
 import { Cause } from "./status.ts";
 import { AwsError, forRole, PayloadText, PublicText } from "./visibility.ts";
 
@@ -49,6 +50,15 @@ test("viewers get no text without a mark, and no role gets a field that the sche
   expect(forRole(Unmarked, value, "operator")).toStrictEqual(known);
 });
 
+test.each([
+  ["GiveUp", "GiveUp"],
+  ["WriteRefused", "WriteRefused"],
+  ["GiveUpSato", undefined],
+  ["Sato", undefined],
+])("of the class %s, viewers get %s", (name, expected) => {
+  expect(toErrorFields({ function: "load()", class: name }).error_class).toBe(expected);
+});
+
 test.each<[Omit<Cause, "severity">, string, string | undefined]>([
   [{ code: "not_yet" }, "TypeError: Sato", undefined],
   [
@@ -62,6 +72,13 @@ test.each<[Omit<Cause, "severity">, string, string | undefined]>([
   [{ code: "not_recording", source: "dynamodb" }, "ServiceUnavailable: arn", "ServiceUnavailable"],
   [{ code: "not_announcing" }, "KMSDisabled: arn", "KMSDisabled"],
   [{ code: "subscriber_stalled" }, "RangeError: Sato", "RangeError"],
+  [{ code: "subscriber_failing" }, "RetryAfter: Sato", "RetryAfter"],
+  [{ code: "subscriber_failing" }, "RetryAfterSato: No", "Error"],
+  [
+    { code: "load_failing", error_function: "load()", error_case: "timed_out" },
+    "Sato",
+    "load() failed: It did not finish in time",
+  ],
   // A cause without a rule of its own.
   [{ code: "all_ignored" }, "no mailbox for Sato", "Error"],
 ])("of the cause %o with the error %s, viewers get %s", (cause, error, expected) => {

@@ -8,6 +8,8 @@ export const errorCases = [
   "may_be_committed",
   // A subscriber's process ended during its last attempt.
   "crashed",
+  // The app's function was aborted, and has thrown nothing.
+  "timed_out",
   // A notification was missed before its handler's first deploy, or while the handler was off.
   "handler_late",
   "handler_back",
@@ -67,7 +69,12 @@ export const factsOfThrown = (text: string, appFunction?: string): ErrorFacts =>
 export const withLocation = (text: string, location: string | undefined): string =>
   location === undefined ? text : `${text} (at ${location})`;
 
+/** The name of one of Todoke's errors, at the start of a text. It is no payload. */
+export const OWN_CLASS =
+  /^(DefinitionFault|GiveUp|NotYet|RetryAfter|RowInvalid|SendFailed|RefusalErased|(Refusal|Result)NotStored|ReceiptNotWritten|(Result|Send|Write)Refused)(?=: |$)/;
+
 /** Reduces an error that begins with its class or its SQLSTATE to that: `TypeError`, `Postgres 23505`. */
 export const classOfError = (error: string): string =>
   /^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ??
+  OWN_CLASS.exec(error)?.[0] ??
   "Error";

@@ -1,5 +1,6 @@
 import type { ErrorFacts } from "./error-facts.ts";
 import { limits } from "./limits.ts";
+import { quoting } from "./quoting.ts";
 import type { DeadLetterReason } from "./reasons.ts";
 import { describeRequestedPause, type RequestedPause, readRequestedPause } from "./retry-after.ts";
 
@@ -41,6 +42,11 @@ export type RetryReason =
 /** An event definition that cannot work as it is written. Its message holds no payload. */
 export class DefinitionFault extends TypeError {
   override readonly name = "DefinitionFault";
+
+  constructor(message: string, options?: ErrorOptions) {
+    super(message, options);
+    quoting(this);
+  }
 }
 
 /** The options that each `NotYet` and `WriteRefused` has got, for the warning about unknown ones. */
@@ -121,7 +127,7 @@ const requestedPauses = new WeakMap<Error, RequestedPause | undefined>();
 
 /**
  * Throw it in `load`, in a SQL function or in a subscriber to lengthen the pause before the retry. It
- * counts as a failure, like any other error. On a FIFO queue, the rest of its message group waits too.
+ * counts as a failure, but not as a stall. On a FIFO queue, the rest of its message group waits too.
  *
  * The pause is the longer of the usual one and the request, which is capped at 15 minutes. It is the
  * usual one if the value cannot be read, if SQS refuses, or if the queue might delete the message before
@@ -136,7 +142,9 @@ export class RetryAfter extends Error {
   /** @param when seconds, a time, or the text of a `Retry-After` header, which may be missing */
   constructor(when: number | Date | string | null | undefined, options?: ErrorOptions) {
     const pause = readRequestedPause(when);
-    super(describeRequestedPause(pause), options);
+    const { text, quoted } = describeRequestedPause(pause);
+    super(text, options);
+    quoting(this, ...quoted);
     requestedPauses.set(this, pause);
   }
 }
@@ -162,7 +170,10 @@ export const errorName = (error: unknown): string =>
 /** Name and message, for a log line. AWS's messages hold no payload. */
 export function errorText(error: unknown): string {
   try {
-    return error instanceof Error ? `${error.name}: ${error.message}` : String(error);
+    if (!(error instanceof Error)) return String(error);
+    const [start, message] = [`${error.name}: `, `${error.message}`];
+    // The message of a wrapper can be the text of its cause, as in the `WriteRefused` of `once`.
+    return message.startsWith(start) ? message : start + message;
   } catch {
     // An app can throw anything, such as an object without a prototype.
     return "A value that is not an Error was thrown";

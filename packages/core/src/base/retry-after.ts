@@ -1,4 +1,5 @@
 // Reads the argument of `RetryAfter`. It often comes from another service, so it can be anything.
+import { limits } from "./limits.ts";
 
 /** `at` is epoch milliseconds. */
 export type RequestedPause = { readonly seconds: number } | { readonly at: number };
@@ -25,11 +26,23 @@ export function readRequestedPause(value: unknown): RequestedPause | undefined {
   return DATE_WITHOUT_ZONE.test(text) ? readRequestedPause(new Date(`${text} GMT`)) : undefined;
 }
 
-/** It never quotes a value that cannot be read, which could hold personal data. */
-export function describeRequestedPause(pause: RequestedPause | undefined): string {
+/**
+ * It never quotes a value that cannot be read, which could hold personal data.
+ *
+ * @returns with the pieces that may be from the payload. Seconds up to the limit are none, because the
+ *   time of the next attempt shows them anyway.
+ */
+export function describeRequestedPause(pause: RequestedPause | undefined): {
+  text: string;
+  quoted: string[];
+} {
   if (pause === undefined)
-    return "It got neither seconds nor a date, so the pause is the usual one";
-  return "at" in pause
-    ? `The app asks for a pause until ${new Date(pause.at).toISOString()}`
-    : `The app asks for a pause of ${Math.ceil(pause.seconds)} s`;
+    return { text: "It got neither seconds nor a date, so the pause is the usual one", quoted: [] };
+  if ("at" in pause) {
+    const time = new Date(pause.at).toISOString();
+    return { text: `The app asks for a pause until ${time}`, quoted: [time] };
+  }
+  const seconds = Math.ceil(pause.seconds);
+  const quoted = seconds > limits.maxRequestedPauseSeconds ? [String(seconds)] : [];
+  return { text: `The app asks for a pause of ${seconds} s`, quoted };
 }

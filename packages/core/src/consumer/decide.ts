@@ -1,6 +1,6 @@
 // From a valid event to a prepared one: runs the app's load(), notify() and write(), in this order.
 import { isDeepStrictEqual } from "node:util";
-import { factsOfThrown } from "../base/error-facts.ts";
+import { factsOfThrown, withLocation } from "../base/error-facts.ts";
 import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { createGetter, RowInvalid, RowUnread } from "../definition/get.ts";
@@ -13,6 +13,7 @@ import {
   withPassedOn,
 } from "../definition/notification.ts";
 import type { EventContext } from "../definition/options.ts";
+import { sourceLocation } from "../diagnostics/source-location.ts";
 import { unknownOptionsOfError } from "../diagnostics/unknown-options.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
 import { keepCatching } from "../hooks/background-errors.ts";
@@ -123,6 +124,11 @@ function outcomeOfError(error: unknown, cause: unknown, run: Run): NotRecorded {
     return { ...retry("not_yet", describe(cause, run)), waitSeconds: cause.waitSeconds, thrown };
   if (error instanceof OutOfTime) return retry("out_of_time");
   if (error instanceof RowUnread) return retry("unavailable", error.message);
+  if (error instanceof LoadTimedOut) {
+    const text = withLocation(String(cause), sourceLocation(run.type?.definedAt));
+    const facts = { ...factsOfThrown(text, "load()"), case: "timed_out" } as const;
+    return { ...retry("load_failed", `load() failed: ${text}`), facts, thrown };
+  }
   const isFinal = cause instanceof DefinitionFault || cause instanceof GiveUp;
   if ((error instanceof LoadFailed && !isFinal) || cause instanceof RowInvalid) {
     const text = describe(cause, run);

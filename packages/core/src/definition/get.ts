@@ -4,7 +4,8 @@ import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrod
 import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { isJsonObject } from "../base/json.ts";
-import { describeIssues, quoting } from "../diagnostics/redact.ts";
+import { quoting } from "../base/quoting.ts";
+import { describeIssues } from "../diagnostics/redact.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import {
@@ -279,7 +280,10 @@ function ofTable(
         // This text is logged. describeIssues names the types of the row's values, not the values.
         // So it also takes sets and bytes, which are not JSON.
         const issues = describeIssues(result.issues, row as Json);
-        throw new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`);
+        throw quoting(
+          new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`),
+          issues,
+        );
       }
       return result.value;
     },

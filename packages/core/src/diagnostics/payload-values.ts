@@ -1,4 +1,5 @@
 // Finds a payload's values in an error text, also after the app or a library has changed their form.
+import { OWN_CLASS } from "../base/error-facts.ts";
 import { type Json, parseJson } from "../base/json.ts";
 
 /**
@@ -35,7 +36,8 @@ export function withoutPayload(text: string, payload: Json, shown: readonly stri
   }
   // The cut may have left a piece of a value that is too short to be found.
   if (source.length === MAX_LENGTH) hidden.fill(1, -200);
-  const [errorName = ""] = /^[A-Za-z]*(Error|Exception): /.exec(source) ?? [];
+  const [errorName = ""] =
+    /^[A-Za-z]*(Error|Exception): /.exec(source) ?? OWN_CLASS.exec(source) ?? [];
   hidden.fill(0, 0, errorName.length);
   return source.replace(/[\s\S]/g, (unit, index: number) => {
     if (!hidden[index]) return unit;
@@ -126,7 +128,11 @@ function formsOf(value: string): Form[] {
     // The family name of a full name. The words of a sentence would match too much.
     const words = plain.split(/\s+/);
     if (words.length > 1 && words.length <= 4) {
-      for (const word of [...words, words.join("")]) forms.add(word);
+      // The "of" in "Refund of order 7" is no name. A first or last word can be one, as in "do van an".
+      const names = words.filter(
+        (word, index) => index === 0 || index === words.length - 1 || !COMMON_WORDS.has(word),
+      );
+      for (const word of [...names, words.join("")]) forms.add(word);
     }
     if (isPersonalKey(plain)) forms.add(plain.replace(/@.*/, ""));
     // A phone number without its hyphens, and an amount with commas.

@@ -1,8 +1,16 @@
 // Error texts go to logs and to viewers, who must not see payloads.
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { withLocation } from "../base/error-facts.ts";
-import { DefinitionFault, errorText, NotYet, type Refusal } from "../base/errors.ts";
+import {
+  DefinitionFault,
+  errorName,
+  errorText,
+  NotYet,
+  type Refusal,
+  WriteRefused,
+} from "../base/errors.ts";
 import { isJsonObject, type Json } from "../base/json.ts";
+import { quotedBy } from "../base/quoting.ts";
 import { printable } from "../base/text.ts";
 import { shownKey, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
@@ -13,14 +21,20 @@ import { sourceLocation } from "./source-location.ts";
  *
  * @param quoted the pieces of `text` that are from outside. The rest is Todoke's own sentence. It stays
  *   readable also if the payload has a value such as "table" or "row".
+ * @param shown see {@link withoutPayload}
  */
-export function redact(text: string, payload: Json, quoted: readonly string[] = [text]): string {
+export function redact(
+  text: string,
+  payload: Json,
+  quoted: readonly string[] = [text],
+  shown: readonly string[] = [],
+): string {
   // The longest first, because a piece can contain another one.
   return quoted
     .filter((piece) => piece !== "")
     .toSorted((a, b) => b.length - a.length)
     .reduce(
-      (result, piece) => result.replaceAll(piece, () => withoutPayload(piece, payload)),
+      (result, piece) => result.replaceAll(piece, () => withoutPayload(piece, payload, shown)),
       text,
     );
 }
@@ -31,17 +45,12 @@ export interface Quoting extends Refusal {
   readonly quoted?: readonly string[];
 }
 
-const quotes = new WeakMap<Error, readonly string[]>();
-
-/** Marks an error as Todoke's own, with the pieces of its message that are from outside. */
-export function quoting<Own extends Error>(error: Own, ...quoted: readonly string[]): Own {
-  quotes.set(error, quoted);
-  return error;
+/** An error's name and message, without payload. Todoke's own words in it stay. */
+export function redactError(error: unknown, payload: Json, shown?: readonly string[]): string {
+  const quoted = quotedBy(error);
+  // A subclass of the app can have any name.
+  return redact(errorText(error), payload, quoted && [`${errorName(error)}: `, ...quoted], shown);
 }
-
-/** @returns undefined if the whole error is from outside. An app can create a `WriteRefused` too. */
-const quotedBy = (error: Error): readonly string[] | undefined =>
-  quotes.get(error) ?? (error instanceof DefinitionFault ? [] : undefined);
 
 /**
  * Describes an error that the app's code threw, without payload and with its file and line.
@@ -50,9 +59,12 @@ const quotedBy = (error: Error): readonly string[] | undefined =>
  *   after `write()` has returned.
  */
 export function definitionErrorText(error: unknown, payload: Json, definedAt?: Error): string {
-  const quoted = error instanceof Error ? quotedBy(error) : undefined;
+  const isOfCheck = error instanceof DefinitionFault || error instanceof WriteRefused;
+  const quoted = isOfCheck ? quotedBy(error) : undefined;
   const isBare = error instanceof Error && (quoted !== undefined || error instanceof NotYet);
-  const redacted = redact(isBare ? String(error.message) : errorText(error), payload, quoted);
+  const redacted = isBare
+    ? redact(String(error.message), payload, quoted)
+    : redactError(error, payload);
   // Shortened here, so that a dead letter's own limit never cuts off the location.
   const text = quoted ? redacted : printable(redacted, 350);
   const location = (quoted ? undefined : sourceLocation(error)) ?? sourceLocation(definedAt);

@@ -5,9 +5,9 @@ import { normalNumber } from "../base/decimal.ts";
 import { DefinitionFault, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
+import { quoting } from "../base/quoting.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { shownKey } from "../diagnostics/payload-values.ts";
-import { quoting } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { checkOwnFields, classOf, isReadAsBigint, kindOf } from "../values/plain-data.ts";
 

@@ -142,10 +142,7 @@ function transactionFault(writes: readonly GuardedWrite[]): Quoting | undefined 
 }
 
 /** Names the first row that is written twice, if there is one. Its key can hold payload. */
-export const repeatedRowFault = (writes: readonly Write[]): string | undefined =>
-  repeatedRowRefusal(writes)?.detail;
-
-function repeatedRowRefusal(writes: readonly Write[]): Quoting | undefined {
+export function repeatedRowRefusal(writes: readonly Write[]): Quoting | undefined {
   const repeated = writes.find(
     (write, index) => writes.findIndex(({ rowId }) => rowId === write.rowId) < index,
   );

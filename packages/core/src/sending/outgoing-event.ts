@@ -3,6 +3,7 @@ import { errorText } from "../base/errors.ts";
 import { escapeForQueue, isJsonObject } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
+import { quotedBy, quoting } from "../base/quoting.ts";
 import { printable, textFault } from "../base/text.ts";
 import { defineEvent, type EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
@@ -133,7 +134,9 @@ export function toOutgoingEvents<Payload, Output>(
     try {
       const { event, content } = toOutgoingEvent(definition, payload, options, warn, events[0]);
       if ((contentById.get(event.eventId) ?? content) !== content) {
-        throw new SendRefused("An earlier payload has the same event id and other content");
+        throw quoting(
+          new SendRefused("An earlier payload has the same event id and other content"),
+        );
       }
       contentById.set(event.eventId, content);
       events.push(event);
@@ -146,10 +149,8 @@ export function toOutgoingEvents<Payload, Output>(
   const which = Array.isArray(payloads) ? `The payload at index ${indexes[0]}` : "The payload";
   const more = indexes.length > 1 ? `, and ${indexes.length - 1} more` : "";
   const why = cause instanceof SendRefused ? cause.message : errorText(cause);
-  throw new SendRefused(
-    `${which} of ${definition.type} is refused${more}, so nothing was sent. ${why}`,
-    { cause, indexes },
-  );
+  const text = `${which} of ${definition.type} is refused${more}, so nothing was sent. ${why}`;
+  throw quoting(new SendRefused(text, { cause, indexes }), ...(quotedBy(cause) ?? [why]));
 }
 
 function toDefinition(given: unknown): EventType {
@@ -160,8 +161,10 @@ function toDefinition(given: unknown): EventType {
     // The signature of send() has the types of these functions, which no check can see.
     return defineEvent({ type, schema, eventId, identity } as Parameters<typeof defineEvent>[0]);
   }
-  throw new SendRefused(
-    "The first argument of send() must be a result of defineEvent(), or an object with type, schema and eventId",
+  throw quoting(
+    new SendRefused(
+      "The first argument of send() must be a result of defineEvent(), or an object with type, schema and eventId",
+    ),
   );
 }
 
@@ -197,18 +200,20 @@ function toOutgoingEvent<Payload>(
   );
   const [event, other] = eventsIn(message);
   if (event?.message.type !== definition.type || event.payloadField !== "data" || other) {
-    throw new SendRefused(
-      "With this envelope or these attributes, it would arrive as another event",
+    throw quoting(
+      new SendRefused("With this envelope or these attributes, it would arrive as another event"),
     );
   }
   const read = definition.read(event.payload, event.message);
   if (read.kind === "invalid")
-    throw new SendRefused(`As JSON, it fails the schema: ${read.detail}`);
+    throw quoting(new SendRefused(`As JSON, it fails the schema: ${read.detail}`), read.detail);
   const eventId = toEventId(read.eventId);
   const idFault = eventIdFault(eventId);
   if (idFault !== undefined) {
-    throw new SendRefused(
-      `${idFault}. If eventId() reads the message, pass the option envelope or attributes`,
+    throw quoting(
+      new SendRefused(
+        `${idFault}. If eventId() reads the message, pass the option envelope or attributes`,
+      ),
     );
   }
   const content = fingerprint(
@@ -238,11 +243,11 @@ function toMessage(
   const json = toJsonText(data, `the payload of ${type}`, warn, ({ value }) =>
     isReadAsBigint(value) ? { code: "number_read_as_bigint" } : undefined,
   );
-  if (json === undefined) throw new SendRefused("It is undefined or a function");
+  if (json === undefined) throw quoting(new SendRefused("It is undefined or a function"));
   // Only CloudEvents can have a payload that is not an object.
   const cloudEvents = !json.startsWith("{") && { specversion: "1.0" };
   if (!isJsonObject(envelope) || "type" in envelope || "data" in envelope) {
-    throw new SendRefused("The envelope must be an object without type and data");
+    throw quoting(new SendRefused("The envelope must be an object without type and data"));
   }
   for (const [name, value] of Object.entries({ envelope, attributes })) {
     const loss = partialLoss(value, `The option ${name} of send()`);
@@ -253,7 +258,7 @@ function toMessage(
   const message = { body, messageAttributes: toAttributes(attributes) };
   const bytes = messageBytes(message);
   if (bytes <= limits.queueMessageBytes) return message;
-  throw new SendRefused(`Its message is ${bytes} bytes. SQS accepts at most 1 MiB`);
+  throw quoting(new SendRefused(`Its message is ${bytes} bytes. SQS accepts at most 1 MiB`));
 }
 
 /** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-message-metadata.html */
@@ -265,18 +270,23 @@ export function toAttributes(attributes: Readonly<Record<string, unknown>>) {
     const isValue = typeof stringValue === "string" && stringValue && !textFault(stringValue);
     if (isValue && ATTRIBUTE_NAME.test(name))
       return [name, { dataType: "String", stringValue }] as const;
-    throw new SendRefused(
-      `SQS refuses the attribute "${printable(name, 50)}". Use a name of letters, digits, - and _, and a text that is not empty`,
+    throw quoting(
+      new SendRefused(
+        `SQS refuses the attribute "${printable(name, 50)}". Use a name of letters, digits, - and _, and a text that is not empty`,
+      ),
+      `"${printable(name, 50)}"`,
     );
   });
   if (entries.length <= MAX_ATTRIBUTES) return Object.fromEntries(entries);
-  throw new SendRefused(`It has ${entries.length} attributes. SQS accepts ${MAX_ATTRIBUTES}`);
+  throw quoting(
+    new SendRefused(`It has ${entries.length} attributes. SQS accepts ${MAX_ATTRIBUTES}`),
+  );
 }
 
 /** SQS accepts up to 128 ASCII characters without spaces. The hash of any other text groups alike. */
 function toGroup(group: unknown): string {
   if (typeof group !== "string" || group === "") {
-    throw new SendRefused("Its group must be a text that is not empty");
+    throw quoting(new SendRefused("Its group must be a text that is not empty"));
   }
   return /^[!-~]{1,128}$/.test(group) ? group : sha256Hex(group);
 }
@@ -288,7 +298,10 @@ function toDelay(seconds: unknown): number | undefined {
   if (seconds === undefined || seconds === null) return undefined;
   const isWhole = typeof seconds === "number" && Number.isInteger(seconds);
   if (isWhole && seconds >= 0 && seconds <= MAX_DELAY_SECONDS) return seconds;
-  throw new SendRefused(
-    `Its delaySeconds is ${typeof seconds === "number" ? seconds : "not a number"}. SQS accepts a whole number from 0 to ${MAX_DELAY_SECONDS}`,
+  throw quoting(
+    new SendRefused(
+      `Its delaySeconds is ${typeof seconds === "number" ? seconds : "not a number"}. SQS accepts a whole number from 0 to ${MAX_DELAY_SECONDS}`,
+    ),
+    typeof seconds === "number" ? String(seconds) : "",
   );
 }

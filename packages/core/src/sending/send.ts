@@ -3,6 +3,7 @@ import type { SQSClient } from "@aws-sdk/client-sqs";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { limits } from "../base/limits.ts";
+import { quoting } from "../base/quoting.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
 import { messageBytes } from "../messages/attributes.ts";
@@ -109,8 +110,10 @@ export async function sendEvents(
 ): Promise<void> {
   const fifo = sender.queueUrl.endsWith(".fifo");
   if (fifo && events.some(({ delaySeconds }) => delaySeconds !== undefined)) {
-    throw new SendRefused(
-      "SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds",
+    throw quoting(
+      new SendRefused(
+        "SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds",
+      ),
     );
   }
   const handlerRun = currentHandlerRun();

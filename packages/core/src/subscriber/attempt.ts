@@ -3,6 +3,7 @@
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../base/errors.ts";
+import { quoting } from "../base/quoting.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { isInsideRemember } from "../hooks/inside-remember.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
@@ -208,8 +209,10 @@ export class Attempt {
   beforeRemember(): Promise<unknown> | undefined {
     // It would get the result of the first call.
     if (this.#history.some(({ kind }) => kind === "remember")) {
-      throw new CalledTwice(
-        "remember() was called twice. It stores one result: give the second call a subscriber of its own",
+      throw quoting(
+        new CalledTwice(
+          "remember() was called twice. It stores one result: give the second call a subscriber of its own",
+        ),
       );
     }
     this.note({ kind: "remember" });
@@ -247,7 +250,10 @@ export class Attempt {
     this.#refusals = refusals;
     const write = () =>
       this.claim.storeRefusals(JSON.stringify(refusals)).catch((error: unknown) => {
-        throw new RefusalNotStored(`The refusal of once() was not stored. ${errorText(error)}`);
+        throw quoting(
+          new RefusalNotStored(`The refusal of once() was not stored. ${errorText(error)}`),
+          errorText(error),
+        );
       });
     // One after another, so that a shorter list cannot replace a longer one.
     this.#storing = this.#storing?.then(write) ?? write();
@@ -260,7 +266,7 @@ export class Attempt {
 
   #forbid(warning: Warning): never {
     this.warn(warning);
-    throw new StepForbidden(warningText(warning));
+    throw quoting(new StepForbidden(warningText(warning)));
   }
 
   /** The end of one step can start another. */

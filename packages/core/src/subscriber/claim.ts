@@ -5,6 +5,7 @@ import {
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { errorName, errorText } from "../base/errors.ts";
+import { quoting } from "../base/quoting.ts";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
@@ -218,7 +219,8 @@ async function claimItem(
         // After a lost answer, the SDK's second request finds the receipt that the first one wrote.
         if (!(error instanceof ConditionalCheckFailedException))
           throw new ReceiptNotWritten(errorText(error));
-        if (!error.Item?.done_at) throw new ReceiptNotWritten("Another delivery took over");
+        if (!error.Item?.done_at)
+          throw quoting(new ReceiptNotWritten("Another delivery took over"));
       }),
     store: (text) => update(change("SET remembered = :text", { ":text": text })),
     storeRefusals: (text) => update(change("SET refusals = :text", { ":text": text })),

@@ -3,7 +3,7 @@ import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText, WriteRefused } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { printable } from "../base/text.ts";
-import { withoutPayload } from "../diagnostics/payload-values.ts";
+import { redactError } from "../diagnostics/redact.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { SendFailed } from "../sending/send.ts";
 import type { Attempt } from "./attempt.ts";
@@ -114,13 +114,13 @@ function redactedText(
   notification: ReceivedNotification,
   { state, claim }: Attempt,
 ): string {
-  const text = errorText(error);
   // These hold no payload, and can name an item or event ids that an operator needs.
-  if ([ResultRefused, RefusalErased, SendFailed].some((kind) => error instanceof kind)) return text;
+  if ([ResultRefused, RefusalErased, SendFailed].some((kind) => error instanceof kind))
+    return errorText(error);
   const { eventId, eventType, subject = null, body } = notification;
   const result = state.result?.text ?? claim.remembered ?? null;
   // The body was parsed from JSON, or is a text.
-  return withoutPayload(text, [subject, body as Json, result], [eventId, eventType]);
+  return redactError(error, [subject, body as Json, result], [eventId, eventType]);
 }
 
 function locationOf(error: unknown): string {

@@ -3,6 +3,7 @@ import { inspect } from "node:util";
 import { DefinitionFault, errorText, GiveUp, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
+import { quotedBy, quoting } from "../base/quoting.ts";
 import type { TimeLeft } from "../base/time.ts";
 import {
   isMarkedMergeable,
@@ -13,7 +14,7 @@ import { fromBusinessWrite } from "../definition/write.ts";
 import { type Warning, warningText } from "../diagnostics/warnings.ts";
 import { isOpen, needsSql, type Slot, type SlotOutcome, toSlot } from "../recording/order.ts";
 import { type Refused, retry } from "../recording/outcome.ts";
-import { type PlanOptions, repeatedRowFault } from "../recording/plan.ts";
+import { type PlanOptions, repeatedRowRefusal } from "../recording/plan.ts";
 import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
@@ -115,8 +116,10 @@ export function createOnce(
 
   function toEvent({ business, sqlWrite }: SplitWrites): Omit<PreparedEvent, "eventId"> {
     if (business.length > MAX_WRITES) {
-      throw new RangeError(
-        `once() got ${business.length} writes, and wrote nothing. The limit is ${MAX_WRITES}. Use send() to split the work into several events`,
+      throw quoting(
+        new RangeError(
+          `once() got ${business.length} writes, and wrote nothing. The limit is ${MAX_WRITES}. Use send() to split the work into several events`,
+        ),
       );
     }
     const sql = sqlWrite && {
@@ -144,8 +147,11 @@ export function createOnce(
   async function commit(writes: SplitWrites): Promise<SlotOutcome> {
     const event = toEvent(writes);
     const { sql } = event;
-    const repeated = repeatedRowFault(event.writes);
-    if (repeated !== undefined) throw new WriteRefused(repeated, { isFinal: false });
+    const repeated = repeatedRowRefusal(event.writes);
+    if (repeated !== undefined) {
+      const { detail, quoted = [detail] } = repeated;
+      throw quoting(new WriteRefused(detail, { isFinal: false }), ...quoted);
+    }
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
     const keys = sql ? subscriberKeys(name, notification) : [claim.key];
     const database = sql?.write.database;
@@ -175,7 +181,7 @@ export function createOnce(
             ? { code: "once_repeated" }
             : { code: "once_taken_over" };
         warn(warning);
-        throw new OnceInterrupted(retry("unavailable", warningText(warning)));
+        throw quoting(new OnceInterrupted(retry("unavailable", warningText(warning))));
       }
       case "given-back": {
         const error = outcome.thrown?.error;
@@ -183,7 +189,7 @@ export function createOnce(
         throw new OnceInterrupted(outcome);
       }
       default:
-        throw new OnceInterrupted(NO_RESULT);
+        throw quoting(new OnceInterrupted(NO_RESULT));
     }
   }
 }
@@ -210,7 +216,9 @@ function errorOfRefusal(refused: Refused, isSql: boolean): unknown {
   });
   const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
   if (!isFinal && reason === "definition_failed" && thrown && !isOurs) ofSqlFunction.add(error);
-  return error;
+  // The text of a failed condition names only its table.
+  const quoted = refused.failedConditions ? [] : quotedBy(thrown?.error);
+  return quoted ? quoting(error, ...quoted) : error;
 }
 
 /** @returns undefined if the SQL function itself has refused, because only the app knows why */

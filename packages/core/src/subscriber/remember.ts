@@ -1,6 +1,7 @@
 import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { errorText, isMeantToBeThrown } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
+import { quoting } from "../base/quoting.ts";
 import { printable, utf8Bytes } from "../base/text.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -61,10 +62,15 @@ export function createRemember(
         return attempt.noteResult({ text, state: "stored" });
       } catch (error) {
         if (error instanceof ConditionalCheckFailedException) {
-          throw new ResultNotStored("remember() stored nothing: another delivery took over");
+          throw quoting(
+            new ResultNotStored("remember() stored nothing: another delivery took over"),
+          );
         }
         if (tries === STORE_ATTEMPTS || timeLeft() < limits.stopStartingMilliseconds) {
-          throw new ResultNotStored(`remember() could not store its result. ${errorText(error)}`);
+          throw quoting(
+            new ResultNotStored(`remember() could not store its result. ${errorText(error)}`),
+            errorText(error),
+          );
         }
         await sleep(backoffMilliseconds(RETRY, tries, random));
       }
@@ -73,8 +79,10 @@ export function createRemember(
 
   const remember: Remember = async (call) => {
     if (typeof call !== "function") {
-      throw new TypeError(
-        "remember() got no function. Pass a function that makes the call, or each delivery makes it",
+      throw quoting(
+        new TypeError(
+          "remember() got no function. Pass a function that makes the call, or each delivery makes it",
+        ),
       );
     }
     const storing = attempt.beforeRemember();

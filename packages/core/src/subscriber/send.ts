@@ -1,4 +1,6 @@
 // A handler's `send`. Events of `todoke/send` reach the attempt too, through its `HandlerRun`.
+
+import { quoting } from "../base/quoting.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
@@ -19,12 +21,14 @@ export const createSend =
   (definition, payloads, options) =>
     attempt.step("send", async () => {
       if (options && "tx" in options) {
-        throw new SendRefused(
-          "A subscriber's send takes no tx. Call it before once(), or import send from todoke/send",
+        throw quoting(
+          new SendRefused(
+            "A subscriber's send takes no tx. Call it before once(), or import send from todoke/send",
+          ),
         );
       }
       const events = toOutgoingEvents(definition, payloads, options, attempt.warn);
-      if (!sendEvents) throw new SendRefused("This subscriber has no queue to send to");
+      if (!sendEvents) throw quoting(new SendRefused("This subscriber has no queue to send to"));
       if (events.length > 0) await attempt.beforeSend(false);
       // A queue of tasks that several handlers share can call this from the context of another one.
       await runInHandler(handlerRun, () => sendEvents(events, timeLeft, options?.to));

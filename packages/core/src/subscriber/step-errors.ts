@@ -1,5 +1,6 @@
 // The errors of a handler's steps, beside those that apps throw too, which are in base/errors.ts.
 import { GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
+import { quoting } from "../base/quoting.ts";
 import type { Retry } from "../recording/outcome.ts";
 
 /** A handler may catch these, and still finish. A `GiveUp` is from its own SQL function. */
@@ -25,6 +26,7 @@ export class OnceInterrupted extends Error {
   constructor({ why, error, thrown }: Retry) {
     super(error ?? (why === "out_of_time" ? NO_TIME : why), thrown && { cause: thrown.error });
     this.why = why;
+    if (error === undefined) quoting(this);
   }
 }
 

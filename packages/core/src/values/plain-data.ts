@@ -2,8 +2,8 @@
 import { types } from "node:util";
 import { DefinitionFault } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
+import { quoting } from "../base/quoting.ts";
 import { printable } from "../base/text.ts";
-import { quoting } from "../diagnostics/redact.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
 
 /**

@@ -1,11 +1,11 @@
-import { GiveUp, WriteRefused } from "@todoke/core/base/errors";
+import { GiveUp, RetryAfter, WriteRefused } from "@todoke/core/base/errors";
 import { dryRun } from "@todoke/core/consumer/dry-run";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
-import { handleNotification } from "@todoke/core/subscriber/subscriber";
+import { handleNotification, type SubscriberContext } from "@todoke/core/subscriber/subscriber";
 import { jsonAnswer } from "@todoke/local/faults/wire";
 import { message, tables } from "@todoke/testing/domain";
 import { queueRecord } from "@todoke/testing/queue-record";
@@ -237,4 +237,47 @@ test("a subscriber's error has no key of a row that once() got twice", async () 
     },
   );
   expect(outcome).toMatchObject({ error: expect.stringContaining('order_id "guest#…"') });
+});
+
+describe("Todoke's own words stay", () => {
+  const born = "1990-04-01T00:00:00.000Z";
+  const body = { born, words: ["of", "pause", "Retry", "Refused", "row", "function", 120, "Sato"] };
+  const throws = (error: Error) => () => Promise.reject(error);
+  const check = {
+    TableName: "Orders",
+    Key: { order_id: "none" },
+    ConditionExpression: "attribute_exists(order_id)",
+  };
+  const put = { Put: { TableName: "Orders", Item: { order_id: "Sato" } } };
+
+  test("in load()", async () => {
+    expect(await outcomeOf({ schema: z.any(), load: throws(new RetryAfter(120)) }, body)).toContain(
+      "load() failed: RetryAfter: The app asks for a pause of 120 s (at ",
+    );
+  });
+
+  test.each<[string, (context: SubscriberContext) => Promise<unknown>]>([
+    ["RetryAfter: The app asks for a pause of 120 s (", throws(new RetryAfter(120))],
+    ["RetryAfter: The app asks for a pause until … (", throws(new RetryAfter(new Date(born)))],
+    ["RetryAfter: For … (", throws(Object.assign(new RetryAfter(1), { message: "For Sato" }))],
+    ["…: The app asks", throws(Object.assign(new RetryAfter(1), { name: "Sato" }))],
+    ["WriteRefused: The row of Orders that", ({ once }) => once([{ ConditionCheck: check }])],
+    [
+      'WriteRefused: The event writes one row twice: table Orders, order_id "…"',
+      ({ once }) => once([put, put]),
+    ],
+    ["TypeError: remember() got no function.", ({ remember }) => remember(Object(1))],
+    // As `once` wraps the refusal of a SQL function.
+    ["WriteRefused: … is banned", throws(new WriteRefused("WriteRefused: Sato is banned"))],
+    ["Error: Not for sale", throws(new Error("Not for sale"))],
+  ])("in a subscriber: %s", async (start, handler) => {
+    const inbox = { ...world.host, tableName: "Inbox" };
+    const outcome = await handleNotification(
+      { eventId: crypto.randomUUID(), eventType: "paid", subject: "Refund for Tanaka", body },
+      (_, context) => handler(context),
+      () => 10_000,
+      { ...inbox, name: "mail", recorder: withSql(createRecorder(inbox), inbox) },
+    );
+    expect(Object(outcome).error.slice(0, start.length)).toBe(start);
+  });
 });

@@ -235,6 +235,21 @@ describe("pauses", () => {
   });
 });
 
+test("the row of a load() that hangs says so, also if the payload has these words", async () => {
+  const started = Promise.withResolvers<void>();
+  plans.set("finish", () => new Promise(() => started.resolve()));
+  const timers = vi.spyOn(globalThis, "setTimeout");
+  const outcomes = startConsumer()(message("finish"));
+  await started.promise;
+  timers.mock.calls.findLast(([, milliseconds]) => milliseconds === 10_000)?.[0]();
+  timers.mockRestore();
+  await outcomes;
+  expect((await retryRows())[0]).toMatchObject({
+    error: expect.stringContaining("load() failed: It did not finish within 10 s"),
+    error_facts: { case: "timed_out", function: "load()" },
+  });
+});
+
 describe("RetryAfter", () => {
   const ask = (seconds: number) => () => {
     throw new RetryAfter(seconds);

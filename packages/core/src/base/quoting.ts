@@ -1,0 +1,22 @@
+// Which part of an error's message Todoke has written. Only the rest is searched for the payload's values.
+
+const marks = new WeakMap<
+  Error,
+  { readonly message: string; readonly quoted: readonly string[] }
+>();
+
+/** Marks an error as Todoke's own, with the pieces of its message that are from outside. */
+export function quoting<Own extends Error>(error: Own, ...quoted: readonly string[]): Own {
+  marks.set(error, { message: error.message, quoted });
+  return error;
+}
+
+/**
+ * @returns undefined if the whole error is from outside. An app can create a `WriteRefused` too, or
+ *   add to the message of an error that it has caught.
+ */
+export function quotedBy(error: unknown): readonly string[] | undefined {
+  if (!(error instanceof Error)) return undefined;
+  const mark = marks.get(error);
+  return mark && mark.message === error.message ? mark.quoted : undefined;
+}
