@@ -1,5 +1,5 @@
 import { createSignal, For, type JSX, onCleanup, Show } from "solid-js";
-import { age, fullMoment, moment, relative, t } from "../text/text.ts";
+import { age, fullMoment, relative, shortMoment, t } from "../text/text.ts";
 import { Icon } from "./icon.tsx";
 
 /** A time in short form. The tooltip has the full time. */
@@ -9,7 +9,7 @@ export function Moment(props: {
 }): JSX.Element {
   const format = (at: string) => {
     if (props.as === "age") return age(at);
-    return props.as ? relative(at, props.as === "nearly" ? 1 : 2) : moment(at);
+    return props.as ? relative(at, props.as === "nearly" ? 1 : 2) : shortMoment(at);
   };
   return (
     <Show when={props.at} fallback={<span class="quiet">{t().common.none}</span>}>

@@ -102,12 +102,16 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
   const isThis = (at: At, options: Intl.DateTimeFormatOptions): boolean =>
     format(at, options) === format(now(), options);
 
-  /** "09:12:33" for today, "May 20, 09:12" for this year, "May 20, 2025" for other years. */
+  /** "09:12:33" for today, "May 20, 09:12" for this year, "May 20, 2025, 09:12" for other years. */
   function moment(at: At): string {
     if (isThis(at, { dateStyle: "short" })) return clock(at);
     if (isThis(at, { year: "numeric" })) return format(at, { ...day, ...minutes });
-    return format(at, { ...day, year: "numeric" });
+    return format(at, { ...day, ...minutes, year: "numeric" });
   }
+
+  /** For a narrow column: "May 20, 2025" for other years. A sentence needs {@link moment}. */
+  const shortMoment = (at: At): string =>
+    isThis(at, { year: "numeric" }) ? moment(at) : format(at, { ...day, year: "numeric" });
 
   /** Date, time with milliseconds, and time zone. */
   const fullMoment = (at: At): string =>
@@ -143,6 +147,7 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
     clock,
     minute,
     moment,
+    shortMoment,
     fullMoment,
     age,
     relative,

@@ -32,9 +32,10 @@ test("a time omits today's date and the current year", async () => {
   await setLanguage("en");
   expect(text.moment("2026-05-19T15:00:00Z")).toBe("00:00:00");
   expect(text.moment("2026-05-19T14:59:59Z")).toBe("May 19, 23:59");
-  expect(text.moment("2025-12-31T14:59:59Z")).toBe("Dec 31, 2025");
+  expect(text.moment("2025-12-31T14:59:59Z")).toBe("Dec 31, 2025, 23:59");
+  expect(text.shortMoment("2025-12-31T14:59:59Z")).toBe("Dec 31, 2025");
   await setLanguage("ja");
-  expect(text.moment("2025-12-31T14:59:59Z")).toBe("2025年12月31日");
+  expect(text.moment("2025-12-31T14:59:59Z")).toBe("2025年12月31日 23:59");
 });
 
 test("a field has the time zone of the page", () => {

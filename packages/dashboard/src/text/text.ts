@@ -45,6 +45,7 @@ export const {
   clock,
   minute,
   moment,
+  shortMoment,
   fullMoment,
   age,
   relative,
