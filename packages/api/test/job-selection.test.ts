@@ -4,6 +4,7 @@ import { order } from "@todoke/testing/domain";
 import { failure, putRows, sentRow } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
+import type { Overview } from "../src/contract.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 const world = useWorld(startDeadLetterWorld);
@@ -60,6 +61,28 @@ test("a job takes no more than the confirmed count, also if it is continued", as
   expect((await world.get(`/jobs/${id}`)).state).toBe("done");
   expect(await world.eventIds()).toEqual(["d"]);
 });
+
+test.each([
+  ["dead_letters.redrive", { reason: "too_many_receives" }, true],
+  ["dead_letters.redrive", { message_ids: ["a", "b", "c"] }, true],
+  ["dead_letters.discard", { reason: "too_many_receives" }, false],
+])(
+  "the overview names a running %s of %j at its own group: %s",
+  async (action, letters, isNamed) => {
+    await store("a", "b", "c", "d");
+    await world.refuse("other", 1);
+    const { id } = await world.post("/jobs", { action, letters, rate_per_second: 0.1 });
+    const read = (): Promise<Overview> => world.get("/overview", "viewer");
+    const during = await read();
+    expect(during.groups).toHaveLength(2);
+    const named = during.groups.flatMap(({ reason, job }) => (job ? [reason, job.id] : []));
+    expect(named).toEqual(isNamed ? ["too_many_receives", id] : []);
+    // So its alert neither ends nor is repeated.
+    expect(during.causes).toContainEqual({ code: "dead_letters", severity: "warning" });
+    await world.post(`/jobs/${id}/stop`, {});
+    expect((await read()).groups.map(({ job }) => job)).toEqual([undefined, undefined]);
+  },
+);
 
 test("a republish leaves out events that were sent or recorded after the count", async () => {
   const hourAgo = Date.now() - 3_600_000;

@@ -71,6 +71,13 @@ export const DeadLetterGroup = z
         `Those reasons are \`${deployReasons.join("`, `")}\`.`,
     ),
     latest_message_id: PublicText,
+    job: z
+      .object({ id: PublicText, actor: PublicText, created_at: Instant })
+      .optional()
+      .describe(
+        "Only in the overview's `groups`: a running job that redrives some or all of them, or sends them again. " +
+          "It can be absent if the job names more than 100 ids.",
+      ),
     first_version: PublicText.optional().describe("Todoke's version at the first failure."),
     deployed_at: Instant.optional().describe(
       "The consumer's last deploy before `first_at`, if it is a likely cause: the type worked before it and not since, " +

@@ -11,6 +11,7 @@ import type * as c from "../contract.ts";
 import { withLaterDeploy, withTraffic } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
 import { countByGroup, queryRows, readCounters, sumOf } from "./query.ts";
+import { withRunningJobs } from "./running-jobs.ts";
 import { successCounter } from "./traffic.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
@@ -30,6 +31,8 @@ export interface Groups {
   readonly all: readonly c.DeadLetterGroup[];
   /** Completes the groups that an answer shows. */
   show(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
+  /** Adds the running job to each group that has one. */
+  withJobs(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
 }
 
 /** The open dead letters by cause. It takes one query, and a second for the deploys. */
@@ -91,6 +94,7 @@ export async function readGroups(
     counters: stored,
     all: groups.map((group) => withLaterDeploy(group, surroundings)),
     show,
+    withJobs: (some) => withRunningJobs(some, cache, context),
   };
 }
 
@@ -120,8 +124,13 @@ export async function pageOfGroups(
 }
 
 /** The most urgent groups: ongoing ones first, then the largest. */
-export const urgentGroups = ({ all, show }: Groups, limit: number): Promise<c.DeadLetterGroup[]> =>
-  show(all.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing)).slice(0, limit));
+export async function urgentGroups(
+  { all, show, withJobs }: Groups,
+  limit: number,
+): Promise<c.DeadLetterGroup[]> {
+  const urgent = all.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing)).slice(0, limit);
+  return withJobs(await show(urgent));
+}
 
 /** The open dead letters by reason. @param known their counters, if the caller has read them */
 export async function countDeadLetters(

@@ -1,0 +1,86 @@
+// Which running job sends a group's rows again, so that the overview does not advise a second one.
+import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
+import { toPlain } from "@todoke/core/dynamodb/attribute-value";
+import { flags, kinds } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsKey } from "@todoke/core/ops/store";
+import pMap from "p-map";
+import type { Cache } from "../base/cache.ts";
+import type { OperationsContext } from "../base/context.ts";
+import { readItems } from "../base/items.ts";
+import type * as c from "../contract.ts";
+
+interface Selection {
+  readonly job: NonNullable<c.DeadLetterGroup["job"]>;
+  readonly kind: DeadLetterKind;
+  includes(group: c.DeadLetterGroup): boolean;
+}
+
+/** One batch. A job can name 5,000 dead letters, and each poll must stay small. */
+const READ_IDS = 100;
+/** A job's request never changes. Its end shows at once, because the flag is not cached. */
+const SELECTION_MILLISECONDS = 60_000;
+
+/** It reads nothing without groups, and one flag while no job runs. */
+export async function withRunningJobs(
+  groups: readonly c.DeadLetterGroup[],
+  cache: Cache,
+  context: OperationsContext,
+): Promise<c.DeadLetterGroup[]> {
+  if (groups.length === 0) return [];
+  const flag = await getOpsRow(flags.openJobs, context);
+  const read = (id: string) =>
+    cache(
+      `selection ${id}`,
+      () => readSelection(id, context),
+      () => SELECTION_MILLISECONDS,
+    );
+  const selections = await pMap([...(flag?.open ?? [])].toSorted(), read, { concurrency: 8 });
+  return groups.map((group) => {
+    const found = selections.find((one) => one?.kind === group.kind && one.includes(group));
+    return found ? { ...group, job: found.job } : group;
+  });
+}
+
+/** @returns undefined for a job that does something else */
+async function readSelection(
+  id: string,
+  context: OperationsContext,
+): Promise<Selection | undefined> {
+  const [row, [item = {}]] = await Promise.all([
+    getOpsRow(kinds.job.row(id), context),
+    readItems(context, context.tables.Ops, [opsKey(kinds.jobRequest.row(id))]),
+  ]);
+  // The requests of these two actions are stored as the API has validated them.
+  const request = toPlain(item) as c.JobBody;
+  if (request.action !== "dead_letters.redrive" && request.action !== "undelivered.resend")
+    return undefined;
+  if (row === undefined) return undefined;
+  const { action, letters } = request;
+  const kind = action === "dead_letters.redrive" ? "dead_letter" : "undelivered";
+  const job = { id, actor: row.actor, created_at: row.created_at };
+  if (!("message_ids" in letters))
+    return {
+      job,
+      kind,
+      includes: (group) => group.first_at <= job.created_at && matches(group, letters),
+    };
+  const rows = await findDeadLetters(letters.message_ids.slice(0, READ_IDS), context);
+  const ids = new Set(Array.from(rows.values(), ({ group }) => group));
+  return {
+    job,
+    kind,
+    includes: (group) => ids.has(group.id) || letters.message_ids.includes(group.latest_message_id),
+  };
+}
+
+function matches(group: c.DeadLetterGroup, filter: c.DeadLetterFilter): boolean {
+  const { group: id = group.id, from = group.last_at, to = group.first_at } = filter;
+  const fields = ["reason", "event_type", "subscriber"] as const;
+  return (
+    id === group.id &&
+    fields.every((name) => filter[name] === undefined || filter[name] === group[name]) &&
+    from <= group.last_at &&
+    to >= group.first_at
+  );
+}
