@@ -25,7 +25,10 @@ function cardOf(cause: Omit<Cause, "severity">, change: Partial<Overview> = {}) 
     ...change,
   };
   const [card] = cardsOf(overview, format);
-  return { ...card, lines: [card?.title, card?.error, card?.effect, card?.advice].filter(Boolean) };
+  return {
+    ...card,
+    lines: [card?.title, card?.error, card?.effect, card?.errorHint, card?.advice].filter(Boolean),
+  };
 }
 
 function linesOfGroup(change: Pick<DeadLetterGroup, "reason"> & Partial<DeadLetterGroup>) {
@@ -83,6 +86,69 @@ test("the advice for a removed handler allows for a move", () => {
   expect(cardOf({ ...lost, reason }).advice).toMatch(move);
   expect(cardOf({ ...lost, reason: "follow_up_id_changed" }).advice).toMatch(/^Fix the code/);
 });
+
+test("a group whose error has lost its message says who can read that", () => {
+  const facts = { error: "write() failed: Error", error_function: "write()", error_class: "Error" };
+  expect(linesOfGroup({ reason: "definition_failed", ...facts })).toEqual([
+    "2 messages failed",
+    "Our code failed on it.",
+    "write() has failed. Operators find the error's message in the dashboard.",
+    "Fix it, deploy, then redrive.",
+  ]);
+});
+
+test.each([
+  ["dead_letter", 0, "A redrive is running. aiko started it at 00:00:09. Wait for its results."],
+  ["dead_letter", 10, /A redrive is running.*new failures/],
+  ["undelivered", 0, /^A job is sending notifications again. aiko/],
+] as const)(
+  "a running job takes the place of the advice: %s, last failure at %i",
+  (kind, last, advice) => {
+    const job = { id: "j", actor: "aiko", created_at: at(9) };
+    expect(linesOfGroup({ kind, reason: "given_up", last_at: at(last), job }).at(-1)).toMatch(
+      advice,
+    );
+  },
+);
+
+test.each([
+  ["dynamodb", "ThrottlingException", "capacity"],
+  ["dynamodb", "InternalServerError", "AWS Health"],
+  ["postgres", "Postgres 42P01", "migration"],
+  ["postgres", "Postgres 42501", "database user"],
+  ["postgres", "Postgres 53300", "too many connections"],
+  ["lambda", "TooManyRequestsException", "reserved concurrency"],
+  ["lambda", "ENILimitReachedException", "VPC"],
+  ["sns", "KMSAccessDeniedException", "KMS key"],
+  ["sns", "KMSThrottlingException", "quota"],
+  ["sns", "AuthorizationErrorException", "permissions"],
+  ["sns", "NotFoundException", "does not exist"],
+] as const)("the error chooses the likely cause: %s, %s", (source, error, advice) => {
+  const code = source === "sns" ? "not_announcing" : "not_recording";
+  expect(cardOf({ code, source, error }).advice).toContain(advice);
+});
+
+test.each([
+  [0, "not invoked"],
+  [3, "crashes"],
+])("a stall with %i messages in flight: %s", (in_flight, advice) => {
+  const event_queue = { waiting: 5, in_flight, recorded: 0, refused: 0 };
+  expect(cardOf({ code: "not_recording" }, { event_queue }).advice).toContain(advice);
+});
+
+test("a function that is behind because of retries is not called slow", () => {
+  expect(cardOf({ code: "consumer_behind" }).advice).toContain("too slowly");
+  expect(cardOf({ code: "consumer_behind", reason: "load_failed", count: 2 }).advice).toContain(
+    "retried again",
+  );
+});
+
+test.each(["consumer_slow", "subscriber_failing"] as const)(
+  "%s has no count if SQS does not answer",
+  (code) => {
+    expect(cardOf({ code })).toMatchObject({ count: undefined, effect: "" });
+  },
+);
 
 test("crashes are called crashes", () => {
   expect(linesOfGroup({ reason: "ended_process", example: "It crashed" })).toEqual([
@@ -158,6 +224,7 @@ test.each([
 ])("the error %s with the class %s is shown: %s", (error, error_class, isShown) => {
   const card = cardOf({ code: "load_failing", error, error_function: "load()", error_class });
   expect(card.error).toBe(isShown ? error : undefined);
+  expect(card.errorHint === undefined).toBe(isShown);
 });
 
 test("an error that only repeats the name of the service is left out", () => {

@@ -1,10 +1,12 @@
 // The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
 
 import type { Cause, Overview } from "@todoke/api/contract";
-import { causeTable, shortError } from "@todoke/api/contract/causes";
+import { causeTable } from "@todoke/api/contract/causes";
 import type { Card, Wording } from "./cards/card.ts";
 import { consumerCards } from "./cards/consumer.ts";
-import { factsOf } from "./cards/facts.ts";
+import { countOf } from "./cards/count.ts";
+import { saysNothing } from "./cards/errors.ts";
+import { type CardFacts, factsOf } from "./cards/facts.ts";
 import { groupCards } from "./cards/groups.ts";
 import { intakeCards } from "./cards/intake.ts";
 import { lostWorkCards } from "./cards/lost-work.ts";
@@ -28,13 +30,15 @@ const PENDING_PATH = "/events?state=pending";
 export const cardsOf = (overview: Overview, format: Format): Card[] =>
   overview.causes
     .toSorted((a, b) => rankOf(a) - rankOf(b))
-    .flatMap((cause) =>
-      [describe(cause, overview, format)].flat().map((wording) => ({
-        cause,
+    .map((cause) => factsOf(cause, overview, format))
+    .flatMap((facts) =>
+      [describe(facts)].flat().map((wording) => ({
+        cause: facts.cause,
+        count: countOf(facts),
         effect: "",
-        error: addsToTitle(cause, wording.title) ? cause.error : undefined,
+        ...errorOf(facts, wording.title),
         notes: [],
-        href: pageOf(cause, overview),
+        href: pageOf(facts.cause, overview),
         ...wording,
       })),
     );
@@ -48,12 +52,11 @@ function pageOf({ code }: Cause, overview: Overview): string {
   return page === PENDING_PATH ? unsentPath(overview) : page;
 }
 
-/** A viewer's error can be cut down to "Postgres", which the title has said, or to no class at all. */
-function addsToTitle(cause: Cause, title: string): boolean {
-  const { error, error_class = "Error" } = cause;
-  if (error === undefined || title.includes(error)) return false;
-  const isOnlyClass = error === error_class || error === shortError(cause);
-  return !isOnlyClass || error_class !== "Error";
+function errorOf({ cause, cards }: CardFacts, title: string): Pick<Card, "error" | "errorHint"> {
+  if (saysNothing(cause))
+    return { error: undefined, errorHint: cards.errorHint(cause.error_function) };
+  // A viewer's error can be cut down to "Postgres", which the title has said.
+  return { error: title.includes(cause.error ?? "") ? undefined : cause.error };
 }
 
 const describers = {
@@ -69,8 +72,8 @@ const describers = {
 
 const hasDescriber = (code: Cause["code"]): code is keyof typeof describers => code in describers;
 
-function describe(cause: Cause, overview: Overview, format: Format): Wording | Wording[] {
-  const facts = factsOf(cause, overview, format);
+function describe(facts: CardFacts): Wording | Wording[] {
+  const { cause, format } = facts;
   if (hasDescriber(cause.code)) return describers[cause.code](facts);
   // Any other cause needs only its words. Without them, this does not compile.
   const { cards, since, subscriber, types } = facts;

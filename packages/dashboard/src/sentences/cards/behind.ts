@@ -22,7 +22,11 @@ export function describeBehind(
   const retried = isHotRow ? cards.conflicts(number(count)) : cards.retried(number(count));
   const why = reason === undefined ? "" : retried;
   const topic = isHotRow ? "hotRow" : "behind";
-  const advice = cards.advice[topic] + (overview.fifo ? cards.fifo[topic] : "");
+  // A few failures do not explain a queue that grows.
+  const areFailures =
+    reason !== undefined && (growing_since === undefined || count * 2 >= (progress?.backlog ?? 0));
+  const likely = areFailures && !isHotRow ? "keepFailing" : topic;
+  const advice = cards.advice[likely] + (overview.fifo ? cards.fifo[topic] : "");
   if (growing_since === undefined)
     return { effect: queued + (since && cards.oldestFrom(moment(since))) + why, advice };
   return {

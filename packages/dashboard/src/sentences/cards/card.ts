@@ -5,6 +5,10 @@ export interface Card {
   readonly cause: Cause;
   /** Short enough for the subject of an alert. */
   readonly title: string;
+  /** With its unit. Absent if it is not known. */
+  readonly count?: string | undefined;
+  /** It stands for groups that have no card of their own. */
+  readonly isRest?: boolean;
   /** How many, and since when if the title does not say it. */
   readonly effect: string;
   /** It marks code with backticks. */
@@ -13,6 +17,8 @@ export interface Card {
   readonly afterwards?: string;
   readonly group?: DeadLetterGroup;
   readonly error: string | undefined;
+  /** In place of an error that says nothing without its message: who can read that. */
+  readonly errorHint?: string | undefined;
   /** Times and other facts, in small print. */
   readonly notes: readonly (string | false | undefined)[];
   /** The note that says when it began. An alert says that in its own words. */

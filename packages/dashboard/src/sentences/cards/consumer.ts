@@ -5,6 +5,7 @@ import type { Format } from "../format.ts";
 import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
+import { likelyCauseOf } from "./outages.ts";
 
 export const consumerCards = {
   not_recording(facts: CardFacts): Wording {
@@ -12,15 +13,16 @@ export const consumerCards = {
     const { number } = format;
     const { source } = cause;
     if (source === undefined) {
+      // A message that has crashed the function stays in flight until its retry.
+      const takesNothing = facts.overview.event_queue?.in_flight === 0;
       return {
         ...ofConsumer(facts),
         title: cards.consumerStalled,
         effect: cards.nothingFinished(since) + queued,
-        advice: cards.advice.stalled,
+        advice: takesNothing ? cards.advice.notInvoked : cards.advice.stalled,
       };
     }
-    const isTable = cause.error_case === "table_inaccessible";
-    const advice = cards.advice[isTable ? "table" : source];
+    const advice = cards.advice[likelyCauseOf(source, cause)];
     if (cause.failed_minutes) {
       return {
         ...ofConsumer(facts),

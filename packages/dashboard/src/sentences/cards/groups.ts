@@ -1,7 +1,6 @@
 // Dead letters and undelivered notifications. Each group has its own card.
 
 import type { DeadLetterGroup, Overview } from "@todoke/api/contract";
-import { shortError } from "@todoke/api/contract/causes";
 import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
 import type { Format } from "../format.ts";
 import {
@@ -13,6 +12,7 @@ import {
   titleOfReason,
 } from "../reasons.ts";
 import type { Wording } from "./card.ts";
+import { saysNothing } from "./errors.ts";
 import type { CardFacts } from "./facts.ts";
 
 export const groupCards = {
@@ -32,22 +32,27 @@ function describeGroups(
   overview: Overview,
   format: Format,
 ): Wording[] {
-  const { cards, buttons } = format.t().overview;
+  const { cards, buttons, units } = format.t().overview;
   const groups = overview.groups.filter((group) => group.kind === kind);
   const others = total - groups.reduce((sum, { count }) => sum + count, 0);
   const rest = {
     title: cards.count[kind](format.number(others)),
+    count: units[kind](format.number(others)),
+    isRest: true,
     advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet[kind],
     button: buttons[kind],
     href: `/dead-letters?kind=${kind}`,
   };
-  return [...groups.map((group) => describeGroup(group, format)), ...(others > 0 ? [rest] : [])];
+  return [
+    ...groups.map((group) => withJob(describeGroup(group, format), group, format)),
+    ...(others > 0 ? [rest] : []),
+  ];
 }
 
 /** The cause is said once: by the error, or else by the name of the reason. */
 function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { t, number, moment, relative } = format;
-  const { cards, buttons } = t().overview;
+  const { cards, buttons, units } = t().overview;
   const { id, kind, reason, event_type: type, out_of = 0, deployed_at } = group;
   const count = number(group.count);
   const isCrash = reason === "ended_process";
@@ -61,15 +66,16 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       : cards.failed(count, type);
   };
   const text = group.example ?? group.error;
-  // The title names a crash. For a viewer, only the name of the function may be left.
-  const isOnlyFunction = group.error_class === undefined && text === shortError(group);
-  const error = isCrash || isOnlyFunction ? undefined : text;
+  const isEmpty = saysNothing({ ...group, error: text });
+  // The title names a crash.
+  const error = isCrash || isEmpty ? undefined : text;
   const isSaid = isCrash || (error && !hasOwnText(reason));
   const sinceNote = cards.since(moment(group.first_at));
   const needsOtherStep = reason === "handler_removed" || lacksNotification(group);
   const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: titleOf(),
+    count: units[kind === "dead_letter" && type && !isCrash ? "events" : kind](count),
     effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(group, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
@@ -77,6 +83,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
         : adviceOf(group, format, { isBrief: true }),
     group,
     error,
+    errorHint: isEmpty && !group.example ? cards.errorHint(group.error_function) : undefined,
     notes: [
       kind === "dead_letter" && t().deadLetters.kinds.dead_letter,
       (kind === "undelivered" || isCrash) && type,
@@ -88,6 +95,23 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
     button: buttons[needsOtherStep ? "dead_letter" : kind],
     href: `/dead-letters?${new URLSearchParams({ kind, group: id })}`,
     ...(isMissed(group) && describeMissed(group, format)),
+  };
+}
+
+/** The title and the severity stay, because the rows are open until the job has succeeded. */
+function withJob(
+  card: Wording,
+  { job, kind, last_at }: DeadLetterGroup,
+  { t, moment }: Format,
+): Wording {
+  if (job === undefined) return card;
+  const { cards, buttons } = t().overview;
+  const next = last_at > job.created_at ? cards.job.stillFails : cards.job.wait;
+  return {
+    ...card,
+    advice: cards.job[kind](job.actor, moment(job.created_at)) + next,
+    button: buttons.job,
+    href: `/jobs/${encodeURIComponent(job.id)}`,
   };
 }
 

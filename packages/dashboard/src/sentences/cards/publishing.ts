@@ -2,6 +2,7 @@
 
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
+import { likelyCauseOf } from "./outages.ts";
 
 export const publishingCards = {
   not_announcing({
@@ -15,7 +16,8 @@ export const publishingCards = {
   }: CardFacts): Wording {
     const { sweeper } = overview;
     const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
-    const urgent = cause.source || cause.error ? cards.advice.sns : cards.advice.publishing;
+    const refused = cards.advice[likelyCauseOf("sns", cause)] + cards.sentAfterwards;
+    const urgent = cause.source || cause.error ? refused : cards.advice.publishing;
     return {
       title: cause.source ? outageTitle(cards.outages.sns(since), "SNS") : cards.notSent(since),
       effect: cards.pending(pending),
@@ -52,7 +54,11 @@ export const publishingCards = {
 
   sweeper_failing(facts: CardFacts): Wording {
     const { cards } = facts;
-    return { ...ofSweeper(facts), title: cards.sweeperFailing };
+    return {
+      ...ofSweeper(facts),
+      title: cards.sweeperFailing,
+      advice: cards.advice.sweeperFailing,
+    };
   },
 
   sweeper_paused(facts: CardFacts): Wording {

@@ -72,9 +72,9 @@ function ofSubscriber({
   toRetrying,
 }: CardFacts): Partial<Wording> & { effect: string } {
   const { number } = format;
-  const waiting = its?.waiting ?? 0;
+  const waiting = its?.waiting === undefined ? "" : cards.subscriberWaiting(number(its.waiting));
   return {
-    effect: cards.subscriberWaiting(number(waiting)) + held,
+    effect: waiting + held,
     notes: [latest],
     ...(isListed ? toRetrying({ reason: cause.reason }) : { button: buttons.subscribers }),
   };

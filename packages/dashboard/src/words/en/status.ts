@@ -49,6 +49,16 @@ export const words = {
     nothingYetBody:
       "Send a message to the event queue, and it appears here within seconds. Locally, the sandbox can send one.",
     problems: "Problems",
+    problemCount: (count: string) => of(count, "problem"),
+    age: (time: string) => `for ${time}`,
+    units: {
+      waiting: (count: string) => `${count} waiting`,
+      unsent: (count: string) => `${count} not sent`,
+      events: (count: string) => of(count, "event"),
+      requests: (count: string) => of(count, "request"),
+      dead_letter: (count: string) => of(count, "message"),
+      undelivered: (count: string) => of(count, "notification"),
+    },
     severity: { critical: "Critical", warning: "Warning", info: "Recovers by itself" },
     waiting: "Waiting",
     retrying: "Retrying",
@@ -59,6 +69,7 @@ export const words = {
       subscribers: "Open Subscribers",
       system: "Open System",
       types: "Open Types",
+      job: "Show the running job",
       log: "Open the consumer's log",
       dead_letter: "Review and resolve",
       undelivered: "Review and send again",
@@ -91,50 +102,62 @@ export const words = {
       },
       advice: {
         consumer: "No event is recorded until you fix the error or roll back the deploy.",
-        lambda: "Check the function's reserved concurrency, the account's limit and its VPC.",
-        dynamodb:
-          "SQS retries until the events are recorded. Check AWS Health, then the tables' capacity and permissions.",
+        lambda: "Lambda probably throttles it. Check the function's reserved concurrency.",
+        vpc: "Lambda cannot connect it to its VPC. Check the function's `vpc`.",
+        key: "Its KMS key cannot be used. Check the key's state and policy.",
+        dynamodb: "This is probably an outage. Check AWS Health. SQS retries the events.",
+        throttled: "The writes are throttled. Check the table's capacity. SQS retries the events.",
         table:
-          "A table does not exist, or the consumer may not use it. Check that its name comes from `Resource` and is not hard-coded, and that it is in `tables`. SQS retries until the events are recorded.",
-        postgres:
-          "SQS retries until the events are recorded. Check the database and its migrations.",
+          "The consumer cannot use a table. Check that it is in `tables`, and that its name is not hard-coded. SQS retries the events.",
+        postgres: "Check that the database accepts writes. SQS retries the events.",
+        postgresDenied:
+          "Postgres denies access. Check the consumer's database user. SQS retries the events.",
+        migration: "A migration is probably missing. Apply it. SQS retries the events.",
+        connections:
+          "Postgres has too many connections. Lower the consumer's concurrency. SQS retries the events.",
         dead_letters: "SQS retries. Check the permissions for the dead-letter table and queue.",
-        sns: "Check AWS Health first, then the topic's permissions and key. The sweeper publishes them afterwards.",
+        sns: "This is probably an outage. Check AWS Health.",
+        snsDenied: "Publishing is denied. Check the permissions for the topic.",
+        snsThrottled: "Publishing is throttled. Check the account's quota.",
+        noTopic: "The topic does not exist. Run `todoke check`.",
         recovered: "SQS retries the failed ones within 200 seconds.",
         devStopped:
           "Queued events and notifications are kept. Start sst dev, or run sst deploy to process them on AWS.",
-        load: "Check what load() reads or calls. If the error is a bug, deploy a fix.",
+        load: "Check what load() reads or calls.",
         transaction: "The function of transaction() throws RetryAfter. Check what it waits for.",
         notYet:
           "Their definition threw NotYet. SQS retries them, and they become dead letters when their waiting time is over.",
         waitEnds: "Find out why what they wait for does not arrive. ",
         typeIgnored:
-          "Check the spelling of its definition, or roll back. The sender must then deliver them again. If you no longer need the type, add its full name to `ignore`.",
+          "Its definition is probably misspelled. Fix it, and have the sender deliver them again. To drop the type, add its full name to `ignore`.",
         rowMissing: "It changes a row that does not exist yet. SQS retries it until its deadline.",
         notCommitted:
-          "They were sent with tx, and that transaction is still open. They are handled after its commit. If it does not end, look for it in `pg_stat_activity`.",
+          "The transaction that sent them is still open. They are handled after its commit.",
         noDatabase:
           "`createConsumer` lacks the option `database`. Add it and deploy. The events are kept, and are then handled.",
         commitUnknown:
-          "They were sent with tx, and their commits are in another table `todoke_receipts` than the consumer reads. Give both the same server, database and schema. After an hour, the events become dead letters.",
+          "Give the producer and the consumer the same table `todoke_receipts`. After an hour, the events become dead letters.",
         subscriberWaits:
           "The subscriber threw NotYet. SQS retries these notifications, and they become undelivered when their waiting time is over.",
         hotRow:
           "Too many events change the same row. If they only add to it, wrap that write in `mergeable`. Otherwise spread them over more rows.",
         paused:
           "No event is recorded until it is resumed. SQS deletes messages after 14 days at most.",
-        stopped: "SNS refused them repeatedly or permanently. Fix the cause, then send them again.",
+        stopped: "SNS has refused them. Fix the cause, then send them again.",
         undelivered: "They are no longer retried. Fix the subscriber, then send them again.",
         subscriber: "Check its log. The notifications are retried.",
         stalled:
-          "The function crashes, hangs, cannot start or is not invoked. Read its last log lines, and run `todoke check`. The messages stay in the queue.",
-        behind:
-          "Work is finished too slowly, or some messages keep failing. Check the function's log and its concurrency.",
-        publishing:
-          "The sweeper does not publish them, or not fast enough. Open Sweeper to see its last runs.",
-        slow: "The function is busy, or it crashes or times out on some messages. Check its log.",
+          "The function probably crashes or times out. Read its log. If that is empty, run `todoke check`.",
+        notInvoked:
+          "No message is in flight, so the function is probably not invoked. Run `todoke check`.",
+        behind: "Work is finished too slowly. Check the function's log and its concurrency.",
+        keepFailing:
+          "The same messages are retried again and again. The list of retrying events says why.",
+        publishing: "The sweeper does not keep up. Check its last runs.",
+        slow: "The function is probably busy. If this lasts, check its log.",
         catchingUp: "The sweeper publishes them.",
-        sweeper: "Check its schedule and its log.",
+        sweeper: "Check that its schedule is enabled.",
+        sweeperFailing: "Read the error of its last run.",
         sweeperPaused: "Resume it when the pause is no longer needed.",
       },
       byCause: {
@@ -148,7 +171,7 @@ export const words = {
           title: "All events sent with tx are dropped as rolled back",
           effect: `The consumer has found no commit since ${since}. `,
           advice:
-            "The consumer's `database` may be a copy or a branch of the one that the producer writes to. If so, fix it within 30 days. After the next commit, the sweeper redrives the dropped events, or on FIFO restores them for you to decide. If the producer has really rolled back, only find out why.",
+            "The consumer's `database` is probably a copy of the producer's. Fix it within 30 days, while the dropped events can be recovered.",
           button: "Show the dropped events",
         }),
         subscriber_missing: ({ subscriber }: Details) => ({
@@ -162,8 +185,7 @@ export const words = {
         }),
         webhooks_unknown: () => ({
           title: "Refused webhooks cannot be checked",
-          advice:
-            "The sweeper cannot read CloudWatch's metrics. Check AWS Health, then the sweeper's permissions and VPC.",
+          advice: "The sweeper cannot read CloudWatch's metrics. Check its access to CloudWatch.",
         }),
         alerts_failing: () => ({
           title: "Alerts cannot be sent",
@@ -180,10 +202,7 @@ export const words = {
         accepted: (at: string, end: string) =>
           ` It accepted an event at ${at}. Without a further refusal, this ends at about ${end}.`,
         reasons: {
-          wrong_signature: refusal(
-            "wrong signature",
-            "Compare its secret with the provider's, and check that nothing changes the body. ",
-          ),
+          wrong_signature: refusal("wrong signature", "Compare its secret with the provider's. "),
           invalid_secret: refusal(
             "its secret has a wrong form",
             "The route's log names the right form. ",
@@ -192,10 +211,7 @@ export const words = {
             "another provider's signature",
             "Check its option `provider`, and the URL at the provider. ",
           ),
-          wrong_time: refusal(
-            "wrong time",
-            "Check the server's clock, and proxies that delay requests. ",
-          ),
+          wrong_time: refusal("wrong time", "Check the server's clock. "),
           too_large: refusal("over 6 MiB", "Have the provider send less data. "),
           body_read: refusal(
             "the body was already read",
@@ -273,6 +289,7 @@ export const words = {
       subscriberWaiting: (count: string) =>
         `${of(count, "notification waits", "notifications wait")} in its queue. `,
       notSent: (since: string) => `Some notifications have been pending since ${since}`,
+      sentAfterwards: " The sweeper publishes them afterwards.",
       sentLater: "The sweeper publishes them when SNS accepts them.",
       sentAfterResume: "They are published when SNS accepts them and the sweeper is resumed.",
       recovered: "Events can be recorded again",
@@ -302,6 +319,16 @@ export const words = {
       count: {
         dead_letter: (count: string) => of(count, "dead letter"),
         undelivered: (count: string) => of(count, "undelivered notification"),
+      },
+      errorHint: (name = "The code") =>
+        `${name} has failed. Operators find the error's message in the dashboard.`,
+      job: {
+        dead_letter: (by: string, at: string) =>
+          `A redrive is running. ${by} started it at ${at}. `,
+        undelivered: (by: string, at: string) =>
+          `A job is sending notifications again. ${by} started it at ${at}. `,
+        wait: "Wait for its results.",
+        stillFails: "There are new failures since then, so check its results.",
       },
       otherCauses: "These are in addition to the groups above.",
       notReadYet: {

@@ -61,12 +61,12 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
       href,
     );
   }
-  const { title, effect, error, advice, notes, sinceNote, href } = alert.card;
+  const { title, effect, error, errorHint, advice, notes, sinceNote, href } = alert.card;
   const others = notes.filter((note) => note !== sinceNote);
   const facts = [startOf(alert.reported), ...others, zone];
   return message(
     state.actOn(title),
-    [effect, error, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],
+    [effect, error ?? errorHint, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],
     href,
   );
 }

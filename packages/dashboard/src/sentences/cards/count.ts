@@ -1,0 +1,42 @@
+import type { CardFacts } from "./facts.ts";
+
+/** How much work a cause concerns, with its unit. @returns undefined if that is not known */
+export function countOf({ cause, overview, format, its, pending }: CardFacts): string | undefined {
+  const { units } = format.t().overview;
+  const { event_queue: queue, backlog } = overview;
+  const inUnit = (unit: keyof typeof units, count: number | undefined) =>
+    count === undefined ? undefined : units[unit](format.number(count));
+  switch (cause.code) {
+    case "not_recording":
+    case "consumer_behind":
+    case "consumer_slow":
+    case "consumer_paused":
+    case "dev_not_running":
+    case "awaiting_retry":
+      return inUnit("waiting", queue && queue.waiting + queue.in_flight);
+    case "subscriber_stalled":
+    case "subscriber_failing":
+    case "subscriber_behind":
+    case "subscriber_slow":
+    case "sent_again":
+      return inUnit("waiting", its?.waiting);
+    case "not_announcing":
+    case "catching_up":
+    case "sweeper_late":
+    case "sweeper_failing":
+    case "sweeper_paused":
+      return units.unsent(pending);
+    case "load_failing":
+    case "no_database":
+    case "commit_unknown":
+    case "not_yet":
+    case "type_ignored":
+      return inUnit("events", cause.count);
+    case "webhook_refused":
+      return inUnit("requests", cause.count);
+    case "parked":
+      return units.events(format.countText(backlog.parked));
+    default:
+      return undefined;
+  }
+}
