@@ -8,7 +8,7 @@ import { rowsBehind } from "@todoke/testing/world";
 import axe from "axe-core";
 import { afterAll, expect, test } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
-import { confirm, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
+import { confirm, open, says, textOf, unfoldProblems, updatesTo, useBrowser } from "./visit.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "todoke-deliveries-"));
 afterAll(() => rmSync(folder, { recursive: true }));
@@ -89,7 +89,7 @@ test("what a rollback has skipped is found, and one Send again writes each row o
 
   const page = await open("/subscribers");
   const main = page.getByRole("main");
-  const item = (hasText: string) => main.locator(".finding").filter({ hasText });
+  const item = (hasText: string) => main.locator(".finding, .problem-card").filter({ hasText });
   await updatesTo(
     item("Audit"),
     /Undelivered 3.*Checked for missed notifications up to 12:\d\d:\d\d\.( Send|$)/,
@@ -102,6 +102,8 @@ test("what a rollback has skipped is found, and one Send again writes each row o
 
   await page.goto("/");
   const card = item("3 notifications did not reach Audit");
+  await updatesTo(card, "Audit");
+  await unfoldProblems(page);
   await updatesTo(card, /only guesses.*use Discard.*counted · Found at/);
   await card.getByRole("link", { name: "Review and send again" }).click();
   await page.getByRole("button", { name: "Send again" }).first().click();

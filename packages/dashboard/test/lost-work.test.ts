@@ -1,7 +1,7 @@
 import { createChangingApp } from "@todoke/testing/app/changing";
 import { afterAll, test } from "vitest";
 import { send, useSystem } from "./system.ts";
-import { open, says, updatesTo, useBrowser } from "./visit.ts";
+import { open, says, unfoldProblems, updatesTo, useBrowser } from "./visit.ts";
 
 const changing = createChangingApp({
   events: 'event("paid", { write() {} }), event("created", { aliases: ["joined"] })',
@@ -22,6 +22,8 @@ test("lost work and a missed type each have a card, which leads to the next step
     /Mail misses created events.*It wants joined, which is now only an alias/,
   );
   await sendEvent("paid", "payment/1");
+  await updatesTo(problems, "lost or doubled work");
+  await unfoldProblems(page);
   await updatesTo(
     problems,
     /The consumer has lost or doubled work for paid.*write\(\) returned nothing/,

@@ -166,7 +166,7 @@ test.for(["en", "ja"] as const)(
     const page = await openWith({ pipeline: stalledConsumer, causes }, { width: 390, language });
     // What Safari's own bars leave of such a phone.
     await page.setViewportSize({ width: 390, height: 664 });
-    const card = page.locator(".finding");
+    const card = page.locator(".problem-card");
     await expectOnFirstScreen(card);
     const boxes = await Promise.all(
       [heading(page), card, picture(page)].map((one) => one.boundingBox()),
@@ -175,6 +175,73 @@ test.for(["en", "ja"] as const)(
     expect(tops).toEqual(tops.toSorted((a, b) => a - b));
   },
 );
+
+describe("six problems", () => {
+  const causes = [
+    cause("not_recording", {
+      severity: "critical",
+      source: "dynamodb",
+      error: "ThrottlingException: Throughput exceeds the current capacity of your table",
+      event_types: ["order.placed"],
+    }),
+    cause("webhook_refused", { webhook: "stripe", reason: "wrong_signature", count: 14 }),
+    cause("subscriber_failing", { subscriber: "Mailer", error: "RangeError: No such address" }),
+    cause("load_failing", { event_types: ["price.changed"], count: 1_200 }),
+    cause("type_missed", {
+      subscriber: "Warehouse",
+      event_types: ["order.paid"],
+      since: undefined,
+    }),
+    cause("consumer_paused"),
+  ];
+  const toggles = (page: Page, expanded: boolean): Locator =>
+    page.locator(".problems h2").getByRole("button", { expanded });
+
+  test.for([
+    { language: "en", theme: "light" },
+    { language: "ja", theme: "dark" },
+  ] as const)("they fit a laptop with the states, and are accessible: $language", async (looks) => {
+    const page = await openWith({ causes }, looks);
+    await says(heading(page), /^(Action needed\. 6 problems|対応が必要です。 問題 6 件)$/);
+    await page.evaluate(axe.source);
+    const options = JSON.stringify({ rules: { "target-size": { enabled: true } } });
+    // What a browser's own bars leave of 1366 × 768 and 1280 × 720.
+    for (const [width, height] of [
+      [1_366, 650],
+      [1_280, 600],
+      [390, 844],
+    ] as const) {
+      await page.setViewportSize({ width, height });
+      expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(width);
+      const violations = `axe.run("h1, .problems", ${options}).then((all) => all.violations)`;
+      expect(await page.evaluate(violations)).toEqual([]);
+      const box = await page.getByRole("main").getByRole("navigation").boundingBox();
+      if (width > 390) expect(Number(box?.y) + Number(box?.height)).toBeLessThan(height);
+    }
+  });
+
+  test("each has one line, and keeps its fold and the focus when the order changes", async () => {
+    const page = await openWith({ causes });
+    const line = (hasText: string) => page.locator(".problem-card").filter({ hasText });
+    await says(line("Mailer"), /since 12:00:00 2 waiting for \d+m Open Subscribers ?$/);
+    await says(line("Warehouse"), /misses order.paid events Open Subscribers ?$/);
+    expect(await textsOf(toggles(page, true))).toEqual([expect.stringMatching(/^DynamoDB/)]);
+    await line("DynamoDB").getByRole("button").press("Space");
+    await line("stripe").getByRole("button").press("Enter");
+    await says(line("stripe"), "Compare its secret");
+
+    const later = causes.map((one) =>
+      one.webhook ? { ...one, severity: "info", count: 15 } : one,
+    );
+    await page.route("**/api/v1/overview?*", (route) =>
+      route.fulfill({ json: { ...real, causes: later } }),
+    );
+    await updatesTo(page.locator(".problem-card").last(), /stripe.*15 requests/);
+    expect(await textsOf(toggles(page, true))).toEqual([expect.stringContaining("stripe")]);
+    expect(await textOf(page.locator(":focus"))).toContain("stripe");
+    expect(await toggles(page, false).count()).toBe(5);
+  });
+});
 
 test("of twelve subscribers, those with a problem come first and the others are folded", async () => {
   const long = "WarehouseInventoryReservationSynchronizerForTheKansaiRegion";
@@ -356,9 +423,9 @@ describe("the first screen, without scrolling", () => {
         expect((await edgesOf(block)).top).toBeGreaterThan(bottom);
 
       // The heading and the only filled button have the card's colour.
-      const colour = await styleOf(page, ".finding .pill", "background-color");
+      const colour = await styleOf(page, ".problem-card .pill", "background-color");
       expect(await styleOf(page, "h1 span", "color")).toBe(colour);
-      expect(await styleOf(page, ".finding .button", "background-color")).toBe(colour);
+      expect(await styleOf(page, ".problem-card .button", "background-color")).toBe(colour);
       expect(await page.locator("main .button-main").count()).toBe(1);
     });
   });

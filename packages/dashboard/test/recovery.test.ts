@@ -4,7 +4,7 @@ import axe, { type Result } from "axe-core";
 import type { Page } from "playwright-core";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
-import { open, pauseClock, says, useBrowser } from "./visit.ts";
+import { heading, open, pauseClock, says, updatesTo, useBrowser } from "./visit.ts";
 
 useBrowser();
 
@@ -64,6 +64,12 @@ function watchOutcomes() {
 describe("an app with demo events", () => {
   useSystem({ app: appWithMailer });
 
+  test("on an empty overview, it is not the main button", async () => {
+    const page = await open("/");
+    await says(page.getByRole("main"), /No events yet.*Show a recovery/);
+    expect(await page.locator("main .button-main").count()).toBe(0);
+  });
+
   test("one click leaves one event pending among others, and the sweeper sends it", async () => {
     const idsWith = watchOutcomes();
     const page = await open("/");
@@ -97,6 +103,20 @@ describe("an app with demo events", () => {
     expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
     await says(statusOf(page), "Sent by sweeper");
     await expectRecovery(page, await startUntilPending(page));
+  });
+
+  test("the card of the stuck notification does not move the steps", async () => {
+    const page = await open("/");
+    await updatesTo(heading(page), "No problems.");
+    await says(page.getByRole("main"), /30 days.*Recovered in the last hour \d/);
+    const top = () => page.evaluate(`document.querySelector(".recovery").offsetTop`);
+    const before = await top();
+    const eventId = await startUntilPending(page);
+    await expect.poll(async () => (await act("GET", "/overview")).causes).not.toEqual([]);
+    await page.getByRole("button", { name: "Refresh" }).click();
+    await says(page.getByRole("list", { name: "Problems" }), "1 not sent");
+    expect(await top()).toBe(before);
+    await expectRecovery(page, eventId);
   });
 
   test("a paused sweeper is named, before and during the demo, and the clock stays", async () => {
@@ -163,17 +183,18 @@ describe("an app without demo events", () => {
   const { demo: _, ...app } = appWithMailer;
   useSystem({ app });
 
-  test("it asks for an event, and then republishes the newest one", async () => {
+  test("it waits for an event, and then republishes the newest one", async () => {
     const ledger = keepLedger(system);
     const idsWith = watchOutcomes();
     const page = await open("/");
-    await says(demoOf(page), "Subscribers without receipts can get a copy");
-    await start(page);
-    await says(statusOf(page), "Send one event with a notification first. Sandbox");
+    await says(heading(page), "No events yet.");
+    await demoOf(page).waitFor({ state: "detached" });
+    expect(await act("POST", "/sandbox/refuse", {})).toMatchObject({ obstacle: "no_event" });
     await send([order("older")]);
     await recorded(1, "sent");
     await send([order("100%-𠮷")]);
     await recorded(2, "sent");
+    await updatesTo(demoOf(page), "Subscribers without receipts can get a copy");
 
     expect(await startUntilPending(page)).toBe("100%-𠮷");
     await expectRecovery(page, "100%-𠮷");

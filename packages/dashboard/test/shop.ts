@@ -14,7 +14,7 @@ import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished } from "vitest";
 import { startSystem, system } from "./system.ts";
-import { open, says, textOf, verdict } from "./visit.ts";
+import { open, says, textOf, unfoldProblems, verdict } from "./visit.ts";
 
 const DASHBOARD = "https://events.example.com";
 
@@ -161,6 +161,7 @@ export const headingsOf = (alerts: readonly Alert[]): string[] => alerts.map((on
 export async function look() {
   const page = await open("/");
   await says(verdict(page), /^(?!Checking)/);
+  await unfoldProblems(page);
   const cards = page.getByRole("list", { name: "Problems" });
   const seen = {
     // With a full stop, as the heading of an alert.

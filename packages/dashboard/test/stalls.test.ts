@@ -4,7 +4,7 @@ import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import type { Page } from "playwright-core";
 import { afterEach, expect, test, vi } from "vitest";
 import { act, send, system, useSystem } from "./system.ts";
-import { open, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
+import { open, textOf, unfoldProblems, updatesTo, useBrowser, verdict } from "./visit.ts";
 
 // Faults that report no error, and errors that are no problem. The clock skips the timeouts.
 
@@ -108,6 +108,7 @@ test("an outage of SNS comes before dead letters, and invalid JSON is not blamed
   const page = await open("/");
   await updatesTo(problems(page), /1 message failed.*SNS has refused/);
   await updatesTo(verdict(page), /^Action needed\. 1 /);
+  await unfoldProblems(page);
   const cards = await problems(page).getByRole("listitem").allInnerTexts();
   expect(cards.at(-1)).toContain("SNS has refused");
   expect(cards.find((card) => card.includes("not JSON"))).not.toContain("deploy of");
@@ -124,7 +125,7 @@ test("a consumer that exits in notify() is stalled, although crashes become dead
   await sendOrders(system, 107);
   await passTimeout();
   await updatesTo(verdict(page), /^Action needed\. The consumer is stalled/);
-  await updatesTo(problems(page), /\d+ messages wait in the queue\. The function crashes/);
+  await updatesTo(problems(page), /\d+ messages wait in the queue\. The function probably crashes/);
   await setFault(system, "consumer", "");
   await drained("consumer");
   await updatesTo(problems(page), /^(?!.*stalled)/);

@@ -107,7 +107,15 @@ export const heading = (page: Page): Locator => page.locator("h1");
 
 /** The overview's heading, and its reason: why the state is unknown, or the first problem's title. */
 export const verdict = (page: Page): Locator =>
-  page.locator("h1, :not(:has(.tone-good)) > .why, .finding:first-child h2");
+  page.locator("h1 .verdict, :not(:has(.tone-good)) > .why, .problem-card:first-child h2");
+
+/** Unfolds all problems that the overview shows now. */
+export async function unfoldProblems(page: Page): Promise<void> {
+  // In one step, because a poll can remove a problem between two clicks.
+  await page.evaluate(
+    `document.querySelectorAll(".problems h2 [aria-expanded=false]").forEach((one) => one.click())`,
+  );
+}
 
 /** Gives a reason in the open dialog, and submits it. */
 export async function confirm(page: Page, reason: string, submit: string | RegExp): Promise<void> {

@@ -9,13 +9,13 @@ import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
 import { type Card, cardsOf } from "../../sentences/cards.ts";
 import { activityOf, type Heading, headingOf } from "../../sentences/heading.ts";
 import { followOverview, overview } from "../../state/session.ts";
-import { format, moment, t } from "../../text/text.ts";
+import { countText, format, moment, t } from "../../text/text.ts";
 import { OverviewCharts } from "./overview-charts.tsx";
 import { SweeperPanel, TtlPanel } from "./overview-figures.tsx";
 import { Pipeline } from "./pipeline.tsx";
-import { isWait, needsAction, Problems, severityTones } from "./problems.tsx";
+import { createFolds, isWait, needsAction, Problems, severityTones } from "./problems.tsx";
 import { createMetrics } from "./ranges.ts";
-import { RecoveryDemo } from "./recovery-demo.tsx";
+import { isOfDemo, RecoveryDemo } from "./recovery-demo.tsx";
 
 /** The verdict's icon, by its tone. */
 const icons = { bad: "stop", warn: "warning", calm: "clock", good: "check", idle: "info" } as const;
@@ -38,8 +38,11 @@ export function OverviewPage(): JSX.Element {
       (a, b) => Number(needsAction(b)) - Number(needsAction(a)),
     ),
   );
+  const folds = createFolds(cards);
+  // Above the demo, its own card would push the steps down while the user reads them.
+  const listed = createMemo(() => cards().filter((card) => !isOfDemo(card)));
   // A correct app can have waiting events all day. They must not take the place of the states.
-  const hasProblem = createMemo(() => cards().some(({ cause }) => !isWait(cause)));
+  const hasProblem = createMemo(() => listed().some(({ cause }) => !isWait(cause)));
   const heading = createMemo(() => currentHeading(cards()));
   const verdict = () => heading().verdict;
   // A hidden tab does not poll, so its title must not show a state.
@@ -57,10 +60,15 @@ export function OverviewPage(): JSX.Element {
       <PageHead
         title={title()}
         heading={
-          <span class={`verdict tone-${tone()}`}>
-            <Icon name={icons[tone()]} size={18} />
-            {verdict()}
-          </span>
+          <>
+            <span class={`verdict tone-${tone()}`}>
+              <Icon name={icons[tone()]} size={18} />
+              {verdict()}
+            </span>
+            <Show when={!hasFailed() && countOfProblems(cards())}>
+              {(count) => <span class="verdict-count">{count()}</span>}
+            </Show>
+          </>
         }
         beside={
           <Show when={why()}>
@@ -72,7 +80,7 @@ export function OverviewPage(): JSX.Element {
         <p class="as-of">{t().overview.asOf(moment(answeredAt()))}</p>
       </Show>
       <Show when={hasProblem()}>
-        <Problems cards={cards()} />
+        <Problems cards={listed()} folds={folds} />
       </Show>
       <StateCounts overview={overview.data} summary={summary()} />
       <CountedAt at={overview.data?.counted_at} />
@@ -83,10 +91,11 @@ export function OverviewPage(): JSX.Element {
           summary={summary()}
         />
       </div>
-      <Show when={!hasProblem() && cards().length > 0}>
-        <Problems cards={cards()} />
+      <Show when={!hasProblem()}>
+        <Problems cards={listed()} folds={folds} />
       </Show>
       <RecoveryDemo isQuiet={cards().some(needsAction)} />
+      <Problems cards={cards().filter(isOfDemo)} folds={folds} />
       <h2 class="section-title">{t().pipeline.title}</h2>
       <Pipeline overview={overview.data} isOld={isOld()} />
       <Loaded of={overview}>
@@ -101,6 +110,13 @@ export function OverviewPage(): JSX.Element {
       </Loaded>
     </>
   );
+}
+
+/** A wait on purpose is no problem. The overview does not say how many groups lack a card. */
+function countOfProblems(cards: readonly Card[]): string | undefined {
+  const count = cards.filter(({ cause }) => !isWait(cause)).length;
+  const capped = cards.some(({ isRest }) => isRest);
+  return count > 0 ? t().overview.problemCount(countText({ count, capped })) : undefined;
 }
 
 function currentHeading(cards: readonly Card[]): Heading {

@@ -1,11 +1,22 @@
 import { causeTable } from "@todoke/api/contract/causes";
-import { Index, type JSX, Show } from "solid-js";
+import {
+  createComputed,
+  createEffect,
+  createMemo,
+  createSignal,
+  createUniqueId,
+  For,
+  type JSX,
+  on,
+  Show,
+} from "solid-js";
+import { now } from "../../api/client.ts";
 import { Icon } from "../../elements/icon.tsx";
-import { Finding } from "../../elements/panel.tsx";
+import { Pill } from "../../elements/pill.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
 import type { Card } from "../../sentences/cards.ts";
 import { overview } from "../../state/session.ts";
-import { t } from "../../text/text.ts";
+import { duration, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
 
 export const severityTones = { critical: "bad", warning: "warn", info: "calm" } as const;
@@ -16,16 +27,84 @@ export const needsAction = ({ cause }: Card): boolean => cause.severity !== "inf
 export const isWait = ({ code, severity }: Card["cause"]): boolean =>
   causeTable[code].isWait === true && severity === "info";
 
-/** One card for each problem. Only the most urgent one has a filled button. */
-export function Problems(props: { cards: readonly Card[] }): JSX.Element {
+/** It stays the same while a problem's title, count, severity and place change. */
+function keyOf({ cause, group }: Card): string {
+  const { alert } = causeTable[cause.code];
+  const fields = alert === "never" ? [] : (alert.per ?? []);
+  return JSON.stringify([
+    cause.code,
+    cause.subscriber,
+    group?.id,
+    fields.map((name) => cause[name]),
+  ]);
+}
+
+/** Two causes can share an alert, such as two kinds of wait of one type. Each keeps its line. */
+const byKey = (cards: readonly Card[]): ReadonlyMap<string, Card> => {
+  const found = new Map<string, Card>();
+  for (const card of cards) {
+    let key = keyOf(card);
+    while (found.has(key)) key += "+";
+    found.set(key, card);
+  }
+  return found;
+};
+
+type Folds = ReturnType<typeof createFolds>;
+
+/** What the user has unfolded or folded. A problem that is over loses its choice. */
+export function createFolds(cards: () => readonly Card[]) {
+  const [choices, setChoices] = createSignal<ReadonlyMap<string, boolean>>(new Map());
+  createEffect(() => {
+    const current = byKey(cards());
+    setChoices((all) => new Map([...all].filter(([key]) => current.has(key))));
+  });
+  return {
+    isOpen: (key: string): boolean | undefined => choices().get(key),
+    choose: (key: string, isOpen: boolean): void =>
+      void setChoices((all) => new Map(all).set(key, isOpen)),
+  };
+}
+
+/** One line for each problem. Only the first is open, and only it can have a filled button. */
+export function Problems(props: { cards: readonly Card[]; folds: Folds }): JSX.Element {
+  const cards = createMemo(() => byKey(props.cards));
+  // A browser takes the focus from an element that moves to another place in its list.
+  let focused: Element | null = null;
+  createComputed(
+    on(cards, () => {
+      focused = document.activeElement;
+    }),
+  );
+  createEffect(
+    on(cards, () => {
+      if (
+        focused instanceof HTMLElement &&
+        focused !== document.activeElement &&
+        focused.closest(".problems")
+      )
+        focused.focus({ preventScroll: true });
+    }),
+  );
   return (
-    <ul class="panel findings problems" aria-label={t().overview.problems}>
-      <Index each={props.cards}>
-        {(card, index) => (
-          <CardItem card={card()} look={index === 0 && needsAction(card()) ? "main" : "plain"} />
-        )}
-      </Index>
-    </ul>
+    <Show when={cards().size > 0}>
+      <ul class="panel problems" aria-label={t().overview.problems}>
+        <For each={[...cards().keys()]}>
+          {(key, index) => (
+            <Show when={cards().get(key)}>
+              {(card) => (
+                <CardItem
+                  card={card()}
+                  look={index() === 0 && needsAction(card()) ? "main" : "plain"}
+                  isOpen={props.folds.isOpen(key) ?? index() === 0}
+                  setOpen={(isOpen) => props.folds.choose(key, isOpen)}
+                />
+              )}
+            </Show>
+          )}
+        </For>
+      </ul>
+    </Show>
   );
 }
 
@@ -38,17 +117,45 @@ function standingOf(cause: Card["cause"]): string {
   return isRetried ? words.retrying : words.severity[severity];
 }
 
-function CardItem(props: { card: Card; look: "main" | "plain" }): JSX.Element {
+function CardItem(props: {
+  card: Card;
+  look: "main" | "plain";
+  isOpen: boolean;
+  setOpen: (isOpen: boolean) => void;
+}): JSX.Element {
+  const id = createUniqueId();
   const cause = () => props.card.cause;
   const canResume = () =>
     cause().code === "consumer_paused" && /^paus/.test(overview.data?.consumer?.state ?? "");
   const notes = () => props.card.notes.filter(Boolean).join(" · ");
+  const tone = () => severityTones[cause().severity];
   return (
-    <Finding
-      tone={severityTones[cause().severity]}
-      standing={standingOf(cause())}
-      title={props.card.title}
-      action={
+    <li class={`problem-card tone-${tone()}`}>
+      <div class="problem-line">
+        <Pill tone={tone()}>{standingOf(cause())}</Pill>
+        <h2>
+          <button
+            type="button"
+            aria-expanded={props.isOpen}
+            aria-controls={id}
+            onClick={() => props.setOpen(!props.isOpen)}
+          >
+            <Icon name="next" size={14} />
+            {props.card.title}
+          </button>
+        </h2>
+        <span class="problem-count">{props.card.count}</span>
+        <span class="problem-age">
+          <Show when={props.card.group?.first_at ?? cause().since}>
+            {(at) => (
+              <time datetime={at()}>
+                {t().overview.age(duration((now() - Date.parse(at())) / 1_000, 1))}
+              </time>
+            )}
+          </Show>
+        </span>
+      </div>
+      <div class="problem-action">
         <Show when={!canResume()} fallback={<ConsumerSwitch action="resume" look={props.look} />}>
           <Show when={props.card.button}>
             <a class={`button button-${props.look}`} href={props.card.href}>
@@ -57,18 +164,28 @@ function CardItem(props: { card: Card; look: "main" | "plain" }): JSX.Element {
             </a>
           </Show>
         </Show>
-      }
-    >
-      <Show when={props.card.error}>
-        <code class="cause-error">{props.card.error}</code>
-      </Show>
-      <p>{props.card.effect}</p>
-      <p class="remedy">
-        <WithCode text={props.card.advice} />
-      </p>
-      <Show when={notes()}>
-        <p class="quiet small">{notes()}</p>
-      </Show>
-    </Finding>
+      </div>
+      {/* Once the user works in it, it stays open when another problem becomes the first. */}
+      <div
+        id={id}
+        class="problem-body"
+        hidden={!props.isOpen}
+        onFocusIn={() => props.setOpen(true)}
+        onPointerDown={() => props.setOpen(true)}
+      >
+        <Show when={props.card.error}>
+          <code class="cause-error">{props.card.error}</code>
+        </Show>
+        <p>
+          {props.card.effect} {props.card.errorHint}
+        </p>
+        <p class="remedy">
+          <WithCode text={props.card.advice} />
+        </p>
+        <Show when={notes()}>
+          <p class="quiet small">{notes()}</p>
+        </Show>
+      </div>
+    </li>
   );
 }

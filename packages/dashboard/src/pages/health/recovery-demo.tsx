@@ -1,4 +1,4 @@
-import type { Event, RecoveryStep } from "@todoke/api/contract";
+import type { Event, RecoveryStep, Sandbox } from "@todoke/api/contract";
 import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { boost } from "../../api/live.ts";
@@ -6,7 +6,8 @@ import { Button } from "../../elements/button.tsx";
 import { ProblemNote } from "../../elements/loaded.tsx";
 import { StatePill } from "../../elements/pill.tsx";
 import { EventLink } from "../../elements/values.tsx";
-import { has, me } from "../../state/session.ts";
+import type { Card } from "../../sentences/cards.ts";
+import { has, me, overview } from "../../state/session.ts";
 import { moment, t } from "../../text/text.ts";
 
 /** How long the pending event is shown before the clock moves. */
@@ -18,6 +19,12 @@ const words = () => t().sandbox.recovery;
 const [busy, setBusy] = createSignal(false);
 const [answers, setAnswers] = createSignal<readonly RecoveryStep[]>([]);
 const [error, setError] = createSignal<unknown>();
+
+const hasSteps = (): boolean => busy() || answers()[0]?.event !== undefined;
+
+/** Whether the card is about the notification that the demo has made stuck. */
+export const isOfDemo = ({ cause: { code, severity } }: Card): boolean =>
+  hasSteps() && severity === "info" && (code === "not_announcing" || code === "catching_up");
 
 function show(answer: RecoveryStep): void {
   setAnswers([...answers(), answer]);
@@ -60,49 +67,52 @@ export function RecoveryDemo(props: { isQuiet: boolean }): JSX.Element {
 }
 
 function Demo(props: { isQuiet: boolean }): JSX.Element {
-  const [republishes, setRepublishes] = createSignal(false);
-  if (has("operator")) {
-    ask(api.sandbox.$get()).then((sandbox) => setRepublishes(sandbox.refuse_republishes), setError);
-  }
+  const [sandbox, setSandbox] = createSignal<Sandbox>();
+  if (has("operator")) ask(api.sandbox.$get()).then(setSandbox, setError);
+  const isEmpty = () => overview.data?.is_new !== false;
+  // An app without demo events can only send one of its own again.
+  const lacksEvent = () => overview.data?.is_new && sandbox()?.has_demo === false;
   onCleanup(() => busy() || clear());
   const obstacle = () => answers().at(-1)?.obstacle;
   return (
-    <section
-      class="panel line recovery"
-      classList={{ "recovery-quiet": props.isQuiet }}
-      aria-label={words().button}
-    >
-      <p>{republishes() ? words().republishes : words().what}</p>
-      <Button
-        small
-        icon="play"
-        look={props.isQuiet ? "quiet" : "main"}
-        needs="operator"
-        busy={busy()}
-        onPress={() => void run()}
+    <Show when={!lacksEvent()}>
+      <section
+        class="panel line recovery"
+        classList={{ "recovery-quiet": props.isQuiet }}
+        aria-label={words().button}
       >
-        {words().button}
-      </Button>
-      <div role="status">
-        <Show when={answers()[0]?.event || busy()}>
-          <Steps refused={answers()[0]?.event} swept={answers()[1]} />
+        <p>{sandbox()?.refuse_republishes ? words().republishes : words().what}</p>
+        <Button
+          small
+          icon="play"
+          look={props.isQuiet ? "quiet" : isEmpty() ? "plain" : "main"}
+          needs="operator"
+          busy={busy()}
+          onPress={() => void run()}
+        >
+          {words().button}
+        </Button>
+        <div role="status">
+          <Show when={hasSteps()}>
+            <Steps refused={answers()[0]?.event} swept={answers()[1]} />
+          </Show>
+          <Show when={obstacle()}>
+            {(known) => (
+              <p class="line caution">
+                {words().obstacles[known()]}
+                {/* The overview has a card for each of the other obstacles. */}
+                <Show when={known() === "faults" || known() === "no_event"}>
+                  <a href="/sandbox">{t().frame.places.sandbox}</a>
+                </Show>
+              </p>
+            )}
+          </Show>
+        </div>
+        <Show when={error()}>
+          <ProblemNote error={error()} />
         </Show>
-        <Show when={obstacle()}>
-          {(known) => (
-            <p class="line caution">
-              {words().obstacles[known()]}
-              {/* The overview has a card for each of the other obstacles. */}
-              <Show when={known() === "faults" || known() === "no_event"}>
-                <a href="/sandbox">{t().frame.places.sandbox}</a>
-              </Show>
-            </p>
-          )}
-        </Show>
-      </div>
-      <Show when={error()}>
-        <ProblemNote error={error()} />
-      </Show>
-    </section>
+      </section>
+    </Show>
   );
 }
 
