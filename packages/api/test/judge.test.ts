@@ -61,6 +61,13 @@ const retrying =
     return queueAt(now, { rows: [row] });
   };
 
+const pausing =
+  (reason: RetryRow["reason"]): Queue =>
+  (now) => {
+    const rows = retrying(reason)(now).content?.retries.rows ?? [];
+    return queueAt(now, { rows: rows.map((row) => ({ ...row, paused_until: row.next_at })) });
+  };
+
 /** At `NOW`, they have waited so many of their 60 minutes. */
 const waiting =
   (length: number, minutes: number, change: Partial<RetryRow> = {}): Queue =>
@@ -326,6 +333,18 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "warning Mail#lost once_repeated order.paid",
   ],
   [
+    "subscriber_failing",
+    inMail(pausing("handler_failed")),
+    "Mail has asked for a pause",
+    "subscriber Mail#failing",
+  ],
+  [
+    "load_failing",
+    inConsumer(pausing("load_failed")),
+    "load() of order.placed has asked for a pause",
+    "consumer#load order.placed",
+  ],
+  [
     "task_failing",
     (now) => {
       const jobs = { since: began, failed_at: isoTime(now), error: "AccessDeniedException: No" };
@@ -499,6 +518,16 @@ test("lost work alerts again, and fires its alarm again, only after a quiet hour
   expect(alerts).toEqual(["1 problem", "230 problem", "240 problem", "251 over"]);
   // The minutes in which it fires and ends.
   expect(alarm).toEqual([0, 219, 230, 250]);
+});
+
+test("the runbook has the title of each alert", () => {
+  const runbook = readFileSync(join(import.meta.dirname, "../../../docs/operations.md"), "utf8");
+  const singular = (text: string) => text.replace(/\b(event|message|notification)s\b/g, "$1");
+  const patterns = Array.from(runbook.matchAll(/^\| `(.*?)` \|/gm), ([, cell = ""]) => cell)
+    .flatMap((cell) => singular(cell).split("`, `"))
+    .map((title) => new RegExp(`^${title.replace(/\b(NAME|TYPE|TIME|REASON|N)\b/g, ".+")}$`));
+  const titles = examples.flatMap(([, , title, subject]) => (subject ? singular(title) : []));
+  expect(titles.filter((title) => !patterns.some((one) => one.test(title)))).toEqual([]);
 });
 
 test("a stored subject leads to one part and one evidence of its end", () => {

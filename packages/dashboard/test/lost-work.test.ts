@@ -1,7 +1,7 @@
 import { createChangingApp } from "@todoke/testing/app/changing";
-import { afterAll, test } from "vitest";
+import { afterAll, expect, test } from "vitest";
 import { send, useSystem } from "./system.ts";
-import { open, says, unfoldProblems, updatesTo, useBrowser } from "./visit.ts";
+import { confirm, open, says, textOf, unfoldProblems, updatesTo, useBrowser } from "./visit.ts";
 
 const changing = createChangingApp({
   events: 'event("paid", { write() {} }), event("created", { aliases: ["joined"] })',
@@ -29,9 +29,55 @@ test("lost work and a missed type each have a card, which leads to the next step
     /The consumer has lost or doubled work for paid.*write\(\) returned nothing/,
   );
 
-  await problems.getByRole("link", { name: "Show the first event" }).click();
-  await says(page.getByRole("main"), /payment\/1.*Recorded/);
+  await sendEvent("paid", "payment/2");
+  await updatesTo(problems, "2 warnings");
+  const japanese = await open("/", { language: "ja" });
+  await updatesTo(japanese.getByRole("main"), "警告 2 件");
+  await unfoldProblems(japanese);
+  await says(japanese.getByRole("main"), "write() が何も返さないため");
+  expect(await textOf(japanese.getByRole("main"))).not.toContain("returned nothing");
+
+  const main = page.getByRole("main");
+  await problems.getByRole("link", { name: "Show the events" }).click();
+  await says(main, /may also hold healthy ones.*payment\/2.*payment\/1/);
+  expect(await textOf(main)).not.toContain("member/1");
+  await main.getByRole("link", { name: "payment/2" }).click();
+  await says(
+    main.locator(".step.tone-warn"),
+    /^Recorded Work for this event may be lost or doubled write\(\)/,
+  );
   await page.goto("/");
   await problems.getByRole("link", { name: "Open Subscribers" }).click();
   await says(page.getByRole("main"), /It has a handler for banned, which is never published/);
+});
+
+test("a mark closes the card, but not for a warning that arrives while its dialog is open", async () => {
+  const page = await open("/");
+  const card = page.locator(".problem-card", { hasText: "lost or doubled" });
+  const lastSeen = async () =>
+    Object(await (await page.request.get("/api/v1/overview")).json()).causes.find(
+      ({ code }: { code: string }) => code === "lost_work",
+    )?.failed_at;
+  async function lose(id: string) {
+    const before = await lastSeen();
+    await sendEvent("paid", id);
+    await expect.poll(lastSeen).not.toBe(before);
+  }
+  await lose("payment/3");
+  await updatesTo(card, "warning");
+  await unfoldProblems(page);
+  await card.getByRole("button", { name: "Mark as fixed" }).click();
+  await lose("payment/4");
+  await confirm(page, "Too early", "Mark as fixed");
+  await says(page.locator("body"), "There is a later warning");
+  await updatesTo(card, "It has come back");
+
+  await card.getByRole("button", { name: "Mark as fixed" }).click();
+  await confirm(page, "Rows written", "Mark as fixed");
+  await updatesTo(card, /^$/);
+  await page.goto("/activity");
+  await says(
+    page.getByRole("main"),
+    /Marked lost work as fixed paid write_returned_nothing up to .*Rows written/,
+  );
 });

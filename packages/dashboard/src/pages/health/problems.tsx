@@ -11,6 +11,7 @@ import {
   Show,
 } from "solid-js";
 import { now } from "../../api/client.ts";
+import { Button } from "../../elements/button.tsx";
 import { Icon } from "../../elements/icon.tsx";
 import { Pill } from "../../elements/pill.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
@@ -18,6 +19,7 @@ import type { Card } from "../../sentences/cards.ts";
 import { overview } from "../../state/session.ts";
 import { duration, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
+import { MarkFixedDialog } from "./mark-fixed.tsx";
 
 export const severityTones = { critical: "bad", warning: "warn", info: "calm" } as const;
 
@@ -111,7 +113,7 @@ export function Problems(props: { cards: readonly Card[]; folds: Folds }): JSX.E
 function standingOf(cause: Card["cause"]): string {
   const { code, severity, error } = cause;
   const words = t().overview;
-  if (isWait(cause)) return words.waiting;
+  if (isWait(cause) || (severity === "info" && cause.paused_until)) return words.waiting;
   // An error of the app may never pass, however often it is retried.
   const isRetried = severity === "info" && error !== undefined && code !== "not_announcing";
   return isRetried ? words.retrying : words.severity[severity];
@@ -124,6 +126,7 @@ function CardItem(props: {
   setOpen: (isOpen: boolean) => void;
 }): JSX.Element {
   const id = createUniqueId();
+  const [isMarking, setMarking] = createSignal(false);
   const cause = () => props.card.cause;
   const canResume = () =>
     cause().code === "consumer_paused" && /^paus/.test(overview.data?.consumer?.state ?? "");
@@ -185,7 +188,19 @@ function CardItem(props: {
         <Show when={notes()}>
           <p class="quiet small">{notes()}</p>
         </Show>
+        <Show when={cause().code === "lost_work"}>
+          <Button small icon="check" needs="operator" onPress={() => setMarking(true)}>
+            {t().lostWork.mark.open}
+          </Button>
+        </Show>
       </div>
+      <Show when={isMarking()}>
+        <MarkFixedDialog
+          cause={cause()}
+          title={props.card.title}
+          onClose={() => setMarking(false)}
+        />
+      </Show>
     </li>
   );
 }

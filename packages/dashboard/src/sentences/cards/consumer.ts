@@ -6,6 +6,7 @@ import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 import { likelyCauseOf } from "./outages.ts";
+import { describeRequestedPause } from "./pause.ts";
 
 export const consumerCards = {
   not_recording(facts: CardFacts): Wording {
@@ -50,18 +51,9 @@ export const consumerCards = {
     return { ...ofConsumer(facts), title: cards.consumerSlow(waited), advice: cards.advice.slow };
   },
 
-  load_failing({
-    cause,
-    overview,
-    format,
-    cards,
-    since,
-    types,
-    lastDeploy,
-    held,
-    toRetrying,
-    outageTitle,
-  }: CardFacts): Wording {
+  load_failing(facts: CardFacts): Wording {
+    const { cause, overview, format, cards, since, types, lastDeploy, held } = facts;
+    const { toRetrying, outageTitle } = facts;
     const { number } = format;
     const isSql = cause.error_function === "transaction()";
     const name = isSql ? cards.transactionOf(types) : cards.loadOf(types);
@@ -72,6 +64,7 @@ export const consumerCards = {
       advice: (overview.fifo ? cards.fifo.othersContinue : cards.othersContinue) + advice,
       notes: [lastDeploy],
       ...toRetrying({ reason: "load_failed", type: types }),
+      ...describeRequestedPause(name, facts),
     };
   },
 

@@ -34,6 +34,8 @@ export function countOf({ cause, overview, format, its, pending }: CardFacts): s
       return inUnit("events", cause.count);
     case "webhook_refused":
       return inUnit("requests", cause.count);
+    case "lost_work":
+      return inUnit("warnings", cause.count);
     case "parked":
       return units.events(format.countText(backlog.parked));
     default:

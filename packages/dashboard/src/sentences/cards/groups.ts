@@ -43,9 +43,18 @@ function describeGroups(
     button: buttons[kind],
     href: `/dead-letters?kind=${kind}`,
   };
+  // Its list would be empty.
+  const isUnread =
+    groups.length === 0 &&
+    overview.sweeper.failing_tasks?.some(({ name }) => name === "dead letters");
+  const unread = {
+    advice: format.t().sweeper.tasks.unread,
+    button: buttons.sweeper,
+    href: "/sweeper",
+  };
   return [
     ...groups.map((group) => withJob(describeGroup(group, format), group, format)),
-    ...(others > 0 ? [rest] : []),
+    ...(others > 0 ? [{ ...rest, ...(isUnread && unread) }] : []),
   ];
 }
 

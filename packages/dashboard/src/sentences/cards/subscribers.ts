@@ -3,6 +3,7 @@
 import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
+import { describeRequestedPause } from "./pause.ts";
 
 export const subscriberCards = {
   subscriber_stalled(facts: CardFacts): Wording {
@@ -21,6 +22,7 @@ export const subscriberCards = {
       ...ofSubscriber(facts),
       title: outageTitle(cards.failing(subscriber, since), subscriber),
       advice: subscriberAdvice(facts),
+      ...describeRequestedPause(subscriber, facts),
     };
   },
 

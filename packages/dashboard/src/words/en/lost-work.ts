@@ -1,5 +1,4 @@
 import type { Cause } from "@todoke/api/contract";
-import { of } from "./plural.ts";
 
 /** Labels in Activity, by the action of the audit row. */
 export const actions = { "lost_work.mark_fixed": "Marked lost work as fixed" };
@@ -8,7 +7,6 @@ export const words = {
   lostWork: {
     title: (name: string, type: string) =>
       `${name} has lost or doubled work${type && ` for ${type}`}`,
-    count: (count: string) => of(count, "warning"),
     warning: ({ warning = "" }: Cause): string => warning,
     advice: "Fix the code, correct the affected events, and mark this as fixed. ",
     renamed: "Then mark this as fixed. ",

@@ -55,6 +55,7 @@ export const words = {
       waiting: (count: string) => `${count} waiting`,
       unsent: (count: string) => `${count} not sent`,
       events: (count: string) => of(count, "event"),
+      warnings: (count: string) => of(count, "warning"),
       requests: (count: string) => of(count, "request"),
       dead_letter: (count: string) => of(count, "message"),
       undelivered: (count: string) => of(count, "notification"),
@@ -220,6 +221,12 @@ export const words = {
           not_sent: refusal("it cannot send to SQS", "The route's log has the error. "),
         },
         unknown: refusal("see its log", "Search the logs of your routes for `refused`. "),
+      },
+      pause: {
+        title: (name: string) => `${name} has asked for a pause`,
+        effect: (at: string) => `The app threw RetryAfter. The last retry is due at ${at}. `,
+        short: "SQS retries after the pause.",
+        long: "Its pauses have made it late. Check the rate limit of the service that it calls.",
       },
       typeMissed: {
         title: (name: string, type: string) => `${name} misses ${type} events`,

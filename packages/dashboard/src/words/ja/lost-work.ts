@@ -50,7 +50,6 @@ function translate({ reason = "", warning = "", warning_parts: parts }: Cause): 
 export const words: typeof english = {
   lostWork: {
     title: (name, type) => `${name} で${type && ` ${type} の`}処理の欠落または重複が起きました`,
-    count: (count) => `警告 ${count} 件`,
     warning: translate,
     advice: "コードと、影響を受けたイベントのデータを直してから、対応済みにしてください。",
     renamed: "その後、対応済みにしてください。",

@@ -51,6 +51,7 @@ export const words: typeof english = {
       waiting: (count) => `待機 ${count} 件`,
       unsent: (count) => `未送信 ${count} 件`,
       events: (count) => `${count} 件`,
+      warnings: (count) => `警告 ${count} 件`,
       requests: (count) => `${count} 件`,
       dead_letter: (count) => `${count} 件`,
       undelivered: (count) => `${count} 件`,
@@ -217,6 +218,12 @@ export const words: typeof english = {
           not_sent: ["SQS への送信失敗", "エラーはルートのログで確認できます。"],
         },
         unknown: ["ログを参照", "ルートのログで `refused` を検索してください。"],
+      },
+      pause: {
+        title: (name) => `${name} が再試行を延期しています`,
+        effect: (at) => `アプリが RetryAfter を投げました。最後の再試行の予定は ${at} です。`,
+        short: "待機の後に SQS が再試行します。",
+        long: "延期が続き、処理が遅れています。呼び出し先のサービスのレート制限を確認してください。",
       },
       typeMissed: {
         title: (name, type) => `${name} が ${type} のイベントを取りこぼしています`,

@@ -1,0 +1,18 @@
+import type { Wording } from "./card.ts";
+import type { CardFacts } from "./facts.ts";
+
+/** @returns what replaces the words of a failure, if all its events have thrown `RetryAfter` */
+export function describeRequestedPause(
+  name: string,
+  { cause, cards, format, held }: CardFacts,
+): Wording | undefined {
+  if (cause.paused_until === undefined) return undefined;
+  const words = cards.pause;
+  return {
+    title: words.title(name),
+    effect: words.effect(format.moment(cause.paused_until)) + held,
+    advice: cause.severity === "info" ? words.short : words.long,
+    error: undefined,
+    errorHint: undefined,
+  };
+}
