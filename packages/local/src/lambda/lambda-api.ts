@@ -136,6 +136,9 @@ export async function startLambdaApi(options: LambdaApiOptions) {
     /** As after a first deploy: the event source mapping is enabled, and the functions are new. */
     reset() {
       startedAt = Date.now();
+      // The clock has moved back, so the times of the last deploy and pause can be in its future.
+      changedAt = clock();
+      code = { ...code, LastModified: lambdaTime(changedAt) };
       enable();
     },
     stop: () => close(server),
