@@ -322,6 +322,17 @@ test("it reopens only the receipt of this type, and only under a name that is ce
   ]);
 });
 
+test("sending to all warns of a moved handler before its new subscriber has reported it", async () => {
+  await deploy("Mail", { handlers: ["other"] });
+  const loyalty = await deploy("Loyalty", { handlers: ["other"] });
+  await record("A");
+  await loyalty.run("A");
+  const body = { action: "event.republish", events: { event_ids: ["A"] }, force: true };
+  expect((await world.ask("POST /job-preview", { body })).body.former_subscribers).toEqual([
+    { subscriber: "Loyalty", event_type: PLACED, evidence: "receipts", count: 1 },
+  ]);
+});
+
 describe.each(["subscriber.replay", "subscriber.rerun"])("%s", (action) => {
   const former = async (events: object = ALL) =>
     (await preview(events, { action })).former_subscribers;

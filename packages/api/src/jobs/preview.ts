@@ -213,7 +213,7 @@ async function previewEvents(
   const found = await forecast();
   const atRisk = rows.filter((_, index) =>
     found[index]?.deliveries.some((one) =>
-      target ? !NO_RISK.includes(one.forecast) : one.forecast === "gets",
+      target ? !NO_RISK.includes(one.forecast) : MAY_RUN.includes(one.forecast),
     ),
   );
   const former = await findFormerSubscribers(atRisk, target?.name, subscriptions, context);
@@ -222,6 +222,9 @@ async function previewEvents(
 
 /** Other events that are not run again do get the warning, because the admin will repair them in another way. */
 const NO_RISK = ["handled", "filtered", "handler_gone"];
+
+/** A subscriber that has just taken over a handler has not reported it yet. */
+const MAY_RUN = ["gets", "no_handler"];
 
 const unsent = (job: c.JobForecast, length: number): Forecast[] =>
   Array.from({ length }, () => ({ event_type: "", job, deliveries: [] }));

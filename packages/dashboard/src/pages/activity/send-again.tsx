@@ -104,8 +104,12 @@ function Sending(
   const isMany = () => !event && (isRange() || total?.count !== 1);
 
   const hint = () => (isFixed() ? words().fixed : isPending() ? words().pending : undefined);
-  const verdict = () =>
-    countWith(...MAY_BE_HANDLED) === 0 && (count() ? words().noSubscriber : words().nothing);
+  function verdict(): string | false {
+    if (countWith(...MAY_BE_HANDLED) > 0) return false;
+    // A subscriber reports its handlers only when it runs, so any report can be older than its deploy.
+    if (countWith("no_handler") > 0) return words().needsHandler;
+    return count() ? words().noSubscriber : words().nothing;
+  }
   const submit = () => (isMany() && count() ? words().submit(number(count() ?? 0)) : words().title);
   // During an outage, the operator's own selection must go to all without a preview. So must what
   // is undelivered.

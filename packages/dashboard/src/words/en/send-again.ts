@@ -32,12 +32,14 @@ export const words = {
       "This follows each subscriber's last run. If you have changed its name since, it handles the event again.",
     nothing: "There is nothing to send.",
     noSubscriber: "No subscriber is expected to handle it.",
+    needsHandler: "Check that the handler is deployed.",
     forecasts: {
       gets: "gets it",
       unchecked: "gets a copy; its receipts cannot be checked",
       handled: "skips it because it has a receipt",
       filtered: "does not take this type",
-      no_handler: "skips it; it had no handler for this type when it last ran",
+      no_handler:
+        "gets it, and handles it only if a deploy has added the handler since its last run",
       unconfirmed: "does not get it; the subscription is not confirmed",
       no_queue:
         "no queue is known: send the event to all, or discard this if the subscriber was removed",
