@@ -1,11 +1,18 @@
 import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
-import type { RetryingEvent } from "@todoke/api/contract";
+import type { Event, RetryingEvent } from "@todoke/api/contract";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { isoTime } from "@todoke/core/base/time";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { RetryUpdate } from "@todoke/core/retrying/rows";
 import { order } from "@todoke/testing/domain";
-import { putFailures, putRetries, putRows, retry, undelivered } from "@todoke/testing/fill";
+import {
+  putFailures,
+  putRetries,
+  putRows,
+  retry,
+  sentRow,
+  undelivered,
+} from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, describe, expect, test } from "vitest";
 import { startErasingWorld } from "./erasing-world.ts";
@@ -33,6 +40,51 @@ const idsOf = (items: readonly RetryingEvent[]) => items.map(({ event_id }) => e
 const listed = async (query = "") => idsOf((await world.get(`/retrying?${query}`)).items);
 const many = <T>(length: number, make: (index: number) => T) =>
   Array.from({ length }, (_, index) => make(index));
+
+test.each([0, 400])(
+  "lists and searches mark what a subscriber retries, beside %i others",
+  async (others) => {
+    const failing = many(8, (index) => `e-fails-${index}`);
+    const ids = [
+      ...failing,
+      "e-fine",
+      "e-waits",
+      "e-copy",
+      "e-type",
+      "e-old",
+      "e-handled",
+      "e-consumer",
+    ];
+    await putRows(
+      world.direct,
+      "ProcessedEvents",
+      ids.map((id) => sentRow(id, "C-42", ago(1).at)),
+    );
+    await save(
+      ...[...failing, ...many(others, String), "e-handled"].map((id) => inMailer(id)),
+      inMailer("e-waits", NOT_YET),
+      inMailer("e-copy", { reason: "claimed" }),
+      inMailer("e-type", { event_type: "refund.made" }),
+      inMailer("e-old", {}, 11),
+      retry("e-consumer"),
+    );
+    await world.rows.put("MailerInbox", { event_id: "mailer/e-handled", done_at: world.clock() });
+    async function marks(path: string): Promise<string[]> {
+      const answer = await world.get(path, "viewer");
+      const events: Event[] = answer.items ?? answer.events;
+      return events
+        .flatMap((one) => (one.retried_by ? `${one.event_id} ${one.retried_by}` : []))
+        .toSorted();
+    }
+    for (const path of [
+      "/events?include=undelivered,retrying",
+      "/search?text=e-",
+      "/search/events?text=e-",
+    ])
+      expect(await marks(path), path).toEqual(failing.map((id) => `${id} Mailer`));
+    expect(await marks("/events?include=undelivered")).toEqual([]);
+  },
+);
 
 describe("the list", () => {
   test("has the consumer's and the subscribers' events, the longest wait first", async () => {

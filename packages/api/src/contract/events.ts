@@ -35,6 +35,13 @@ export const Event = z
         "In a search, and in a list with `include=undelivered`: the subscribers that did not get it, also if that was discarded. " +
           "It is known after the sweeper's next run.",
       ),
+    retried_by: z
+      .array(PublicText)
+      .optional()
+      .describe(
+        "In a search, and in a list with `include=undelivered,retrying`: the subscribers that retry it after a failure. " +
+          "A wait on purpose does not count. Absent while SNS does not answer.",
+      ),
   })
   .openapi("Event");
 export type Event = z.infer<typeof Event>;
@@ -68,7 +75,10 @@ export type EventListFilter = z.infer<typeof EventListFilter>;
 
 export const EventQuery = EventListFilter.extend({
   ...PageQuery.shape,
-  include: z.literal("undelivered").optional().describe("Adds `undelivered_to`."),
+  include: z
+    .enum(["undelivered", "undelivered,retrying"])
+    .optional()
+    .describe("Adds `undelivered_to`, or also `retried_by`."),
 });
 
 export const EventPage = z

@@ -27,6 +27,7 @@ import { toEvent } from "../events/view.ts";
 import { findRetrying } from "../retrying/list.ts";
 import { retriesOfEvent } from "../retrying/of-event.ts";
 import { keyText } from "./event-detail.ts";
+import { withRetries } from "./retried.ts";
 import { searchTerms } from "./search-terms.ts";
 import { withUndelivered } from "./undelivered.ts";
 
@@ -63,7 +64,7 @@ export async function lookUp(
   const withoutRow = receipts.filter(({ event_id }) => !rows.has(event_id));
   const retries = [...retrying.flat(), ...(byText?.items ?? [])];
   return {
-    events: await withUndelivered(
+    events: await withMarks(
       hits.map((row) => toEvent(row, context.clock())),
       context,
     ),
@@ -78,6 +79,11 @@ export async function lookUp(
     since: byPrefix.since,
   };
 }
+
+const withMarks = async (
+  events: readonly c.Event[],
+  context: OperationsContext,
+): Promise<c.Event[]> => withRetries(await withUndelivered(events, context), context);
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
   const options = readOptions(() => limits.callTimeoutMilliseconds);
@@ -202,7 +208,7 @@ export async function searchEvents(
   const unfinished = await pMap(progress.shards, searchShard, { concurrency: 4 });
   const rows = [...(await readRows(hits, context)).values()].toSorted(newestFirst);
   return {
-    items: await withUndelivered(
+    items: await withMarks(
       rows.map((row) => toEvent(row, now)),
       context,
     ),

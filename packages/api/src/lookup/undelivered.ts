@@ -81,7 +81,9 @@ async function readUndelivered(events: readonly c.Event[], context: Context) {
 }
 
 /** Those whose subscriber has a receipt by now. The sweeper closes only the open ones, and later. */
-async function handledLater(rows: readonly DeadLetterRow[], context: OperationsContext) {
+export async function handledLater<
+  Row extends Pick<DeadLetterRow, "subscriber" | "event_id" | "event_type">,
+>(rows: readonly Row[], context: OperationsContext): Promise<Row[]> {
   if (rows.length === 0) return [];
   const found = (await listSubscriptions(context)).map(async (subscription) => {
     const own = rows.filter(({ subscriber }) => subscriber === subscription.name);

@@ -33,7 +33,12 @@ export const consumerRetriesOf = async (
 ): Promise<Stored<RetryColumns>[]> =>
   rowsOf("consumer", await readOpsItemsOfEvent(eventId, "retry", context), context);
 
-const rowsOf = (reader: QueueReader, items: readonly Item[], { clock }: OperationsContext) =>
+/** The current retries of one reader among these items of Ops. */
+export const rowsOf = (
+  reader: QueueReader,
+  items: readonly Item[],
+  { clock }: OperationsContext,
+): Stored<RetryColumns>[] =>
   retryKinds(reader)
     .flatMap((kind) =>
       items.filter((item) => item.kind?.S === kind.kind).map((item) => readOpsItem(kind, item)),

@@ -9,6 +9,7 @@ import { toEvent } from "../../events/view.ts";
 import { readSummary } from "../../health/summary.ts";
 import { readDeliveries } from "../../lookup/deliveries.ts";
 import { viewBusinessRow, viewEvent } from "../../lookup/event-detail.ts";
+import { withRetries } from "../../lookup/retried.ts";
 import { withUndelivered } from "../../lookup/undelivered.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
@@ -24,7 +25,9 @@ export const eventsRoutes = (context: ApiContext, cache: Cache) =>
         const now = context.clock();
         const { rows, next_cursor } = await listRows(filter, { limit, cursor }, now, context);
         const events = rows.map((row) => toEvent(row, context.clock()));
-        const items = include ? await withUndelivered(events, context) : events;
+        const marked = include ? await withUndelivered(events, context) : events;
+        const items =
+          include === "undelivered,retrying" ? await withRetries(marked, context) : marked;
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
       },
     )
