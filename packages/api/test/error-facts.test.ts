@@ -71,6 +71,15 @@ describe("a retry row", () => {
   });
 });
 
+test.each([
+  ["payload_mismatch", "Postgres has a receipt with this id and other content", "only_in_postgres"],
+  ["payload_mismatch", "An earlier event with this id differs in yen", undefined],
+  ["commit_unknown", "This event was sent more than 30 days ago", "commit_too_old"],
+] as const)("a %s of 0.6 has its case: %s", async (reason, detail, expected) => {
+  await store({ reason, detail });
+  expect((await groups())[0].error_case).toBe(expected);
+});
+
 describe("a dead letter", () => {
   const UNCONFIRMED = "SNS subscription is not confirmed. The topic delivers nothing";
   const unconfirmed = { case: "unconfirmed_subscription" } as const;

@@ -357,7 +357,9 @@ async function transact(
     if (groups.flat().some((one) => one.isSqlDone && one.prepared.eventId === eventId))
       return result;
     const [known] = await inbox.findDuplicates([event], timeLeft);
-    return known ? result : { ...result, detail: `${ONLY_IN_POSTGRES} ${result.detail}` };
+    if (known) return result;
+    const detail = `${ONLY_IN_POSTGRES} ${result.detail}`;
+    return { ...result, detail, facts: { case: "only_in_postgres" } };
   }
   if (result !== NOTIFICATION_MISSING) return result;
   // Since our lookup, another consumer may have recorded a copy and deleted its stored notification.

@@ -230,7 +230,10 @@ describe("one id twice in a batch", () => {
     );
     const copied = invoice();
     expect(await deliver([theirs, copied, { ...copied, yen: 7 }])).toMatchObject([
-      { detail: expect.stringMatching(/^Postgres has a receipt.*If another stage uses/) },
+      {
+        detail: expect.stringMatching(/^Postgres has a receipt.*If another stage uses/),
+        facts: { case: "only_in_postgres" },
+      },
       {},
       { detail: expect.stringMatching(/^An earlier event with this id differs/) },
     ]);

@@ -24,6 +24,8 @@ export const ErrorFields = z.object({
         "`handler_late`, `handler_back`: a missed notification had no handler at the time, which may have been meant. " +
         "`missed_again`: it was sent again, and has still no receipt. " +
         "`rerun_missed`: a job was to run it again, and it has no new receipt. `rerun_expired`: the same, and its event has expired, so it cannot be sent. " +
+        "`only_in_postgres`: Postgres has a receipt with other content, and the inbox does not know the id. " +
+        "`commit_too_old`: the proof of the producer's commit may have been deleted. " +
         "`table_inaccessible`: a table does not exist, or access to it is denied.",
     ),
   error_function: PublicText.optional().describe(
@@ -31,6 +33,9 @@ export const ErrorFields = z.object({
   ),
   error_class: PublicText.optional().describe(
     "With `error_function`: the error's class, if it has a name such as `TypeError`, or is one of Todoke's.",
+  ),
+  sender: PublicText.optional().describe(
+    "Of dead letters that are follow-ups: the `name` of the subscriber that has sent them, if it is the likely cause.",
   ),
   stored_refusal: z
     .enum(storedRefusalStates)
@@ -71,6 +76,7 @@ export const toErrorFields = (facts: ErrorFacts): ErrorFields => ({
   error_function: facts.function,
   error_class:
     facts.function && (facts.class?.match(PUBLIC_CLASS) ?? facts.class?.match(OWN_CLASS))?.[0],
+  ...(facts.sender && { sender: facts.sender }),
   ...toEarlierAttempt(facts),
 });
 

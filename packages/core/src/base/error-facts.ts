@@ -18,6 +18,10 @@ export const errorCases = [
   // A job has reopened a notification, and that was missed. In the second case, its event has expired.
   "rerun_missed",
   "rerun_expired",
+  // Postgres has a receipt with other content, and the inbox does not know the id.
+  "only_in_postgres",
+  // The row that proves the producer's commit may have been deleted.
+  "commit_too_old",
 ] as const;
 
 /** What has become of the stored refusal that a subscriber's failed attempt has got. */
@@ -43,6 +47,8 @@ export interface ErrorFacts {
   readonly location?: string | undefined;
   /** The event type that is not registered. A producer has sent it, so it can be personal data. */
   readonly unknown_type?: string | undefined;
+  /** The `name` of the subscriber that has sent a refused follow-up. */
+  readonly sender?: string | undefined;
   readonly stored_refusal?: (typeof storedRefusalStates)[number] | undefined;
   /** A subscriber's `remember` has returned the result of an earlier attempt. */
   readonly stored_result?: true | undefined;

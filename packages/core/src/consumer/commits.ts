@@ -122,7 +122,11 @@ function outcomeOf(state: TransactionState, entry: Entry): SlotOutcome | undefin
       // A deploy can still fix it, and on FIFO the group then keeps its order.
       return { ...retry("commit_unknown", OTHER_TABLE), waitSeconds: limits.defaultWaitSeconds };
     case "too_old":
-      return refused({ reason: "commit_unknown", detail: TOO_OLD });
+      return refused({
+        reason: "commit_unknown",
+        detail: TOO_OLD,
+        facts: { case: "commit_too_old" },
+      });
   }
 }
 

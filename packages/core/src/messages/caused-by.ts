@@ -1,6 +1,6 @@
 // An event that a subscriber sends names the event whose notification the subscriber was handling.
 // The inbox row and the row of a retrying event have that text. The message's attribute also has the
-// event's depth.
+// event's depth, and the subscriber's name.
 import { escapeForQueue, isJsonObject, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, utf8Bytes } from "../base/text.ts";
@@ -16,8 +16,11 @@ export interface CausedBy {
 }
 
 /** @param depth of the follow-up, and not of its cause */
-export const writeCausedBy = ({ event_id, event_type }: CausedBy, depth?: Depth): string =>
-  escapeForQueue(JSON.stringify({ event_id, event_type, depth }));
+export const writeCausedBy = (
+  { event_id, event_type }: CausedBy,
+  depth?: Depth,
+  sender?: string,
+): string => escapeForQueue(JSON.stringify({ event_id, event_type, depth, sender }));
 
 const isName = (value: unknown): value is string =>
   typeof value === "string" &&
@@ -43,6 +46,15 @@ export function placeOfFollowUp(text: string | undefined): PlaceInChain | undefi
   const causedBy = readCausedBy(text);
   if (text === undefined || causedBy === undefined) return undefined;
   return { depth: depthIn(text) ?? nextDepth(FIRST), causeType: causedBy.event_type };
+}
+
+/** @returns the `name` of the subscriber that has sent a follow-up. Versions up to 0.6 send none. */
+export function senderOf({
+  messageAttributes,
+}: Pick<QueueMessage, "messageAttributes">): string | undefined {
+  const text = producersAttributes(messageAttributes)[CAUSED_BY_ATTRIBUTE]?.stringValue;
+  const json = text && readCausedBy(text) && parseJson(text);
+  return isJsonObject(json) && isName(json.sender) ? json.sender : undefined;
 }
 
 /** The attribute as version 0.6 sends it. */

@@ -18,6 +18,8 @@ export interface FollowUp {
 /** One run of a handler. */
 export interface HandlerRun {
   readonly causedBy: CausedBy;
+  /** The subscriber's `name`. */
+  readonly sender: string;
   /** Of the event whose notification it handles. */
   readonly depth: Depth;
   readonly trace: Trace | undefined;
@@ -46,11 +48,11 @@ export function currentHandlerRun(): HandlerRun | undefined {
  */
 export function followUpAttributes(
   { body, messageAttributes: own }: QueueMessage,
-  { causedBy, depth, trace }: HandlerRun,
+  { causedBy, sender, depth, trace }: HandlerRun,
 ): QueueMessage["messageAttributes"] | undefined {
   const room = MAX_ATTRIBUTES - Object.keys(own).length;
   const added = Object.entries({
-    [CAUSED_BY_ATTRIBUTE]: writeCausedBy(causedBy, nextDepth(depth)),
+    [CAUSED_BY_ATTRIBUTE]: writeCausedBy(causedBy, nextDepth(depth), sender),
     ...traceAttributes(trace, own, room - 1),
   }).map(([name, stringValue]) => [name, { dataType: "String", stringValue }] as const);
   const messageAttributes = { ...own, ...Object.fromEntries(added) };

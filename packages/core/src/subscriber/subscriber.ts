@@ -55,6 +55,7 @@ export async function handleNotification(
   const attempt = new Attempt(claim, warnerOf(notification, subscriber));
   const handlerRun: HandlerRun = {
     causedBy: { event_id: notification.eventId, event_type: notification.eventType },
+    sender: subscriber.name,
     depth: carrier?.depth ?? FIRST,
     trace: notification.trace && { ...notification.trace },
     warn: attempt.warn,

@@ -38,6 +38,10 @@ function factsOfOldText(reason: string, text: string): ErrorFacts {
   if (text === OLD_CRASHED) return { case: "crashed" };
   if (text.startsWith("SNS subscription is not confirmed"))
     return { case: "unconfirmed_subscription" };
+  if (reason === "payload_mismatch" && text.startsWith("Postgres has a receipt"))
+    return { case: "only_in_postgres" };
+  if (reason === "commit_unknown" && text.startsWith("This event was sent more than"))
+    return { case: "commit_too_old" };
   if (reason === "unknown_type")
     return { unknown_type: /^"([^"]+)" is not registered/.exec(text)?.[1] };
   // The text of `NotYet` is all the app's own, also if it looks like a function.

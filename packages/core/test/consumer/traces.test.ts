@@ -119,7 +119,7 @@ const followUps = async () => {
   return [sent.map(({ event_id }: { event_id: string }) => event_id), sent_count];
 };
 const causeOf = (eventId: string, depth?: number) =>
-  JSON.stringify({ event_id: eventId, event_type: "noted", depth });
+  JSON.stringify({ event_id: eventId, event_type: "noted", depth, sender: depth && "next" });
 
 test.each([
   ["attributes", () => queueRecord(event(), { attributes: inject() })],

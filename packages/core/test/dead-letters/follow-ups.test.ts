@@ -223,7 +223,8 @@ describe.each([
     await deliver(...first);
     await close(first[0]?.messageId ?? "", "discarded");
     expect(await deliver(...attempt())).toEqual(["skipped", "skipped"]);
-    const todoke_caused_by = '{"event_id":"O-1","event_type":"ordered","depth":2}';
+    const todoke_caused_by =
+      '{"event_id":"O-1","event_type":"ordered","depth":2,"sender":"billing"}';
     expect(await deliver(followUp(move(-100), { todoke_caused_by }))).toEqual(["skipped"]);
   });
 
