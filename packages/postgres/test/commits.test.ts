@@ -223,6 +223,10 @@ test("a missing row is no rollback once the app may have deleted it", async () =
     { kind: "rolled-back" },
     { kind: "dead-lettered", reason: "commit_unknown" },
   ]);
+  const stored = await world.aws.rows.all("TodokeDeadLetters");
+  expect(stored.map(({ error_facts }) => error_facts)).toContainEqual(
+    expect.objectContaining({ case: "commit_too_old" }),
+  );
 });
 
 test("a stamp of version 0.4 names no table, and its missing row is a rollback", async () => {

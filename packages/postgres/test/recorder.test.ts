@@ -230,13 +230,14 @@ describe("one id twice in a batch", () => {
     );
     const copied = invoice();
     expect(await deliver([theirs, copied, { ...copied, yen: 7 }])).toMatchObject([
-      {
-        detail: expect.stringMatching(/^Postgres has a receipt.*If another stage uses/),
-        facts: { case: "only_in_postgres" },
-      },
+      { detail: expect.stringMatching(/^Postgres has a receipt.*If another stage uses/) },
       {},
       { detail: expect.stringMatching(/^An earlier event with this id differs/) },
     ]);
+    const stored = await world.aws.rows.all("TodokeDeadLetters");
+    expect(stored.find(({ sk, event_id }) => sk === "row" && event_id === theirs.id)).toMatchObject(
+      { error_facts: { case: "only_in_postgres" } },
+    );
   });
 
   test("a copy does not overtake one that meets a conflict", async () => {
