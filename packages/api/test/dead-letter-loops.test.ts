@@ -1,3 +1,4 @@
+import type { DeadLetterGroup } from "@todoke/api/contract";
 import { dryRun } from "@todoke/core/consumer/dry-run";
 import { order } from "@todoke/testing/domain";
 import { queueRecord } from "@todoke/testing/queue-record";
@@ -46,4 +47,18 @@ test("a replay keeps the depth", async () => {
   expect((await mail.take()).map(({ Body = "" }) => JSON.parse(Body))).toMatchObject([
     { MessageAttributes: { todoke_depth: { Value: "9" } } },
   ]);
+});
+
+test("a follow-up with other data is in a group that names its subscriber", async () => {
+  await deliver("O-3", 2);
+  for (const [index, sender] of ["billing", "billing", "stock", undefined, 7].entries()) {
+    const cause = { event_id: "C-1", event_type: "cart.closed", depth: 2, sender };
+    const body = JSON.stringify(order("O-3", { freight: 900 + index }));
+    await world.put(world.messaging.events.url, body, { todoke_caused_by: JSON.stringify(cause) });
+    await world.process();
+  }
+  const groups: DeadLetterGroup[] = (await world.get("/dead-letters/groups", "viewer")).items;
+  expect(
+    groups.map(({ reason, sender = "none", count }) => `${reason} ${sender} ${count}`).toSorted(),
+  ).toEqual(["payload_mismatch billing 2", "payload_mismatch none 2", "payload_mismatch stock 1"]);
 });

@@ -233,6 +233,7 @@ function errorOfCounter(row: DeadLetterRow): Pick<GroupCounter, "error" | "error
   const shared = {
     case: facts.case,
     function: facts.function,
+    sender: facts.sender,
     class: ifShared(facts.class),
     location: ifShared(facts.location),
     unknown_type: ifShared(facts.unknown_type),

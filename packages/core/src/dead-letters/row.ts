@@ -88,7 +88,7 @@ export interface DeadLetterRow {
   /** Counts the writes. Each write requires the value that it has read. */
   readonly revision: number;
 
-  /** A hash of kind, event type, subscriber, reason, and the error or the place that threw it. */
+  /** A hash of kind, event type, subscriber or sender, reason, and the error or the place that threw it. */
   readonly group: string;
   readonly reason: string;
   readonly detail?: string | undefined;

@@ -1,10 +1,11 @@
-import { factsOfThrown } from "../base/error-facts.ts";
+import { type ErrorFacts, factsOfThrown } from "../base/error-facts.ts";
 import { errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import { deadLetterReasons, thrownReasons } from "../base/reasons.ts";
+import { type DeadLetterReason, deadLetterReasons, thrownReasons } from "../base/reasons.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { version } from "../base/version.ts";
 import { isReference, originalMessage, readLabel } from "../messages/attributes.ts";
+import { senderOf } from "../messages/caused-by.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { SendOutcome } from "../messages/queue.ts";
@@ -287,6 +288,20 @@ function sharedRowOf(event: EventInMessage, { redriven, firstIds }: Known) {
   return rowOf({ ...event, record: { ...event.record, messageId } }, redriven);
 }
 
+/** With these, the fault of a follow-up is probably in the subscriber that has sent it. */
+const SENDER_REASONS: readonly DeadLetterReason[] = [
+  "payload_mismatch",
+  "unknown_type",
+  "schema_failed",
+  "chain_too_long",
+];
+
+function factsOf({ record, reason, detail, facts }: DeadLetter): ErrorFacts {
+  const ofError = facts ?? (thrownReasons.includes(reason) ? factsOfThrown(detail) : {});
+  const sender = SENDER_REASONS.includes(reason) && senderOf(record);
+  return sender ? { ...ofError, sender } : ofError;
+}
+
 function toFailure(deadLetter: DeadLetter, known: Known, at: number): FailedMessage {
   const { record, reason, detail, eventId, uncheckedId, eventType } = deadLetter;
   return {
@@ -296,7 +311,7 @@ function toFailure(deadLetter: DeadLetter, known: Known, at: number): FailedMess
     kind: "dead_letter",
     reason,
     detail,
-    facts: deadLetter.facts ?? (thrownReasons.includes(reason) ? factsOfThrown(detail) : {}),
+    facts: factsOf(deadLetter),
     eventId,
     uncheckedId,
     eventType,

@@ -182,8 +182,10 @@ function failureColumns(failure: FailedMessage) {
   const error_facts = toStoredFacts(failure.facts, detail);
   const facts = readFacts({ reason, error_facts }, detail);
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
+  // A card names the sender, so it must be that of the whole group.
+  const owner = subscriber ?? facts.sender;
   return {
-    group: sha256Hex(JSON.stringify([kind, event_type, subscriber, reason, cause])).slice(0, 16),
+    group: sha256Hex(JSON.stringify([kind, event_type, owner, reason, cause])).slice(0, 16),
     reason,
     detail,
     error,

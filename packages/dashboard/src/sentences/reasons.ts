@@ -3,7 +3,10 @@ import type { ReasonWords } from "../words/en/dead-letters.ts";
 import { describeEarlierAttemptOfAny, type EarlierAttempt } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";
 
-export type Advised = Pick<DeadLetterGroup, "reason" | "error_case" | "quiet_since_deploy_at"> &
+export type Advised = Pick<
+  DeadLetterGroup,
+  "reason" | "error_case" | "sender" | "quiet_since_deploy_at"
+> &
   EarlierAttempt;
 
 /** Nothing has failed, so it has no error. Its times say when the sweeper found it. */
@@ -35,10 +38,16 @@ export const hasOwnText = (reason: string): boolean => Object.hasOwn(OWN_TEXTS, 
 export const titleOfReason = (cause: Advised, format: Format): string =>
   textsOf(cause, format)?.title ?? cause.reason;
 
+/** @returns what to do, if the stored facts show which of a reason's causes it is */
+function actionByFacts({ reason, error_case, sender }: Advised, { t }: Format): string | undefined {
+  const { byCase, bySender } = t().deadLetters;
+  return byCase[error_case ?? ""] ?? (sender && bySender[reason]?.(sender));
+}
+
 /**
  * What a reason means and what to do. The texts mark code with backticks, as in the docs.
  *
- * @param isBrief only what to do, for a place that has said the cause
+ * @param isBrief only what to do about the likely cause. A dead letter's own page has the rare ones too.
  */
 export function adviceOf(
   group: Advised,
@@ -51,7 +60,9 @@ export function adviceOf(
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = textsOf(group, format);
   if (texts === undefined) return "";
-  const action = texts.action + describeEarlierAttemptOfAny(group, format);
+  const usual = (isBrief && words.likely[group.reason]) || texts.action;
+  const action =
+    (actionByFacts(group, format) ?? usual) + describeEarlierAttemptOfAny(group, format);
   return isBrief ? action : `${texts.means} ${action}`;
 }
 

@@ -154,7 +154,11 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
         <EarlierAttemptAdvice of={props.of} />
         {/* The usual advice is to send it again, which cannot help then. */}
         <Show when={props.of.stored_refusal !== "erased"}>
-          <Advice reason={props.of.reason} error_case={props.of.error_case} />
+          <Advice
+            reason={props.of.reason}
+            error_case={props.of.error_case}
+            sender={props.of.sender}
+          />
         </Show>
       </Show>
       <Show

@@ -72,7 +72,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "Same id, different data",
     means: "This id was sent twice with different data. The first was recorded, this one was not.",
     action:
-      "If another stage uses the same Postgres database, give each its own, and redrive. Otherwise ask the producer which is right. If they are two events, make `eventId` return a new id for this one only, and redrive. Recorded events must keep their ids. If only a retry counter differs, discard this one and leave the field out: `identity: (payload) => ({ ...Object(payload), attempt: null })`. This compares nothing outside the payload.",
+      "Ask the producer which is right. If they are two events, make `eventId` return a new id for this one only, and redrive. Recorded events must keep their ids. If only a retry counter differs, discard this one and leave the field out: `identity: (payload) => ({ ...Object(payload), attempt: null })`. This compares nothing outside the payload.",
   },
   business_conflict: {
     title: "Business conflict",
@@ -175,6 +175,42 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   },
 };
 
+/** For cards and alerts, in place of an action that lists several causes. */
+const likely: Readonly<Record<string, string>> = {
+  not_json: "Ask the producer to send it again as JSON, or correct the body.",
+  unknown_type: "If this component should handle the type, register it, deploy, then redrive.",
+  schema_failed: "Fix the schema and redrive. If the event is wrong, correct the body.",
+  payload_mismatch:
+    "The producer has used one id for different data. Ask which is right. If it is the recorded event, discard this one.",
+  not_yet: "Find out why the data that it waited for is missing. Redrive after it has arrived.",
+  notification_missing:
+    "Another stage may use the same Postgres database. If so, give each its own, and redrive.",
+  given_up: "Fix the cause, then redrive.",
+  rolled_back: "Redrive it. That checks the commit again, and discards a real rollback.",
+  commit_unknown:
+    "The producer and the consumer must use the same table `todoke_receipts`. Fix the consumer's `database`, then redrive.",
+};
+
+/** By `error_case`. */
+const byCase: Readonly<Record<string, string>> = {
+  only_in_postgres:
+    "Only Postgres knows this id, so another stage probably uses the same database. Give each its own, and redrive.",
+  commit_too_old:
+    "It is too old to check, so look at your own rows. For a commit, correct the body to the value of its field `event`. For a rollback, discard it.",
+};
+
+/** For follow-ups, by reason. */
+const bySender: Readonly<Record<string, (name: string) => string>> = {
+  payload_mismatch: (name) =>
+    `The subscriber \`${name}\` has sent this follow-up with other data, probably in a retry. Make each attempt send the same data, for example with \`remember\`. If the recorded event is right, discard this one.`,
+  unknown_type: (name) =>
+    `The subscriber \`${name}\` has sent this follow-up. If it is for another component, fix its \`to\`, send it there, and discard this one. Otherwise register the type, and redrive.`,
+  schema_failed: (name) =>
+    `The subscriber \`${name}\` has sent this follow-up, probably with another version of the schema. Deploy a schema that accepts it, then redrive.`,
+  chain_too_long: (name) =>
+    `The subscriber \`${name}\` has sent this follow-up. If it is in a loop, fix it, and discard this one. Otherwise redrive.`,
+};
+
 /** Labels in Activity, by the action of the audit row. */
 export const actions = {
   "dead_letters.redrive": "Redrove dead letters",
@@ -202,6 +238,9 @@ export const words = {
   deadLetters: {
     reasons,
     undeliveredReasons,
+    likely,
+    byCase,
+    bySender,
     unconfirmed:
       "Open the link in the dead letter to confirm the SNS subscription, then discard it. A redrive does not help.",
     confirmSubscription: "Confirm the subscription",
@@ -224,6 +263,7 @@ export const words = {
     cause: "Cause",
     firstFailed: "First failed",
     causes: "Causes",
+    oneGroup: "One group",
     list: "List",
     ongoing: "Still happening",
     quiet: (time: string) => `None for ${time}`,

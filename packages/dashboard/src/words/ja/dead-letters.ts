@@ -67,7 +67,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "同じ ID で内容が異なる",
     means: "同じ ID で異なる内容が届きました。記録したのは最初のものだけです。",
     action:
-      "別のステージが同じ Postgres データベースを使っている場合は、データベースを分けて再処理してください。そうでなければ、どちらが正しいか送信元に確認してください。別のイベントなら、このイベントだけが新しい ID になるよう `eventId` を直して再処理します。記録済みイベントの ID は変えないでください。再試行回数だけの違いなら破棄し、`identity: (payload) => ({ ...Object(payload), attempt: null })` で比較から除きます。この場合、ペイロードの外側は比較されません。",
+      "どちらが正しいか送信元に確認してください。別のイベントなら、このイベントだけが新しい ID になるよう `eventId` を直して再処理します。記録済みイベントの ID は変えないでください。再試行回数だけの違いなら破棄し、`identity: (payload) => ({ ...Object(payload), attempt: null })` で比較から除きます。この場合、ペイロードの外側は比較されません。",
   },
   business_conflict: {
     title: "業務データの競合",
@@ -184,6 +184,36 @@ export const words: typeof english = {
   deadLetters: {
     reasons,
     undeliveredReasons,
+    likely: {
+      not_json: "送信元に JSON での送り直しを依頼するか、本文を修正してください。",
+      unknown_type: "このコンポーネントで扱う種別なら、登録してデプロイし、再処理してください。",
+      schema_failed: "スキーマを直して再処理してください。イベント側の誤りなら、本文を修正します。",
+      payload_mismatch:
+        "送信元が同じ ID で異なる内容を送っています。どちらが正しいか確認し、記録済みのほうが正しければ破棄してください。",
+      not_yet: "待っていたデータが届かない原因を調べ、届いてから再処理してください。",
+      notification_missing:
+        "別のステージが同じ Postgres データベースを使っている可能性があります。その場合は、データベースを分けて再処理してください。",
+      given_up: "原因を解消してから再処理してください。",
+      rolled_back: "再処理してください。コミットを再確認し、実際のロールバックは再び破棄します。",
+      commit_unknown:
+        "送信元とコンシューマーは同じ `todoke_receipts` を使う必要があります。コンシューマーの `database` を直して再処理してください。",
+    },
+    byCase: {
+      only_in_postgres:
+        "この ID は Postgres にしか記録がなく、別のステージが同じデータベースを使っていると考えられます。データベースを分けて再処理してください。",
+      commit_too_old:
+        "古いイベントのため、業務データを見て判断してください。コミット済みなら本文を `event` フィールドの値に修正し、ロールバックなら破棄します。",
+    },
+    bySender: {
+      payload_mismatch: (name) =>
+        `サブスクライバー \`${name}\` が送った後続イベントです。再試行の際に内容が変わったと考えられます。\`remember\` などで毎回同じ内容を送るようにしてください。記録済みのほうが正しければ、これは破棄します。`,
+      unknown_type: (name) =>
+        `サブスクライバー \`${name}\` が送った後続イベントです。別のコンポーネント宛てなら、\`to\` を直して送り直し、これは破棄してください。そうでなければ、種別を登録して再処理します。`,
+      schema_failed: (name) =>
+        `サブスクライバー \`${name}\` が送った後続イベントです。スキーマのバージョンが異なると考えられます。この内容に合うスキーマをデプロイしてから再処理してください。`,
+      chain_too_long: (name) =>
+        `サブスクライバー \`${name}\` が送った後続イベントです。ループであれば、修正してから破棄してください。そうでなければ再処理します。`,
+    },
     unconfirmed:
       "デッドレター内のリンクを開いて SNS のサブスクリプションを承認し、その後に破棄してください。再処理では解決しません。",
     confirmSubscription: "サブスクリプションを承認",
@@ -206,6 +236,7 @@ export const words: typeof english = {
     cause: "原因",
     firstFailed: "初回の失敗",
     causes: "原因別",
+    oneGroup: "選択したグループ",
     list: "一覧",
     ongoing: "発生中",
     quiet: (time) => `直近 ${time}は発生なし`,
