@@ -32,8 +32,12 @@ test("order 10100 sent again with other data: another version was sent, this one
   await untilOpen(1);
   const page = await open("/dead-letters");
   await says(region(page, "List"), /Open 10100 .* Another version was sent. This one was not./);
-  await says(region(page, "Causes"), /Same id, different data 1.*identity:.*None for \d+s Since/);
-  expect((await textOf(region(page, "Causes"))).match(/must keep their ids/g)).toHaveLength(1);
+  await says(
+    region(page, "Causes"),
+    /Same id, different data 1.*Ask which is right.*None for \d+s Since/,
+  );
+  await page.getByRole("link", { name: /^Latest/ }).click();
+  await says(page.getByRole("main"), /must keep their ids.*identity:/);
 });
 
 test("groups show a real error and its share, give each advice once, and notice a fix", async () => {
@@ -58,6 +62,24 @@ test("groups show a real error and its share, give each advice once, and notice 
   await says(causes.getByRole("article", { name: "Not JSON" }), "None for");
 });
 
+test("opened from a card, the filter names the group, and nothing is there twice", async () => {
+  await send([order("a", { currency: "yen" }), order("b", { currency: "yen" }), "{"]);
+  await untilOpen(3);
+  const [{ id }] = (await act("GET", "/dead-letters/groups")).items;
+  const page = await open(`/dead-letters?kind=dead_letter&group=${id}`);
+  const cause = region(page, "Filters").getByLabel("Cause");
+  await says(region(page, "List"), /Redrive 2 .* Open a /);
+  await expect.poll(() => cause.inputValue()).toBe("order.placed · Does not fit the schema");
+  expect(
+    (await textOf(page.getByRole("main"))).match(/Export CSV|is not a currency|Redrive \d/g),
+  ).toEqual(["Export CSV", "is not a currency", "Redrive 2"]);
+  await cause.selectOption("Not JSON");
+  await says(region(page, "Filters"), "Filtered: 1 dead letter");
+
+  await page.goto("/dead-letters?kind=undelivered&subscriber=Mailer");
+  expect(await region(page, "Filters").getByLabel("Subscriber").inputValue()).toBe("Mailer");
+});
+
 test("a schema_failed that fails again as definition_failed shows the new reason", async () => {
   const event = { type: "probe", data: { id: "P-1", note: 1, breaks: "notify" } };
   await send([JSON.stringify(event)]);
@@ -80,7 +102,7 @@ test("a schema_failed that fails again as definition_failed shows the new reason
   );
   await page.goBack();
   await says(region(page, "Causes"), /1 in total.*Our code failed on it 1/);
-  await says(region(page, "List"), /Redrive 1 .*P-1.*Our code failed on it/);
+  await says(region(page, "List"), /Redrive 1 .*P-1/);
   await page.getByRole("link", { name: "Undelivered" }).click();
   await says(page.getByRole("main"), "No undelivered notifications");
   await page.goto(`/jobs/${encodeURIComponent((await act("GET", "/jobs")).items[0].id)}`);
@@ -128,7 +150,8 @@ test("redrive 240, half fail again: the page shows one number at every moment", 
     const text = await page.getByRole("main").innerText();
     const numbers = (pattern: RegExp) =>
       Array.from(text.matchAll(pattern), ([, digits]) => Number(digits));
-    const [all = 0, ...groups] = numbers(/Redrive (\d+) …/g).reverse();
+    const all = numbers(/Redrive (\d+) …/g).at(-1) ?? 0;
+    const groups = numbers(/ · (?:Too many receives|Does not fit the schema) (\d+)/g);
     const figures = [all, groups.reduce((a, b) => a + b, 0), ...numbers(/(\d+) dead letters/g)];
     if (new Set(figures).size > 1) disagreements.push(figures);
     return text.includes("120 of 240 succeeded") ? figures : [];
@@ -225,7 +248,7 @@ test("of two redrives, the later one lists what the other resolved, also on a ph
   });
   await putFailures(system.clients.dynamodb, failures);
   const page = await open("/dead-letters", { width: 390 });
-  await region(page, "Causes").getByRole("button", { name: "Redrive 3" }).click();
+  await page.getByRole("button", { name: "Redrive 3" }).click();
   const letters = { message_ids: failures.slice(0, 2).map(({ id }) => id) };
   await act("POST", "/jobs", { action: "dead_letters.redrive", letters, reason: "A colleague" });
   await untilOpen(1);

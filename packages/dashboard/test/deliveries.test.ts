@@ -51,6 +51,40 @@ test("the timeline has a subscriber's error, its time and its attempts", async (
   expect(await page.evaluate("axe.run().then((all) => all.violations)")).toEqual([]);
 });
 
+test.for(["/search?text=bounces", "/events", "/events?state=sent", "/events/bounces-1"])(
+  "Sent is not green while a subscriber fails: %s",
+  async (path) => {
+    const main = (await open(path)).getByRole("main");
+    const marked = main
+      .locator(".event, .page-head-title")
+      .filter({ hasText: "Mail is retrying it" });
+    await updatesTo(marked.locator(".tone-warn").first(), /^Sent$/);
+  },
+);
+
+test("Send again does not rule out a handler that was missing in the last run", async () => {
+  const page = await open("/events/C-1");
+  await page.getByRole("button", { name: "Send again …" }).click();
+  const forecast = page.getByRole("dialog").getByRole("status");
+  await says(forecast, /^Check that the handler is deployed. Audit: skips it.* Mail: gets it, and/);
+  await page.getByLabel("To whom").selectOption("Mail");
+  await says(
+    forecast,
+    /^Check that the handler is deployed. Mail: gets it, and handles it only if/,
+  );
+});
+
+test("a job without a start time says until when it sends", async () => {
+  const events = { event_types: ["none"], to: new Date().toISOString() };
+  await act("POST", "/jobs", {
+    action: "subscriber.replay",
+    subscriber: "Mail",
+    events,
+    reason: "All",
+  });
+  await says((await open("/activity")).getByRole("main"), /To Mail · none · Until 12:\d\d/);
+});
+
 async function sweepAfter(minutes: number): Promise<void> {
   system.moveClock(minutes * 60);
   await system.sweeper.run();

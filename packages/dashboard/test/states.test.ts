@@ -110,7 +110,7 @@ test("Who did not get this event? One click.", async () => {
   expect(await row(page, "mailer gives up 1").locator(".tone-good").count()).toBe(0);
   expect(await page.getByText("Undelivered to").count()).toBe(1);
   await says(row(page, "recovered-1"), "Sent by sweeper");
-  expect((await exportCsv(page)).filter((line) => line.endsWith(',"Mailer"'))).toEqual([
+  expect((await exportCsv(page)).filter((line) => line.endsWith(',"Mailer",'))).toEqual([
     expect.stringMatching(/^"mailer gives up 1","sent",/),
   ]);
   await row(page, "mailer gives up 1").getByRole("link").click();

@@ -98,13 +98,43 @@ test("type and time are in view on every tab, and are kept", async () => {
   }
 });
 
+test("on a phone, the filters are folded, and show the values that are set", async () => {
+  await put(many(5, (index) => sentRow(`sent-${index}`, "C-42", ago(0))));
+  const page = await open("/events?state=sent", { width: 390 });
+  await says(bar(page), /^Filters 5 events/);
+  const bottom = await page
+    .locator("tbody tr")
+    .nth(2)
+    .evaluate((row) => row.getBoundingClientRect().bottom);
+  // The navigation covers the rest of the 844 pixels.
+  expect(bottom).toBeLessThan(780);
+  const fold = bar(page).getByRole("button", { name: "Filters" });
+  await fold.click();
+  await bar(page).getByLabel("Recorded").selectOption("Last hour");
+  await fold.click();
+  await says(bar(page), /^Filters Since 11:\S+ 5 events/);
+  for (const [path, values] of [
+    ["/events?state=sent&sent_by=sweeper&event_type=paid", "paid Sent by sweeper"],
+    [
+      "/retrying?reader=subscriber:Mail&reason=handler_failed&text=O-1",
+      "Mail The handler failed O-1",
+    ],
+    ["/dead-letters?status=discarded&reason=not_json", "Discarded Not JSON"],
+  ] as const) {
+    await page.goto(path);
+    await says(bar(page), `Filters ${values} 0 `);
+  }
+});
+
 test("a cause counts and redrives only the dead letters of the chosen time", async () => {
   const letters = [0, 2].map((hours) => ({ ...failure(`hours-${hours}`), at: ago(hours) }));
-  await putFailures(system.clients.dynamodb, letters);
+  // The only cause would have no button of its own.
+  const other = { ...failure("paid"), eventType: "order.paid", at: ago(0) };
+  await putFailures(system.clients.dynamodb, [...letters, other]);
   const page = await open(`/dead-letters?from=${isoTime(ago(1))}`);
   const request = page.waitForRequest((one) => one.method() === "POST");
-  const causes = page.getByRole("region", { name: "Causes" });
-  await causes.getByRole("button", { name: "Redrive 1" }).click();
+  const cause = page.getByRole("article", { name: "order.placed" });
+  await cause.getByRole("button", { name: "Redrive 1" }).click();
   await confirm(page, "The schema is fixed", "Redrive 1");
   expect((await request).postDataJSON().letters).toHaveProperty("from");
 });

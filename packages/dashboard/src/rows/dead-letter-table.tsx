@@ -1,4 +1,4 @@
-import type { DeadLetter } from "@todoke/api/contract";
+import type { DeadLetter, DeadLetterGroup } from "@todoke/api/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";
@@ -79,6 +79,8 @@ export function DeadLetterPill(props: { of: DeadLetter }): JSX.Element {
 }
 
 interface TableProps {
+  /** Those that stand above the list. A row does not repeat what its group says. */
+  readonly groups?: readonly DeadLetterGroup[];
   /** Ids of rows that have left the list since it was loaded. */
   readonly gone?: readonly string[];
   readonly selected?: ReadonlySet<string>;
@@ -107,6 +109,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
   const name = () => props.letter.event_id ?? id();
   const isSelected = () => props.selected?.has(id()) === true;
   const isGone = () => props.gone?.includes(id()) === true;
+  const hasGroup = () => props.groups?.some((group) => group.id === props.letter.group);
   return (
     <tr classList={{ selected: isSelected(), gone: isGone() }} data-row={id()}>
       <td class="cell-check">
@@ -146,14 +149,18 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         <Show when={standingOf(props.letter) !== props.letter.status}>
           <DeadLetterPill of={props.letter} />
         </Show>
-        <p>
-          <strong>
-            {[props.letter.subscriber, reasonTitle(props.letter.reason, props.letter.error_case)]
-              .filter(Boolean)
-              .join(" · ")}
-          </strong>
-        </p>
-        <p class="mono">{!isMissed(props.letter) && props.letter.detail}</p>
+        <Show when={!hasGroup() || props.groups?.length !== 1}>
+          <p>
+            <strong>
+              {[props.letter.subscriber, reasonTitle(props.letter.reason, props.letter.error_case)]
+                .filter(Boolean)
+                .join(" · ")}
+            </strong>
+          </p>
+        </Show>
+        <Show when={!hasGroup() && !isMissed(props.letter)}>
+          <p class="mono">{props.letter.detail}</p>
+        </Show>
       </td>
     </tr>
   );

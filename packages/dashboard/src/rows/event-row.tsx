@@ -1,5 +1,5 @@
 import type { Event, EventState } from "@todoke/api/contract";
-import { type JSX, Show } from "solid-js";
+import { For, type JSX, Show } from "solid-js";
 import { Pill, StatePill } from "../elements/pill.tsx";
 import { EventLink, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
@@ -25,7 +25,14 @@ export function EventRow(
   },
 ): JSX.Element {
   const words = () => t().events;
-  const missed = () => props.event.undelivered_to?.join(", ");
+  const marks = () => {
+    const { undelivered_to, retried_by = [] } = props.event;
+    const missed = undelivered_to
+      ? [t().event.delivery.undelivered(undelivered_to.join(", "))]
+      : [];
+    return [...missed, ...retried_by.map((name) => t().retrying.atSubscriber(name))];
+  };
+  const isMarked = () => marks().length > 0;
   /** What is unusual about the event. */
   const note = () => {
     const { state, last_error, sent_by = "consumer" } = props.event;
@@ -52,7 +59,7 @@ export function EventRow(
       </td>
       <td class="cell-state">
         <Show when={!props.gone} fallback={<Pill tone="idle">{words().changed}</Pill>}>
-          <StatePill state={props.event.state} isMissed={Boolean(missed())} />
+          <StatePill state={props.event.state} isMissed={isMarked()} />
         </Show>
       </td>
       <th scope="row" class="cell-event_id">
@@ -79,11 +86,9 @@ export function EventRow(
           <Moment at={props.event.due_at} as="nearly" />
         </td>
       </Show>
-      <td class="cell-note" title={missed() ? undefined : note()}>
-        <Show when={missed()} fallback={note()}>
-          {(names) => (
-            <strong class="undelivered">{t().event.delivery.undelivered(names())}</strong>
-          )}
+      <td class="cell-note" title={isMarked() ? undefined : note()}>
+        <Show when={isMarked()} fallback={note()}>
+          <For each={marks()}>{(mark) => <strong class="undelivered">{mark}</strong>}</For>
         </Show>
       </td>
     </tr>

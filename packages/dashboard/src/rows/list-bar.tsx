@@ -1,6 +1,7 @@
-import { createMemo, createSignal, type JSX, Show } from "solid-js";
+import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
+import { Button } from "../elements/button.tsx";
 import { Select, TextField } from "../forms/fields.tsx";
 import { fromField, moment, t, toField, zoneName } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
@@ -11,7 +12,18 @@ interface FilterProps {
   readonly onChange: (changes: ListFilter) => void;
 }
 
-/** The bar above each tab's list: type, time, the tab's own filters, its total and its export. */
+/** @returns undefined if it has neither a start nor an end */
+export function periodText(period: Pick<ListFilter, "from" | "to">): string | undefined {
+  const [from, to] = [period.from, period.to].map((at) => at && moment(at));
+  const { since, until } = t().events.filters;
+  if (from && to) return `${from} – ${to}`;
+  return from ? since(from) : to && until(to);
+}
+
+/**
+ * The bar above each tab's list: type, time, the tab's own filters, its total and its export. On a
+ * phone, the fields are folded, and the values of those that are set take their place.
+ */
 export function ListBar(
   props: FilterProps & {
     /** Which time of an event the filter compares. */
@@ -22,11 +34,24 @@ export function ListBar(
     actions: JSX.Element;
     /** The tab's own fields. */
     children?: JSX.Element;
+    /** The values of those fields in words, if they are set. */
+    values: readonly (string | false | undefined)[];
   },
 ): JSX.Element {
   const words = () => t().events.filters;
+  const [isOpen, setOpen] = createSignal(false);
+  const values = () =>
+    [props.filter.event_type, periodText(props.filter), ...props.values].filter(Boolean);
   return (
-    <section class="list-bar" aria-label={words().label}>
+    <section class="list-bar" classList={{ folded: !isOpen() }} aria-label={words().label}>
+      <div class="list-fold">
+        <Button small icon="next" expanded={isOpen()} onPress={() => setOpen(!isOpen())}>
+          {words().label}
+        </Button>
+        <Show when={!isOpen()}>
+          <For each={values()}>{(value) => <span>{value}</span>}</For>
+        </Show>
+      </div>
       <div class="list-filters">
         <TypeField filter={props.filter} onChange={props.onChange} />
         <TimeFields label={props.timeLabel} filter={props.filter} onChange={props.onChange} />
@@ -35,7 +60,9 @@ export function ListBar(
       <div class="list-total">
         <p>
           {/* The tabs count without the filter. */}
-          <Show when={props.unfiltered}>{words().filtered} </Show>
+          <Show when={props.unfiltered}>
+            <small>{words().filtered} </small>
+          </Show>
           {props.total}
         </p>
         <Show when={props.unfiltered}>
@@ -81,11 +108,7 @@ const RANGES = ["any", "hour", "day", "week", "custom"] as const;
 function TimeFields(props: FilterProps & { label: string }): JSX.Element {
   const words = () => t().events.filters;
   const [isCustom, setCustom] = createSignal(false);
-  const chosen = () => {
-    const [from, to] = [props.filter.from, props.filter.to].map((at) => at && moment(at));
-    if (isCustom()) return undefined;
-    return from && to ? `${from} – ${to}` : from ? words().since(from) : to && words().until(to);
-  };
+  const chosen = () => (isCustom() ? undefined : periodText(props.filter));
   function choose(range: (typeof RANGES)[number] | "chosen"): void {
     setCustom(range === "custom");
     if (range === "custom" || range === "chosen") return;

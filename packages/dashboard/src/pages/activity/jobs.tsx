@@ -15,6 +15,7 @@ import { Select } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
+import { periodText } from "../../rows/list-bar.tsx";
 import { showToast } from "../../state/toasts.ts";
 import { duration, moment, number, t } from "../../text/text.ts";
 
@@ -176,7 +177,7 @@ function selectionText(
   { subscriber, event_types, from, to }: NonNullable<Job["replay"]>,
   { kind }: Job,
 ): string {
-  const times = (from || to) && [from, to].map((at) => (at ? moment(at) : "")).join(" – ");
+  const times = periodText({ from, to });
   const action = kind === "subscriber.rerun" && t().runAgain.title;
   return [action, t().sendAgain.to(subscriber), event_types?.join(t().jobs.list), times]
     .filter(Boolean)

@@ -1,6 +1,5 @@
-import type { DeadLetterGroup, DeadLetterGroupPage } from "@todoke/api/contract";
+import type { DeadLetterGroup } from "@todoke/api/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
-import { ExportButton } from "../../elements/export.tsx";
 import { Panel } from "../../elements/panel.tsx";
 import { Pill } from "../../elements/pill.tsx";
 import { More } from "../../elements/table.tsx";
@@ -13,19 +12,14 @@ import { ResendButton } from "./actions.tsx";
 type Period = Pick<ListFilter, "from" | "to">;
 
 const GROUPS_PER_STEP = 10;
-const csvColumns = [
-  "reason",
-  "error",
-  "example",
-  "event_type",
-  "subscriber",
-  "count",
-  "out_of",
-  "first_at",
-  "last_at",
-  "deployed_at",
-  "quiet_since_deploy_at",
-] as const;
+
+export const groupTitle = ({
+  subscriber,
+  event_type,
+  reason,
+  error_case,
+}: DeadLetterGroup): string =>
+  [subscriber, event_type, reasonTitle(reason, error_case)].filter(Boolean).join(" · ");
 
 /** The open dead letters, grouped by type and error. */
 export function Causes(props: {
@@ -34,18 +28,12 @@ export function Causes(props: {
   countedAt: string;
   /** What the groups count. Their links and buttons keep it. */
   period: Period;
-  load: (cursor: string | undefined, signal: AbortSignal) => Promise<DeadLetterGroupPage>;
 }): JSX.Element {
   const [shown, setShown] = createSignal(GROUPS_PER_STEP);
   const isFirstWithAdvice = (group: DeadLetterGroup) =>
     props.groups.find((one) => adviceText(one) === adviceText(group))?.id === group.id;
   return (
-    <Panel
-      flush
-      title={t().deadLetters.causes}
-      note={t().common.total(number(props.total))}
-      actions={<ExportButton name="causes" columns={csvColumns} load={props.load} />}
-    >
+    <Panel flush title={t().deadLetters.causes} note={t().common.total(number(props.total))}>
       <For each={props.groups.slice(0, shown())}>
         {(group) => (
           <Group
@@ -53,6 +41,7 @@ export function Causes(props: {
             countedAt={props.countedAt}
             period={props.period}
             advises={isFirstWithAdvice(group)}
+            hasButton={props.groups.length > 1 && !lacksNotification(group)}
           />
         )}
       </For>
@@ -70,16 +59,11 @@ function Group(props: {
   period: Period;
   /** False if a group above has the same advice. */
   advises: boolean;
+  /** The only group has none, because the list's button does the same. */
+  hasButton: boolean;
 }): JSX.Element {
   const words = () => t().deadLetters;
-  const title = () =>
-    [
-      props.group.subscriber,
-      props.group.event_type,
-      reasonTitle(props.group.reason, props.group.error_case),
-    ]
-      .filter(Boolean)
-      .join(" · ");
+  const title = () => groupTitle(props.group);
   const amount = () => {
     const { count, out_of = 0 } = props.group;
     return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);
@@ -122,7 +106,7 @@ function Group(props: {
           </a>
         </p>
       </div>
-      <Show when={!lacksNotification(props.group)}>
+      <Show when={props.hasButton}>
         <ResendButton
           kind={props.group.kind}
           count={props.group.count}

@@ -19,7 +19,7 @@ import { overview, recountTabs } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { DeadLetterActions } from "./actions.tsx";
-import { Causes } from "./causes.tsx";
+import { Causes, groupTitle } from "./causes.tsx";
 
 const kinds = ["dead_letter", "undelivered"] as const;
 const statuses = ["open", "resolved", "discarded"] as const;
@@ -77,25 +77,39 @@ export function DeadLettersTab(): JSX.Element {
   );
   const filter = createMemo(() => readFilter(search()));
   const [total, setTotal] = createSignal<number>();
+  const [group, setGroup] = createSignal<DeadLetterGroup>();
   createRowKeys();
   return (
     <>
       <Show when={new URLSearchParams(search()).get("search")}>
         {(text) => <Navigate href={`/search?text=${encodeURIComponent(text())}`} />}
       </Show>
-      <Filters filter={filter()} total={total()} />
+      <Filters filter={filter()} total={total()} group={group()} />
       <Show when={filter()} keyed>
-        {(current) => <Matches filter={current} onTotal={setTotal} />}
+        {(current) => <Matches filter={current} onTotal={setTotal} onGroup={setGroup} />}
       </Show>
     </>
   );
 }
 
-function Filters(props: { filter: Filter; total: number | undefined }): JSX.Element {
+/** Among the causes, it stands for the group that a link has chosen. */
+const GROUP = "group";
+
+function Filters(props: {
+  filter: Filter;
+  total: number | undefined;
+  /** That of the filter, while it has open dead letters. */
+  group: DeadLetterGroup | undefined;
+}): JSX.Element {
   const [, set] = useSearchParams();
   const words = () => t().deadLetters;
   const reasons = () =>
     props.filter.kind === "dead_letter" ? words().reasons : words().undeliveredReasons;
+  const cause = () => (props.filter.group ? GROUP : (props.filter.reason ?? ""));
+  function causeText(value: string): string {
+    if (value !== GROUP) return reasonTitle(value);
+    return props.group ? groupTitle(props.group) : words().oneGroup;
+  }
   return (
     <ListBar
       filter={props.filter}
@@ -104,6 +118,11 @@ function Filters(props: { filter: Filter; total: number | undefined }): JSX.Elem
         props.filter.kind === "dead_letter" ? words().firstFailed : t().missed.failedOrFound
       }
       unfiltered={unfilteredPath(props.filter)}
+      values={[
+        props.filter.status !== "open" && words().standings[props.filter.status],
+        causeText(cause()),
+        props.filter.subscriber,
+      ]}
       total={
         <Show when={props.total !== undefined}>
           <span>{words().totals[props.filter.kind](number(props.total ?? 0))}</span>
@@ -130,13 +149,26 @@ function Filters(props: { filter: Filter; total: number | undefined }): JSX.Elem
       />
       <Select
         label={words().cause}
-        value={props.filter.reason ?? ""}
-        options={["", ...Object.keys(reasons())].map((value) => ({
+        value={cause()}
+        options={[...new Set(["", ...Object.keys(reasons()), cause()])].map((value) => ({
           value,
-          label: reasonTitle(value) || t().events.filters.all,
+          label: causeText(value) || t().events.filters.all,
         }))}
-        onChange={(reason) => set({ reason })}
+        onChange={(reason) => set({ reason, group: undefined })}
       />
+      <Show when={props.filter.subscriber}>
+        {(name) => (
+          <Select
+            label={words().fields.subscriber}
+            value={name()}
+            options={["", name()].map((value) => ({
+              value,
+              label: value || t().events.filters.all,
+            }))}
+            onChange={(subscriber) => set({ subscriber })}
+          />
+        )}
+      </Show>
     </ListBar>
   );
 }
@@ -144,6 +176,7 @@ function Filters(props: { filter: Filter; total: number | undefined }): JSX.Elem
 function Matches(props: {
   filter: Filter;
   onTotal: (total: number | undefined) => void;
+  onGroup: (group: DeadLetterGroup | undefined) => void;
 }): JSX.Element {
   const { filter } = props; // Constant: another value creates the component again.
   const { status, ...conditions } = filter;
@@ -151,13 +184,12 @@ function Matches(props: {
   const hasGroups = status === "open";
   const period = hasGroups ? { from: filter.from, to: filter.to } : {};
   const hasPeriod = Boolean(period.from ?? period.to);
-  const loadGroups = (cursor: string | undefined, signal: AbortSignal) =>
-    askCount(routes.groups.$get({ query: { kind, ...period, cursor, limit: 200 } }, until(signal)));
   /** The groups and the list each count the rows of a period. */
   const secondsForPeriod = (count = 0) => secondsForCounting(hasPeriod ? 2 * count : 0);
   const groups = createPolled(
     `groups ${kind} ${period.from} ${period.to}`,
-    (signal) => loadGroups(undefined, signal),
+    (signal) =>
+      askCount(routes.groups.$get({ query: { kind, ...period, limit: 200 } }, until(signal))),
     (page) => secondsForPeriod(page?.count),
   );
   recountTabs(() => groups.data?.count);
@@ -191,10 +223,7 @@ function Matches(props: {
       (name) => (filter[name] ?? group[name]) === group[name],
     );
   const matching = () => (hasGroups ? (groups.data?.items ?? []) : []).filter(matches);
-  const loadMatching = async (cursor: string | undefined, signal: AbortSignal) => {
-    const page = await loadGroups(cursor, signal);
-    return { ...page, items: page.items.filter(matches) };
-  };
+  createEffect(() => props.onGroup(groups.data?.items.find(({ id }) => id === filter.group)));
   const hasAllGroups = () => hasGroups && groups.data && !groups.data.next_cursor;
   /** Taken from the same answer as the groups, so that all numbers on the page agree. */
   const total = () =>
@@ -241,7 +270,6 @@ function Matches(props: {
                 total={isNarrowed(filter) ? matching().length : known().total}
                 countedAt={known().read_at}
                 period={period}
-                load={loadMatching}
               />
             </Show>
           )}
@@ -288,6 +316,7 @@ function Matches(props: {
               <Show when={list.loaded && newest()} fallback={<Skeleton />}>
                 <DeadLetterTable
                   letters={list.items}
+                  groups={matching()}
                   gone={gone()}
                   selected={selected()}
                   onSelect={

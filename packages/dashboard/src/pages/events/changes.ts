@@ -9,10 +9,10 @@ const OVERLAP_MILLISECONDS = 35_000;
 
 /** With the API's time, because this device's clock may be wrong. */
 type Page = EventPage & { readonly read_at: string };
-type Load = (query: {
+export type Load = (query: {
   cursor?: string | undefined;
   from?: string;
-  include?: "undelivered";
+  include?: "undelivered" | undefined;
 }) => Promise<Page>;
 
 /** For a list that has the newest event first. */
@@ -60,7 +60,10 @@ async function readChanges(
   // A reset of the sandbox moves the clock back.
   if (changes.next_cursor !== undefined || changes.read_at < from) return undefined;
   // The marks take nine more calls, so only a whole page has new ones.
-  const marks = new Map(before.items.map((one) => [one.event_id, one.undelivered_to]));
-  const newer = changes.items.map((one) => ({ ...one, undelivered_to: marks.get(one.event_id) }));
+  const known = new Map(before.items.map((one) => [one.event_id, one]));
+  const newer = changes.items.map((one) => {
+    const { undelivered_to, retried_by } = known.get(one.event_id) ?? {};
+    return { ...one, undelivered_to, retried_by };
+  });
   return { ...before, read_at: changes.read_at, items: [...newer, ...older] };
 }

@@ -98,7 +98,7 @@ function OneEvent(props: { id: string }): JSX.Element {
               <StatePill
                 state={event()?.state}
                 isMissed={
-                  Boolean(deliveries()?.error) || unfinished().some(({ tone }) => tone === "bad")
+                  Boolean(deliveries()?.error) || unfinished().some(({ tone }) => tone !== "accent")
                 }
               />
             </Show>

@@ -30,7 +30,7 @@ import { countText, moment, number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
-import { createChangeReader } from "./changes.ts";
+import { createChangeReader, type Load } from "./changes.ts";
 import {
   type Filter,
   isFinal,
@@ -48,6 +48,14 @@ import { createTotal, type Total } from "./total.ts";
 
 /** An older total is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
+
+const senderText = ({ sent_by }: Filter): string | undefined =>
+  sent_by && t().event.steps.sent(t().common.sentBy[sent_by]);
+
+const subscriberRetries = (): number => overview.data?.retrying_by?.subscribers?.count ?? 0;
+
+/** Retries take four calls for each subscriber, so they are read only if there are some. */
+const marks = () => (subscriberRetries() > 0 ? "undelivered,retrying" : "undelivered");
 
 /** The tabs of the events that have an inbox row. */
 export function RecordedTab(): JSX.Element {
@@ -76,7 +84,7 @@ export function RecordedTab(): JSX.Element {
   // A poll does not read finished events, and one of them has just got or lost its mark.
   createEffect(
     on(
-      createMemo(() => overview.data?.undelivered),
+      createMemo(() => `${overview.data?.undelivered} ${subscriberRetries()}`),
       changes.forget,
     ),
   );
@@ -102,6 +110,7 @@ export function RecordedTab(): JSX.Element {
         onChange={change}
         timeLabel={filter().sent_by ? words().filters.sentAt : words().columns.recorded_at}
         unfiltered={isNarrowed(filter()) ? tabPath(tab()) : undefined}
+        values={[senderText(filter())]}
         total={
           <>
             <Show when={count()}>
@@ -121,18 +130,19 @@ export function RecordedTab(): JSX.Element {
             {(current) => (
               <ExportButton
                 name="events"
-                columns={[...csvColumns, "undelivered_to"]}
+                columns={[...csvColumns, "undelivered_to", "retried_by"]}
                 load={async (cursor, signal) => {
                   const query = {
                     ...toQuery(current),
                     cursor,
                     limit: 200,
-                    include: "undelivered",
+                    include: "undelivered,retrying",
                   } as const;
                   const page = await ask(api.events.$get({ query }, until(signal)));
                   const items = page.items.map((one) => ({
                     ...one,
                     undelivered_to: one.undelivered_to?.join(", "),
+                    retried_by: one.retried_by?.join(", "),
                   }));
                   return { ...page, items };
                 }}
@@ -208,8 +218,10 @@ function EventList(props: {
   const { list, more, show, reload } = createList<Event>(
     `events ${props.name}`,
     async (cursor, signal) => {
-      const load = (more: object) =>
-        askCount(api.events.$get({ query: { ...query, ...more } }, until(signal)));
+      const load: Load = (more) => {
+        const whole = { ...query, ...more, include: more.include && marks() } as const;
+        return askCount(api.events.$get({ query: whole }, until(signal)));
+      };
       const include = isUnsent(props.filter) ? undefined : "undelivered";
       const page = await (isUnfiltered
         ? props.changes.read(cursor, load)
@@ -229,6 +241,12 @@ function EventList(props: {
       },
     },
   );
+  // The overview can arrive after the list, whose next poll may be 30 seconds away.
+  const markAgain = () => {
+    props.changes.forget();
+    void reload();
+  };
+  createEffect(on(createMemo(marks), markAgain, { defer: true }));
   const mine = () => (selection().list === props.name ? selection() : undefined);
   const ids = () => mine()?.ids ?? new Set<string>();
   const choose = (chosen: Iterable<string>, all = false) =>

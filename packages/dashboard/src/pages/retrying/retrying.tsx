@@ -47,6 +47,13 @@ function unfilteredPath(filter: Filter): string | undefined {
   return isNarrowed ? `/retrying${toSearch({ reader: readerOfTab(filter) })}` : undefined;
 }
 
+const valuesOf = ({ reader, reason, text, group }: Filter): (string | false | undefined)[] => [
+  reader?.startsWith("subscriber:") && readerName(reader),
+  reason && t().retrying.reasons[reason],
+  text,
+  group,
+];
+
 const load = (filter: Filter, limit: number, cursor: string | undefined, signal: AbortSignal) =>
   ask(api.retrying.$get({ query: { ...filter, cursor, limit } }, until(signal)));
 
@@ -96,6 +103,7 @@ export function RetryingTab(): JSX.Element {
         }}
         timeLabel={t().retrying.columns.first}
         unfiltered={unfilteredPath(filter())}
+        values={valuesOf(filter())}
         total={<Show when={firstPage()}>{(page) => <span>{totalText(page())}</span>}</Show>}
         actions={
           // Keyed: changing the filter cancels a running export.
