@@ -47,8 +47,8 @@ function placeOf({ code, subscriber }: Cause, { subscribers = [] }: Overview): C
 
 /** @param causes the most urgent first */
 function markOf(causes: readonly Cause[]): Mark | undefined {
-  return causes.flatMap(({ code, severity, source, error }) => {
-    const kind = causeTable[code].mark;
+  return causes.flatMap(({ code, severity, source, error, paused_until }) => {
+    const kind = paused_until ? "retrying" : causeTable[code].mark;
     // Without a source or an error, these only say that the part is stalled or behind.
     const isSilent = (code === "not_recording" || code === "not_announcing") && !source && !error;
     return kind !== "none" && !isSilent ? [{ kind, severity }] : [];
