@@ -137,6 +137,26 @@ test("a few sent events are counted exactly beside a backlog, without any counte
   expect(await readCounts()).toMatchObject({ exact: true, recorded: 260, stale: 250, sent: 10 });
 });
 
+test("a small inbox takes one call, and is also counted if the scan ends early or is refused", async () => {
+  await record(times(30, "sent"));
+  const expected = { exact: true, recorded: 30, sent: 30 };
+  async function callsWith(change: object): Promise<number> {
+    let calls = 0;
+    const stop = world.gateway.onCall(({ phase, parsed, operation }) => {
+      if (phase !== "request" || parsed.IndexName !== "timeline") return pass;
+      calls += 1;
+      const body = Buffer.from(JSON.stringify({ ...parsed, ...change }));
+      return operation === "Scan" ? { kind: "change", body, mapAnswer: (answer) => answer } : pass;
+    });
+    expect(await readCounts().finally(stop)).toMatchObject(expected);
+    return calls;
+  }
+  expect(await callsWith({})).toBe(1);
+  expect(await callsWith({ Limit: 10 })).toBe(17);
+  world.faults.add({ operation: "Scan", fault: { kind: "refuse" } });
+  expect(await readCounts()).toMatchObject(expected);
+});
+
 async function rowsOfSummary(): Promise<number> {
   let rows = 0;
   const stop = world.gateway.onCall((call) => {

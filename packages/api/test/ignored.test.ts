@@ -19,7 +19,7 @@ import { NOT_PROBED } from "../src/health/facts.ts";
 import { newlyIgnored } from "../src/health/judge/ignored.ts";
 import { createMemoryStore } from "../src/health/memory.ts";
 import { readFigures } from "../src/health/metrics.ts";
-import { readFirstRound } from "../src/health/read/first-round.ts";
+import { readFirstRound, readFlags } from "../src/health/read/first-round.ts";
 import type { Sources } from "../src/health/read/sources.ts";
 import { readAllRetries } from "../src/retrying/rows.ts";
 import { trackIgnoredTypes } from "../src/scheduled/ignored-types.ts";
@@ -89,7 +89,7 @@ async function read(isSweeper: boolean, dynamodb = world.context.dynamodb) {
     openMemory: createMemoryStore(context),
     readRetries: (reader) => readAllRetries(reader, noCache, context),
   };
-  const facts = await readFirstRound({ counts: "cached" }, sources, context);
+  const facts = await readFirstRound({ counts: "cached" }, readFlags(context), sources, context);
   if (isSweeper) taskError = await trackIgnoredTypes(facts.ignored, facts.deployedAt, context);
   return newlyIgnored(facts);
 }

@@ -1,7 +1,9 @@
 // How many inbox rows there are, and how many of them are finished. The consumer's counters cannot
 // say that: they have no expiry, and a process keeps its last counts until its next batch.
 import { limits } from "@todoke/core/base/limits";
+import { readFewRecorded } from "@todoke/core/inbox/few-recorded";
 import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
+import type { IndexEntry } from "@todoke/core/inbox/indexes";
 import { allShards } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import type { Cache } from "../base/cache.ts";
@@ -11,7 +13,9 @@ import type * as c from "../contract.ts";
 import { mayLackNotifications, readKeys, readRows } from "./events.ts";
 import { sampleOf } from "./sample.ts";
 
-/** Per shard, for exact counts. With up to 1,200 events, a shard almost never has more. */
+/** So many are counted exactly. */
+const FEW_EVENTS = 1_300;
+/** Per shard, where the shards must be queried. With up to 1,200 events, a shard almost never has more. */
 const FEW_KEYS = 100;
 /** Of the one shard that an estimate reads. They stand for 80,000 events. */
 const MOST_KEYS = 5_000;
@@ -33,13 +37,14 @@ export function countInbox(cache: Cache, context: OperationsContext): Promise<c.
   );
 }
 
-/** @returns undefined if a shard has too many events */
+/** @returns undefined if there are too many events */
 async function countFew(
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.InboxCounts | undefined> {
-  const { keys, ids, capped } = await readShards({}, allShards(), FEW_KEYS, context);
-  if (capped) return undefined;
+  const keys = await readAllKeys(context);
+  if (keys === "many") return undefined;
+  const ids = keys.map(({ id }) => id);
   const finished = await withoutUnsent(ids, allShards(), context);
   // Each row costs a read unit, so the count is kept while the keys are the same. A row loses its
   // notification only if it is erased while unsent, and then there is one more finished row.
@@ -52,10 +57,17 @@ async function countFew(
     : 0;
   return {
     exact: true,
-    recorded: { count: ids.length, capped },
-    sent: { count: finished.length - silent, capped },
-    no_notification: { count: silent, capped },
+    recorded: { count: ids.length, capped: false },
+    sent: { count: finished.length - silent, capped: false },
+    no_notification: { count: silent, capped: false },
   };
+}
+
+async function readAllKeys(context: OperationsContext): Promise<readonly IndexEntry[] | "many"> {
+  const scanned = await readFewRecorded(inboxOf(context), FEW_EVENTS);
+  if (scanned) return scanned;
+  const { keys, capped } = await readShards({}, allShards(), FEW_KEYS, context);
+  return capped ? "many" : keys;
 }
 
 /** Ids are spread evenly, so one shard stands for all. */

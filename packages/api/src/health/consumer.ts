@@ -89,12 +89,16 @@ const STATES: Readonly<Record<string, c.Consumer["state"]>> = {
 };
 
 /** Whether Lambda delivers messages to the consumer, and who paused it. */
-export async function readConsumer(
+export const readConsumer = async (context: OperationsContext): Promise<c.Consumer> =>
+  readConsumerAfter(await readRequest(context), noCache, context);
+
+/** {@link readConsumer} for a caller that has read the last request to pause or resume. */
+export async function readConsumerAfter(
+  request: ConsumerPause | undefined,
+  cache: Cache,
   context: OperationsContext,
-  cache: Cache = noCache,
 ): Promise<c.Consumer> {
   const { lambda, mapping: UUID } = linkedConsumer(context);
-  const request = await readRequest(context);
   const pause = request?.paused
     ? { by: request.by, at: request.at, reason: request.reason }
     : undefined;

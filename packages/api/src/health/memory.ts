@@ -1,5 +1,5 @@
 import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import type { Memory } from "./judge/parts.ts";
 import type { PartMemory } from "./judge/progress.ts";
@@ -8,12 +8,12 @@ import type { PartMemory } from "./judge/progress.ts";
 const MEMORY_MILLISECONDS = 5 * 60_000;
 const TIMEOUT_MILLISECONDS = 1_000;
 
-/** Reads the memory for one request or one run. */
-export type MemoryStore = () => Promise<{
+/** Opens the memory for one request or one run. @param flag the row `flags.watch` */
+export type MemoryStore = (flag: { readonly stages?: string } | undefined) => {
   readonly memory: Memory;
   /** It never throws. @param hasWork some part has unfinished work */
   save(next: Memory, hasWork: boolean): Promise<void>;
-}>;
+};
 
 /**
  * Remembers the samples of the pipeline in one row of Ops. The sweeper adds one every minute, and an
@@ -28,8 +28,7 @@ export function createMemoryStore(
 ): MemoryStore {
   /** It is the only memory while DynamoDB refuses writes. */
   let own: Memory = {};
-  return async () => {
-    const flag = await getOpsRow(flags.watch, context);
+  return (flag) => {
     const stored: Memory = JSON.parse(flag?.stages ?? "{}");
     const now = context.clock();
     const memory: Record<string, PartMemory> = {};

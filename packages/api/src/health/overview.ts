@@ -13,7 +13,7 @@ import { judge } from "./judge/judge.ts";
 import { nextMemory } from "./judge/parts.ts";
 import { judgeSubscriber } from "./judge/subscribers.ts";
 import { judgeSweeper } from "./judge/sweeper.ts";
-import { readFirstRound, readSweeperFacts } from "./read/first-round.ts";
+import { readFirstRound, readFlags, readSweeperFacts } from "./read/first-round.ts";
 import type { IgnoredReading } from "./read/ignored.ts";
 import { completeQueue } from "./read/queues.ts";
 import { readSecondRound } from "./read/second-round.ts";
@@ -36,9 +36,10 @@ export async function readOverview(
   readonly ignored: IgnoredReading;
   readonly facts: Facts;
 }> {
+  const flagged = readFlags(context);
   const [store, first] = await Promise.all([
-    required(sources.openMemory()),
-    readFirstRound(query, sources, context),
+    required(flagged).then((read) => sources.openMemory(read(flags.watch))),
+    readFirstRound(query, flagged, sources, context),
   ]);
   const facts = await readSecondRound(first, store.memory, sources, context);
   const { overview, memory } = judge(facts, store.memory);
@@ -59,7 +60,7 @@ export async function readSubscribers(
   queues: QueueFacts[];
 }> {
   const [{ memory, save }, { topic, queues }, definitions, deploys] = await Promise.all([
-    sources.openMemory(),
+    getOpsRow(flags.watch, context).then(sources.openMemory),
     readTopic(readGroups("undelivered", noCache, context), sources, context),
     getOpsRow(flags.definitions, context, { isConsistent: false }),
     readDeploys(context, sources.cache).catch(() => []),
@@ -78,4 +79,4 @@ export async function readSubscribers(
 }
 
 export const readSweeper = async (context: ScheduleContext): Promise<c.Sweeper> =>
-  judgeSweeper(await readSweeperFacts(context), context.clock());
+  judgeSweeper(await readSweeperFacts(getOpsRow(flags.sweeper, context), context), context.clock());

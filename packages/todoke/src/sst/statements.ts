@@ -137,7 +137,7 @@ function actionGrants(own: Resources, operated: Operated): Grant[] {
       deadLetters,
     ),
     dynamodb(["Query"], ...[inbox, ops, deadLetters].map(indexesOf)),
-    // The overview reads a short backlog with one call.
+    // The overview reads a short backlog with one call, and a small inbox too.
     dynamodb(["Scan"], indexesOf(inbox)),
     sqs(["SendMessage"], queue),
     sqs(

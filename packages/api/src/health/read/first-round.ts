@@ -1,7 +1,7 @@
 // What every overview reads, all at once.
 import { limits } from "@todoke/core/base/limits";
 import { flags, kinds, type OpsRow } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsKey, queryOpsRows, readOpsItem } from "@todoke/core/ops/store";
+import { opsKey, queryOpsRows, readOpsItem, type Stored } from "@todoke/core/ops/store";
 import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
 import { listNewest } from "../../activity/activity.ts";
 import { readDeploys } from "../../activity/deploys.ts";
@@ -20,7 +20,7 @@ import { sumOf } from "../../dead-letters/query.ts";
 import { countQueued, NONE_QUEUED } from "../../dead-letters/unread.ts";
 import { trackIgnored } from "../../figures/ignored-types.ts";
 import { logUrl } from "../../lookup/event-detail.ts";
-import { readConsumer } from "../consumer.ts";
+import { readConsumerAfter } from "../consumer.ts";
 import type { FirstFacts, QueueFacts, SweeperFacts } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
@@ -35,6 +35,7 @@ const GROUPS = 5;
 
 export async function readFirstRound(
   { counts }: c.OverviewQuery,
+  flagged: Promise<Flags>,
   sources: Sources,
   context: HealthContext,
 ): Promise<FirstFacts & { readonly ignored: IgnoredReading }> {
@@ -44,6 +45,9 @@ export async function readFirstRound(
   const optional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
     within(READ_TIMEOUT_MILLISECONDS, service, read).catch(() => void unanswered.add(service));
 
+  const sweeperFlag = flagged.then((read) => read(flags.sweeper));
+  const readConsumer = async () =>
+    readConsumerAfter((await flagged)(flags.consumerPause), cache, context);
   const undelivered = readGroups("undelivered", countCache, context);
   const [
     { report, ignoredItems, ...reported },
@@ -57,15 +61,15 @@ export async function readFirstRound(
     consumer,
     deploys,
   ] = await Promise.all([
-    required(readReports(context)),
+    required(readReports(flagged, context)),
     required(readBacklog(countCache, context)),
-    required(readSweeperFacts(context)),
+    required(readSweeperFacts(sweeperFlag, context)),
     required(readDeadLetters(undelivered, countCache, context)),
     optional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
     optional("SQS", countQueued("dead_letter", context)),
     optional("SQS", countQueued("undelivered", context)),
     optional("SNS", readTopic(undelivered, sources, context)),
-    context.consumer && optional("Lambda", readConsumer(context, cache)),
+    context.consumer && optional("Lambda", readConsumer()),
     optional("Lambda", readDeploys(context, cache)),
   ]);
   const [ignored, queuedDeadLetters, queued] = await Promise.all([
@@ -100,10 +104,15 @@ export async function readFirstRound(
   };
 }
 
-/** The counters and flags that the functions have written. */
-async function readReports(context: HealthContext) {
-  const now = context.clock();
+/** Gives the row of a flag that {@link readFlags} lists, if it exists. */
+type Flags = <Columns>(flag: OpsRow<Columns>) => Stored<Columns> | undefined;
+
+/** All flags of an overview, with one call. It is strongly consistent, so a pause shows at once. */
+export async function readFlags(context: HealthContext): Promise<Flags> {
   const keys = [
+    flags.watch,
+    flags.sweeper,
+    flags.consumerPause,
     flags.consumerProgress,
     flags.alerts,
     flags.webhooks,
@@ -111,15 +120,21 @@ async function readReports(context: HealthContext) {
     flags.rollbacks,
     flags.definitions,
   ].map(opsKey);
-  const [{ points, finishedAt, items: minuteItems }, items, lostWork] = await Promise.all([
-    readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
-    readItems(context, context.tables.Ops, keys),
-    queryOpsRows(kinds.lostWork, context, { isConsistent: false }),
-  ]);
-  const read = <Columns>(flag: OpsRow<Columns>) => {
-    const item = items.find(({ id }) => id?.S === flag.id);
+  const items = await readItems(context, context.tables.Ops, keys);
+  return (flag) => {
+    const item = items.find(({ kind, id }) => kind?.S === flag.kind && id?.S === flag.id);
     return item && readOpsItem(flag, item);
   };
+}
+
+/** The counters and flags that the functions have written. */
+async function readReports(flagged: Promise<Flags>, context: HealthContext) {
+  const now = context.clock();
+  const [{ points, finishedAt, items: minuteItems }, read, lostWork] = await Promise.all([
+    readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
+    flagged,
+    queryOpsRows(kinds.lostWork, context, { isConsistent: false }),
+  ]);
   const progress = read(flags.consumerProgress);
   return {
     report: { ...progress, finished_at: Math.max(finishedAt, progress?.finished_at ?? 0) },
@@ -134,9 +149,12 @@ async function readReports(context: HealthContext) {
   };
 }
 
-export async function readSweeperFacts(context: ScheduleContext): Promise<SweeperFacts> {
+export async function readSweeperFacts(
+  reading: Promise<SweeperFacts["flag"]>,
+  context: ScheduleContext,
+): Promise<SweeperFacts> {
   const [flag, { rows }] = await Promise.all([
-    getOpsRow(flags.sweeper, context),
+    reading,
     listNewest(kinds.run, { limit: 3 }, context),
   ]);
   return { flag, runs: rows, intervalSeconds: context.settings.sweepIntervalSeconds };
