@@ -1,4 +1,4 @@
-import type { App, AppFunction } from "@todoke/local/base/app";
+import { type App, type AppFunction, changeComponents } from "@todoke/local/base/app";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import type { Web } from "@todoke/local/web/web";
@@ -38,20 +38,17 @@ export async function startSystem(options: Options): Promise<() => Promise<void>
     ...one,
     environment: { ...one.environment, ...clock.environment },
   });
-  const subscribers = Object.entries(given.subscribers).map(([name, one]) => [
-    name,
-    withClock(one),
-  ]);
   const whole = await startWhole({
     page,
     sweepIntervalSeconds: 600,
     ...options,
-    app: {
-      ...given,
-      consumer: withClock(given.consumer),
-      sweeper: withClock(given.sweeper),
-      subscribers: Object.fromEntries(subscribers),
-    },
+    app: changeComponents(given, ({ consumer, sweeper, subscribers }) => ({
+      consumer: withClock(consumer),
+      sweeper: withClock(sweeper),
+      subscribers: Object.fromEntries(
+        Object.entries(subscribers).map(([name, one]) => [name, withClock(one)]),
+      ),
+    })),
   });
   ({ system, web } = whole);
   return () => whole.stop().finally(clock.restore);

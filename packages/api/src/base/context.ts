@@ -59,13 +59,15 @@ export interface ApiContext extends HealthContext {
   readonly access: Access;
   readonly settings: HealthContext["settings"] & {
     readonly stage: string;
-    /** For dashboards that differ only by their port. */
+    /** The name in `new Todoke(name)`. */
     readonly component?: string | undefined;
     /** Every write is answered with 405. */
     readonly readOnly: boolean;
   };
   /** Only in the local system. */
   readonly sandbox?: Sandbox | undefined;
+  /** Only in the local system. On AWS, a component's deploy would have to wait for the others' URLs. */
+  readonly otherDashboards?: (() => NonNullable<c.Me["other_dashboards"]>) | undefined;
   readonly log: (line: LogLine) => void;
 }
 

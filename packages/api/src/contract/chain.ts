@@ -20,6 +20,17 @@ export const ChainEvent = z
       ),
     at: Instant.optional().describe("When it was recorded, or first failed."),
     subscriber: PublicText.optional().describe("The subscriber that sent it, if that is known."),
+    sent_to: z
+      .object({
+        component: PublicText,
+        message_id: PublicText.optional().describe(
+          "SQS's id, which its dead letter there would have.",
+        ),
+      })
+      .optional()
+      .describe(
+        "Of a follow-up that went to another component. Only that component knows its state.",
+      ),
     dead_letter_id: PublicText.optional().describe(
       "A recorded event has one if a copy was refused.",
     ),

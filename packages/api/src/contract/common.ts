@@ -56,7 +56,11 @@ export const Me = z
     role: Role,
     authentication: z.enum(["none", "token", "jwt"]),
     stage: PublicText,
-    component: PublicText.optional().describe("Present in a local system that runs several."),
+    component: PublicText.optional().describe("Absent in a local system that runs only one."),
+    other_dashboards: z
+      .array(z.object({ component: PublicText, url: PublicText }))
+      .optional()
+      .describe("Those of the app's other components. Only a local system knows them."),
     read_only: z.boolean().describe("Every write is answered with 405."),
     fifo: z.boolean().optional().describe("Present if the event queue is a FIFO queue."),
     sandbox: z.boolean().describe("This is a local system, with the routes under `/sandbox`."),

@@ -18,6 +18,8 @@ export interface Reference {
   readonly event_type?: string | undefined;
   /** Of its SQS message, which is also the id of its dead letter. */
   readonly message_id?: string | undefined;
+  /** Of a follow-up that went to another component. */
+  readonly component?: string | undefined;
 }
 
 export interface FoundEvent extends Reference, Pick<c.ChainEvent, "state" | "at"> {
@@ -53,6 +55,8 @@ export async function findEvents<One extends Reference>(
   const rows = await readRows(ids, context);
 
   async function find(reference: Reference): Promise<FoundEvent> {
+    // This component can have an event with the same id and type. It says nothing about that one.
+    if (reference.component !== undefined) return { ...reference, state: "unknown" };
     const { event_id = "", message_id: messageId = "" } = reference;
     const row = rows.get(event_id);
     const receipt = receipts.get(event_id);

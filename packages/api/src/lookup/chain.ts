@@ -56,6 +56,10 @@ export async function readChain(start: Reference, context: OperationsContext): P
       state: event.state,
       at: event.at,
       subscriber,
+      sent_to:
+        event.component === undefined
+          ? undefined
+          : { component: event.component, message_id: event.message_id },
       dead_letter_id: event.deadLetter?.message_id,
       unfinished_subscribers: [...node.unfinished],
       unlisted,
@@ -86,7 +90,7 @@ export async function readChainOfDeadLetter(
 function isSame(one: Reference, other: Reference | undefined): boolean {
   if (one.message_id && one.message_id === other?.message_id) return true;
   const hasSameId = one.event_id !== undefined && one.event_id === other?.event_id;
-  return hasSameId && one.event_type === other?.event_type;
+  return hasSameId && one.event_type === other?.event_type && one.component === other.component;
 }
 
 /** From the first known cause to the requested event. */
@@ -134,7 +138,7 @@ async function addFollowUps(
   for (let depth = 1; level.length > 0; depth++) {
     const handlings = await readInboxes(level, inboxes);
     const adding = level.map(async (node, index) => {
-      const found = handlings[index] ?? [];
+      const found = isAlsoHere(node.event, listed) ? [] : (handlings[index] ?? []);
       const { chosen, unlisted } = choose(found, node.isOnPath ? path[depth] : undefined, listed);
       node.unlisted = unlisted;
       node.unfinished = found.flatMap(({ subscriber, item }) =>
@@ -148,6 +152,13 @@ async function addFollowUps(
   }
 }
 
+/** A handler can pass an event on to another component. The receipts here are then about our own. */
+const isAlsoHere = (
+  { component, event_id, event_type }: Reference,
+  listed: readonly Reference[],
+): boolean =>
+  component !== undefined && listed.some((one) => isSame(one, { event_id, event_type }));
+
 /** What a subscriber has stored about one notification. */
 interface Handling {
   /** Undefined if it may be another function that uses the same inbox. */
@@ -160,8 +171,8 @@ async function readInboxes(
   nodes: readonly Node[],
   inboxes: readonly Inbox[],
 ): Promise<Handling[][]> {
-  const events = nodes.flatMap(({ event: { event_id, event_type } }) =>
-    event_id === undefined ? [] : { event_id, event_type },
+  const events = nodes.flatMap(({ event: { event_id, event_type, component } }) =>
+    event_id === undefined ? [] : { event_id, event_type, component },
   );
   const all = await Promise.all(
     inboxes.map(async ({ subscriber, read }) => ({ subscriber, items: await read(events) })),

@@ -13,6 +13,8 @@ export interface FollowUp {
   readonly event_type: string;
   /** SQS's id. It finds a dead letter whose event id the consumer could not read. */
   readonly message_id: string;
+  /** Only if it went to another component than the subscriber's. Versions up to 0.6 store none. */
+  readonly component?: string;
 }
 
 /** One run of a handler. */

@@ -57,6 +57,8 @@ export class SendFailed extends Error {
 export interface QueueSender {
   readonly sqs: SQSClient;
   readonly queueUrl: string;
+  /** The name of the queue's component, if a subscriber of another component sends. */
+  readonly component?: string | undefined;
   readonly sleep: Sleep;
   readonly random: Random;
 }
@@ -183,7 +185,8 @@ async function sendRound(
   round: readonly number[],
   sending: Sending,
 ): Promise<{ readonly hasSent: boolean; readonly outage: string | undefined }> {
-  const { events, sqs, queueUrl, fifo, timeLeft, handlerRun, isSent, failures } = sending;
+  const { events, sqs, queueUrl, component, fifo, timeLeft, handlerRun, isSent, failures } =
+    sending;
   const entriesOf = (indexes: readonly number[]) =>
     indexes.flatMap((index): Entry[] => (events[index] ? [[index, events[index]]] : []));
   let hasSent = false;
@@ -228,7 +231,10 @@ async function sendRound(
   // In the order of the call, not of the answers: a retry is compared with the first ones.
   for (const { event, messageId: message_id } of accepted.flat()) {
     const { eventId: event_id, eventType: event_type, isStamped = false } = event;
-    handlerRun?.onSent({ event_id, event_type, message_id }, isStamped);
+    handlerRun?.onSent(
+      { event_id, event_type, message_id, ...(component && { component }) },
+      isStamped,
+    );
   }
   return { hasSent, outage };
 }

@@ -28,3 +28,9 @@ test.each([
     ids.split(" ").map((id) => ({ event_id: id, event_type: id.charAt(0), message_id: "m" }));
   expect(typesWithChangedIds({ sent: named(earlier), sent_count }, named(own))).toEqual(types);
 });
+
+test("an event that goes to two components is listed for each", () => {
+  const both = [sent("P-1", "m1"), { ...sent("P-1", "m2"), component: "Ledger" }];
+  const first = mergeFollowUps({ sent: [], sent_count: 0 }, both);
+  expect(mergeFollowUps(first, both)).toEqual({ sent: both, sent_count: 2 });
+});

@@ -37,7 +37,7 @@ export function readFollowUps(item: Item | undefined): FollowUps {
 export function mergeFollowUps(earlier: FollowUps, own: readonly FollowUp[]): FollowUps {
   const byName = Map.groupBy(
     [...earlier.sent, ...own],
-    (one) => `${one.event_type}\t${one.event_id}`,
+    (one) => `${one.event_type}\t${one.event_id}\t${one.component ?? ""}`,
   );
   // A refused follow-up's dead letter has the id of its first message.
   const firsts = [...byName.values()].flatMap((copies) => copies.slice(0, 1));

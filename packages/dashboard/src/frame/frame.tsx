@@ -76,15 +76,13 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
           <Logo />
           <span>
             Todoke <span lang="ja">届け</span>
-            <Show when={me.data?.component}>
-              {(name) => <small class="brand-component">{name()}</small>}
-            </Show>
             <Show when={me.data}>
               {(known) => <small class="brand-stage">{t().frame.stage(known().stage)}</small>}
             </Show>
           </span>
         </a>
         <Search />
+        <Components />
         <nav aria-label={t().frame.navigation}>
           <ul>
             <For each={shownPlaces()}>
@@ -144,6 +142,32 @@ export function Logo(): JSX.Element {
       <path d="M11.1 10.6a8.4 8.4 0 1 1 0 10.8M4.6 16h9.2" />
       <circle cx="17.7" cy="16" r="3" />
     </svg>
+  );
+}
+
+/** The component that all pages are about, and the dashboards of the others. */
+function Components(): JSX.Element {
+  return (
+    <Show when={me.data?.component}>
+      {(name) => (
+        <dl class="components">
+          <dt>{t().frame.component}</dt>
+          <dd>
+            <strong>{name()}</strong>
+          </dd>
+          <Show when={me.data?.other_dashboards?.length}>
+            <dt>{t().frame.otherComponents}</dt>
+          </Show>
+          <For each={me.data?.other_dashboards}>
+            {(other) => (
+              <dd>
+                <a href={other.url}>{other.component}</a>
+              </dd>
+            )}
+          </For>
+        </dl>
+      )}
+    </Show>
   );
 }
 

@@ -1,4 +1,5 @@
 // The tree of an event's causes and follow-ups. An event that has neither shows nothing.
+import { Navigate, useLocation } from "@solidjs/router";
 import type { Chain, ChainEvent } from "@todoke/api/contract";
 import { For, Index, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
@@ -7,6 +8,7 @@ import { ProblemNote } from "../elements/loaded.tsx";
 import { Panel } from "../elements/panel.tsx";
 import { Pill, StatePill } from "../elements/pill.tsx";
 import { EventLink, Id, Moment } from "../elements/values.tsx";
+import { me } from "../state/session.ts";
 import { number, t } from "../text/text.ts";
 
 /** @param id constant */
@@ -25,6 +27,33 @@ export function DeadLetterChain(props: { id: string }): JSX.Element {
     ask(api["dead-letters"][":message_id"].chain.$get({ param }, until(signal))),
   );
   return <Tree of={chain} />;
+}
+
+/**
+ * For the page of an event that is not recorded. A link from another component's chain also names the
+ * message, because the consumer cannot read the event id of every dead letter.
+ */
+export function OpenLinkedDeadLetter(): JSX.Element {
+  const { message } = useLocation().query;
+  if (typeof message !== "string" || message === "") return undefined;
+  const param = { message_id: encodeURIComponent(message) };
+  const found = createPolled(`linked dead letter ${message}`, (signal) =>
+    ask(api["dead-letters"][":message_id"].$get({ param }, until(signal))),
+  );
+  return (
+    <Show when={found.data}>
+      <Navigate href={`/dead-letters/${param.message_id}`} />
+    </Show>
+  );
+}
+
+/** @returns the follow-up's page in another component's dashboard, if that address is known */
+function linkElsewhere({ event_id = "", sent_to }: ChainEvent): string | undefined {
+  const other = me.data?.other_dashboards?.find(
+    ({ component }) => component === sent_to?.component,
+  );
+  const query = new URLSearchParams({ message: sent_to?.message_id ?? "" });
+  return other && `${other.url}/events/${encodeURIComponent(event_id)}?${query}`;
 }
 
 function Tree(props: { of: Polled<Chain> }): JSX.Element {
@@ -107,17 +136,27 @@ function Line(props: { event: ChainEvent }): JSX.Element {
   const deadLetterPath = () =>
     `/dead-letters/${encodeURIComponent(props.event.dead_letter_id ?? "")}`;
   const notes = () => {
-    const { unfinished_subscribers, unlisted } = props.event;
+    const { unfinished_subscribers, unlisted, sent_to } = props.event;
+    const whyUnknown = sent_to ? words().sentToWhy(sent_to.component) : words().unknownWhy;
     return [
-      ...(is("unknown") ? [words().unknownWhy] : []),
+      ...(is("unknown") ? [whyUnknown] : []),
       ...unfinished_subscribers.map(words().unfinished),
       ...(unlisted > 0 ? [words().unlisted(number(unlisted))] : []),
     ];
   };
   return (
     <div class="chain-event" aria-current={props.event.is_requested || undefined}>
-      <State state={props.event.state} />
+      <Show when={props.event.sent_to} fallback={<State state={props.event.state} />}>
+        {(to) => <Pill tone="unknown">{words().sentTo(to().component)}</Pill>}
+      </Show>
       <Switch fallback={<EventLink whole id={id()} />}>
+        <Match when={linkElsewhere(props.event)}>
+          {(href) => (
+            <a href={href()}>
+              <Id whole text={id()} />
+            </a>
+          )}
+        </Match>
         {/* These have no page. */}
         <Match when={is("unknown", "superseded")}>
           <Id whole text={id()} />

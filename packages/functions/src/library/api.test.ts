@@ -8,7 +8,9 @@ const { token, hashed } = createToken({ name: "hanako", role: "viewer" });
 // Not through variables: an earlier test file may have made SST read them.
 Object.assign(Resource, {
   OpsTokens: { value: JSON.stringify([hashed]) },
-  ApiSettings: { settings: JSON.stringify({ authentication: "token", readOnly: true }) },
+  ApiSettings: {
+    settings: JSON.stringify({ authentication: "token", component: "Orders", readOnly: true }),
+  },
 });
 // Hono warns that the sources have no built page beside them.
 const warnings = vi.spyOn(console, "error").mockReturnValue();
@@ -43,7 +45,14 @@ test("reads the token from X-Ops-Token, and answers with Lambda's request id", a
   });
   expect(await ask("/api/v1/me", { authorization, "x-ops-token": token })).toMatchObject({
     statusCode: 200,
-    json: { name: "hanako", role: "viewer", stage: "test", read_only: true, sandbox: false },
+    json: {
+      name: "hanako",
+      role: "viewer",
+      stage: "test",
+      component: "Orders",
+      read_only: true,
+      sandbox: false,
+    },
   });
 });
 

@@ -19,13 +19,14 @@ const logRequest = ({ level, ...line }: LogLine) => log("api", LEVELS[level], "r
 /** As the component in packages/todoke writes them. */
 interface Settings {
   readonly authentication: string;
+  readonly component?: string;
   readonly jwt?: unknown;
   readonly readOnly?: boolean;
   /** The consumer's log group. */
   readonly logGroup?: string;
 }
 const settings: Settings = JSON.parse(Resource.ApiSettings.settings);
-const { authentication: mode, jwt, readOnly = false, logGroup } = settings;
+const { authentication: mode, component, jwt, readOnly = false, logGroup } = settings;
 const { stage } = Resource.App;
 const region = process.env.AWS_REGION;
 
@@ -34,6 +35,7 @@ const api = createApi({
   access: createAccess({ mode, stage, jwt, tokens: Resource.OpsTokens.value }, Date.now),
   settings: {
     stage,
+    component,
     readOnly,
     sweepIntervalSeconds: limits.sweepIntervalSeconds,
     logs: region && logGroup ? { region, group: logGroup } : undefined,

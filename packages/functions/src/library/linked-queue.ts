@@ -19,6 +19,10 @@ export function linkedComponent(links: object, to: string | undefined): Componen
   return other ? undefined : chosen?.[1];
 }
 
+/** @returns the name of the linked component that has this event queue */
+export const componentOfQueue = (links: object, queueUrl: string): string | undefined =>
+  componentsOf(links).find(([, link]) => link.queue === queueUrl)?.[0];
+
 /**
  * Finds the event queue of a linked component.
  *

@@ -6,8 +6,9 @@ import { type OutgoingEvent, toOutgoingEvents } from "@todoke/core/sending/outgo
 import { type Send, sendEvents } from "@todoke/core/sending/send";
 import { senderTransaction } from "@todoke/postgres/sender";
 import { Resource } from "sst";
-import { linkedQueueUrl } from "./linked-queue.ts";
+import { componentOfQueue, linkedQueueUrl } from "./linked-queue.ts";
 import { logWarnings } from "./log.ts";
+import { ownQueueUrl } from "./settings.ts";
 
 const warn = logWarnings("send");
 
@@ -59,5 +60,7 @@ export async function sendToComponent(
   const queueUrl = (to === undefined && defaultQueueUrl) || linkedQueueUrl(Resource, to);
   // Loaded here: a subscriber that sends nothing never needs the SQS client.
   const sqs = (await import("./sqs.ts")).sqsFor(queueUrl);
-  await sendEvents(events, timeLeft, { sqs, queueUrl, sleep, random: Math.random });
+  const isToOther = ownQueueUrl !== undefined && queueUrl !== ownQueueUrl;
+  const component = isToOther ? componentOfQueue(Resource, queueUrl) : undefined;
+  await sendEvents(events, timeLeft, { sqs, queueUrl, component, sleep, random: Math.random });
 }

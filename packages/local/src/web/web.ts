@@ -2,7 +2,7 @@ import type { Server } from "node:http";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { createAdaptorServer } from "@hono/node-server";
 import type { LogLine, OperationsContext } from "@todoke/api/base/context";
-import { roles } from "@todoke/api/contract";
+import { type Me, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import { createHost } from "@todoke/api/http/host";
@@ -10,7 +10,7 @@ import { isCrossSite } from "@todoke/api/http/local-origin";
 import { sleep } from "@todoke/core/base/time";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { compress } from "hono/compress";
-import { defaultIdentity, nameOf } from "../base/app.ts";
+import { type Component, defaultIdentity, nameOf } from "../base/app.ts";
 import { clientConfig, createFunctionClients } from "../base/clients.ts";
 import { close, listen } from "../base/server.ts";
 import { consumerLink } from "../lambda/lambda-api.ts";
@@ -20,6 +20,15 @@ import { servePage } from "./page.ts";
 import { createSandbox } from "./sandbox.ts";
 
 type Token = ReturnType<typeof createToken>;
+
+/** The address of each component's dashboard. They start one after the other, on any free port. */
+const urls = new WeakMap<Component, string>();
+
+const dashboardsBeside = (system: System): NonNullable<Me["other_dashboards"]> =>
+  system.components.flatMap(({ component }) => {
+    const url = urls.get(component);
+    return url && component !== system.component ? { component: nameOf(component), url } : [];
+  });
 
 export interface WebOptions {
   readonly system: System;
@@ -65,6 +74,7 @@ export async function startWeb(options: WebOptions) {
     },
     oldestMessage: async (url) => system.cloudWatch.oldestMessage(url.split("/").at(-1) ?? ""),
     sandbox: createSandbox(system, demo, context, crashShare),
+    otherDashboards: () => dashboardsBeside(system),
     log,
   });
   const show = servePage(page, log);
@@ -80,6 +90,7 @@ export async function startWeb(options: WebOptions) {
   const server = createAdaptorServer({ fetch: app.fetch }) as Server; // Without options it speaks HTTP/1.
   const port = await listen(server, ports);
   const url = `http://localhost:${port}`;
+  urls.set(component, url);
   system.rememberLink(url);
   return {
     url,

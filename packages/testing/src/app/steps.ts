@@ -14,6 +14,8 @@ const stepMade = defineEvent({
     delaySeconds: z.number().optional(),
     /** The components that get the steps in turn. */
     components: z.array(z.string()).default([]),
+    /** This component also gets the first step. */
+    copyTo: z.string().optional(),
     /** For the notification of each odd step. */
     attributes: z.record(z.string(), z.string()).default({}),
   }),
@@ -27,6 +29,7 @@ export const stepper = createSubscriber<[typeof stepMade]>({
   on: {
     "step.made": async ({ body: { step } }, { send }) => {
       if (step.number === step.last) return;
+      if (step.copyTo && step.number === 1) await send(stepMade, step, { to: step.copyTo });
       const to = step.components[step.number % step.components.length];
       const options = { group: step.chain, delaySeconds: step.delaySeconds, ...(to && { to }) };
       await send(stepMade, { ...step, number: step.number + 1 }, options);

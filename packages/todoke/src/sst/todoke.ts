@@ -361,6 +361,7 @@ export class Todoke extends $util.ComponentResource {
     }: TodokeDashboardArgs): sst.aws.Function {
       const settings = $jsonStringify({
         authentication: jwt ? "jwt" : "token",
+        component: name,
         jwt,
         readOnly,
         logGroup: consumer.function.nodes.logGroup.apply((group) => group?.name),

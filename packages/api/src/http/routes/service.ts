@@ -25,6 +25,7 @@ export const serviceRoutes = (context: ApiContext) =>
           authentication: context.access.mode,
           stage: context.settings.stage,
           ...(context.settings.component && { component: context.settings.component }),
+          ...(context.otherDashboards && { other_dashboards: context.otherDashboards() }),
           read_only: context.settings.readOnly,
           ...(context.queues.events.endsWith(".fifo") && { fifo: true }),
           sandbox: context.sandbox !== undefined,

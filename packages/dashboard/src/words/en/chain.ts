@@ -13,6 +13,9 @@ export const words = {
     },
     requested: "This event",
     sentBy: (subscriber: string) => `from ${subscriber}`,
+    sentTo: (component: string) => `To ${component}`,
+    sentToWhy: (component: string) =>
+      `It went to the component ${component}, whose dashboard shows its state.`,
     unknownWhy: "It is still in the queue, was ignored, or belongs to another component.",
     unfinished: (subscriber: string) => `${subscriber} has not finished its notification.`,
     unlisted: (count: string) => `Not listed: ${of(count, "more event")} that it has caused.`,

@@ -113,6 +113,8 @@ export const words = {
     toSweeper: "Go to the sweeper",
     signedIn: (name: string, role: string) => `${name}, ${role}`,
     stage: (stage: string) => `Stage: ${stage}`,
+    component: "Component",
+    otherComponents: "Switch to",
     readOnly: "Read-only",
     signOut: "Sign out",
     settings: {

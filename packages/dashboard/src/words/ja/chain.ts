@@ -13,6 +13,9 @@ export const words: typeof english.words = {
     },
     requested: "このイベント",
     sentBy: (subscriber) => `${subscriber} が送信`,
+    sentTo: (component) => `${component} 宛て`,
+    sentToWhy: (component) =>
+      `コンポーネント ${component} に送信されました。状態は送信先のダッシュボードで確認できます。`,
     unknownWhy: "まだキューにあるか、無視されたか、別のコンポーネントのイベントです。",
     unfinished: (subscriber) => `${subscriber} はこの通知の処理を終えていません。`,
     unlisted: (count) => `ほかに ${count} 件の後続イベントがあります（非表示）。`,

@@ -116,6 +116,8 @@ export const words: typeof english = {
     toSweeper: "スイーパーを開く",
     signedIn: (name, role) => `${name}（${role}）`,
     stage: (stage) => `ステージ：${stage}`,
+    component: "コンポーネント",
+    otherComponents: "切り替え",
     readOnly: "読み取り専用",
     signOut: "サインアウト",
     settings: {
