@@ -19,7 +19,7 @@ import { CodeBlock, Id } from "../../elements/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { cameFrom } from "../../frame/frame.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
-import { EventChain } from "../../rows/chain.tsx";
+import { EventChain, OpenLinkedDeadLetter } from "../../rows/chain.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createShortcuts } from "../../state/keyboard.ts";
@@ -207,6 +207,7 @@ function Missing(props: { id: string }): JSX.Element {
         </a>
       }
     >
+      <OpenLinkedDeadLetter />
       <p>{t().event.missingBody}</p>
       <Show when={!has("operator")}>
         <p>{t().search.askOperator}</p>

@@ -8,7 +8,7 @@ import { PageHead } from "../../frame/page-head.tsx";
 import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
 import { type Card, cardsOf } from "../../sentences/cards.ts";
 import { activityOf, type Heading, headingOf } from "../../sentences/heading.ts";
-import { followOverview, overview } from "../../state/session.ts";
+import { followOverview, me, overview } from "../../state/session.ts";
 import { countText, format, moment, t } from "../../text/text.ts";
 import { OverviewCharts } from "./overview-charts.tsx";
 import { SweeperPanel, TtlPanel } from "./overview-figures.tsx";
@@ -63,7 +63,7 @@ export function OverviewPage(): JSX.Element {
           <>
             <span class={`verdict tone-${tone()}`}>
               <Icon name={icons[tone()]} size={18} />
-              {verdict()}
+              {[me.data?.component, verdict()].filter(Boolean).join(": ")}
             </span>
             <Show when={!hasFailed() && countOfProblems(cards())}>
               {(count) => <span class="verdict-count">{count()}</span>}
