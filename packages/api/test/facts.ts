@@ -129,12 +129,17 @@ export function createAlerts(stored: KnownCauses = {}) {
   let known = stored;
   let time = 0;
   const format = formatOf({ name: "" }, () => time);
-  return (whole: c.Overview, now: number, closedGroups: Seen["closedGroups"] = new Map()) => {
+  return (
+    whole: c.Overview,
+    now: number,
+    closedGroups: Seen["closedGroups"] = new Map(),
+    unread = { dead_letter: false, undelivered: false },
+  ) => {
     time = now;
     const overview = forRole(c.Overview, whole, "viewer");
     const openGroups = new Map(overview.groups.map((group) => [group.id, group]));
     const cards = cardsOf(overview, format);
-    const plan = planAlerts(known, { overview, cards, openGroups, closedGroups, now });
+    const plan = planAlerts(known, { overview, cards, openGroups, closedGroups, unread, now });
     known = plan.alerts.reduce(withSent, plan.problems);
     return plan.alerts;
   };

@@ -496,8 +496,8 @@ test("what needs action and has no alarm of its own fires ActionNeeded", () => {
       ...["all_ignored", "type_ignored", "all_rolled_back", "no_database", "commit_unknown"],
       ...["type_missed", "subscriber_missing", "not_yet", "sweeper_paused"],
       ...["webhooks_unknown", "alerts_failing"],
-      // Only the fault that recurs.
-      "not_recording",
+      // Only the fault that recurs, and the pause.
+      ...["not_recording", "load_failing"],
     ]),
   );
 });

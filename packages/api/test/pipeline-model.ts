@@ -7,6 +7,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { activityOf } from "../../dashboard/src/sentences/heading.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
 import type { DeadLetterGroup } from "../src/contract.ts";
+import { unreadOf } from "../src/health/alerts.ts";
 import type { Facts } from "../src/health/facts.ts";
 import { judge } from "../src/health/judge/judge.ts";
 import type { Memory } from "../src/health/judge/parts.ts";
@@ -246,7 +247,8 @@ export function createModel(options: Options = {}) {
     const waits = ({ row }: Message) => row?.reason === "not_yet" && row.expires_at > time;
     truth.oldestAt = all.find((one) => !waits(one))?.sentAt ?? Infinity;
     if (now % pollSeconds !== 0) return undefined;
-    const { overview, memory: next } = judge({ ...readFacts(), ...readGivenUp() }, memory);
+    const facts = { ...readFacts(), ...readGivenUp() };
+    const { overview, memory: next } = judge(facts, memory);
     memory = next;
     const progress = isSubscriber
       ? overview.subscribers?.[0]?.progress
@@ -257,7 +259,7 @@ export function createModel(options: Options = {}) {
       progress,
       causes: overview.causes,
       activity: activityOf(overview, format),
-      alerts: now % 60 === 0 ? alertsOf(overview, now * 1_000) : [],
+      alerts: now % 60 === 0 ? alertsOf(overview, now * 1_000, undefined, unreadOf(facts)) : [],
     };
   }
 

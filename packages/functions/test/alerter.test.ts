@@ -1,7 +1,9 @@
 import type { Overview } from "@todoke/api/contract";
+import { saveTaskResults } from "@todoke/api/scheduled/failed-tasks";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
+import { factsAt } from "../../api/test/facts.ts";
 import { createAlerter } from "../src/library/alerts/alerter.ts";
 
 const world = useWorld(startApiWorld);
@@ -12,7 +14,11 @@ test("a run sends nothing while another is sending, and takes over when that one
   const healthy: Overview = await world.get("/overview");
   const overview: Overview = { ...healthy, causes: [stalled] };
   const run = (deliver: () => Promise<void>) =>
-    createAlerter({ name: "shop" }, deliver, world.owner)(overview, () => 50_000);
+    createAlerter(
+      { name: "shop" },
+      deliver,
+      world.owner,
+    )({ overview, facts: factsAt(0) }, () => 50_000);
   let sent = 0;
   const send = async () => {
     sent += 1;
@@ -30,4 +36,34 @@ test("a run sends nothing while another is sending, and takes over when that one
   world.time.ahead += 51_000;
   await run(send);
   expect(sent).toBe(1);
+});
+
+test("an overview that keeps failing has one alert, and ends no other", async () => {
+  await world.rows.clear("Ops");
+  const sent: string[] = [];
+  const alert = createAlerter(
+    { name: "shop" },
+    async ({ heading, lines }) => void sent.push([heading, ...lines].join("\n")),
+    world.owner,
+  );
+  const overview: Overview = {
+    ...(await world.get("/overview")),
+    causes: [{ code: "all_rolled_back", severity: "warning" }],
+  };
+  for (const _ of [1, 2]) await alert({ overview, facts: factsAt(0) }, () => 50_000);
+  const failed = { kind: "failed", error: "AccessDeniedException: arn:secret" } as const;
+  for (let minute = 0; minute < 10; minute++) {
+    world.time.ahead += 60_000;
+    await alert(undefined, () => 50_000);
+    const result = minute === 3 ? ({ kind: "not-run" } as const) : failed;
+    await saveTaskResults(
+      new Map([["overview", result]]),
+      AbortSignal.timeout(30_000),
+      world.owner,
+    );
+  }
+  expect(sent).toEqual([
+    expect.stringContaining("Action needed. All events sent with tx"),
+    expect.stringMatching(/task “overview” keeps failing.*\nAccessDeniedException\nAWS refuses/s),
+  ]);
 });

@@ -226,4 +226,15 @@ test("a task that keeps failing has one alert and one end, and a short failure h
   );
   long.remove();
   expect(await ofTasks(3)).toEqual([`[shop production Orders] This problem is over: ${title}`]);
+
+  // The overview works without one queue, but would miss that subscriber's stall.
+  system.faults.add({
+    caller: "sweeper",
+    operation: "GetQueueAttributes",
+    match: ({ parsed }) => /mailer/i.test(JSON.stringify(parsed)),
+    fault: { kind: "refuse" },
+  });
+  await minutes(1);
+  system.clock.advance(300_000);
+  expect(await minutes(3)).toEqual([expect.stringContaining("cannot read the queue of Mailer")]);
 });

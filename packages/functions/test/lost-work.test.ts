@@ -151,6 +151,18 @@ test("the range has a first event that was published long after it was recorded"
   expect(Date.parse((await lostWork())[0].recorded_from)).toBe(Date.parse(recorded_at) - 30_000);
 });
 
+test("a problem that version 0.6 has begun keeps its start, and gets no count that is too low", async () => {
+  const at = isoTime(Date.now() - HOUR);
+  const key = {
+    kind: "subscriber or consumer warning",
+    id: `${prefix} once_repeated order.placed`,
+  };
+  await world.rows.put("Ops", { ...key, first_at: at, last_at: at });
+  await start(callsTwice)("A");
+  const [{ since, count }] = await lostWork();
+  expect([since, count]).toEqual([at, undefined]);
+});
+
 const mark = (up_to: string, change = {}, as: "viewer" | "operator" = "operator") => {
   const problem = { warning_code: "once_repeated", subscriber: prefix, event_type: "order.placed" };
   const body = { ...problem, up_to, reason: "Deployed", ...change };

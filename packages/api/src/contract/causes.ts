@@ -42,9 +42,8 @@ export interface AlertRule {
    * The evidence that it is over, once the overview no longer shows it.
    *
    * - `flow`: its part is idle or flowing, without a backlog.
-   * - `progress`: the same, and after a critical alert the part has also finished something. Its
-   *   groups of dead letters that have begun since are closed.
-   * - `success`: as `progress`, and so are older groups that have grown since.
+   * - `progress`: the same, and after a critical alert the part has also finished something. The
+   *   dead letters that its work can have become are closed.
    * - `sending`: as `flow`, and the events that were pending then are no longer left to the sweeper.
    * - `waiting`: as `flow`, and the dead letters that the waits have become are closed.
    * - `recording`: events are recorded.
@@ -55,7 +54,6 @@ export interface AlertRule {
   readonly endsWith:
     | "flow"
     | "progress"
-    | "success"
     | "sending"
     | "waiting"
     | "recording"
@@ -177,7 +175,7 @@ const rows = {
     mark: "none",
     rank: 110,
     page: "/subscribers",
-    alert: { about: "subscriber", endsWith: "success" },
+    alert: { about: "subscriber", endsWith: "progress" },
   },
   consumer_behind: {
     part: "consumer",
@@ -230,7 +228,7 @@ const rows = {
     rank: 180,
     rankAsInfo: OF_SOME_EVENTS,
     page: "/retrying",
-    alert: { about: "consumer", name: "load", per: ["event_types"], endsWith: "success" },
+    alert: { about: "consumer", name: "load", per: ["event_types"], endsWith: "progress" },
     error: "load",
   },
   subscriber_failing: {
@@ -239,7 +237,7 @@ const rows = {
     rank: 190,
     rankAsInfo: OF_SOME_EVENTS,
     page: "/subscribers",
-    alert: { about: "subscriber", name: "failing", endsWith: "success" },
+    alert: { about: "subscriber", name: "failing", endsWith: "progress" },
   },
   task_failing: {
     part: "none",

@@ -1,11 +1,17 @@
 // What the overview and the alerts need from each other. The sweeper function sends the alerts.
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
+import { Cause } from "../contract/status.ts";
+import { forRole } from "../contract/visibility.ts";
 import type * as c from "../contract.ts";
 import { readCounters } from "../dead-letters/query.ts";
 import { type ClosedGroup, type Followed, followClosedGroup } from "./closed-groups.ts";
+import type { Facts } from "./facts.ts";
+import { describeTasks, failingTasksOf } from "./judge/sweeper.ts";
 
 export type OpenGroup = Pick<
   c.DeadLetterGroup,
@@ -63,4 +69,21 @@ export async function readGroupStates(
   }
   const closed = reported.filter(({ id }) => !openGroups.has(id));
   return { openGroups, closedGroups: new Map(await pMap(closed, follow, { concurrency: 4 })) };
+}
+
+/** Whether failures may wait in their queue for the sweeper. They are in no group yet. */
+export type Unread = Readonly<Record<OpenGroup["kind"], boolean>>;
+
+/** @param isSupplied the dead-letter queue is the app's own, so its messages are not counted */
+export const unreadOf = (facts: Facts, isSupplied = false): Unread => ({
+  dead_letter: isSupplied
+    ? facts.sweeper.flag?.failed_tasks?.["dead letters"] !== undefined
+    : facts.queuedDeadLetters > 0,
+  undelivered: facts.undelivered.queued > 0,
+});
+
+/** For a run that cannot read the overview. @returns what a viewer would see of its failing tasks */
+export async function readTaskCauses(context: OperationsContext): Promise<c.Cause[]> {
+  const tasks = failingTasksOf(await getOpsRow(flags.sweeper, context));
+  return describeTasks(tasks).map((cause) => forRole(Cause, cause, "viewer"));
 }

@@ -3,6 +3,7 @@ import type { Entity, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { asObject } from "../base/object.ts";
+import { quoting } from "../base/quoting.ts";
 import { noteTransactionUsed } from "../hooks/unused-transactions.ts";
 import { kindOf } from "../values/plain-data.ts";
 
@@ -168,7 +169,11 @@ function toBusinessWrite(input: WriteInput): BusinessWrite {
   const [[action, params] = [], ...others] = Object.entries(item).filter(([, one]) => one);
   if (!isAction(action) || !isJsonObject(params)) throw new DefinitionFault(NOT_A_WRITE);
   if (others.length > 0) {
-    throw new DefinitionFault(`A write has ${others[0]?.[0]} beside ${action}. It takes one field`);
+    const field = others[0]?.[0] ?? "";
+    throw quoting(
+      new DefinitionFault(`A write has ${field} beside ${action}. It takes one field`),
+      field,
+    );
   }
   const write = { params: () => ({ ...params, [ACTION]: action }), commit: () => item };
   return write;

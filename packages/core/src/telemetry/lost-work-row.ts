@@ -1,5 +1,9 @@
 // The row of one problem of lost work. Several processes add their warnings to it, in any order.
-import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
+import {
+  ConditionalCheckFailedException,
+  type UpdateItemOutput as Updated,
+} from "@aws-sdk/client-dynamodb";
+import { errorName } from "../base/errors.ts";
 import { isoTime } from "../base/time.ts";
 import type { LostWorkColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
@@ -40,9 +44,11 @@ export async function addWarnings(
   const all = Object.entries(columns).filter(([, value]) => value);
 
   /** @returns undefined if its condition fails */
-  const update = (input: Parameters<typeof updateReport>[2]) =>
+  const update = (input: Parameters<typeof updateReport>[2]): Promise<Updated | undefined> =>
     updateReport(table, row, { ...input, ReturnValues: "ALL_NEW" }, abortSignal).catch((error) => {
       if (error instanceof ConditionalCheckFailedException) return undefined;
+      // An operator's mark is a transaction on this row, and the SDK does not retry after that.
+      if (errorName(error) === "TransactionConflictException") return update(input);
       throw error;
     });
   const withAll = {
@@ -76,7 +82,7 @@ export async function addWarnings(
     values: { ":count": count, ":last_at": warnings.last_at },
   };
 
-  let saved: Awaited<ReturnType<typeof update>>;
+  let saved: Updated | undefined;
   // One condition is always true. All fail only if the row changes in between, and the signal ends that.
   while (saved === undefined)
     saved = (await update(extend)) ?? (await update(beginAnew)) ?? (await update(onlyCount));

@@ -1,5 +1,9 @@
-import { DynamoDBClient, type UpdateItemCommand } from "@aws-sdk/client-dynamodb";
-import { expect, test } from "vitest";
+import {
+  DynamoDBClient,
+  TransactionConflictException,
+  type UpdateItemCommand,
+} from "@aws-sdk/client-dynamodb";
+import { expect, test, vi } from "vitest";
 import { createLostWorkReporter } from "./lost-work.ts";
 
 test("a warning explains another of its event only in the same batch, and some are only logged", async () => {
@@ -26,4 +30,14 @@ test("a warning explains another of its event only in the same batch, and some a
   reporter.beside(undefined)({ code: "handler_work_failed", cause: "Error" }, source);
   await reporter.save(() => 30_000);
   expect(saved.slice(2)).toEqual(["handler_work_failed"]);
+});
+
+test("a warning that meets an operator's mark is saved in the same batch", async () => {
+  const conflict = new TransactionConflictException({ message: "", $metadata: {} });
+  const send = vi.fn().mockRejectedValueOnce(conflict).mockResolvedValue({});
+  const dynamodb = Object.assign(new DynamoDBClient(), { send });
+  const reporter = createLostWorkReporter({ dynamodb, tableName: "Ops", clock: () => 0 });
+  reporter.beside(undefined)({ code: "once_repeated" });
+  await reporter.save(() => 30_000);
+  expect(send.mock.settledResults.map(({ type }) => type)).toEqual(["rejected", "fulfilled"]);
 });

@@ -109,7 +109,9 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
   const name = () => props.letter.event_id ?? id();
   const isSelected = () => props.selected?.has(id()) === true;
   const isGone = () => props.gone?.includes(id()) === true;
-  const hasGroup = () => props.groups?.some((group) => group.id === props.letter.group);
+  const group = () => props.groups?.find((one) => one.id === props.letter.group);
+  // Errors that one line of code has thrown share a group, also with different messages.
+  const isSaid = () => props.letter.detail === (group()?.example ?? group()?.error);
   return (
     <tr classList={{ selected: isSelected(), gone: isGone() }} data-row={id()}>
       <td class="cell-check">
@@ -149,7 +151,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         <Show when={standingOf(props.letter) !== props.letter.status}>
           <DeadLetterPill of={props.letter} />
         </Show>
-        <Show when={!hasGroup() || props.groups?.length !== 1}>
+        <Show when={!group() || props.groups?.length !== 1}>
           <p>
             <strong>
               {[props.letter.subscriber, reasonTitle(props.letter.reason, props.letter.error_case)]
@@ -158,7 +160,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
             </strong>
           </p>
         </Show>
-        <Show when={!hasGroup() && !isMissed(props.letter)}>
+        <Show when={!isSaid() && !isMissed(props.letter)}>
           <p class="mono">{props.letter.detail}</p>
         </Show>
       </td>

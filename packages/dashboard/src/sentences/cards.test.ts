@@ -98,9 +98,13 @@ test("a group whose error has lost its message says who can read that", () => {
 });
 
 test.each([
-  ["dead_letter", 0, "A redrive is running. aiko started it at 00:00:09. Wait for its results."],
+  [
+    "dead_letter",
+    0,
+    "A redrive is running for some or all of them. aiko started it at 00:00:09. Wait for its results.",
+  ],
   ["dead_letter", 10, /A redrive is running.*new failures/],
-  ["undelivered", 0, /^A job is sending notifications again. aiko/],
+  ["undelivered", 0, /^A job is sending some or all of them again. aiko/],
 ] as const)(
   "a running job takes the place of the advice: %s, last failure at %i",
   (kind, last, advice) => {

@@ -18,6 +18,7 @@ import type { Format } from "./format.ts";
 
 export type { Card } from "./cards/card.ts";
 export { retryingPath } from "./cards/facts.ts";
+export { taskCard } from "./cards/tasks.ts";
 
 function rankOf({ code, severity }: Cause): number {
   const { rank, rankAsInfo = rank } = causeTable[code];

@@ -60,9 +60,11 @@ export function adviceOf(
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = textsOf(group, format);
   if (texts === undefined) return "";
-  const usual = (isBrief && words.likely[group.reason]) || texts.action;
-  const action =
-    (actionByFacts(group, format) ?? usual) + describeEarlierAttemptOfAny(group, format);
+  const byFacts = actionByFacts(group, format);
+  const steps = isBrief
+    ? (byFacts ?? words.likely[group.reason] ?? texts.action)
+    : [byFacts, texts.action].filter(Boolean).join(words.otherwise);
+  const action = steps + describeEarlierAttemptOfAny(group, format);
   return isBrief ? action : `${texts.means} ${action}`;
 }
 

@@ -1,4 +1,4 @@
-// A team with only `onCall` must hear of each problem that needs action, and only once.
+// A team with only `onCall` must hear of each problem that needs action.
 import type { Cause } from "@todoke/api/contract";
 
 /** Any other cause fires `ActionNeeded`, so a new one cannot be forgotten. */
@@ -26,6 +26,10 @@ const HAVE_OWN_ALARM: ReadonlySet<Cause["code"]> = new Set([
   "task_failing",
 ]);
 
-/** A fault that only recurs lets each message through in the end, so the queue's alarms miss it. */
-export const firesActionNeeded = ({ code, severity, failed_minutes }: Cause): boolean =>
-  severity !== "info" && (!HAVE_OWN_ALARM.has(code) || failed_minutes !== undefined);
+export function firesActionNeeded(cause: Cause): boolean {
+  const { code, severity, failed_minutes, paused_until } = cause;
+  // KeepsFailing counts receives. A fault that only recurs causes few, and so do long pauses.
+  const hasFewReceives =
+    failed_minutes !== undefined || (code === "load_failing" && paused_until !== undefined);
+  return severity !== "info" && (!HAVE_OWN_ALARM.has(code) || hasFewReceives);
+}

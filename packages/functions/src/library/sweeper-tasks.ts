@@ -3,6 +3,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { recordDeploy } from "@todoke/api/activity/deploys";
 import type { TaskName } from "@todoke/api/contract";
 import { applyWaitingRequest } from "@todoke/api/health/consumer";
+import type { Facts } from "@todoke/api/health/facts";
 import { findMissed } from "@todoke/api/missed/check";
 import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
@@ -82,13 +83,12 @@ export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Tas
       name: "overview",
       after: "webhooks",
       logsAs: "overview not read",
+      limitSeconds: 35,
       async run() {
         read = await readOverview();
         reportSubscribers(read.overview);
         reportProblems(read);
-        // Without these two, a stall would go unnoticed. The task "deploys" reports Lambda.
-        const silent = read.overview.unanswered.filter((service) => service !== "Lambda");
-        return silent.length > 0 ? `${silent.join(" and ")} could not be read` : undefined;
+        return describeUnread(read.facts);
       },
     },
     {
@@ -96,7 +96,7 @@ export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Tas
       after: "overview",
       logsAs: "alert not sent",
       hasOwnCause: true,
-      run: async () => (read ? alert?.(read.overview, timeLeft) : NOT_RUN),
+      run: async () => alert?.(read, timeLeft),
     },
     {
       name: "ignored types",
@@ -122,4 +122,18 @@ export function sweeperTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Tas
       },
     },
   ];
+}
+
+/** The overview goes on without these reads, and would then miss a stall. The task "deploys" reports Lambda. */
+function describeUnread({ unanswered, queues }: Facts): string | undefined {
+  const unread = [
+    unanswered.includes("SQS") && "the component's queues",
+    unanswered.includes("SNS") && "the subscriptions and their queues' tags",
+    ...queues.map(
+      ({ subscriber, content }) => subscriber && !content && `the queue of ${subscriber.name}`,
+    ),
+  ].filter(Boolean);
+  return unread.length > 0
+    ? `It cannot read ${unread.join(", ")}. Its log has the error`
+    : undefined;
 }

@@ -28,7 +28,7 @@ const MINUTES_A_MONTH = 730 * 60;
 const EMPTY_RECEIVES_A_MINUTE = 15;
 
 /** Of a component with a dashboard. The runbook has a section for each. */
-export const ALARMS = 13;
+export const ALARMS = 16;
 
 /** Counts calls and capacity units on the local system, and multiplies them by AWS's prices. */
 export async function* costs({
@@ -117,8 +117,8 @@ export async function* costs({
     figures: [
       monthly(
         "the sweeper's metrics",
-        // Without SubscriberStalled and SubscriberBehind, which are written only in those states.
-        Object.keys(metrics.sweeper).length - 2,
+        // Without the five that are written only during a problem, such as LostWork.
+        Object.keys(metrics.sweeper).length - 5,
         monthlyPrices.customMetric,
       ),
       // Recorded and MostReceives. The others are written only when their case occurs.

@@ -21,6 +21,7 @@ import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { type FailedRetry, failingOf, failuresOf, findEarlierAttempt } from "./retries.ts";
 import { failingOfSubscriber, missingSubscribers } from "./subscribers.ts";
+import { describeTasks } from "./sweeper.ts";
 import { ignoresSince } from "./traffic.ts";
 import { describeWaits } from "./waits.ts";
 import { describeWebhooks } from "./webhooks.ts";
@@ -62,7 +63,7 @@ export const causesOf = (situation: Situation): c.Cause[] =>
     ...publishing(situation),
     ...subscribing(situation),
     ...sweeping(situation),
-    ...failingTasks(situation),
+    ...describeTasks(situation.sweeper.failing_tasks),
     ...givenUp(situation),
     ...alerting(situation),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -360,14 +361,6 @@ function sweeping(situation: Situation): c.Cause[] {
   if (state !== "late" && !shouldHaveRun) return [];
   return [{ code: "sweeper_late", severity: "critical", since: last_run?.started_at }];
 }
-
-const failingTasks = ({ sweeper }: Situation): c.Cause[] =>
-  (sweeper.failing_tasks ?? []).map(({ name, ...failure }) => ({
-    code: "task_failing",
-    severity: "warning",
-    reason: name,
-    ...failure,
-  }));
 
 const alerting = ({ alertError: error }: Situation): c.Cause[] =>
   error === undefined ? [] : [{ code: "alerts_failing", severity: "warning", error }];

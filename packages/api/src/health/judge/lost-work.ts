@@ -23,7 +23,8 @@ export const describeLostWork = ({ lostWork, now }: Known): c.Cause[] =>
       subscriber: row.subscriber,
       event_types: row.event_type === undefined ? undefined : [row.event_type],
       event_id: row.first_event_id,
-      count: row.count,
+      // If version 0.6 has begun the row, the first warnings are not counted.
+      count: row.first_sent_at && row.first_sent_at <= row.first_at ? row.count : undefined,
       since: row.first_at,
       failed_at: row.last_at,
       recorded_from: recordedFrom(row),

@@ -16,6 +16,22 @@ const FAILING_MILLISECONDS = 5 * 60_000;
 export const keepsFailing = ({ since, failed_at }: FailedTask): boolean =>
   Date.parse(failed_at) - Date.parse(since) >= FAILING_MILLISECONDS;
 
+export function failingTasksOf(flag: SweeperFacts["flag"]): c.Sweeper["failing_tasks"] {
+  const failing = Object.entries(flag?.failed_tasks ?? {})
+    .map(([name, task]) => ({ name, ...task }))
+    .filter(keepsFailing)
+    .toSorted((a, b) => a.name.localeCompare(b.name));
+  return failing.length > 0 ? failing : undefined;
+}
+
+export const describeTasks = (tasks: c.Sweeper["failing_tasks"] = []): c.Cause[] =>
+  tasks.map(({ name, ...failure }) => ({
+    code: "task_failing",
+    severity: "warning",
+    reason: name,
+    ...failure,
+  }));
+
 /** The sweeper's state, from its last runs and its pause. */
 export function judgeSweeper(
   { flag, runs, intervalSeconds }: SweeperFacts,
@@ -39,13 +55,9 @@ export function judgeSweeper(
       ? "failing"
       : "on_schedule";
   };
-  const failing = Object.entries(flag?.failed_tasks ?? {})
-    .map(([name, task]) => ({ name, ...task }))
-    .filter(keepsFailing)
-    .toSorted((a, b) => a.name.localeCompare(b.name));
   return {
     state: state(),
-    failing_tasks: failing.length > 0 ? failing : undefined,
+    failing_tasks: failingTasksOf(flag),
     pause,
     last_run: last,
     missed_runs: missed,

@@ -43,7 +43,10 @@ export async function readFirstRound(
   const countCache = counts === "cached" ? cache : noCache;
   const unanswered = new Set<c.Overview["unanswered"][number]>();
   const optional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
-    within(READ_TIMEOUT_MILLISECONDS, service, read).catch(() => void unanswered.add(service));
+    within(READ_TIMEOUT_MILLISECONDS, service, read).catch((error: unknown) => {
+      unanswered.add(service);
+      return context.logFallback?.(`${service} not read`, error);
+    });
 
   const sweeperFlag = flagged.then((read) => read(flags.sweeper));
   const readConsumer = async () =>

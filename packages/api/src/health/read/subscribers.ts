@@ -31,7 +31,9 @@ export async function readTopic(
     const content =
       queueUrl === undefined
         ? undefined
-        : await readQueueContent(queueUrl, reader, sources, context).catch(() => undefined);
+        : await readQueueContent(queueUrl, reader, sources, context).catch((error: unknown) =>
+            own ? context.logFallback?.("queue not read", error) : undefined,
+          );
     const its = groups.all.filter(({ subscriber }) => subscriber === name);
     const subscription: SubscriptionFacts = {
       name,

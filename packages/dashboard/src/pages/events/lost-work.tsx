@@ -1,6 +1,6 @@
 // What the pages of events say while a problem of lost work is open.
 import type { Cause, EventDetail } from "@todoke/api/contract";
-import { For, type JSX } from "solid-js";
+import { type JSX, Show } from "solid-js";
 import { hasAffectedEvents } from "../../sentences/cards/lost-work.ts";
 import { overview } from "../../state/session.ts";
 import { t } from "../../text/text.ts";
@@ -20,13 +20,11 @@ export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
   const titleOf = ({ subscriber = t().overview.cards.sources.consumer }: Cause) =>
     t().overview.state.sentence(t().lostWork.title(subscriber, props.filter.event_type ?? ""));
   return (
-    <For each={[...new Set(causes().map(titleOf))]}>
-      {(title) => (
-        <p class="caution">
-          {title} {t().lostWork.list}
-        </p>
-      )}
-    </For>
+    <Show when={causes().length > 0}>
+      <p class="caution">
+        {[...new Set(causes().map(titleOf))].join(" ")} {t().lostWork.list}
+      </p>
+    </Show>
   );
 }
 

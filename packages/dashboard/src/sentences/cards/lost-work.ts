@@ -1,6 +1,7 @@
 // Warnings that mean lost or doubled work.
 
 import type { Cause } from "@todoke/api/contract";
+import type { Format } from "../format.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
@@ -13,6 +14,13 @@ function affectedPath({ event_types, recorded_from: from, failed_at: to }: Cause
   for (const [name, value] of Object.entries({ event_type: event_types?.[0], from, to }))
     if (value) query.set(name, value);
   return `/events?${query}`;
+}
+
+function describeMark({ fixed_up_to, since = "" }: Cause, { t, moment }: Format): string {
+  if (fixed_up_to === undefined) return "";
+  const words = t().lostWork;
+  // Those events must not be repaired twice.
+  return words.returned + (since <= fixed_up_to ? words.hasMarked(moment(fixed_up_to)) : "");
 }
 
 export const lostWorkCards = {
@@ -29,7 +37,7 @@ export const lostWorkCards = {
       ...next,
       title: words.title(subscriber ?? cards.sources.consumer, types),
       effect: words.warning(cause),
-      advice: (cause.fixed_up_to ? words.returned : "") + next.advice + lastSeen,
+      advice: describeMark(cause, format) + next.advice + lastSeen,
       afterwards: lastSeen + words.mayRemain,
       notes: [
         reason,

@@ -1,24 +1,35 @@
 // The sweeper's tasks that keep failing.
 
-import type { Wording } from "./card.ts";
+import type { Cause } from "@todoke/api/contract";
+import type { Format } from "../format.ts";
+import type { Card } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
 /** AWS's names of a refused permission. */
 const DENIED = /AccessDenied|Authorization/;
 
+/** It needs no overview, because the task that reads it can fail too. */
+export function taskCard(cause: Cause, { t, moment, relative }: Format): Card {
+  const { reason: name = "", error = "", since = "", failed_at = "" } = cause;
+  const { cards, buttons } = t().overview;
+  const words = t().sweeper.tasks;
+  const effects: Readonly<Record<string, string>> = words.effects;
+  const sinceNote = cards.since(moment(since));
+  return {
+    cause,
+    title: words.title(name),
+    effect: effects[name] ?? "",
+    error: error === "Error" ? undefined : error,
+    errorHint: undefined,
+    advice: DENIED.test(error) ? words.denied : words.advice,
+    ...(name === "jobs" && { afterwards: words.checkJobs }),
+    notes: [sinceNote, cards.latest(relative(failed_at, 1))],
+    sinceNote,
+    button: buttons.sweeper,
+    href: "/sweeper",
+  };
+}
+
 export const taskCards = {
-  task_failing({ cause, format, buttons, sinceNote, latest }: CardFacts): Wording {
-    const { reason: name = "", error = "" } = cause;
-    const words = format.t().sweeper.tasks;
-    const effects: Readonly<Record<string, string>> = words.effects;
-    return {
-      title: words.title(name),
-      effect: effects[name] ?? "",
-      advice: DENIED.test(error) ? words.denied : words.advice,
-      ...(name === "jobs" && { afterwards: words.checkJobs }),
-      notes: [sinceNote, latest],
-      sinceNote,
-      button: buttons.sweeper,
-    };
-  },
+  task_failing: ({ cause, format }: CardFacts): Card => taskCard(cause, format),
 };

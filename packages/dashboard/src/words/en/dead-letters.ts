@@ -181,7 +181,7 @@ const likely: Readonly<Record<string, string>> = {
   unknown_type: "If this component should handle the type, register it, deploy, then redrive.",
   schema_failed: "Fix the schema and redrive. If the event is wrong, correct the body.",
   payload_mismatch:
-    "The producer has used one id for different data. Ask which is right. If it is the recorded event, discard this one.",
+    "The producer has used one id for different data. If they are two events, this one needs its own id. Discard it only if it repeats the recorded one.",
   not_yet: "Find out why the data that it waited for is missing. Redrive after it has arrived.",
   notification_missing:
     "Another stage may use the same Postgres database. If so, give each its own, and redrive.",
@@ -202,7 +202,7 @@ const byCase: Readonly<Record<string, string>> = {
 /** For follow-ups, by reason. */
 const bySender: Readonly<Record<string, (name: string) => string>> = {
   payload_mismatch: (name) =>
-    `The subscriber \`${name}\` has sent this follow-up with other data, probably in a retry. Make each attempt send the same data, for example with \`remember\`. If the recorded event is right, discard this one.`,
+    `The subscriber \`${name}\` has sent this follow-up with other data, probably in a retry. Make each attempt send the same data, for example with \`remember\`. Discard it only if it repeats the recorded one. A different event needs its own id.`,
   unknown_type: (name) =>
     `The subscriber \`${name}\` has sent this follow-up. If it is for another component, fix its \`to\`, send it there, and discard this one. Otherwise register the type, and redrive.`,
   schema_failed: (name) =>
@@ -263,6 +263,7 @@ export const words = {
     cause: "Cause",
     firstFailed: "First failed",
     causes: "Causes",
+    otherwise: " If that is not the cause: ",
     oneGroup: "One group",
     list: "List",
     ongoing: "Still happening",

@@ -16,6 +16,8 @@ export const words = {
     lastSeen: (at: string) => `It was last seen at ${at}. `,
     stays: (at: string) => `Shown until ${at}`,
     returned: "It has come back after it was marked as fixed. ",
+    hasMarked: (at: string) =>
+      `The count and the list still include what was marked, up to ${at}. `,
     mayRemain: "Todoke cannot tell whether the code and the rows have been corrected.",
     firstEvent: (id: string) => `First event: ${id}`,
     affected: "This event has a warning of lost or doubled work",

@@ -172,7 +172,7 @@ export const words = {
           title: "All events sent with tx are dropped as rolled back",
           effect: `The consumer has found no commit since ${since}. `,
           advice:
-            "The consumer's `database` is probably a copy of the producer's. Fix it within 30 days, while the dropped events can be recovered.",
+            "If the producer has committed them, the consumer's `database` is probably a copy of the producer's. Fix it within 30 days, while the dropped events can be recovered.",
           button: "Show the dropped events",
         }),
         subscriber_missing: ({ subscriber }: Details) => ({
@@ -226,6 +226,8 @@ export const words = {
         title: (name: string) => `${name} has asked for a pause`,
         effect: (at: string) => `The app threw RetryAfter. The last retry is due at ${at}. `,
         short: "SQS retries after the pause.",
+        mayHide:
+          " If other message groups wait too, the function may not be running. Then run `todoke check`.",
         long: "Its pauses have made it late. Check the rate limit of the service that it calls.",
       },
       typeMissed: {
@@ -331,9 +333,9 @@ export const words = {
         `${name} has failed. Operators find the error's message in the dashboard.`,
       job: {
         dead_letter: (by: string, at: string) =>
-          `A redrive is running. ${by} started it at ${at}. `,
+          `A redrive is running for some or all of them. ${by} started it at ${at}. `,
         undelivered: (by: string, at: string) =>
-          `A job is sending notifications again. ${by} started it at ${at}. `,
+          `A job is sending some or all of them again. ${by} started it at ${at}. `,
         wait: "Wait for its results.",
         stillFails: "There are new failures since then, so check its results.",
       },

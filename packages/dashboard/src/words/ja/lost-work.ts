@@ -59,6 +59,7 @@ export const words: typeof english = {
     lastSeen: (at) => `最後の検出は ${at} です。`,
     stays: (at) => `表示期限：${at}`,
     returned: "対応済みにした後で再発しました。",
+    hasMarked: (at) => `件数と一覧には、${at} までの対応済みの分も含まれます。`,
     mayRemain: "コードと行が修正されたかどうかは、Todoke では判断できません。",
     firstEvent: (id) => `最初のイベント：${id}`,
     affected: "このイベントには、処理の欠落または重複の警告があります",

@@ -172,7 +172,7 @@ export const words: typeof english = {
           title: "tx 付きのイベントがすべてロールバック扱いで破棄されています",
           effect: `${since} 以降、コミットが 1 件も確認できていません。`,
           advice:
-            "コンシューマーの `database` が、送信元のデータベースのコピーを指している可能性があります。破棄されたイベントを復元できる 30 日以内に修正してください。",
+            "送信元がコミットしている場合は、コンシューマーの `database` が送信元のデータベースのコピーを指している可能性があります。破棄されたイベントを復元できる 30 日以内に修正してください。",
           button: "破棄されたイベントを表示",
         }),
         subscriber_missing: ({ subscriber }) => ({
@@ -223,6 +223,8 @@ export const words: typeof english = {
         title: (name) => `${name} が再試行を延期しています`,
         effect: (at) => `アプリが RetryAfter を投げました。最後の再試行の予定は ${at} です。`,
         short: "待機の後に SQS が再試行します。",
+        mayHide:
+          "ほかのメッセージグループも止まっている場合は、関数が動いていない可能性があります。`todoke check` を実行してください。",
         long: "延期が続き、処理が遅れています。呼び出し先のサービスのレート制限を確認してください。",
       },
       typeMissed: {
@@ -317,8 +319,10 @@ export const words: typeof english = {
       errorHint: (name) =>
         `${name ? `${name} ` : "コード"}でエラーが発生しました。エラーメッセージは、オペレーターがダッシュボードで確認できます。`,
       job: {
-        dead_letter: (by, at) => `${by} が ${at} に開始した再処理を実行中です。`,
-        undelivered: (by, at) => `${by} が ${at} に開始した再送を実行中です。`,
+        dead_letter: (by, at) =>
+          `${by} が ${at} に開始した再処理を、この一部または全部に対して実行中です。`,
+        undelivered: (by, at) =>
+          `${by} が ${at} に開始した再送を、この一部または全部に対して実行中です。`,
         wait: "結果が出るまでお待ちください。",
         stillFails: "開始後にも失敗しているため、ジョブの結果を確認してください。",
       },

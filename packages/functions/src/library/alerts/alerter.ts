@@ -1,16 +1,24 @@
 import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import type { OperationsContext } from "@todoke/api/base/context";
 import type { Overview } from "@todoke/api/contract";
-import { readGroupStates } from "@todoke/api/health/alerts";
+import { readGroupStates, readTaskCauses, unreadOf } from "@todoke/api/health/alerts";
+import type { Facts } from "@todoke/api/health/facts";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem } from "@todoke/core/ops/store";
-import { cardsOf } from "@todoke/dashboard/sentences/cards";
+import { cardsOf, taskCard } from "@todoke/dashboard/sentences/cards";
 import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
 import type { Deliver } from "./deliver.ts";
 import { formatOf, messageOf } from "./message.ts";
-import { type KnownCauses, planAlerts, reportedGroups, withSent } from "./plan.ts";
+import {
+  type KnownCauses,
+  type Plan,
+  planAlerts,
+  planWithoutOverview,
+  reportedGroups,
+  withSent,
+} from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
 
 /** The flag `alerts` in Ops, with its problems parsed. */
@@ -20,6 +28,9 @@ interface AlertState {
   readonly busyUntil: number;
   readonly error?: string | undefined;
 }
+
+/** Undefined if the overview could not be read. */
+type Reading = { readonly overview: Overview; readonly facts: Facts } | undefined;
 
 /** Slack allows only short bursts. The next run sends the others. */
 const ALERTS_PER_RUN = 5;
@@ -73,19 +84,29 @@ export function createAlerter(
     }
   }
 
-  return async (overview: Overview, timeLeft: TimeLeft): Promise<string | undefined> => {
-    const stored = await read();
-    if (stored.busyUntil > clock()) return undefined;
-    const groups = await readGroupStates(reportedGroups(stored.problems), overview, context);
+  async function plan(known: KnownCauses, reading: Reading): Promise<Plan> {
+    if (reading === undefined) {
+      const cards = (await readTaskCauses(context)).map((cause) => taskCard(cause, format));
+      return planWithoutOverview(known, cards, clock());
+    }
+    const { overview, facts } = reading;
+    const groups = await readGroupStates(reportedGroups(known), overview, context);
     // An alert leaves the AWS account, and an event id can hold personal data.
     const causes = overview.causes.map(({ event_id: _, ...cause }) => cause);
     const cards = cardsOf({ ...overview, causes }, format);
-    const seen = { overview, cards, ...groups, now: clock() };
-    let { problems, alerts } = planAlerts(stored.problems, seen);
+    const unread = unreadOf(facts, context.queues.deadLettersSupplied);
+    return planAlerts(known, { overview, cards, ...groups, unread, now: clock() });
+  }
+
+  return async (reading: Reading, timeLeft: TimeLeft): Promise<string | undefined> => {
+    const stored = await read();
+    if (stored.busyUntil > clock()) return undefined;
+    let { problems, alerts } = await plan(stored.problems, reading);
     if (alerts.length === 0) {
       const isSame = JSON.stringify(problems) === JSON.stringify(stored.problems);
-      if (!isSame || stored.error || unsaved)
-        await write({ ...stored, problems, error: undefined });
+      // Without an overview, an alert that has failed may still wait.
+      const error = reading ? undefined : stored.error;
+      if (!isSame || error !== stored.error || unsaved) await write({ ...stored, problems, error });
       return undefined;
     }
     const version = await write({ ...stored, problems, busyUntil: clock() + timeLeft() });

@@ -34,6 +34,7 @@ function createRuns(stored: KnownCauses = {}) {
       cards,
       openGroups,
       closedGroups: new Map(),
+      unread: { dead_letter: false, undelivered: false },
       now: 0,
     });
     problems = plan.alerts.reduce(withSent, plan.problems);
@@ -116,6 +117,32 @@ test("failures are not over while a group has them that the overview has no room
   expect([run({}, hidden), run({}, hidden), run({}, hidden)].flat()).toEqual([]);
   expect([run({}), run({})].flat()).toEqual(["over consumer#load"]);
 });
+
+test("a stall is not over while an older group has its work, also after a pause of the consumer", () => {
+  const run = createRuns();
+  const paused = consumer("stalled", "consumer_paused", "warning");
+  const older = Object([{ ...letters(1).groups[0], first_at: at(-600) }]);
+  expect([stalled, stalled, paused, paused].flatMap((one) => run(one))).toEqual([
+    "problem consumer",
+  ]);
+  expect([run({}, older), run({}, older), run({}, older)].flat()).toEqual([]);
+  expect([run({}), run({})].flat()).toEqual(["over consumer#paused"]);
+});
+
+test.each([{ first_at: at(-600) }, { event_type: "other" }, { kind: "undelivered" }])(
+  "the failures of one type do not wait for a group with %o",
+  (change) => {
+    const run = createRuns();
+    const fails = {
+      causes: [{ code: "load_failing", severity: "warning", event_types: ["paid"] }],
+    };
+    const others = Object([{ ...letters(1).groups[0], ...change }]);
+    expect([fails, fails, {}, {}].flatMap((one) => run(one, others))).toEqual([
+      "problem consumer#load paid",
+      "over consumer#load paid",
+    ]);
+  },
+);
 
 test("new dead letters of an open group are reported again only after a pause of an hour", () => {
   const run = createRuns();

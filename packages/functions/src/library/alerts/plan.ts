@@ -1,8 +1,8 @@
 // Decides which alerts to send: one when a problem needs action, and one when it is over.
 
-import type { Cause, Overview, Progress } from "@todoke/api/contract";
+import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
 import type { CauseRow } from "@todoke/api/contract/causes";
-import type { GroupStates } from "@todoke/api/health/alerts";
+import type { GroupStates, Unread } from "@todoke/api/health/alerts";
 import type { ClosedGroup, Followed } from "@todoke/api/health/closed-groups";
 import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import type { Card } from "@todoke/dashboard/sentences/cards";
@@ -33,6 +33,8 @@ export interface Known {
   readonly calmAt?: number | undefined;
   /** The ids of the groups of dead letters that its waits or failures have become. */
   readonly groups?: readonly string[] | undefined;
+  /** A stall that continues as a pause still needs the evidence of a stall's end. */
+  readonly endsWith?: "progress";
   /** Of a group without open rows. */
   readonly followed?: Followed | undefined;
 }
@@ -45,9 +47,16 @@ export type Alert = { readonly subject: string } & (
   | { readonly kind: "over"; readonly known: Known }
 );
 
+export interface Plan {
+  /** As they are while none of the alerts is sent. */
+  readonly problems: KnownCauses;
+  readonly alerts: readonly Alert[];
+}
+
 export interface Seen extends GroupStates {
   readonly overview: Overview;
   readonly cards: readonly Card[];
+  readonly unread: Unread;
   readonly now: number;
 }
 
@@ -61,24 +70,38 @@ const CALM_MILLISECONDS = 15 * 60_000;
  * Two runs in a row must agree, so that a single wrong figure wakes no one. A problem gets one alert
  * however many events it concerns, and its count is not updated. A second alert follows only if a
  * warning becomes critical, or if the problem returns after a pause or an operator's mark.
- *
- * @returns `problems` as they are while none of the alerts is sent
  */
-export function planAlerts(
-  stored: KnownCauses,
-  seen: Seen,
-): { problems: KnownCauses; alerts: Alert[] } {
-  const problems: Record<string, Known> = {};
-  const alerts: Alert[] = [];
+export function planAlerts(stored: KnownCauses, seen: Seen): Plan {
   const urgent = urgentCards(seen.cards);
   const before = withContinued(stored, urgent);
+  const current = planProblems(before, urgent, seen.now);
+  const ends = planEnds(before, urgent, seen);
+  return {
+    problems: { ...current.problems, ...ends.problems },
+    alerts: [...current.alerts, ...ends.alerts],
+  };
+}
+
+/** Without an overview, nothing shows that a problem is over. */
+export function planWithoutOverview(
+  stored: KnownCauses,
+  cards: readonly Card[],
+  now: number,
+): Plan {
+  const { problems, alerts } = planProblems(stored, urgentCards(cards), now);
+  return { problems: { ...stored, ...problems }, alerts };
+}
+
+function planProblems(before: KnownCauses, urgent: ReadonlyMap<string, Card>, now: number): Plan {
+  const problems: Record<string, Known> = {};
+  const alerts: Alert[] = [];
   for (const [subject, card] of urgent) {
     const { title, href, cause, group, afterwards } = card;
     const known = before[subject];
     const lost = cause.code === "lost_work" ? cause : undefined;
     const lastAt = group ? Date.parse(group.last_at) : lost && Date.parse(lost.failed_at ?? "");
     const expiresAt = lost && Date.parse(lost.deadline ?? "");
-    const began = Date.parse(group?.first_at ?? cause.since ?? "") || seen.now;
+    const began = Date.parse(group?.first_at ?? cause.since ?? "") || now;
     const since = lost ? began : (known?.since ?? began);
     const current = {
       severity: cause.severity,
@@ -99,7 +122,7 @@ export function planAlerts(
     // An alert that only lacks the evidence of its end must not hide the next problem.
     const areSameFailures = !cause.past_half && Date.parse(cause.since ?? "") < (known.calmAt ?? 0);
     const isBack =
-      !group && !areSameFailures && seen.now - (known.calmAt ?? Infinity) > CALM_MILLISECONDS;
+      !group && !areSameFailures && now - (known.calmAt ?? Infinity) > CALM_MILLISECONDS;
     const isWorse = isBack || (cause.severity === "critical" && known.severity !== "critical");
     // A mark and the next warning can both come between two runs.
     const isAfterMark = (cause.fixed_up_to ?? "") > (known.fixedUpTo ?? "");
@@ -126,8 +149,14 @@ export function planAlerts(
         state: "reported",
       };
   }
+  return { problems, alerts };
+}
+
+function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: Seen): Plan {
+  const problems: Record<string, Known> = {};
+  const alerts: Alert[] = [];
   for (const [subject, known] of Object.entries(before)) {
-    if (subject in problems || known.state === "seen") continue;
+    if (urgent.has(subject) || known.state === "seen") continue;
     const others = [...urgent.keys()].filter((other) => isAboutSame(other, subject));
     const hasOthers = others.length > 0 && others.every((other) => isReported(before[other]));
     const calm = {
@@ -189,7 +218,8 @@ function withContinued(stored: KnownCauses, urgent: ReadonlyMap<string, Card>): 
     );
     if (earlier === undefined) continue;
     problems.delete(earlier[0]);
-    problems.set(subject, earlier[1]);
+    const { endsWith } = ruleOf(...earlier);
+    problems.set(subject, { ...earlier[1], ...(endsWith === "progress" && { endsWith }) });
   }
   return Object.fromEntries(problems);
 }
@@ -204,28 +234,29 @@ export function withSent(problems: KnownCauses, alert: Alert): KnownCauses {
  * The groups that its work can have become, whatever their reason: a deploy can remove a handler, or
  * make it give up. They are remembered, because a group also closes when its work only moves.
  */
-function endedIn(subject: string, { since, groups = [] }: Known, seen: Seen): string[] | undefined {
-  const { endsWith, part, owner, eventType } = readSubject(subject);
-  if (endsWith !== "waiting" && endsWith !== "success" && endsWith !== "progress") return undefined;
+function endedIn(subject: string, known: Known, seen: Seen): string[] | undefined {
+  const { since, groups = [] } = known;
+  const { endsWith, part, owner, eventType } = ruleOf(subject, known);
+  if (endsWith !== "waiting" && endsWith !== "progress") return undefined;
   // A group without a subscriber or a type can be of any.
   const current = [...seen.openGroups].filter(
-    ([, { kind, subscriber = owner, event_type = eventType, first_at, last_at }]) =>
-      kind === (part === "subscriber" ? "undelivered" : "dead_letter") &&
-      subscriber === owner &&
-      (eventType === undefined || event_type === eventType) &&
-      // A producer that has long sent invalid events must not keep the alert of an outage open.
-      Date.parse(endsWith === "progress" ? first_at : last_at) >= since,
+    ([, { kind, subscriber = owner, event_type, first_at, last_at }]) => {
+      if (kind !== kindOf(part) || subscriber !== owner) return false;
+      if (eventType === undefined || event_type === eventType) return Date.parse(last_at) >= since;
+      // A producer that has long sent unreadable messages must not keep the alert of one type open.
+      return event_type === undefined && Date.parse(first_at) >= since;
+    },
   );
   return [...new Set([...groups, ...current.map(([id]) => id)])];
 }
 
-/** Failures that the sweeper has not read from their queue are in no group yet. */
-const mayHaveUnread = (part: CauseRow["part"], { causes }: Overview): boolean =>
-  causes.some(({ code, count, reason }) =>
-    code === "task_failing"
-      ? reason === "dead letters"
-      : code === (part === "subscriber" ? "undelivered" : "dead_letters") && count !== undefined,
-  );
+const kindOf = (part: CauseRow["part"]): DeadLetterGroup["kind"] =>
+  part === "subscriber" ? "undelivered" : "dead_letter";
+
+const ruleOf = (subject: string, { endsWith }: Known): ReturnType<typeof readSubject> => ({
+  ...readSubject(subject),
+  ...(endsWith && { endsWith }),
+});
 
 /**
  * A cause that the overview no longer shows is over only with the evidence that its row asks for.
@@ -233,7 +264,7 @@ const mayHaveUnread = (part: CauseRow["part"], { causes }: Overview): boolean =>
  * @param hasOthers its part has other causes, and all of them are reported
  */
 function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): boolean {
-  const { part, endsWith, owner } = readSubject(subject);
+  const { part, endsWith, owner } = ruleOf(subject, known);
   const flows = ({ state, caught_up }: Progress) =>
     state === "behind"
       ? hasOthers
@@ -250,7 +281,7 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
       ({ cause }) => cause.past_half !== 0 && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
     );
   const isOpen = (id: string) => seen.openGroups.has(id) || seen.closedGroups.get(id)?.isOpen;
-  const areClosed = !known.groups?.some(isOpen) && !mayHaveUnread(part, seen.overview);
+  const areClosed = !known.groups?.some(isOpen) && !seen.unread[kindOf(part)];
   const arePending = seen.cards.some(
     ({ cause }) =>
       cause.code === "not_announcing" && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
@@ -259,7 +290,6 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
     case "flow":
       return progress.every(flows);
     case "progress":
-    case "success":
       return !remains && progress.every(flows) && progress.every(hasFinished) && areClosed;
     case "sending":
       return !arePending && progress.every(flows);
