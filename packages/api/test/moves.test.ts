@@ -46,7 +46,7 @@ function createSweeps(texts: string[] = []) {
     for (let minute = 0; minute < minutes; minute++) {
       world.time.ahead += 60_000;
       await world.runImport();
-      await alert((await readOverview()).overview, () => 50_000);
+      await alert(await readOverview(), () => 50_000);
     }
     return headings;
   };

@@ -192,9 +192,9 @@ test("no alert has a secret", async () => {
   // Two runs must see a problem, and one run sends five alerts.
   for (let run = 0; run < 4; run++) {
     world.time.ahead += 60_000;
-    const { overview } = await read();
-    expect(secretsIn(overview)).toBe("");
-    await alert(overview, () => 50_000);
+    const reading = await read();
+    expect(secretsIn(reading.overview)).toBe("");
+    await alert(reading, () => 50_000);
   }
   expect(secretsIn(messages)).toBe("");
   for (const rest of ["KMSDisabled", "write() failed: TypeError", "Mailer"]) {

@@ -41,10 +41,14 @@ test("lost work and a missed type each have a card, which leads to the next step
   await problems.getByRole("link", { name: "Show the events" }).click();
   await says(main, /may also hold healthy ones.*payment\/2.*payment\/1/);
   expect(await textOf(main)).not.toContain("member/1");
+  await sendEvent("paid", "payment/later");
+  await updatesTo(main, "This list lacks some of that time");
+  await main.getByRole("link", { name: "Show all of it" }).click();
+  await says(main, /may also hold healthy ones.*payment\/later/);
   await main.getByRole("link", { name: "payment/2" }).click();
   await says(
     main.locator(".step.tone-warn"),
-    /^Recorded Work for this event may be lost or doubled write\(\)/,
+    /^Recorded Work for this event may be lost or doubled · write_returned_nothing/,
   );
   await page.goto("/");
   await problems.getByRole("link", { name: "Open Subscribers" }).click();

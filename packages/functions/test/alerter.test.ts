@@ -1,24 +1,25 @@
 import type { Overview } from "@todoke/api/contract";
 import { saveTaskResults } from "@todoke/api/scheduled/failed-tasks";
+import { createScheduledOverview } from "@todoke/api/scheduled/overview";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { factsAt } from "../../api/test/facts.ts";
 import { createAlerter } from "../src/library/alerts/alerter.ts";
 
 const world = useWorld(startApiWorld);
 
+async function readWith(cause: Overview["causes"][number]) {
+  const context = { ...world.owner, settings: { sweepIntervalSeconds: 60 } };
+  const { overview, facts } = await createScheduledOverview(context, { probes: false })();
+  return { facts, overview: { ...overview, causes: [cause] } };
+}
+
 const stalled = { code: "not_recording", severity: "critical" } as const;
 
 test("a run sends nothing while another is sending, and takes over when that one's time is up", async () => {
-  const healthy: Overview = await world.get("/overview");
-  const overview: Overview = { ...healthy, causes: [stalled] };
+  const reading = await readWith(stalled);
   const run = (deliver: () => Promise<void>) =>
-    createAlerter(
-      { name: "shop" },
-      deliver,
-      world.owner,
-    )({ overview, facts: factsAt(0) }, () => 50_000);
+    createAlerter({ name: "shop" }, deliver, world.owner)(reading, () => 50_000);
   let sent = 0;
   const send = async () => {
     sent += 1;
@@ -46,11 +47,8 @@ test("an overview that keeps failing has one alert, and ends no other", async ()
     async ({ heading, lines }) => void sent.push([heading, ...lines].join("\n")),
     world.owner,
   );
-  const overview: Overview = {
-    ...(await world.get("/overview")),
-    causes: [{ code: "all_rolled_back", severity: "warning" }],
-  };
-  for (const _ of [1, 2]) await alert({ overview, facts: factsAt(0) }, () => 50_000);
+  const reading = await readWith({ code: "all_rolled_back", severity: "warning" });
+  for (const _ of [1, 2]) await alert(reading, () => 50_000);
   const failed = { kind: "failed", error: "AccessDeniedException: arn:secret" } as const;
   for (let minute = 0; minute < 10; minute++) {
     world.time.ahead += 60_000;

@@ -147,7 +147,7 @@ test("lost work is an alert without the event's id, and only a mark calls it fix
   await mark(await lose("third"));
   await app.sweep(2);
   expect(app.alerts.slice(2)).toEqual([
-    expect.stringMatching(/Action needed.*\/events\?event_type=paid&from=.*&to=/s),
+    expect.stringMatching(/Action needed.*\n\/$/s),
     expect.stringMatching(/Action needed.*come back after it was marked/s),
     expect.stringContaining("Marked as fixed: The consumer has lost"),
   ]);

@@ -144,11 +144,23 @@ test("each batch reports its warnings, and the range has every affected event", 
   expect((await lostWork())[0]).not.toHaveProperty("recorded_from");
 });
 
-test("the range has a first event that was published long after it was recorded", async () => {
-  const recorded_at = isoTime(Date.now() - 5 * HOUR);
-  await world.rows.put("ProcessedEvents", { event_id: receiptKey("late"), recorded_at });
-  await start(callsTwice)("late");
-  expect(Date.parse((await lostWork())[0].recorded_from)).toBe(Date.parse(recorded_at) - 30_000);
+test("the range begins when its oldest event was recorded, however late that was sent", async () => {
+  const deliver = start(callsTwice);
+  async function hoursAfter(id: string, hours: number, attributes = {}) {
+    const recorded_at = isoTime(Date.now() - hours * HOUR);
+    await world.rows.put("ProcessedEvents", { event_id: receiptKey(id), recorded_at });
+    await deliver(id, Date.now(), attributes);
+    return (Date.now() - 30_000 - Date.parse((await lostWork())[0].recorded_from)) / HOUR;
+  }
+  const resent = { todoke_resent: { dataType: "String", stringValue: "true" } };
+  expect([
+    await hoursAfter("new", 0),
+    await hoursAfter("swept", 2),
+    await hoursAfter("resent", 5, resent),
+  ]).toEqual([0, 2, 5]);
+  await mark((await lostWork())[0].failed_at);
+  passed.milliseconds += 1;
+  expect(await hoursAfter("after the mark", 0)).toBe(0);
 });
 
 test("a problem that version 0.6 has begun keeps its start, and gets no count that is too low", async () => {

@@ -64,8 +64,8 @@ export interface Facts extends FirstFacts {
 }
 
 export interface LostWork extends LostWorkColumns {
-  /** Of its first event. The second round reads it. */
-  readonly firstRecordedAt?: string | undefined;
+  /** Of the events that it names, as far as they have a receipt. The second round reads them. */
+  readonly recordedAt?: Readonly<Record<string, string | undefined>>;
 }
 
 /** A queue, and the function that reads it. */

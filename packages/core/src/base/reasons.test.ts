@@ -1,15 +1,18 @@
 import { expect, test } from "vitest";
-import * as lists from "./reasons.ts";
+import * as reasons from "./reasons.ts";
+
+const { knownReasons, ...lists } = reasons;
 
 test.each([
   ["not_json", ["deadLetterReasons"]],
   ["unknown_type", ["adviceReasons", "deadLetterReasons", "deployReasons"]],
   ["definition_failed", ["codeReasons", "deadLetterReasons", "deployReasons", "thrownReasons"]],
-  ["subscriber_gave_up", ["thrownReasons"]],
+  ["subscriber_gave_up", ["thrownReasons", "undeliveredReasons"]],
   // The consumer has not refused such an event, so it must try a redelivery.
   ["too_many_receives", []],
   ["from_a_newer_version", []],
 ])("the stored reason %s is in %j", (reason, expected) => {
   const found = Object.entries(lists).filter(([, list]) => list.some((one) => one === reason));
   expect(found.map(([name]) => name).toSorted()).toEqual(expected);
+  expect(knownReasons.includes(reason)).toBe(reason !== "from_a_newer_version");
 });

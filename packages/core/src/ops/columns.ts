@@ -194,6 +194,8 @@ export interface LostWorkColumns {
   readonly first_saved_at?: string;
   /** The earliest warning, or when the oldest of their notifications was sent. 1970 if that is unknown. */
   readonly first_sent_at?: string;
+  /** Of a subscriber's first warnings. It has all of them if it is as long as `count`. */
+  readonly event_ids?: readonly string[];
   /** An operator has marked the warnings up to this time as fixed. */
   readonly fixed_up_to?: string;
 }

@@ -22,19 +22,23 @@ export const QUIET_MILLISECONDS = 3_600_000;
 export const isOpen = ({ last_at, fixed_up_to = "" }: LostWorkColumns, now: number): boolean =>
   last_at > fixed_up_to && Date.parse(last_at) + SHOWN_MILLISECONDS > now;
 
+/** Each poll of the overview reads the row, so it must stay small. */
+export const MOST_IDS = 100;
+export const ID_BYTES = 200;
+
 export type NewWarnings = LostWorkColumns &
-  Required<Pick<LostWorkColumns, "count" | "first_sent_at">>;
+  Required<Pick<LostWorkColumns, "count" | "first_sent_at" | "event_ids">>;
 
 const IS_OPEN =
   "#last_at > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < #last_at)";
 
 /**
  * An open problem keeps its first event. Otherwise a later warning begins a new one. This usually
- * takes one call, and throws the error of DynamoDB.
+ * takes one call, and a second for a subscriber's first events. It throws the error of DynamoDB.
  */
 export async function addWarnings(
   row: OpsRow<LostWorkColumns>,
-  warnings: NewWarnings,
+  { event_ids, ...warnings }: NewWarnings,
   table: ReportTable,
   abortSignal: AbortSignal,
 ): Promise<void> {
@@ -72,7 +76,7 @@ export async function addWarnings(
   };
   const beginAnew = {
     ...withAll,
-    UpdateExpression: `SET ${names.map(set).join(", ")}`,
+    UpdateExpression: `SET ${names.map(set).join(", ")} REMOVE event_ids`,
     ConditionExpression: `NOT (${IS_OPEN}) AND #last_at < :last_at`,
   };
   const onlyCount = {
@@ -86,10 +90,18 @@ export async function addWarnings(
   // One condition is always true. All fail only if the row changes in between, and the signal ends that.
   while (saved === undefined)
     saved = (await update(extend)) ?? (await update(beginAnew)) ?? (await update(onlyCount));
-  if ((saved.Attributes?.first_sent_at?.S ?? "") <= first_sent_at) return;
-  await update({
-    UpdateExpression: "SET first_sent_at = :sent",
-    ConditionExpression: "first_sent_at > :sent",
-    values: { ":sent": first_sent_at },
-  });
+  if ((saved.Attributes?.first_sent_at?.S ?? "") > first_sent_at) {
+    await update({
+      UpdateExpression: "SET first_sent_at = :sent",
+      ConditionExpression: "first_sent_at > :sent",
+      values: { ":sent": first_sent_at },
+    });
+  }
+  if (event_ids.length > 0 && Number(saved.Attributes?.count?.N) - count < MOST_IDS) {
+    await update({
+      UpdateExpression: "SET event_ids = list_append(if_not_exists(event_ids, :none), :ids)",
+      ConditionExpression: "attribute_exists(id)",
+      values: { ":none": [], ":ids": event_ids },
+    });
+  }
 }

@@ -2,7 +2,7 @@
 // row for each function, code and event type.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
-import { printable } from "../base/text.ts";
+import { printable, utf8Bytes } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { LOST_WORK } from "../diagnostics/warning-table.ts";
@@ -14,7 +14,7 @@ import {
   warningText,
 } from "../diagnostics/warnings.ts";
 import { kinds } from "../ops/kinds.ts";
-import { addWarnings, type NewWarnings } from "./lost-work-row.ts";
+import { addWarnings, ID_BYTES, MOST_IDS, type NewWarnings } from "./lost-work-row.ts";
 import { type ReportTable, TIMEOUT_MILLISECONDS } from "./reporting.ts";
 import { typeLabel } from "./type-columns.ts";
 
@@ -32,6 +32,7 @@ interface Unsaved {
   readonly lastAt: number;
   readonly sentAt: number;
   readonly count: number;
+  readonly eventIds: readonly string[];
 }
 
 /** By event id, when its notification was first sent, in epoch milliseconds. 0 if that is unknown. */
@@ -42,6 +43,7 @@ const join = (first: Unsaved, later: Unsaved): Unsaved => ({
   lastAt: later.lastAt,
   sentAt: Math.min(first.sentAt, later.sentAt),
   count: first.count + later.count,
+  eventIds: [...first.eventIds, ...later.eventIds].slice(0, MOST_IDS),
 });
 
 /**
@@ -70,7 +72,8 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     const sentAt = Math.min(now, ...sentTimes.flatMap((times) => times.get(eventId) ?? []));
     const first = unsaved.get(id);
     const count = first && codes.has(warning.code) ? 0 : 1;
-    const next = { warning, source, firstAt: now, lastAt: now, sentAt, count };
+    const eventIds = count > 0 && eventId && utf8Bytes(eventId) <= ID_BYTES ? [eventId] : [];
+    const next = { warning, source, firstAt: now, lastAt: now, sentAt, count, eventIds };
     if (first || unsaved.size < MOST_ROWS) unsaved.set(id, first ? join(first, next) : next);
     warned.set(eventId, codes.add(warning.code));
   }
@@ -138,5 +141,7 @@ function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarning
     last_at: isoTime(lastAt),
     first_sent_at: isoTime(sentAt),
     count,
+    // The consumer records an event when it warns, so its times are enough.
+    event_ids: subscriber === undefined ? [] : unsaved.eventIds,
   };
 }

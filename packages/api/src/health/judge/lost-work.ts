@@ -33,8 +33,12 @@ export const describeLostWork = ({ lostWork, now }: Known): c.Cause[] =>
     }));
 
 /** An event has the time at which its batch began. Its warning and its notification come later. */
-function recordedFrom({ first_at, first_sent_at, firstRecordedAt }: LostWork): string | undefined {
-  const times = [first_at, first_sent_at, firstRecordedAt].flatMap((at) => at ?? []);
+function recordedFrom(row: LostWork): string | undefined {
+  const { first_at, first_sent_at, count, event_ids = [], recordedAt = {} } = row;
+  const knowsAll =
+    event_ids.length === count && event_ids.every((id) => Object.hasOwn(recordedAt, id));
+  const others = knowsAll ? undefined : first_sent_at;
+  const times = [first_at, others, ...Object.values(recordedAt)].flatMap((at) => at ?? []);
   const from = Math.min(...times.map(Date.parse)) - limits.consumerTimeoutSeconds * 1_000;
   return from > 0 ? isoTime(from) : undefined;
 }

@@ -9,24 +9,25 @@ import { READ_TIMEOUT_MILLISECONDS } from "./sources.ts";
 const CACHE_MILLISECONDS = 10 * 60_000;
 
 /**
- * Adds when the first event of each open problem was recorded. The sweeper or an operator can have
- * published it much later. It never throws: the problem must also show without that time.
+ * Adds when the events that each open problem names were recorded. The sweeper or an operator can have
+ * published them much later. It never throws: the problem must also show without those times.
  */
-export async function withRecordedTimes(
+export function withRecordedTimes(
   rows: readonly LostWork[],
   cache: Cache,
   context: HealthContext,
 ): Promise<readonly LostWork[]> {
-  const open = rows.filter((row) => isOpen(row, context.clock()));
-  const ids = [...new Set(open.flatMap(({ first_event_id }) => first_event_id ?? []))];
-  if (ids.length === 0) return rows;
-  const receipts = await cache(
-    `first lost ${JSON.stringify(ids)}`,
-    () => within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", readReceipts(ids, context)),
-    () => CACHE_MILLISECONDS,
-  ).catch(() => []);
-  return rows.map((row) => ({
-    ...row,
-    firstRecordedAt: receipts.find(({ event_id }) => event_id === row.first_event_id)?.recorded_at,
-  }));
+  return Promise.all(
+    rows.map(async (row) => {
+      const ids = [...new Set([row.first_event_id ?? [], row.event_ids ?? []].flat())];
+      if (ids.length === 0 || !isOpen(row, context.clock())) return row;
+      const receipts = await cache(
+        `lost events ${JSON.stringify(ids)}`,
+        () => within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", readReceipts(ids, context)),
+        () => CACHE_MILLISECONDS,
+      ).catch(() => []);
+      const times = receipts.map(({ event_id, recorded_at }) => [event_id, recorded_at]);
+      return { ...row, recordedAt: Object.fromEntries(times) };
+    }),
+  );
 }

@@ -1,7 +1,7 @@
 // What the pages of events say while a problem of lost work is open.
 import type { Cause, EventDetail } from "@todoke/api/contract";
 import { type JSX, Show } from "solid-js";
-import { hasAffectedEvents } from "../../sentences/cards/lost-work.ts";
+import { affectedPath, hasAffectedEvents } from "../../sentences/cards/lost-work.ts";
 import { overview } from "../../state/session.ts";
 import { t } from "../../text/text.ts";
 import type { Filter } from "./filter.ts";
@@ -13,14 +13,33 @@ const openOfType = (type: string | undefined): Cause[] =>
 
 /** On the list that a card leads to. */
 export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
+  const all = () => (props.filter.to ? openOfType(props.filter.event_type) : []);
   const causes = () =>
-    openOfType(props.filter.event_type).filter(
-      ({ recorded_from }) => props.filter.to && recorded_from === props.filter.from,
+    all().filter(
+      ({ recorded_from, failed_at }) =>
+        recorded_from === props.filter.from && failed_at === props.filter.to,
     );
+  /** The list has stayed open while the loss went on. */
+  const grown = () =>
+    all().find(({ recorded_from = "", since = "", failed_at = "" }) => {
+      const { from = "", to = "" } = props.filter;
+      return since <= to && (to < failed_at || from > recorded_from);
+    });
   const titleOf = ({ subscriber = t().overview.cards.sources.consumer }: Cause) =>
     t().overview.state.sentence(t().lostWork.title(subscriber, props.filter.event_type ?? ""));
   return (
-    <Show when={causes().length > 0}>
+    <Show
+      when={causes().length > 0}
+      fallback={
+        <Show when={grown()}>
+          {(cause) => (
+            <p class="caution">
+              {titleOf(cause())} <a href={affectedPath(cause())}>{t().lostWork.showAll}</a>
+            </p>
+          )}
+        </Show>
+      }
+    >
       <p class="caution">
         {[...new Set(causes().map(titleOf))].join(" ")} {t().lostWork.list}
       </p>
@@ -37,7 +56,7 @@ export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
 export function describeLoss(
   { event_id, event }: EventDetail,
   subscriber: string | undefined,
-): { tone: "warn"; note: string; error: string } | undefined {
+): { tone: "warn"; note: string; error?: string } | undefined {
   const at = event?.recorded_at ?? "";
   const own = openOfType(event?.event_type).filter((one) => one.subscriber === subscriber);
   const named = own.find((one) => one.event_id === event_id);
@@ -46,6 +65,7 @@ export function describeLoss(
     own.find(({ recorded_from = "", failed_at = "" }) => recorded_from <= at && at <= failed_at);
   if (cause === undefined) return undefined;
   const words = t().lostWork;
-  const note = named ? words.affected : words.mayBeAffected;
-  return { tone: "warn", note, error: words.warning(cause) };
+  return named
+    ? { tone: "warn", note: words.affected, error: words.warning(cause) }
+    : { tone: "warn", note: `${words.mayBeAffected} · ${cause.reason}` };
 }

@@ -25,6 +25,8 @@ export interface Card {
   readonly sinceNote?: string;
   readonly button?: string;
   readonly href: string;
+  /** What differs in its alert, which is read later. */
+  readonly inAlert?: Pick<Card, "advice" | "href">;
 }
 
 /** What a cause says about itself. The other fields have defaults. */

@@ -9,7 +9,7 @@ import type { CardFacts } from "./facts.ts";
 export const hasAffectedEvents = ({ code, reason }: Cause): boolean =>
   code === "lost_work" && reason !== "subscriber_renamed";
 
-function affectedPath({ event_types, recorded_from: from, failed_at: to }: Cause): string {
+export function affectedPath({ event_types, recorded_from: from, failed_at: to }: Cause): string {
   const query = new URLSearchParams();
   for (const [name, value] of Object.entries({ event_type: event_types?.[0], from, to }))
     if (value) query.set(name, value);
@@ -38,6 +38,10 @@ export const lostWorkCards = {
       title: words.title(subscriber ?? cards.sources.consumer, types),
       effect: words.warning(cause),
       advice: describeMark(cause, format) + next.advice + lastSeen,
+      // A list up to this moment would lack the later losses, and those get no alert.
+      ...(hasAffectedEvents(cause) && {
+        inAlert: { advice: describeMark(cause, format) + fix + lastSeen, href: "/" },
+      }),
       afterwards: lastSeen + words.mayRemain,
       notes: [
         reason,

@@ -181,7 +181,7 @@ const likely: Readonly<Record<string, string>> = {
   unknown_type: "If this component should handle the type, register it, deploy, then redrive.",
   schema_failed: "Fix the schema and redrive. If the event is wrong, correct the body.",
   payload_mismatch:
-    "The producer has used one id for different data. If they are two events, this one needs its own id. Discard it only if it repeats the recorded one.",
+    "The producer has used one id for different data. Ask which is right. If they are two events, this one needs its own id. Discard it only if it repeats the recorded one.",
   not_yet: "Find out why the data that it waited for is missing. Redrive after it has arrived.",
   notification_missing:
     "Another stage may use the same Postgres database. If so, give each its own, and redrive.",

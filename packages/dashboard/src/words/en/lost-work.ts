@@ -13,6 +13,7 @@ export const words = {
     handlerRemoved:
       "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only the skipped events to the new subscriber. ",
     list: "The list has the events from the first warning to the last, and may also hold healthy ones. ",
+    showAll: "This list lacks some of that time. Show all of it.",
     lastSeen: (at: string) => `It was last seen at ${at}. `,
     stays: (at: string) => `Shown until ${at}`,
     returned: "It has come back after it was marked as fixed. ",

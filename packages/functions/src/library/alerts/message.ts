@@ -1,6 +1,7 @@
 // An alert in words. They are those of the overview, as a viewer sees it: without payload.
 import { printable } from "@todoke/core/base/text";
 import type { Clock } from "@todoke/core/base/time";
+import { SHOWN_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import { createFormat, type Format } from "@todoke/dashboard/sentences/format";
 import { words as en } from "@todoke/dashboard/words/en";
 import { words as ja } from "@todoke/dashboard/words/ja";
@@ -47,14 +48,15 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
   const startOf = ({ since, isMissed }: Known) =>
     (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
-    const { title, href, afterwards, followed, calmAt = 0, expiresAt = 0 } = alert.known;
+    const { title, href, afterwards, followed, since, calmAt = 0 } = alert.known;
     const began = `${startOf(alert.known)} · ${zone}`;
     if (followed?.hasUnconfirmed)
       return message(alerts.unconfirmed + state.sentence(title), [alerts.noReceipts, began], href);
-    // Only a mark ends lost work before its time.
-    if (calmAt < expiresAt)
-      return message(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
     const isFixed = readSubject(alert.subject).endsWith !== "silence";
+    // Only a mark ends lost work before its time. Version 0.6 has stored only its start.
+    const { expiresAt = since + SHOWN_MILLISECONDS } = alert.known;
+    if (!isFixed && calmAt < expiresAt)
+      return message(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
     return message(
       (isFixed ? alerts.over : alerts.silent) + state.sentence(title),
       [afterwards, began],

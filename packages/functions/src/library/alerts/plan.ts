@@ -140,8 +140,6 @@ function planProblems(before: KnownCauses, urgent: ReadonlyMap<string, Card>, no
         severity,
         lastAt,
         expiresAt,
-        // The list of lost work grows with each warning.
-        href: lost ? href : known.href,
         isWorse,
         calmAt,
         afterwards,
@@ -191,7 +189,8 @@ function urgentCards(cards: readonly Card[]): Map<string, Card> {
   for (const severity of ["critical", "warning"]) {
     for (const card of cards.filter(({ cause }) => cause.severity === severity)) {
       const subject = subjectOf(card);
-      if (subject !== undefined && !urgent.has(subject)) urgent.set(subject, card);
+      if (subject !== undefined && !urgent.has(subject))
+        urgent.set(subject, { ...card, ...card.inAlert });
     }
   }
   return urgent;
