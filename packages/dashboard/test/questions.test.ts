@@ -68,6 +68,13 @@ test("What happened to order O-1001?", async () => {
   await says(page.getByRole("main"), /The points table is missing.*points.granted This event/);
 });
 
+test("dead letters do not repeat the error of their group, also if advice follows it", async () => {
+  const page = await open("/dead-letters");
+  await says(region(page, "Causes"), "is not registered");
+  await says(region(page, "List"), "Unknown event type");
+  expect(await textOf(region(page, "List"))).not.toMatch(/is not registered|table is missing/);
+});
+
 test("the local system's own subscription is not counted", async () => {
   await says((await open("/system")).getByRole("main"), "Confirmed 3");
 });

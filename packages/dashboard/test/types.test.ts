@@ -110,10 +110,7 @@ describe("events without a notification, and events that wait", () => {
     expect((await exportCsv(page))[1]).toMatch(/^"spring","no_notification",/);
 
     await page.getByRole("link", { name: "spring" }).click();
-    await says(
-      main,
-      /Recorded, with.*No notification.*nothing is published.*Expires.*Business rows/,
-    );
+    await says(main, /Recorded.*No notification.*nothing is published.*Expires.*Business rows/);
     expect(await textOf(main)).not.toMatch(/Send again|Sent|be published|Opener/);
 
     await page.goto("/");

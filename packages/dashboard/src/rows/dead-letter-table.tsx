@@ -111,7 +111,11 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
   const isGone = () => props.gone?.includes(id()) === true;
   const group = () => props.groups?.find((one) => one.id === props.letter.group);
   // Errors that one line of code has thrown share a group, also with different messages.
-  const isSaid = () => props.letter.detail === (group()?.example ?? group()?.error);
+  function isSaid(): boolean {
+    const said = group()?.example ?? group()?.error;
+    // A group has only the start of a long text, without its advice.
+    return Boolean(said && props.letter.detail?.startsWith(said.replace(/…$/, "")));
+  }
   return (
     <tr classList={{ selected: isSelected(), gone: isGone() }} data-row={id()}>
       <td class="cell-check">
