@@ -41,7 +41,10 @@ const functionsOf = ({ resources }: Deployment) =>
   Object.fromEntries(
     ofType(resources, "lambda/function:Function").map(({ name, inputs }) => {
       const { architectures, timeout, environment } = inputs;
-      return [name, { architectures, timeout, environment }];
+      // The API's settings are compared by field, because they also have the component's name.
+      const { SST_RESOURCE_ApiSettings: link, ...variables } = environment.variables;
+      const settings = link && JSON.parse(JSON.parse(link).settings);
+      return [name, { architectures, timeout, variables, settings }];
     }),
   );
 
@@ -72,6 +75,7 @@ test.runIf(process.env.CI || hasRelease("0.6"))(
     expect(functionsOf(upgraded)).toMatchObject(functionsOf(old));
     expect(functionsOf(upgraded)).toMatchObject({
       StatisticsFunction: { architectures: ["arm64"], timeout: 300 },
+      InvoicesApiFunction: { settings: { component: "Invoices" } },
       MailFunction: { architectures: ["x86_64"] },
     });
     expect(keysOf(upgraded)).toEqual(keysOf(old));

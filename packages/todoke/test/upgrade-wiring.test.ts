@@ -20,13 +20,17 @@ describe.runIf(process.env.CI || hasRelease("0.5"))("a stage of version 0.5", ()
   const inboxOf = ({ resources }: Deployment, name: string) =>
     find(resources, "dynamodb/table:Table", `${name}InboxTable`);
 
-  /** Each resource is still there, with its provider. Only the archives of new code are replaced. */
-  function expectKept(before: Deployment, after: Deployment): void {
+  /** Each resource but `gone` is still there, with its provider. Only the archives of new code are replaced. */
+  function expectKept(before: Deployment, after: Deployment, gone: string[] = []): void {
     expect(after.succeeded, after.said).toBe(true);
     const replaced = after.removed.filter((one) => !isCode(one) || /^DevBridge/.test(one.name));
-    expect(namesOf(replaced)).toEqual([]);
+    expect(namesOf(replaced)).toEqual(gone);
     const providers = ({ resources }: Deployment) =>
-      Object.fromEntries(resources.map((one) => [one.urn, providerOf(one)]));
+      Object.fromEntries(
+        resources
+          .filter(({ name }) => !gone.includes(name))
+          .map((one) => [one.urn, providerOf(one)]),
+      );
     expect(providers(after)).toMatchObject(providers(before));
   }
 
@@ -61,7 +65,10 @@ describe.runIf(process.env.CI || hasRelease("0.5"))("a stage of version 0.5", ()
     expect(await rows()).toEqual([111, 3]);
 
     install("0.5");
-    expectKept(upgraded, await stage.deploy());
+    const newAlarms = ["ActionNeeded", "LostWork", "TaskFailing"].map(
+      (one) => `Invoices${one}Alarm`,
+    );
+    expectKept(upgraded, await stage.deploy(), newAlarms);
     await stage.api("/events/I-3/republish", { force: true });
     await stage.deliver([sent, invoice("I-4", "C-1", 1_000)]);
     expect(await rows()).toEqual([1_111, 4]);

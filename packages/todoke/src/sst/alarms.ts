@@ -42,6 +42,8 @@ interface Alarm {
    * https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/alarms-and-missing-data.html
    */
   readonly missingData: "notBreaching" | "breaching" | "ignore";
+  /** Version 0.6 lacks it. If it inherited `protect`, a rollback could not delete it, and would fail. */
+  readonly isUnprotected?: true;
 }
 
 export interface Alarms {
@@ -94,7 +96,7 @@ export function createAlarms(
         alarmActions: [topic.arn],
         okActions: [topic.arn],
       },
-      within,
+      options.isUnprotected ? { ...within, protect: false } : within,
     );
     return { title: alarm, arn };
   };
@@ -235,6 +237,7 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
     periods: 3,
     rings: { above: 0 },
     missingData: "notBreaching",
+    isUnprotected: true,
   } as const;
 
   return {
