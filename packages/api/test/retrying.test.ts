@@ -306,8 +306,8 @@ describe("erasing", () => {
 describe("the sweeper", () => {
   const stored = async () =>
     (await world.rows.all("Ops")).flatMap(({ event_id }) => event_id ?? []).toSorted();
-  const clean = async (step = createRetryCleaner(world.context)) =>
-    expect(await step(() => 50_000)).toBeUndefined();
+  const clean = async (step = createRetryCleaner(world.context), isDue = true) =>
+    expect(await step(() => 50_000)).toBe(isDue);
 
   test("removes expired rows, but none that a message in SQS may still need", async () => {
     await save(
@@ -367,7 +367,7 @@ describe("the sweeper", () => {
       return { kind: "pass" };
     });
     world.time.ahead += 14 * MINUTE;
-    await clean(step);
+    await clean(step, false);
     expect(calls).toBe(0);
     world.time.ahead += MINUTE;
     await clean(step);
