@@ -167,7 +167,7 @@ describe.each([false, true])("FIFO: %s", (fifo) => {
       return JSON.stringify(await Promise.all([...tables, ...details]));
     };
     const causes =
-      /event_id\\":\\"(placed|payment)-O-1\\",\\"event_type\\":\\"[a-z.]+\\"(,\\"depth\\":\d)?}/g;
+      /event_id\\":\\"(placed|payment)-O-1\\",\\"event_type\\":\\"[a-z.]+\\"(,\\"depth\\":\d,\\"sender\\":\\"\w+\\")?}/g;
     // Three inbox rows, a retrying event and two dead letters.
     expect((await stored()).match(causes)).toHaveLength(6);
     await erase(TRACEPARENT);
