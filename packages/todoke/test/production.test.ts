@@ -92,7 +92,7 @@ test("PagerDuty gets the start and the end of each alarm, and the app still runs
     inputs.alarmActions,
     inputs.okActions,
   ]);
-  expect(actions).toEqual(Array(16).fill([[topic], [topic]]));
+  expect(actions).toEqual(Array(19).fill([[topic], [topic]]));
 
   writeInto(app, "invoices.jsonl", JSON.stringify(invoice("I-2", "C-7", 500)));
   const start = "node_modules/.bin/todoke start --once --fresh --input invoices.jsonl";
