@@ -43,8 +43,12 @@ export const hasRealPostgres = binaries !== undefined;
 export async function startPostgres(): Promise<TestPostgres> {
   const real = binaries === undefined ? undefined : await startReal(binaries);
   const server = real ?? (await startPglite());
-  const pool = new Pool({ connectionString: server.url, max: 1, application_name: "test" });
-  pool.on("error", () => undefined);
+  const openPool = () =>
+    new Pool({ connectionString: server.url, max: 1, application_name: "test" }).on(
+      "error",
+      () => undefined,
+    );
+  let pool = openPool();
   await pool.query(receiptsTable + notificationsTable);
   return {
     url: server.url,
@@ -52,6 +56,9 @@ export async function startPostgres(): Promise<TestPostgres> {
     query: async (text, values) => [await pool.query(text, values)].flat().at(-1)?.rows ?? [],
     async crash() {
       if (real === undefined) throw new Error("PGlite cannot crash. Check hasRealPostgres");
+      // Otherwise the next query could get a connection whose end the pool has not seen yet.
+      await pool.end();
+      pool = openPool();
       await real.restart("SIGQUIT");
     },
     async stop() {
