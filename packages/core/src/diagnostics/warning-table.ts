@@ -1,6 +1,6 @@
-// Each warning: its code, its text, and notes in its doc comment. The manual gets the first sentence of
-// the text, and a last sentence of the comment that starts with "See". After a change, renew
-// docs/warnings.md:
+// Each warning: its code, its text, and notes in its doc comment. The manual lists every code. A warning
+// gets a row there if it alerts, or if its comment ends with a sentence that starts with "See". After a
+// change, renew docs/warnings.md:
 //
 //   npm test -- warning-table.test --update
 //
@@ -54,8 +54,8 @@ const definitions = {
   started_work: () =>
     "write() or notify() starts asynchronous work, such as go() or fetch(). It is outside the transaction, and runs again for each duplicate. Return writes, read in load(), and make other calls in a subscriber",
   /**
-   * The event's result does not change, and the process continues. Make such calls in
-   * [`load`](handlers.md) or in a [subscriber](subscribers.md).
+   * The event's result does not change, and the process continues. See [`load`](handlers.md) and
+   * [subscribers](subscribers.md).
    */
   background_work_failed: ({ cause }: Parts<"cause">) =>
     `Asynchronous work of a schema or definition failed: ${cause}`,
@@ -82,7 +82,7 @@ const writes = {
   /** See [events that arrive out of order](events.md#events-that-arrive-out-of-order). */
   superseded_without_condition: ({ action, table }: Parts<"action" | "table">) =>
     `The ${action} on ${table} is in unlessSuperseded() but has no condition, so an older event overwrites a newer one. Add a condition`,
-  /** The event's result is the same. See [a busy row](limits.md#a-busy-row). */
+  /** The event's result is the same. See [a busy row](recipes/busy-row.md). */
   not_mergeable: ({ write, why }: Parts<"write" | "why">) =>
     `${write} is in mergeable(), but cannot be merged, because ${why}. Change the write, or remove mergeable()`,
   /** Events of a batch have the same `recordedAt`. */
@@ -114,7 +114,7 @@ const reads = {
 };
 
 const notifications = {
-  /** For example `false`. Return null to publish nothing. */
+  /** For example `false`. Return null to publish nothing. See [the notification](events.md#the-notification). */
   notify_returned_no_object: () =>
     "notify() returned no object. A notification with only id and type is still published",
   /** For example `message`. Put the content in `body`. */
@@ -297,7 +297,7 @@ const postgres = {
   /** For example the RDS Data API. */
   unsupported_driver: () =>
     `Todoke does not support this driver or this version of Drizzle, and cannot check its queries or limit their time. ${WORKING_DRIVER}`,
-  /** No event is affected. A later batch tries again. */
+  /** No event is affected. A later batch tries again. See [the table's privileges](postgres.md#publish-the-result-of-a-transaction). */
   old_notifications_not_deleted: ({ cause }: Parts<"cause">) =>
     `Old rows of todoke_notifications were not deleted. ${cause}`,
 };
