@@ -6,6 +6,7 @@ export type ReasonWords<Reason extends string> = Readonly<
 >;
 
 // The tables in docs/dead-letters.md are generated from these reasons: see ../reasons.test.ts.
+// If an action has several cases, begin each with "If". The docs show them as a list.
 
 const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   not_json: {
@@ -29,7 +30,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "Unknown event type",
     means: "The consumer has no definition for this type.",
     action:
-      "If it is for another component, fix the sender's `to` or queue, send it again, and discard this one. Otherwise register the type or add it to `aliases`, and redrive. If the payload's `type` field is not the event type, use `overrideType`. Use `ignore` only if these events may be deleted.",
+      "If the event is for this component, add its definition to `events` or its type to `aliases`, and redrive. If it is for another component, fix the sender's `to` or queue. Send the event again, and discard this one. If the payload's `type` field is not the event type, use `overrideType`. If you never need these events, add the type to `ignore`, which deletes them.",
   },
   schema_failed: {
     title: "Does not fit the schema",
@@ -72,7 +73,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "Same id, different data",
     means: "This id was sent twice with different data. The first was recorded, this one was not.",
     action:
-      "Ask the producer which is right. If they are two events, make `eventId` return a new id for this one only, and redrive. Recorded events must keep their ids. If only a retry counter differs, discard this one and leave the field out: `identity: (payload) => ({ ...Object(payload), attempt: null })`. This compares nothing outside the payload.",
+      "Ask the producer which data is right. If they are two events, make `eventId` return a new id for this one only, and redrive. Recorded events must keep their ids. If only a retry counter differs, discard this one. Then leave the counter out of the comparison with `identity: (payload) => ({ ...Object(payload), attempt: null })`. Fields outside the payload are then not compared either.",
   },
   business_conflict: {
     title: "Business conflict",
@@ -91,14 +92,14 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     means:
       "The definition threw `NotYet` until its waiting time was over (one hour by default). The error says what it waited for.",
     action:
-      "Find out why that has not arrived: it may be a dead letter too. Redrive this event after it has arrived, or discard it.",
+      "Check why that data is missing: its event may be a dead letter too. Redrive when the data is there, or discard this event.",
   },
   notification_missing: {
     title: "Stored notification missing",
     means:
-      "Postgres has the event's rows and receipt, but DynamoDB does not know the event, and `todoke_notifications` has no row for it. Todoke does not invent a notification.",
+      "Postgres has the event's rows and receipt. But its notification is neither in DynamoDB nor in `todoke_notifications`.",
     action:
-      "If another stage uses the same database, give each its own, and redrive. Otherwise discard it if subscribers do not need it, or deploy the definition with a `notify` that uses only the payload, then redrive. In the same database, the rows are not written again.",
+      "If another stage uses the same database, give each stage its own, and redrive. If only this stage uses it, deploy a `notify` that uses only the payload, and redrive. The rows are not written again. If the rows are this stage's and no subscriber needs the notification, you can discard the event instead.",
   },
   given_up: {
     title: "Given up by the app",
@@ -108,16 +109,16 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   rolled_back: {
     title: "Rolled back by the producer",
     means:
-      "It was sent with `tx`, and the consumer's database has no commit of that transaction. Todoke has discarded it. It is open only if it was restored.",
+      "The event was sent with `tx`, and the consumer found no commit. Todoke has discarded it, so it is open only after a restore.",
     action:
-      "Nothing, if the producer has rolled back. If the consumer's `database` was the wrong one, fix it, then restore and redrive. A redrive checks the commit again, and discards a real rollback.",
+      "If the producer has rolled back, do nothing. If the consumer's `database` was the wrong one, fix it, then restore and redrive. A redrive checks the commit again, and discards an event that was really rolled back.",
   },
   commit_unknown: {
     title: "Commit cannot be checked",
     means:
-      "It was sent with `tx`, and may be committed. Its producer has another table `todoke_receipts` than the consumer, or it is so old that its row there may have been deleted.",
+      "The event was sent with `tx`, and the consumer cannot tell whether that transaction has committed.",
     action:
-      "Fix the consumer's `database`, or copy the producer's rows of `todoke_receipts` to the consumer's table. Then redrive. Or check your own rows: for a commit, correct the body to the value of its field `event`, and for a rollback, discard it.",
+      "If the producer and the consumer use different `todoke_receipts` tables, fix the consumer's `database`, or copy the producer's rows to the consumer's table. Then redrive. If that is not possible, or the event is too old to check, look at your business rows. Discard an event that was rolled back. For a committed event, correct the body: keep only the value of its field `event`.",
   },
   write_refused: {
     title: "Write refused",
@@ -135,11 +136,11 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     means:
       "It is the 17th event of a chain in which each event has caused the next. That looks like a loop, so it was not recorded.",
     action:
-      "If it is a loop, fix the subscriber that sends it, and discard it. Otherwise redrive it, which starts the count again.",
+      "If it is a loop, fix the sending subscriber, and discard the event. Otherwise redrive it, which starts the count again.",
   },
   too_many_receives: {
     title: "Too many receives",
-    means: "SQS moved it after too many receives (1,000 by default).",
+    means: "SQS has stopped retrying the message after too many receives (1,000 by default).",
     action: "Check that the outage has ended, then redrive.",
   },
 };
@@ -147,9 +148,8 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
 const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   subscriber_failed: {
     title: "The subscriber failed",
-    means:
-      "The subscriber failed on each attempt, so SQS moved the notification. It is not retried automatically.",
-    action: "Fix the subscriber, then send it again.",
+    means: "The subscriber failed on each attempt. The notification is not retried automatically.",
+    action: "Fix the subscriber, then send the notification again.",
   },
   subscriber_gave_up: {
     title: "The subscriber gave up",
@@ -166,7 +166,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
     title: "The handler was removed",
     means: "The subscriber was retrying this notification, and a deploy has removed its handler.",
     action:
-      "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only these events to the new subscriber, and then discard them here. Also discard what is not needed.",
+      "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only these events to the new subscriber, and then discard them here. If the work is no longer needed, discard the notifications.",
   },
   delivery_failed: {
     title: "SNS could not deliver",

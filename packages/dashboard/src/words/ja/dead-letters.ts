@@ -23,7 +23,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
     title: "未登録のイベント種別",
     means: "この種別の定義がありません。",
     action:
-      "別のコンポーネント宛てなら、送信元の `to` かキューを直して送り直し、これは破棄してください。そうでなければ、種別を登録するか `aliases` に追加して再処理します。本文の `type` が種別ではない場合は `overrideType` を使います。`ignore` は削除してよいイベントにだけ使ってください。",
+      "このコンポーネント宛てなら、定義を `events` に追加するか、種別を `aliases` に追加して再処理します。別のコンポーネント宛てなら、送信元の `to` かキューを直して送り直し、これは破棄してください。本文の `type` が種別ではない場合は `overrideType` を使います。今後も不要なイベントなら、種別を `ignore` に追加します。そのイベントは削除されます。",
   },
   schema_failed: {
     title: "スキーマに合わない",
@@ -89,9 +89,9 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   notification_missing: {
     title: "保存した通知がない",
     means:
-      "Postgres には業務データとレシートがありますが、DynamoDB に記録がなく、`todoke_notifications` にも行がありません。Todoke は通知を推測で作りません。",
+      "Postgres には業務データとレシートがありますが、通知が DynamoDB にも `todoke_notifications` にもありません。",
     action:
-      "別のステージが同じデータベースを使っている場合は、データベースを分けて再処理してください。そうでなければ、通知が不要なら破棄してください。必要なら、ペイロードだけを使う `notify` に変えてデプロイし、再処理します。同じデータベースに業務データが二重に書き込まれることはありません。",
+      "別のステージが同じデータベースを使っている場合は、データベースを分けて再処理してください。このステージだけが使っている場合は、ペイロードだけを使う `notify` に変えてデプロイし、再処理します。業務データが二重に書き込まれることはありません。業務データがこのステージのもので、通知が不要なら、破棄してもかまいません。",
   },
   given_up: {
     title: "アプリが処理を断念",
@@ -109,9 +109,9 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   commit_unknown: {
     title: "コミットを確認できない",
     means:
-      "`tx` 付きで送信されており、コミット済みの可能性があります。送信元とコンシューマーで `todoke_receipts` が別のテーブルであるか、古いイベントのため行が削除された可能性があります。",
+      "`tx` 付きで送信されましたが、そのトランザクションがコミットされたかどうかをコンシューマーが判断できません。",
     action:
-      "コンシューマーの `database` を修正するか、送信元の `todoke_receipts` の行をコンシューマー側のテーブルにコピーしてから再処理してください。業務データを見て判断することもできます。コミット済みなら本文を `event` フィールドの値に修正し、ロールバックなら破棄します。",
+      "送信元とコンシューマーで `todoke_receipts` が別のテーブルなら、コンシューマーの `database` を修正するか、送信元の行をコンシューマー側のテーブルにコピーしてから再処理してください。それができない場合や、イベントが古くて確認できない場合は、業務データを見て判断します。ロールバックなら破棄し、コミット済みなら本文を `event` フィールドの値だけに修正します。",
   },
   write_refused: {
     title: "書き込みの拒否",
@@ -132,7 +132,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   },
   too_many_receives: {
     title: "受信回数の超過",
-    means: "受信回数が上限（既定は 1,000 回）に達し、SQS が移動しました。",
+    means: "受信回数が上限（既定は 1,000 回）に達し、SQS が再配信を打ち切りました。",
     action: "原因が解消していれば再処理できます。",
   },
 };
@@ -140,7 +140,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
 const undeliveredReasons: ReasonWords<UndeliveredReason> = {
   subscriber_failed: {
     title: "サブスクライバーの処理に失敗",
-    means: "毎回処理に失敗したため、SQS が移動しました。自動では再送されません。",
+    means: "毎回処理に失敗しました。自動では再送されません。",
     action: "サブスクライバーを直してから再送してください。",
   },
   subscriber_gave_up: {
