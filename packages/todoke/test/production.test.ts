@@ -1,4 +1,4 @@
-// Deploys the configuration of docs/production.md, with the page's VPC for consumer and subscriber.
+// Deploys the configuration of docs/production.md, with the recipe's VPC for consumer and subscriber.
 
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -14,7 +14,7 @@ import { invoice } from "./stage.ts";
 
 const app = mkdtempSync(join(tmpdir(), "todoke-production-"));
 const configuration = block("production.md", "// sst.config.ts")
-  .replace("const billing", (next) => block("production.md", "const vpc") + next)
+  .replace("const billing", (next) => block("recipes/vpc.md", "const vpc") + next)
   .replace('"src/consumer.handler"', "{ handler: $&, vpc }")
   .replace('"src/statistics.handler"', "$&, vpc");
 
