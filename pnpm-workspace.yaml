@@ -54,6 +54,7 @@ catalog:
   playwright-core: 1.66.0
   postgres: 4.3.0
   postgres3: npm:postgres@3.4.11
+  resend: 6.45.0
   solid-js: 1.9.21
   sst: 4.17.2
   standardwebhooks: 1.4.2

@@ -23,7 +23,7 @@ const S3ObjectCreated = z.object({
  * Overwriting an object is a new event, so the id includes the version. A bucket without versions
  * sends null, "null" or nothing; S3's sequencer is used then.
  *
- * This id fits only uploads. docs/messages.md has one for tags, deletions and S3's other events.
+ * This id fits only uploads. docs/recipes/s3.md has one for tags, deletions and S3's other events.
  */
 export const documentUploaded = defineEvent({
   type: "s3.ObjectCreated",

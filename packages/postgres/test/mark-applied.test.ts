@@ -1,4 +1,4 @@
-// Follows "Replacing a live handler" of docs/procedures.md, with the commands on that page.
+// Follows docs/recipes/replace-a-handler.md, with the commands on that page.
 import { type ChildProcess, execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
@@ -23,7 +23,10 @@ import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { z } from "zod";
 import { transaction } from "../src/pg.ts";
 
-const [CHECK = "", MARK = ""] = block("procedures.md", "npx todoke mark-applied").split("\n");
+const [CHECK = "", MARK = ""] = block(
+  "recipes/replace-a-handler.md",
+  "npx todoke mark-applied",
+).split("\n");
 
 let postgres: TestPostgres;
 let pool: Pool;

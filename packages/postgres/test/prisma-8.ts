@@ -1,4 +1,4 @@
-// An app with the code of "Prisma 8" in docs/postgres.md. Like Prisma 7, it is installed only when its
+// An app with the code of docs/recipes/prisma-8.md. Like Prisma 7, it is installed only when its
 // test runs, and then kept.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
@@ -94,11 +94,11 @@ export async function installPrisma8(url: string): Promise<string> {
   for (const [file, text] of Object.entries(files)) writeInto(folder, file, text);
   for (const file of ["src/orm.ts", "src/paid.ts", "src/place-order.ts"]) {
     // The manual's imports are for a bundler. Node needs the extension.
-    const code = block("postgres.md", `// ${file}`).replace(/(from "\.\/[^"]+)/g, "$1.ts");
+    const code = block("recipes/prisma-8.md", `// ${file}`);
     writeInto(folder, file, code);
   }
-  writeInto(folder, "src/shapes.ts", block("sending.md", "// src/shapes.ts"));
-  const receipts = block("postgres.md", "model TodokeReceipt");
+  writeInto(folder, "src/shapes.ts", block("recipes/shapes.md", "// src/shapes.ts"));
+  const receipts = block("recipes/prisma-8.md", "model TodokeReceipt");
   writeInto(folder, "src/prisma/contract.prisma", models + receipts);
   await shell(folder, `node emit.mjs; node init.mjs "${url}"; ${TSC}`);
   return join(folder, "src/app.ts");

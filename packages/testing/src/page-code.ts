@@ -10,12 +10,24 @@ export const continuations = (name: string): string =>
     .map(([, code]) => code)
     .join("\n");
 
+const EVENT_PAGES = [
+  "events.md",
+  "recipes/check-a-row.md",
+  "recipes/without-electrodb.md",
+  "recipes/identity.md",
+  "recipes/large-numbers.md",
+  "recipes/ids.md",
+  "recipes/s3.md",
+  "recipes/schedules.md",
+  "messages.md",
+  "recipes/sns.md",
+  "recipes/other-formats.md",
+  "changing-events.md",
+];
+
 /** `src/events.ts` of "Getting started", with all recipes that continue it. */
 export const eventsFile = (): string =>
-  [
-    block("getting-started.md", "// src/events.ts"),
-    ...["events.md", "messages.md", "changing-events.md"].map(continuations),
-  ].join("\n");
+  [block("getting-started.md", "// src/events.ts"), ...EVENT_PAGES.map(continuations)].join("\n");
 
 export type Consumer = RegistryOptions & { readonly events: readonly EventType[] };
 

@@ -419,7 +419,7 @@ test("an empty batch is ignored, and a batch without events is a dead letter", a
 });
 
 test.each([
-  "docs/events.md",
+  "docs/recipes/identity.md",
   "packages/dashboard/src/words/en/dead-letters.ts",
   "packages/dashboard/src/words/ja/dead-letters.ts",
 ])("the identity that %s suggests leaves out only the counter", async (path) => {

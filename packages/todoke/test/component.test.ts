@@ -222,7 +222,7 @@ describe("components with their own queues, retries and concurrency", () => {
     }
     const deployment = await deploy(
       "queues",
-      `${block("messages.md", "new Todoke")}
+      `${block("recipes/existing-queue.md", "new Todoke")}
       const handler = consumer;
       const warm = { handler, versioning: true, concurrency: { provisioned: 2 } };
       const deadLetterQueue = new sst.aws.Queue("Letters");

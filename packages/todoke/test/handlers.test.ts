@@ -1,4 +1,4 @@
-// Runs the examples of docs/handlers.md and docs/postgres.md from the installed package, with duplicates and kills.
+// Runs the examples of docs/handlers.md and its recipes from the installed package, with duplicates and kills.
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
@@ -124,18 +124,14 @@ beforeAll(async () => {
       env,
     );
   await postgres.query(
-    `drop table todoke_notifications; ${await todoke("sql notifications")} ${block("postgres.md", "create table users")}`,
+    `drop table todoke_notifications; ${await todoke("sql notifications")} ${block("recipes/sql-result.md", "create table users")}`,
   );
 
   const stripeUrl = `http://127.0.0.1:${Object(stripe.address()).port}`;
-  for (const file of ["src/gifts.ts", "src/subscriptions.ts"]) {
-    writeInto(
-      app,
-      file,
-      block("handlers.md", `// ${file}`).replace("https://api.stripe.com", stripeUrl),
-    );
-  }
-  writeInto(app, "src/plans.ts", block("postgres.md", "// src/plans.ts"));
+  writeInto(app, "src/gifts.ts", block("handlers.md", "// src/gifts.ts"));
+  const fetching = block("recipes/fetch-first.md", "// src/subscriptions.ts");
+  writeInto(app, "src/subscriptions.ts", fetching.replace("https://api.stripe.com", stripeUrl));
+  writeInto(app, "src/plans.ts", block("recipes/sql-result.md", "// src/plans.ts"));
   writeInto(app, "src/accounts.ts", ACCOUNTS);
   writeInto(
     app,

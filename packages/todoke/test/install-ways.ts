@@ -6,9 +6,9 @@ import { createClients } from "@todoke/local/base/clients";
 import { buildVersion } from "@todoke/local/build-version";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
-import { INSTALL_MILLISECONDS, PNPM, shell } from "@todoke/testing/shell";
+import { INSTALL_MILLISECONDS, PNPM, shell, TSC } from "@todoke/testing/shell";
 import { beforeAll, expect, test } from "vitest";
-import { checkTypes, packedFile } from "./install.ts";
+import { packedFile } from "./install.ts";
 import { repository } from "./sst/deploy.ts";
 
 // Each way of docs/getting-started.md, with the real package managers, outside the repository.
@@ -80,7 +80,8 @@ export function testInstall(way: string, app: string): void {
     expect(await run(app, "node_modules/.bin/todoke --version")).toContain(version);
     expect(readFileSync(join(app, ".todoke/state/functions.log"), "utf8")).toContain(version);
 
-    expect(await checkTypes(app, { types: ["node"] })).toBe("");
+    writeInto(app, "tsconfig.json", block("getting-started.md", "// tsconfig.json"));
+    expect(await run(app, TSC)).toBe("");
 
     const home = dirname(await run(app, `node -p 'require.resolve("todoke/package.json")'`));
     expect(readFileSync(join(home, "page/index.html"), "utf8")).toContain("<title>Todoke</title>");

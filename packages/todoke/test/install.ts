@@ -66,7 +66,13 @@ export async function installInto(app: string, others: readonly string[] = []): 
 
 /** Checks an app's types, without its configuration. @throws Error with the compiler's messages */
 export function checkTypes(app: string, options: object = {}): Promise<string> {
-  const compilerOptions = { strict: true, skipLibCheck: true, module: "preserve", ...options };
+  const compilerOptions = {
+    strict: true,
+    skipLibCheck: true,
+    module: "preserve",
+    allowImportingTsExtensions: true,
+    ...options,
+  };
   writeInto(app, "tsconfig.json", JSON.stringify({ compilerOptions, exclude: ["*.config.ts"] }));
   return shell(app, `${TSC} --noEmit`);
 }

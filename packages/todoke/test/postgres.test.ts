@@ -72,7 +72,11 @@ describe.each(VERSIONS)("Drizzle $name", ({ drizzle, withSst }) => {
     await run(code("printf"));
     copy("src/events.ts", "src/migrator.ts", "src/fees.ts", "sst.config.ts");
     writeInto(app, "src/consumer.ts", block("getting-started.md", "// src/consumer.ts"));
-    writeInto(app, "src/postgres.test.ts", block("testing.md", "// src/postgres.test.ts"));
+    writeInto(
+      app,
+      "src/postgres.test.ts",
+      block("recipes/test-postgres.md", "// src/postgres.test.ts"),
+    );
     await run(block("getting-started.md", "cat > invoices").replace(/^npx .*/m, ""));
   });
   afterAll(async () => {

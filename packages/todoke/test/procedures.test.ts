@@ -1,4 +1,4 @@
-// Follows the steps of docs/procedures.md on one stage, with the commands on that page.
+// Follows the steps of docs/procedures.md and docs/rollback.md on one stage, with their commands.
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { join } from "node:path";
@@ -15,7 +15,7 @@ import { creationOf } from "./sst/provision.ts";
 import { isCode } from "./sst/replacement.ts";
 import { invoice, openStage, type Stage } from "./stage.ts";
 
-const step = (start: string) => block("procedures.md", start);
+const step = (start: string) => block("rollback.md", start);
 const severalDeploys = { timeout: 600_000 };
 
 let stage: Stage;

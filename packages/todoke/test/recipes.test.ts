@@ -17,8 +17,8 @@ const write = (file: string, content: string) => writeInto(app, file, content);
 /** A definition of the manual. It has no `write`, so it gets one that adds to an existing row. */
 function recipe(name: string, row: string, amount: string): string {
   const [source] =
-    new RegExp(`^export const ${name} = .*?^}\\);`, "ms").exec(page("messages.md")) ?? [];
-  if (source === undefined) throw new Error(`docs/messages.md does not define ${name}`);
+    new RegExp(`^export const ${name} = .*?^}\\);`, "ms").exec(page("recipes/ids.md")) ?? [];
+  if (source === undefined) throw new Error(`docs/recipes/ids.md does not define ${name}`);
   return source.replace(
     "  notify:",
     `  write: (payload, { message }) => [add(${row}, ${amount})],\n$&`,

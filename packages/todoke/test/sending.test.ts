@@ -1,15 +1,14 @@
-// Runs the examples of docs/sending.md, and the mail of docs/subscribers.md, from the installed package.
+// Runs the examples of docs/sending.md and its recipes, and the mail of docs/subscribers.md, from the installed package.
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
-import { createServer } from "node:http";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { json } from "node:stream/consumers";
 import { close, listen } from "@todoke/local/base/server";
 import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
 import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Running, startTodoke, todoke } from "./command.ts";
 import { checkTypes, installInto } from "./install.ts";
+import { createMailService } from "./mail-service.ts";
 
 const app = mkdtempSync(join(tmpdir(), "todoke-sending-"));
 const patiently = { timeout: 90_000 };
@@ -34,30 +33,38 @@ export const handler = createSubscriber<[typeof invoicePaid]>({
   on: { "invoice.paid": ({ eventId }, { send }) => send(orderPlacedShape, { orderId: eventId }) },
 });`;
 
-/** By idempotency key. The service fails the first request of each. */
-const mails = new Map<unknown, string[]>();
-const mailer = createServer(async (request, response) => {
-  const key = request.headers["idempotency-key"];
-  const { text } = Object(await json(request));
-  response.writeHead(mails.has(key) ? 200 : 503).end();
-  mails.set(key, [...(mails.get(key) ?? []), text]);
-});
+/** The recipe's mail inside `remember`, and then a second call to the same service. */
+const TWO_MAILS = block("subscribers.md", "// src/mail.ts")
+  .replace("sales@", "office@")
+  .replace(
+    "{ idempotencyUuid }) => {",
+    `{ idempotencyUuid, remember }) => {
+    const mail = { from: "shop@example.com", to: "customer@example.com", subject: "Paid", text: body.invoice_id };
+    const idempotencyKey = [Resource.App.stage, idempotencyUuid, "customer"].join("/");
+    ${block("recipes/paid-call.md", "await remember")}`,
+  );
 
+const mailer = createMailService();
 let postgres: TestPostgres;
 let system: Running;
 
 beforeAll(async () => {
   postgres = await startPostgres();
   await postgres.query(ORDERS);
-  await installInto(app, ["pg", "@types/pg", "@types/node"]);
+  await installInto(app, ["pg", "@types/pg", "@types/node", "hono", "resend"]);
   writeExample(app);
-  for (const file of ["src/checkout.ts", "src/shapes.ts", "src/place-order.ts"]) {
-    writeInto(app, file, block("sending.md", `// ${file}`));
-  }
-  writeInto(app, "src/mail.ts", block("subscribers.md", "// src/mail.ts"));
+  const pages = {
+    "src/payments.ts": "sending.md",
+    "src/checkout.ts": "sending.md",
+    "src/shapes.ts": "recipes/shapes.md",
+    "src/place-order.ts": "recipes/send-with-a-commit.md",
+    "src/mail.ts": "subscribers.md",
+  };
+  for (const [file, name] of Object.entries(pages)) writeInto(app, file, block(name, `// ${file}`));
+  writeInto(app, "src/two-mails.ts", TWO_MAILS);
   writeInto(app, "src/produce.ts", PRODUCER);
   writeInto(app, "src/reorder.ts", REORDER);
-  const consumer = block("sending.md", "import { createConsumer")
+  const consumer = block("recipes/send-with-a-commit.md", "import { createConsumer")
     .replace("todoke/drizzle", "todoke/pg")
     .replace("database(db)", "database(pool)")
     .replace("[orderPlaced]", "[orderPlaced, invoicePaid]");
@@ -67,6 +74,10 @@ beforeAll(async () => {
     `${POOL} import { invoicePaid } from "./events.ts"; ${consumer}`,
   );
   const [mail] = /invoices\.subscribe\("Mail"[^`]+/.exec(page("subscribers.md")) ?? [];
+  const environment = JSON.stringify({
+    RESEND_BASE_URL: `http://127.0.0.1:${await listen(mailer.server, [0])}`,
+  });
+  const [secret] = /SST_SECRET_\w+=\w+/.exec(page("subscribers.md")) ?? [];
   const config = block("getting-started.md", "// sst.config.ts")
     .replace(
       '"src/consumer.handler"',
@@ -74,16 +85,19 @@ beforeAll(async () => {
     )
     .replace(
       /^ {2}\},/m,
-      `${mail}; invoices.subscribe("Reorder", { handler: "src/reorder.handler" }); $&`,
+      `let key;
+      ${mail?.replace("link: [", `environment: ${environment}, link: [key = `)};
+      invoices.subscribe("TwoMails", { handler: "src/two-mails.handler", environment: ${environment}, link: [key] });
+      ${block("sending.md", "new sst.aws.Function")}
+      invoices.subscribe("Reorder", { handler: "src/reorder.handler" }); $&`,
     );
   writeInto(app, "sst.config.ts", config);
-  const mailerUrl = `http://127.0.0.1:${await listen(mailer, [0])}`;
-  writeInto(app, ".env", `DATABASE_URL=${postgres.url}\nSST_SECRET_MailerUrl=${mailerUrl}\n`);
+  writeInto(app, ".env", `DATABASE_URL=${postgres.url}\n${secret}\n`);
   system = await startTodoke(app);
 });
 afterAll(async () => {
   await system?.stop();
-  await Promise.all([close(mailer), postgres?.stop()]);
+  await Promise.all([close(mailer.server), postgres?.stop()]);
   rmSync(app, { recursive: true, force: true });
 });
 
@@ -107,17 +121,38 @@ test("with plain pg, only the order that commits is published", async () => {
   expect(await postgres.query("select * from orders")).toEqual([{ id: "O-1", yen: 500 }]);
 });
 
-test("each invoice gets a mail that is retried with its key, and a follow-up from a shape", async () => {
+const ids = ["I-1", "I-2", "I-3"];
+
+test("the route and the script send invoices, and each gets a follow-up from a shape", async () => {
+  const post = async (yen: number) => {
+    const body = JSON.stringify({ invoiceId: "I-1", customerId: "C-7", yen });
+    return (await fetch(new URL("/payments", system.urlOf("Payments")), { method: "POST", body }))
+      .status;
+  };
+  expect([await post(0.5), await post(5000), await post(5000)]).toEqual([400, 202, 202]);
   const command = block("sending.md", "npx todoke exec").replace("npx todoke", "").trim();
   const { status, output } = await todoke(app, command).ended;
   expect(status, output).toBe(0);
-  const ids = ["I-1", "I-2", "I-3"];
-  await expect
-    .poll(() => [...mails.values()].sort(), patiently)
-    .toEqual(ids.map((id) => [`Invoice ${id} is paid`, `Invoice ${id} is paid`]));
   await expect
     .poll(() => published("placed/I-"), patiently)
     .toEqual(new Set(ids.map((id) => `placed/${id}`)));
+});
+
+test("each mail is sent once, although Resend's SDK returns a 429 and a lost answer as values", async () => {
+  const key = expect.stringMatching(/^local\/[\da-f-]{36}\/sales$/);
+  await expect
+    .poll(() => mailer.mailsTo("sales@example.com"), patiently)
+    .toMatchObject(ids.map((id) => ({ text: `Invoice ${id} is paid`, key, requests: 3 })));
+});
+
+test("remember stores no returned error, and a second call has its own key", async () => {
+  await expect
+    .poll(() => mailer.mailsTo("office@example.com"), patiently)
+    .toMatchObject(ids.map((id) => ({ text: `Invoice ${id} is paid`, requests: 3 })));
+  // The two failures of the second call have not repeated the first.
+  expect(mailer.mailsTo("customer@example.com")).toMatchObject(
+    ids.map((text) => ({ text, requests: 3 })),
+  );
 });
 
 test("the examples compile, and so do handlers for both names of a renamed type", async () => {

@@ -1,4 +1,4 @@
-// Runs the shipping example of docs/subscribers.md and a slow subscriber from the packed file. Their services are mocks.
+// Runs the shipping example of docs/recipes/paid-call.md and a slow subscriber from the packed file. Their services are mocks.
 import { once } from "node:events";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:http";
@@ -92,9 +92,9 @@ beforeAll(async () => {
   await installInto(app, ["vitest", "@types/node"]);
   for (const [file, code] of Object.entries(MODERATION_APP)) writeInto(app, file, code);
   for (const file of ["src/orders.ts", "src/shipping.ts"]) {
-    writeInto(app, file, block("subscribers.md", `// ${file}`));
+    writeInto(app, file, block("recipes/paid-call.md", `// ${file}`));
   }
-  writeInto(app, "src/shipping.test.ts", block("testing.md", "// src/shipping.test.ts"));
+  writeInto(app, "src/shipping.test.ts", block("recipes/paid-call.md", "// src/shipping.test.ts"));
   for (const name of ["shipping", "moderation"]) {
     writeInto(
       app,
@@ -210,7 +210,7 @@ test("one label is bought although the mail fails ten times and processes are ki
 
   // The UUID of "Shipping/O-1": the subscriber has its name from `subscribe`.
   expect(callsTo("/labels", "O-1")).toMatchObject([
-    { key: "d5387ca4-b009-5e53-a22b-7b30689b2738" },
+    { key: "local/d5387ca4-b009-5e53-a22b-7b30689b2738/label" },
   ]);
   expect(callsTo("/mails", "").map(({ body }) => JSON.parse(body))).toEqual(
     Array(11).fill({ to: "hanako@example.com", text: "https://track.example/1" }),

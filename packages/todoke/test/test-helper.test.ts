@@ -55,8 +55,10 @@ test("the docs' definitions compile, and their tests pass silently without links
   const { folder, node } = createApp({
     "src/events.ts": eventsFile(),
     "src/events.test.ts":
-      block("testing.md", "// src/events.test.ts") + continuations("testing.md"),
-    "src/charges.ts": block("handlers.md", "// src/charges.ts"),
+      block("testing.md", "// src/events.test.ts") + continuations("recipes/test-messages.md"),
+    "src/statistics.ts": block("subscribers.md", "// src/statistics.ts"),
+    "src/statistics.test.ts": block("testing.md", "// src/statistics.test.ts"),
+    "src/charges.ts": block("recipes/charge-or-decline.md", "// src/charges.ts"),
     "src/charges.test.ts": CHARGES_TEST,
     "src/sst-env.d.ts":
       'import "sst"; declare module "sst" { interface Resource { Billing: { name: string } } }',
@@ -64,7 +66,7 @@ test("the docs' definitions compile, and their tests pass silently without links
   });
   const { stdout, stderr } = node("node_modules/vitest/vitest.mjs", "run", "--no-cache");
   expect(stderr).toBe("");
-  expect(stdout).toContain("4 passed (4)");
+  expect(stdout).toContain("5 passed (5)");
   expect(await shell(folder, TSC)).toBe("");
 });
 

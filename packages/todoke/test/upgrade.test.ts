@@ -1,4 +1,4 @@
-// Follows docs/upgrading.md from version 0.2 to today's, and docs/procedures.md back again.
+// Follows docs/upgrading.md from version 0.2 to today's, and docs/rollback.md back again.
 import type { Resource } from "@todoke/testing/iam/resource";
 import { block, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";

@@ -6,13 +6,22 @@ import { defaultParts, filesOf } from "../src/tests/parts.ts";
 
 const read = (path: string): string => readFileSync(resolve(root, path), "utf8");
 const pages = globSync(["*.md", "docs/**/*.md", "packages/*/*.md"], { cwd: root });
-const manual = globSync("docs/*.md", { cwd: root }).filter((page) => !page.endsWith(".ja.md"));
+const manual = globSync("docs/{,recipes/}*.md", { cwd: root }).filter(
+  (page) => !page.endsWith(".ja.md"),
+);
 
 /** The first group of each match. */
 const all = (text: string, pattern: RegExp): string[] =>
   [...text.matchAll(pattern)].map(([, found = ""]) => found);
 const linksOf = (page: string) =>
   all(read(page).replace(/^```.*?^```/gms, ""), /\]\((?!\w+:)([^)]+)\)/g);
+const anchorsOf = (page: string) =>
+  all(read(page), /^#+ (.+)$/gm).map((heading) =>
+    heading
+      .toLowerCase()
+      .replace(/[^\p{L}\d _-]/gu, "")
+      .replaceAll(" ", "-"),
+  );
 
 test("docs/guarantees.md names tests that exist", () => {
   // `[file](path): *words of the test's title*`
@@ -33,13 +42,6 @@ test("each guarantee names a test that `npm test` runs", () => {
 });
 
 test("every link leads to a file, and to a heading if it names one", () => {
-  const anchorsOf = (page: string) =>
-    all(read(page), /^#+ (.+)$/gm).map((heading) =>
-      heading
-        .toLowerCase()
-        .replace(/[^\p{L}\d _-]/gu, "")
-        .replaceAll(" ", "-"),
-    );
   expect(pages.length).toBeGreaterThan(10);
   const broken = pages.flatMap((page) =>
     linksOf(page).flatMap((link) => {
@@ -99,7 +101,7 @@ test("Getting started has the same code and links in Japanese", () => {
       one.replace(/(?<=\S) +\/\/ .*/g, ""),
     );
   const links = (page: string) =>
-    linksOf(page).filter((link) => !/^(#|getting-started)/.test(link));
+    linksOf(page).filter((link) => !/^(#|getting-started|\.\.\/README)/.test(link));
   expect(code(english).length).toBeGreaterThan(10);
   // The Japanese dashboard has its own name for the state.
   expect(code(japanese)).toEqual(code(english).filter((one) => one !== "`sent`"));
@@ -108,13 +110,31 @@ test("Getting started has the same code and links in Japanese", () => {
 
 test("each page that a message names exists, with the section that it names", () => {
   const sources = globSync("packages/*/src/**/*.{ts,tsx}", { cwd: root }).map(read).join("\n");
-  const named = [...sources.matchAll(/(?:"([^"\n]+)" in )?\b(docs\/[\w./-]+?\.md)/g)];
+  const named = [
+    ...sources.matchAll(/(?:"([^"\n]+)" in [\w/]*?)?\b(docs\/[\w./-]+?\.md)(?:#([\w-]+))?/g),
+  ];
   expect(named.filter(([, section]) => section).length).toBeGreaterThanOrEqual(2);
   const missing = named.filter(
-    ([, section, page = ""]) =>
-      !pages.includes(page) || (section && !read(page).includes(`# ${section}\n`)),
+    ([, section, page = "", anchor]) =>
+      !pages.includes(page) ||
+      (anchor && !anchorsOf(page).includes(anchor)) ||
+      (section && !read(page).includes(`# ${section}\n`)),
   );
   expect(missing.map(([text]) => text)).toEqual([]);
+});
+
+// Released versions have printed this page for these tasks.
+test("Procedures leads to the steps for a restore and for mark-applied", () => {
+  expect(linksOf("docs/procedures.md")).toEqual(
+    expect.arrayContaining(["rollback.md#restoring-tables", "recipes/replace-a-handler.md"]),
+  );
+});
+
+test("the README lists each recipe by its title", () => {
+  const recipes = globSync("docs/recipes/*.md", { cwd: root });
+  expect(recipes.length).toBeGreaterThan(10);
+  const links = recipes.map((page) => `[${all(read(page), /^# (.+)/g)}](${page})`);
+  expect(links.filter((link) => !read("README.md").includes(link))).toEqual([]);
 });
 
 test("no page of the manual sends its reader to an ADR", () => {

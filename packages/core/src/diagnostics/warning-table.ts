@@ -26,7 +26,7 @@ const definitions = {
     `The function returns the result of ${call}() and does not call it, so no message is handled. Write export const handler = ${call}(…)`,
   /**
    * For `undefined`, `null`, `NaN`, `Invalid Date` and texts such as `[object Object]`. See [ids
-   * for common producers](messages.md#ids-for-common-producers).
+   * for common producers](recipes/ids.md).
    */
   placeholder_in_id: ({ found }: Parts<"found">) =>
     `An event id contains "${found}". If a part of it is missing, different events get one id and are skipped. Check each part in eventId()`,
@@ -35,7 +35,7 @@ const definitions = {
     "eventId() returns another id each time, so each redelivery is written again. Return the producer's id, and do not generate one",
   /**
    * For null, nothing, only missing fields, and a promise, `Date`, `Set` or `Map`. See [retries
-   * that differ](events.md#retries-that-differ).
+   * that differ](recipes/identity.md).
    */
   identity_not_compared: ({ what }: Parts<"what">) =>
     `identity() returned ${what}. That is equal for all events, so an event with the same id and other content is skipped. Return the fields to compare, as plain values`,
@@ -67,7 +67,7 @@ const writes = {
   /** It follows `unknown_definition_keys`. */
   write_misspelled: ({ key }: Parts<"key">) =>
     `The definition has no write() but the key ${key}, so no row is written. Rename it to write`,
-  /** For hand-made `params()`. See [without ElectroDB](events.md#without-electrodb). */
+  /** For hand-made `params()`. See [without ElectroDB](recipes/without-electrodb.md). */
   implicit_delete: ({ table }: Parts<"table">) =>
     `Parameters with only a key are sent as a delete from ${table}. State the action: use an item with Delete or ConditionCheck`,
   /** For hand-made `params()`. An item with such a field is refused. */
@@ -100,12 +100,12 @@ const reads = {
   /** See [what is guarded](handlers.md#what-is-guarded). */
   load_reads_unguarded: () =>
     "load() reads a row with its own client and does not use get(). That row is not guarded, so a concurrent change can be lost. Use get() for each row that events change",
-  /** For example `z.record`. See [what is guarded](handlers.md#attributes-that-your-schema-does-not-name). */
+  /** For example `z.record`. See [what is guarded](configuration.md#attributes-that-your-schema-does-not-name). */
   schema_names_nothing: ({ table }: Parts<"table">) =>
     `The schema of a get() on ${table} names no attribute, so one that the row lacks is not guarded. Name each attribute that you use in an object schema`,
   unknown_get_option: ({ name }: Parts<"name">) =>
     `get() has the option ${name}, which Todoke does not use. Its only option is wrapNumbers`,
-  /** See [numbers with many digits](handlers.md#numbers-with-many-digits). */
+  /** See [numbers with many digits](configuration.md#numbers-with-many-digits). */
   get_rounds_number: ({ table, attribute }: Parts<"table" | "attribute">) =>
     `${table}.${attribute} holds a number with more digits than JavaScript has, and get() has rounded it. A decision or a calculation can be wrong. Read it with a schema and the option wrapNumbers`,
   /** ElectroDB refuses that bigint in a write. */
@@ -128,7 +128,7 @@ const notifications = {
   /** For `event_id` and `event_type`. */
   body_field_overwritten: ({ name }: Parts<"name">) =>
     `body has its own ${name}, which Todoke overwrites. Rename that field`,
-  /** Only for an event that another has caused. See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
+  /** Only for an event that another has caused. See [chains that Todoke cannot count](recipes/follow-ups.md#chains-that-todoke-cannot-count). */
   notification_without_depth: () =>
     "The notification is too large to carry the depth of its chain, so Todoke cannot end a loop through it. Send less in notify()",
 };
@@ -179,19 +179,19 @@ const subscribers = {
   /** Logged when the function starts. See [Add a type](changing-events.md#add-a-type). */
   handler_not_in_types: () =>
     "This type has a handler, but it is not in the subscriber's types, so SNS does not deliver it. Add it to types in subscribe()",
-  /** Only 0.6 and later store the names. See [Name a subscriber](subscribers.md#names). */
+  /** Only 0.6 and later store the names. See [`createSubscriber`](configuration.md#createsubscriber). */
   subscriber_renamed: ({ before, after }: Parts<"before" | "after">) =>
     `The subscriber's name has changed from ${before} to ${after}, so it handles a copy of an earlier event again. Its receipts are under the old name. Change the name back`,
   /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
   handler_removed: () =>
     "A notification was retrying, and is skipped because its handler is gone. If the handler has moved, send the event to its new subscriber. Otherwise add the handler again, and send it the event",
-  /** It compares with the first 20 events that were sent. See [chains](subscribers.md#chains). */
+  /** It compares with the first 20 events that were sent. See [chains](recipes/follow-ups.md). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
-  /** See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
+  /** See [chains that Todoke cannot count](recipes/follow-ups.md#chains-that-todoke-cannot-count). */
   depth_unknown: () =>
     "This notification or an earlier one has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Return at most seven attributes from notify(), or five with a trace. If its size is near the limit, send less",
-  /** See [chains that Todoke cannot count](subscribers.md#chains-that-todoke-cannot-count). */
+  /** See [chains that Todoke cannot count](recipes/follow-ups.md#chains-that-todoke-cannot-count). */
   follow_up_without_depth: ({ type }: Parts<"type">) =>
     `The message of ${type} has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Pass at most nine attributes to send(). If its size is near the queue's limit, send less`,
   /** The rows are written. This is logged for each event. */
@@ -239,7 +239,7 @@ const retries = {
   /** See [`GiveUp`](retries.md#give-up). */
   give_up_failed: ({ cause }: Parts<"cause">) =>
     `The handler threw GiveUp, but the notification could not be moved to the undelivered queue, so it is retried. ${cause}`,
-  /** No event is affected. See [`onError`](production.md#report-errors). */
+  /** No event is affected. See [`onError`](recipes/sentry.md). */
   on_error_failed: ({ cause }: Parts<"cause">) =>
     `onError failed, so an error may not have been reported: ${cause}`,
   /** No event is affected. */
@@ -256,11 +256,11 @@ const postgres = {
   /** See [`load` with Postgres](postgres.md#load-with-postgres). */
   sometimes_sql: () =>
     "write() returns a transaction() for some events and not for others. If that depends on loaded, a delivery after a crash can become a dead letter. Always return it, and decide inside it",
-  /** See [`notifyAfter`](postgres.md#publish-the-result-of-a-transaction). */
+  /** See [`notifyAfter`](recipes/sql-result.md). */
   loaded_changed: () =>
     "The SQL function changes loaded, but the notification does not see that. Return the value from the function, and use notifyAfter",
   /**
-   * On a [guarded pool](postgres.md#guardpool). The query throws. It is also a warning, because
+   * On a [guarded pool](recipes/kysely-and-prisma-7.md). The query throws. It is also a warning, because
    * the function may catch that error.
    */
   sql_outside_transaction: () =>
@@ -279,7 +279,7 @@ const postgres = {
     "A promise of the SQL function failed after its transaction had ended. Await each promise",
   sql_nested_transaction: () =>
     "The SQL function calls transaction() again. The inner function never runs. Pass `tx` to it instead",
-  /** Only with postgres.js. Other clients need a [guarded pool](postgres.md#guardpool). */
+  /** Only with postgres.js. Other clients need a [guarded pool](recipes/kysely-and-prisma-7.md). */
   sql_second_connection: () =>
     "A second connection was used while the SQL function ran. A write through `db` is outside the transaction, so each retry repeats it. Use `tx` for every query",
   sql_caught_timeout: () =>
@@ -289,7 +289,7 @@ const postgres = {
   /** For `RESET ALL`, and a setting with a computed name. */
   sql_unknown_setting: () =>
     "The SQL function changes settings of the session that Todoke cannot restore. Later events can see the change. Use SET LOCAL",
-  /** For Kysely and Prisma. See [`guardPool`](postgres.md#guardpool). */
+  /** For Kysely and Prisma. See [`guardPool`](recipes/kysely-and-prisma-7.md). */
   pool_not_guarded: () =>
     "The client's pool is not guarded, so a query can write outside the transaction, and each retry repeats it. Wrap the `Pool` in guardPool() before you give it to the client",
   single_client: () =>
@@ -297,7 +297,7 @@ const postgres = {
   /** For example the RDS Data API. */
   unsupported_driver: () =>
     `Todoke does not support this driver or this version of Drizzle, and cannot check its queries or limit their time. ${WORKING_DRIVER}`,
-  /** No event is affected. A later batch tries again. See [the table's privileges](postgres.md#publish-the-result-of-a-transaction). */
+  /** No event is affected. A later batch tries again. See [the table's privileges](recipes/sql-result.md). */
   old_notifications_not_deleted: ({ cause }: Parts<"cause">) =>
     `Old rows of todoke_notifications were not deleted. ${cause}`,
 };

@@ -49,6 +49,8 @@ export interface SubscriberContext extends NotificationContext {
    * call. A call that throws stores nothing. A crash during the call, or before its result is
    * stored, repeats it. Call `remember` at most once in a handler, before `once`.
    *
+   * If an SDK returns its error, throw it inside the call. Otherwise the error is stored as the result.
+   *
    * Return only what you need, because each attempt pays write units for it. The result is kept until
    * the notification is done, also while it is undelivered. So after a deploy, a retry can get a result
    * that the previous code has stored.
@@ -75,6 +77,9 @@ export interface HandlerContext extends SubscriberContext {
   /**
    * A UUID that is derived from `idempotencyKey`, so it is the same in every attempt. Pass it to
    * services that accept an idempotency key, such as Stripe. It is valid in an HTTP header.
+   *
+   * Each call to one service needs its own key, and all stages have the same UUID for one event id. So
+   * add the stage and a name for the call. A service forgets a key, often after a day.
    *
    * Change the key that a handler sends only while none of its notifications is retrying or undelivered.
    * The service would take such a retry for a new request.

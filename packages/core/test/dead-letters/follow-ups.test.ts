@@ -134,7 +134,7 @@ describe.each([
     const label = { source_message_id: payment.messageId, message_id: payment.messageId };
     await deliver({ ...payment, ...withLabel(payment, label), messageId: randomUUID() });
     expect(await world.row(pk)).toMatchObject({ yen: 0 });
-    // docs/procedures.md: the inbox and the rows go back. Ops and the dead letters do not.
+    // docs/rollback.md: the inbox and the rows go back. Ops and the dead letters do not.
     await world.rows.clear("ProcessedEvents");
     await world.put({ pk, yen: 0 });
     expect(await deliver(followUp(move(100)), followUp(move(-100)))).toEqual([

@@ -105,7 +105,7 @@ function findingOfReach({ resource, error, isOptional }: Reach): Finding | undef
   const remedy = (): string => {
     if (/AccessDenied|Authorization|KMS/.test(error)) return "Allow the call in its role.";
     if (/NotFound|DoesNotExist|NonExistent/.test(error))
-      return "Restore it. For a table, follow docs/procedures.md.";
+      return "Restore it. For a table, follow docs/rollback.md.";
     if (/Unavailable|Internal|Throttl/.test(error))
       return "AWS has refused the call for now. Run the command again.";
     return "Check its network. In a VPC it needs a NAT or an endpoint for each service.";

@@ -34,7 +34,7 @@ export async function checkTable(
     // Only inboxes have this key.
     const remedy =
       wanted.primaryIndex.hashKey === "event_id"
-        ? "Restore it: see docs/procedures.md. With a new, empty inbox, events would be applied again."
+        ? "Restore it: see docs/rollback.md. With a new, empty inbox, events would be applied again."
         : "Restore it from a backup under its old name, or create an empty one with sst refresh and sst deploy.";
     return [failure(`The table ${TableName} does not exist.`, remedy)];
   }

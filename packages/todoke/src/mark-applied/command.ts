@@ -17,7 +17,7 @@ import { readText } from "./file.ts";
 import { type IdList, parseList } from "./list.ts";
 
 const usage = `Mark events that another program has applied. The consumer then skips them: it writes nothing and
-publishes nothing. This is permanent. The steps are in docs/procedures.md.
+publishes nothing. This is permanent. The steps are in docs/recipes/replace-a-handler.md.
 Run it in the app's folder, with your AWS credentials. It can be repeated.
 
   todoke mark-applied FILE --stage production --dry-run

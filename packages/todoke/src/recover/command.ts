@@ -22,7 +22,7 @@ It needs AWS credentials, AWS_REGION, DATABASE_URL and the package pg.
 
   todoke recover check FILE   print those that Postgres still lacks
 
-Find events that a restored inbox has lost. The steps are in docs/procedures.md.
+Find events that a restored inbox has lost. The steps are in docs/rollback.md.
 It needs AWS credentials and AWS_REGION, and changes nothing.
 
   todoke recover missing OLD RESTORED  print the ids that only the table OLD has a receipt for

@@ -20,6 +20,7 @@ export const app = {
     import { expect, test } from "vitest";
     import * as z from "zod";
     import { Balance, Invoice, invoicePaid } from "./docs/getting-started.md/src/events.ts";
+    import { mail, resend } from "./docs/mail.ts";
     import { invoices as invoicesTable } from "./docs/postgres.md/src/schema.ts";
 
     type Payload = Record<"invoiceId" | "customerId" | "name" | "renamedAt" | "day", string> & { yen: number };
@@ -46,7 +47,8 @@ export const app = {
       indexes: { byDay: { pk: { field: "pk", composite: ["day"] } } },
     });
     declare const note: string | undefined, handler: string, response: Response;
-    declare const app: Hono, secret: string;
+    declare const app: Hono, secret: string, idempotencyKey: string;
+    declare const remember: import("todoke/subscriber").HandlerContext["remember"];
     declare const eventId: string, eventType: string, body: { yen: number }, copies: number;
 
     // The examples give this name to the component and to a table.
@@ -66,6 +68,9 @@ export const app = {
     declare const prisma: { $transaction(body: (tx: PrismaTransaction) => Promise<void>): Promise<void> };
     declare const PrismaPg: new (pool: Pool) => object;
   `,
+  "docs/mail.ts": `
+    export declare const resend: import("resend").Resend, mail: import("resend").CreateEmailOptions;
+  `,
   "kysely.ts": `
     export declare const $db: import("kysely").Kysely<{ invoices: { id: string; yen: number } }>;
   `,
@@ -73,7 +78,7 @@ export const app = {
   "drizzle-kit.d.ts": `declare module "drizzle-kit";`,
   // Prisma 8 is not installed. packages/postgres/test/prisma-8.ts checks its recipe with the real types.
   "prisma-8.d.ts": `declare module "@prisma/orm-postgres/*";`,
-  "docs/postgres.md/src/prisma/db.ts": "export declare const contract: object;",
+  "docs/recipes/prisma-8.md/src/prisma/db.ts": "export declare const contract: object;",
   // Sentry is not installed. These are the parts of its types that the examples use.
   "sentry.d.ts": `
     declare module "@sentry/aws-serverless" {
@@ -109,6 +114,7 @@ export const app = {
         ModerationInbox: { name: string };
         StripeKey: { value: string };
         StripeSecret: { value: string };
+        ResendKey: { value: string };
         CarrierUrl: { value: string };
         MailerUrl: { value: string };
         ModelUrl: { value: string };

@@ -13,8 +13,8 @@ const SHARED_FILES = {
   "src/events.ts": "docs/getting-started.md",
   "src/api.ts": "docs/webhooks.md",
   "src/schema.ts": "docs/postgres.md",
-  "src/shapes.ts": "docs/sending.md",
-  "src/shipping.ts": "docs/subscribers.md",
+  "src/shapes.ts": "docs/recipes/shapes.md",
+  "src/statistics.ts": "docs/subscribers.md",
 };
 
 /**
@@ -122,6 +122,12 @@ function tsc(files: ReadonlyMap<string, string>): string[] {
     symlinkSync(join(root, "node_modules"), join(cwd, "node_modules"));
     // The Postgres clients are found one level higher.
     symlinkSync(join(root, "packages/postgres/node_modules"), join(home, "node_modules"));
+    // The manual's mail service.
+    mkdirSync(join(cwd, "docs/node_modules"));
+    symlinkSync(
+      join(root, "packages/todoke/node_modules/resend"),
+      join(cwd, "docs/node_modules/resend"),
+    );
     const config = {
       extends: join(root, "infra/tsconfig.json"),
       compilerOptions: {
