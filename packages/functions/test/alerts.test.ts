@@ -1,15 +1,23 @@
 import { createServer, type ServerResponse } from "node:http";
 import { json } from "node:stream/consumers";
+import {
+  ListSubscriptionsByTopicCommand,
+  SetSubscriptionAttributesCommand,
+} from "@aws-sdk/client-sns";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow } from "@todoke/core/ops/store";
 import { close, listen } from "@todoke/local/base/server";
 import { pass } from "@todoke/local/faults/gateway";
+import { type Call, jsonAnswer, xmlAnswer } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { createOperationsContext } from "@todoke/local/web/web";
 import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
 
 // The real sweeper function, with the variables that a deploy gives it, and a server in Slack's place.
 
-const { app, setFault, sendOrders } = useFaultyApp();
+const { app, setFault, sendOrders, nextEventId } = useFaultyApp();
 
 interface Post {
   readonly text: string;
@@ -67,6 +75,21 @@ async function start(settings: object = {}) {
         expect(await system.sweeper.run()).toMatchObject({ kind: "returned" });
       }
       return posts.slice(before).map(({ text }) => text);
+    },
+    /** It republishes one event, and may not write its result until `allow` is called. */
+    async startStuckJob() {
+      const event_ids = [nextEventId()];
+      await sendOrders(system, 1);
+      await expect.poll(async () => (await ask("/event-count?state=sent")).count).toBe(1);
+      const allow = system.gateway.onCall(({ operation, parsed }) =>
+        operation === "TransactWriteItems" && JSON.stringify(parsed).includes("still_pending")
+          ? { kind: "answer", answer: jsonAnswer(400, { __type: "AccessDeniedException" }) }
+          : pass,
+      );
+      const request = { action: "event.republish", events: { event_ids }, force: true };
+      const job = await ask("/jobs", { ...request, reason: "Lost mail" });
+      expect(job).toMatchObject({ state: "running" });
+      return { id: job.id, allow };
     },
     drained: (name: "consumer" | "mailer") =>
       vi.waitFor(() => expect(messagesOf(system, name)).toBe(0), {
@@ -237,4 +260,90 @@ test("a task that keeps failing has one alert and one end, and a short failure h
   await minutes(1);
   system.clock.advance(300_000);
   expect(await minutes(3)).toEqual([expect.stringContaining("cannot read the queue of Mailer")]);
+});
+
+const headingsOf = (texts: readonly string[]) => texts.map((text) => text.split("\n")[0]);
+const alertOf = (task: string) =>
+  `[shop production Orders] Action needed. The sweeper's task “${task}” keeps failing.`;
+const endOf = (task: string) => alertOf(task).replace("Action needed.", "This problem is over:");
+
+test("while SQS hangs, each run ends in time, a job goes on, and the team is told", async () => {
+  const { system, minutes, ask, startStuckJob } = await start();
+  const job = await startStuckJob();
+  job.allow();
+  const hang = (matches: (call: Call) => boolean) =>
+    system.gateway.onCall((call) =>
+      call.caller === "sweeper" && matches(call) ? new Promise(() => undefined) : pass,
+    );
+  // The import needs the queues' tags for this message. Only the task's limit ends that call.
+  await sendMessages(system.clients.sqs, system.messaging.undelivered.url, [toMessage("{}")]);
+  hang(({ operation }) => operation === "ListQueueTags");
+  expect(await minutes(1)).toEqual([]);
+  const flag = await getOpsRow(flags.sweeper, createOperationsContext(system));
+  expect(flag?.failed_tasks?.["dead letters"]?.error).toMatch("The task did not end within");
+  expect(await ask(`/jobs/${job.id}`)).toMatchObject({ state: "done" });
+
+  hang(({ service }) => service === "sqs");
+  system.clock.advance(300_000);
+  const texts = await minutes(3);
+  expect(headingsOf(texts)).toEqual([alertOf("dead letters"), alertOf("overview")]);
+  expect(texts[1]).toContain("cannot read the component's queues");
+});
+
+test("a job that is stuck has one alert, which ends when the job goes on", async () => {
+  const { system, minutes, ask, startStuckJob } = await start();
+  const job = await startStuckJob();
+  expect(await minutes(1)).toEqual([]);
+  system.clock.advance(300_000);
+  expect(headingsOf(await minutes(4))).toEqual([alertOf("jobs")]);
+  job.allow();
+  expect(headingsOf(await minutes(3))).toEqual([endOf("jobs")]);
+  expect(await ask(`/jobs/${job.id}`)).toMatchObject({ state: "done" });
+});
+
+test("a check that may not read a filter has one alert, and then finds the missed notification", async () => {
+  const { system, minutes, drained } = await start();
+  await minutes(1);
+  await sendOrders(system, 1);
+  await drained("consumer");
+  await drained("mailer");
+  await minutes(1);
+  // The check reads the filter only when a receipt is missing, so SNS must drop a notification.
+  const { sns } = system.clients;
+  const list = new ListSubscriptionsByTopicCommand({ TopicArn: system.messaging.topicArn });
+  const { Subscriptions = [] } = await sns.send(list);
+  const { SubscriptionArn } =
+    Subscriptions.find(({ Endpoint = "" }) => /mailer/i.test(Endpoint)) ?? {};
+  const filter = (AttributeValue: string) =>
+    sns.send(
+      new SetSubscriptionAttributesCommand({
+        SubscriptionArn,
+        AttributeName: "FilterPolicy",
+        AttributeValue,
+      }),
+    );
+  await filter('{"event_type":["other"]}');
+  await sendOrders(system, 1);
+  await drained("consumer");
+  await filter("{}");
+
+  const denial = "<ErrorResponse><Error><Code>AuthorizationError</Code></Error></ErrorResponse>";
+  const allow = system.gateway.onCall(({ caller, operation }) =>
+    caller === "sweeper" && operation === "GetSubscriptionAttributes"
+      ? { kind: "answer", answer: xmlAnswer(403, denial) }
+      : pass,
+  );
+  system.clock.advance(25 * 60_000);
+  expect(await minutes(3)).toEqual([]);
+  system.clock.advance(300_000);
+  const texts = await minutes(4);
+  expect(headingsOf(texts)).toEqual([alertOf("missed notifications")]);
+  expect(texts[0]).toContain("The sweeper's role lacks sns:GetSubscriptionAttributes");
+
+  allow();
+  system.clock.advance(600_000);
+  expect(headingsOf(await minutes(4)).toSorted()).toEqual([
+    "[shop production Orders] Action needed. 1 notification did not reach Mailer.",
+    endOf("missed notifications"),
+  ]);
 });
