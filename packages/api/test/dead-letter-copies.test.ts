@@ -1,4 +1,5 @@
 import { createHash } from "node:crypto";
+import { LambdaClient } from "@aws-sdk/client-lambda";
 import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { counting, order, probing } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
@@ -116,6 +117,27 @@ test("the sweeper resolves a redrive without a label, only if that very event is
   world.time.ahead += 16 * 60_000;
   await world.runImport({ consumer });
   expect(await world.eventIds()).toEqual(["other"]);
+});
+
+test("if the consumer cannot check such a redrive, the dead letter stays open until a job resolves it", async () => {
+  const { events, deadLetters } = world.messaging;
+  await world.put(events.url, JSON.stringify(order("unchecked")));
+  await world.useUpReceives();
+  await world.runImport();
+  await world.take(deadLetters.url);
+  await world.process(order("unchecked"));
+  const send = () => Promise.reject(new Error("Denied"));
+  const consumer = {
+    ...world.consumerFunction,
+    lambda: Object.assign(new LambdaClient(), { send }),
+  };
+  expect(await world.runImport({ consumer })).toMatchObject({ open: 1, error: expect.any(String) });
+  expect((await world.get("/overview")).causes).toContainEqual(
+    expect.objectContaining({ code: "dead_letters", severity: "warning" }),
+  );
+  await world.post("/jobs", { action: "dead_letters.redrive", letters: {} });
+  await world.process();
+  expect(await world.eventIds("status=resolved")).toEqual(["unchecked"]);
 });
 
 async function limitSize(QueueUrl: string, bytes: number): Promise<void> {

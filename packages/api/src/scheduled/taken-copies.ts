@@ -28,6 +28,9 @@ const REQUEST_BYTES = 5 * 1_024 * 1_024;
  * If the app has edited the body, or the event fails again, the dead letter stays open, and an admin
  * must discard it. The new failure is a dead letter of its own.
  *
+ * After an error, the import calls it again only with its next reading, so the task does not count as
+ * failing. That needs no alert: the dead letter stays open with its own alert. A redrive then resolves it.
+ *
  * @param copied the ids of the rows whose copy is still in the queue
  * @param from only dead letters since this time are checked
  */
