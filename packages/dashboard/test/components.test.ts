@@ -2,7 +2,7 @@ import { defaultIdentity } from "@todoke/local/base/app";
 import { startWeb } from "@todoke/local/web/web";
 import { app, stepsApp } from "@todoke/testing/app/app";
 import axe, { type Result } from "axe-core";
-import { beforeAll, expect, inject, test } from "vitest";
+import { beforeAll, expect, inject, onTestFinished, test } from "vitest";
 import { act, send, system, useSystem, web } from "./system.ts";
 import { heading, type Looks, open, says, updatesTo, useBrowser } from "./visit.ts";
 
@@ -90,4 +90,31 @@ test.each<Looks>([
   const found = await page.evaluate<Result[]>("axe.run().then((all) => all.violations)");
   expect(found.map(({ id, nodes }) => [id, nodes[0]?.html])).toEqual([]);
   expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(looks.width);
+});
+
+// This one is last, because its dashboards replace the others in all links.
+test("no link carries a token, so the other dashboard asks for it", async () => {
+  const [, ofLedger = expect.unreachable()] = system.components;
+  const options = {
+    demo: undefined,
+    auth: "token",
+    ports: [0],
+    page: Promise.resolve(inject("page")),
+  } as const;
+  const orders = await startWeb({ ...options, system });
+  onTestFinished(orders.stop);
+  const ledger = await startWeb({ ...options, system: ofLedger, tokensOf: orders });
+  onTestFinished(ledger.stop);
+  const page = await open(`${orders.url}/events/a-1`);
+  await page.getByLabel("Token").fill(String(orders.tokens.admin));
+  await page.getByRole("button", { name: "Sign in" }).click();
+  await updatesTo(page.locator(".chain"), "To Ledger");
+  const links = await page.locator(`a[href^="${ledger.url}"]`).all();
+  expect(await Promise.all(links.map((link) => link.getAttribute("href")))).toEqual([
+    ledger.url,
+    expect.stringMatching(/:\d+\/events\/a-1\?message=[\da-f-]{36}$/),
+  ]);
+  await page.getByRole("link", { name: "Ledger" }).click();
+  await page.waitForURL(`${ledger.url}/`);
+  await page.getByLabel("Token").waitFor();
 });

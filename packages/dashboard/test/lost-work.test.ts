@@ -1,6 +1,6 @@
 import { createChangingApp } from "@todoke/testing/app/changing";
 import { afterAll, expect, test } from "vitest";
-import { send, useSystem } from "./system.ts";
+import { recorded, send, useSystem } from "./system.ts";
 import { confirm, open, says, textOf, unfoldProblems, updatesTo, useBrowser } from "./visit.ts";
 
 const changing = createChangingApp({
@@ -29,6 +29,9 @@ test("lost work and a missed type each have a card, which leads to the next step
     /The consumer has lost or doubled work for paid.*write\(\) returned nothing/,
   );
 
+  // Only its type keeps this one out of the list.
+  await sendEvent("joined", "member/2");
+  await recorded(3);
   await sendEvent("paid", "payment/2");
   await updatesTo(problems, "2 warnings");
   const japanese = await open("/", { language: "ja" });
@@ -40,7 +43,7 @@ test("lost work and a missed type each have a card, which leads to the next step
   const main = page.getByRole("main");
   await problems.getByRole("link", { name: "Show the events" }).click();
   await says(main, /may also hold healthy ones.*payment\/2.*payment\/1/);
-  expect(await textOf(main)).not.toContain("member/1");
+  expect(await textOf(main)).not.toContain("member/");
   await sendEvent("paid", "payment/later");
   await updatesTo(main, "This list lacks some of that time");
   await main.getByRole("link", { name: "Show all of it" }).click();

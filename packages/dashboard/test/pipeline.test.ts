@@ -220,6 +220,19 @@ describe("six problems", () => {
     }
   });
 
+  test.for([
+    ["leaves out a wait", cause("not_yet", { severity: "info" }), "6"],
+    [
+      "says that dead letters without a card can be more",
+      cause("dead_letters", { count: 9 }),
+      "7+",
+    ],
+  ] as const)("their count %s", async ([, another, count]) => {
+    const page = await openWith({ causes: [...causes, another] });
+    await expect.poll(() => page.locator(".problem-card").count()).toBe(7);
+    expect(await textOf(heading(page))).toBe(`Action needed. ${count} problems`);
+  });
+
   test("each has one line, and keeps its fold and the focus when the order changes", async () => {
     const page = await openWith({ causes });
     const line = (hasText: string) => page.locator(".problem-card").filter({ hasText });
