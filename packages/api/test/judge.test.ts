@@ -520,16 +520,6 @@ test("lost work alerts again, and fires its alarm again, only after a quiet hour
   expect(alarm).toEqual([0, 219, 230, 250]);
 });
 
-test("the runbook has the title of each alert", () => {
-  const runbook = readFileSync(join(import.meta.dirname, "../../../docs/operations.md"), "utf8");
-  const singular = (text: string) => text.replace(/\b(event|message|notification)s\b/g, "$1");
-  const patterns = Array.from(runbook.matchAll(/^\| `(.*?)` \|/gm), ([, cell = ""]) => cell)
-    .flatMap((cell) => singular(cell).split("`, `"))
-    .map((title) => new RegExp(`^${title.replace(/\b(NAME|TYPE|TIME|REASON|N)\b/g, ".+")}$`));
-  const titles = examples.flatMap(([, , title, subject]) => (subject ? singular(title) : []));
-  expect(titles.filter((title) => !patterns.some((one) => one.test(title)))).toEqual([]);
-});
-
 test("a stored subject leads to one part and one evidence of its end", () => {
   const rules = Object.values(causeTable).flatMap(({ part, alert }) =>
     alert === "never" || alert.about === "group" ? [] : { ...alert, part },

@@ -58,6 +58,7 @@ export const parts = {
       "api/test/replay.test.ts",
       "api/test/retry-snapshot.test.ts",
       "api/test/retrying.test.ts",
+      "api/test/runbook.test.ts",
       "api/test/search-order.test.ts",
       "api/test/search.test.ts",
       "api/test/type-figures.test.ts",
