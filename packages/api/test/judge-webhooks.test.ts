@@ -199,7 +199,7 @@ test("a name that comes late does not end the alert without a name", async () =>
 test("each refusal is counted once, however late it comes and whichever runs fail", async () => {
   const step = fc.record({
     webhook: fc.constantFrom("stripe", "github"),
-    result: fc.constantFrom("wrong_signature", "wrong_time"),
+    result: fc.constantFrom("wrong_signature", "wrong_token", "wrong_time"),
     count: fc.integer({ min: 1, max: 9 }),
     late: fc.nat(14),
     minutes: fc.nat(12),

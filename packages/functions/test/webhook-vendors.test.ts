@@ -163,6 +163,14 @@ describe.each(["stripe", "github", "shopify", "slack", "line", "standard"] as co
       );
     });
 
+    test("a token never replaces the signature", async () => {
+      for (const header of ["x-gitlab-token", "x-payjp-webhook-token"]) {
+        expect(await deliver(name, body, { [header]: secret })).toEqual(
+          refused("wrong_provider", "token header"),
+        );
+      }
+    });
+
     test("a secret in quotes is named, and does not stop the right one", async () => {
       const headers = await signers[name](body, NOW);
       expect(await deliver(name, body, headers, [`"${secret}"`, secret])).toMatchObject(accepted);

@@ -178,6 +178,38 @@ describe("a webhook", () => {
     expect(await world.consume()).toEqual([]);
   });
 
+  test("counts a wrong token but no missing one, and no log or dead letter has a token", async () => {
+    const lines = watchLog();
+    const token = "whook_hanako";
+    async function post(given: string | undefined, body: string, to = "Billing") {
+      const headers = given ? { "x-payjp-webhook-token": given } : {};
+      const request = new Request("http://127.0.0.1/", { method: "POST", headers, body });
+      return (await webhook("payjp", { token, to })(request)).status;
+    }
+    expect(await post(undefined, "{}")).toBe(401);
+    expect(await post("whook_hanako2", "{}")).toBe(401);
+    expect(lines()).toMatchObject([
+      { why: "no_token" },
+      { why: "wrong_token" },
+      { WebhooksRefused: 1 },
+      { result: "payjp/wrong_token" },
+    ]);
+    expect(await post(token, "{}", "Gone")).toBe(503);
+    expect(await post(token, "a=form")).toBe(200);
+    expect(await world.consume()).toMatchObject([{ reason: "unreadable_envelope" }]);
+    const written = JSON.stringify([lines(), await world.deadLetters()]);
+    expect(written).toContain("payjp got a request of 6 bytes");
+    expect(written).not.toContain("hanako");
+  });
+
+  test("warns about a token beside its secret", () => {
+    const lines = watchLog();
+    const settings = { secret, token: "xoxb-hanako" };
+    webhook("slack", settings);
+    expect(JSON.stringify(lines())).toMatch(/unknown_options.*token|token.*unknown_options/);
+    expect(JSON.stringify(lines())).not.toContain("hanako");
+  });
+
   test.each([
     ["Gone", /were not sent/, [{ WebhooksRefused: 1 }, { result: "stripe/not_sent" }]],
     ["Unlinked", /is not linked/, []],

@@ -5,6 +5,6 @@ export {
   SendRefused,
 } from "@todoke/core/sending/outgoing-event";
 export { type Send, SendFailed, type UnsentEvent } from "@todoke/core/sending/send";
-export type { WebhookEvent, WebhookProvider } from "@todoke/core/webhooks/providers";
+export type { TokenProvider, WebhookEvent, WebhookProvider } from "@todoke/core/webhooks/providers";
 export { send } from "@todoke/functions/send";
-export { type WebhookOptions, webhook } from "@todoke/functions/webhook";
+export { type TokenWebhookOptions, type WebhookOptions, webhook } from "@todoke/functions/webhook";

@@ -2,7 +2,11 @@
 import { Resource } from "sst";
 import { findSecret } from "./try/test-secrets.ts";
 
-export { type SignedRequestOptions, signedRequest } from "./try/signed-request.ts";
+export {
+  type SignedRequestOptions,
+  signedRequest,
+  type TokenRequestOptions,
+} from "./try/signed-request.ts";
 export {
   type ConsumerTrial,
   EventRefused,

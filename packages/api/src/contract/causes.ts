@@ -335,7 +335,7 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
   not_recording: "the consumer is stalled, or `source` fails",
   consumer_paused: "the consumer is paused, or was just resumed",
   dev_not_running: "the consumer needs `sst dev`, which is stopped",
-  webhook_refused: "`webhook` has not accepted requests that have a signature",
+  webhook_refused: "`webhook` has not accepted requests that have a signature or a token",
   all_ignored: "the consumer has ignored every event since a deploy",
   type_ignored: "only a wildcard ignores a type that used to be recorded",
   all_rolled_back: "the consumer finds no commit for the events that were sent with `tx`",

@@ -50,7 +50,7 @@ export const metrics = {
     actionNeeded: "ActionNeeded",
   },
   webhook: {
-    /** Requests that have a signature and were not accepted. The app's own function writes it. */
+    /** Requests that have a signature or a token and were not accepted. The app's own function writes it. */
     refused: "WebhooksRefused",
     /** Has a third dimension, `result`, such as `stripe/accepted` or `stripe/wrong_signature`. */
     requests: "WebhookRequests",

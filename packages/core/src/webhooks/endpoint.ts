@@ -1,8 +1,13 @@
+import { asObject } from "../base/object.ts";
 import {
   type KnownProvider,
+  type KnownTokenProvider,
   type ProviderName,
   pastingFault,
   providers,
+  type TokenProvider,
+  type TokenProviderName,
+  tokenProviders,
   type WebhookProvider,
 } from "./providers.ts";
 
@@ -10,11 +15,24 @@ export interface EndpointOptions {
   /** The signing secret. While you change it, pass the old one and the new one. */
   readonly secret: string | readonly string[];
   /** A known provider, or an object for another HMAC scheme. @default the webhook's name */
-  readonly provider?: ProviderName | WebhookProvider;
+  readonly provider?: ProviderName | WebhookProvider | undefined;
+}
+
+export interface TokenEndpointOptions {
+  /**
+   * The fixed token that the provider sends in a header. It does not protect the body: anyone who
+   * has seen it can send any event. While you change it, pass the old one and the new one.
+   */
+  readonly token: string | readonly string[];
+  /** A known provider, or an object that names the token's header. @default the webhook's name */
+  readonly provider?: TokenProviderName | TokenProvider | undefined;
 }
 
 /** A webhook whose options are checked. */
-export interface Endpoint {
+export type Endpoint = SignedEndpoint | TokenEndpoint;
+
+export interface SignedEndpoint {
+  readonly kind: "signature";
   readonly name: string;
   readonly provider: WebhookProvider;
   /** The same provider, if it is one of Todoke's. */
@@ -24,8 +42,22 @@ export interface Endpoint {
   readonly keys: readonly [Uint8Array, ...Uint8Array[]];
 }
 
-/** @throws TypeError if the name, the provider or a secret is invalid */
-export function toEndpoint(name: string, options: EndpointOptions): Endpoint {
+export interface TokenEndpoint {
+  readonly kind: "token";
+  readonly name: string;
+  readonly provider: TokenProvider;
+  readonly known: KnownTokenProvider | undefined;
+  /** None is empty. */
+  readonly tokens: readonly [string, ...string[]];
+}
+
+type Credentials = Partial<Pick<EndpointOptions, "secret"> & Pick<TokenEndpointOptions, "token">>;
+
+/** @throws TypeError if the name, the provider, a secret or a token is invalid */
+export function toEndpoint(
+  name: string,
+  options: EndpointOptions | TokenEndpointOptions,
+): Endpoint {
   // With a dot or a slash, the types or ids of two webhooks could be equal.
   if (typeof name !== "string" || !/^[\w-]+$/.test(name) || name === "todoke") {
     throw new TypeError(
@@ -33,8 +65,31 @@ export function toEndpoint(name: string, options: EndpointOptions): Endpoint {
     );
   }
   const provider = toProvider(name, options?.provider ?? name);
+  return isSigning(provider)
+    ? toSignedEndpoint(name, provider, options ?? {})
+    : toTokenEndpoint(name, provider, options ?? {});
+}
+
+/**
+ * The options that have an effect, for the warning about the others. Beside a `secret`, `token` has
+ * none. That is no error, because an app may pass all its settings for Slack, with the bot's token.
+ */
+export function endpointOptionNames(options: Credentials | undefined): object {
+  return { secret: true, provider: true, ...(options?.secret === undefined && { token: true }) };
+}
+
+function toSignedEndpoint(
+  name: string,
+  provider: WebhookProvider,
+  options: Credentials,
+): SignedEndpoint {
+  if (options.secret === undefined && options.token !== undefined) {
+    throw new TypeError(
+      `The provider of the webhook ${name} signs its requests, and a token cannot replace the signature. Pass the signing secret as the option secret, and remove the option token`,
+    );
+  }
   const known = Object.values(providers).find((one) => one === provider);
-  const secrets = [options?.secret].flat();
+  const secrets = [options.secret ?? []].flat();
   const [first, ...others] = known === providers.standard ? secrets.flatMap(spellings) : secrets;
   const toKey = (secret: unknown) => {
     const isText = typeof secret === "string" && secret.trim() !== "";
@@ -44,7 +99,42 @@ export function toEndpoint(name: string, options: EndpointOptions): Endpoint {
       `The webhook ${name} has no secret, or an empty one. Anyone could sign a request with that. Pass the provider's signing secret`,
     );
   };
-  return { name, provider, known, secrets, keys: [toKey(first), ...others.map(toKey)] };
+  return {
+    kind: "signature",
+    name,
+    provider,
+    known,
+    secrets,
+    keys: [toKey(first), ...others.map(toKey)],
+  };
+}
+
+function toTokenEndpoint(
+  name: string,
+  provider: TokenProvider,
+  options: Credentials,
+): TokenEndpoint {
+  if (options.secret !== undefined) {
+    throw new TypeError(
+      `The provider of the webhook ${name} sends a fixed token, which does not protect the body as a signature does. To accept that, pass the option token, and remove the option secret`,
+    );
+  }
+  const toToken = (given: unknown) => {
+    // HTTP removes white space around a header's value, so that is never part of the token.
+    const token = typeof given === "string" ? given.trim() : "";
+    if (token === "") {
+      throw new TypeError(
+        `The webhook ${name} has no token, or an empty one. Anyone could send that. Pass the provider's token as the option token`,
+      );
+    }
+    if (/^[ -~]+$/.test(token)) return token;
+    throw new TypeError(
+      `A token of the webhook ${name} has a line break or another character that is not printable ASCII. A header cannot carry that safely. Copy the token again, or choose another one`,
+    );
+  };
+  const known = Object.values(tokenProviders).find((one) => one === provider);
+  const [first, ...others] = [options.token].flat();
+  return { kind: "token", name, provider, known, tokens: [toToken(first), ...others.map(toToken)] };
 }
 
 /** Some dashboards show `v1,whsec_…`. A sender that decodes this whole text is accepted too. */
@@ -52,31 +142,43 @@ const spellings = (secret: string): string[] =>
   /^v1,whsec_[\w+/-]{2}/.test(secret) ? [secret.slice("v1,".length), secret] : [secret];
 
 /**
- * Asked only after no signature was right: a provider can really have a secret of a strange form.
+ * Asked only after no signature or token was right: a real secret can have a strange form.
  *
- * @returns what to change, without any part of a secret
+ * @returns what to change, without any part of a secret or a token
  */
-export function secretAdvice({ known, secrets }: Endpoint): string | undefined {
+export function secretAdvice(endpoint: Endpoint): string | undefined {
+  const [noun, secrets] =
+    endpoint.kind === "token" ? ["Token", endpoint.tokens] : ["Secret", endpoint.secrets];
   const faults = secrets.flatMap((secret, index) => {
-    const fault = (known?.secretFault ?? pastingFault)(secret);
-    const which = secrets.length === 1 ? "The secret" : `Secret ${index + 1} of the list`;
+    const fault = (endpoint.known?.secretFault ?? pastingFault)(secret);
+    const which =
+      secrets.length === 1 ? `The ${noun.toLowerCase()}` : `${noun} ${index + 1} of the list`;
     return fault ? `${which} ${fault}` : [];
   });
   return faults.join(". ") || undefined;
 }
 
-function toProvider(name: string, chosen: string | WebhookProvider): WebhookProvider {
+type Provider = WebhookProvider | TokenProvider;
+
+/** An object with both `signed` and `tokenHeader` must never be satisfied by a token. */
+const isSigning = (provider: Provider): provider is WebhookProvider =>
+  asObject(provider).signed !== undefined;
+
+const byName = new Map(Object.entries({ ...providers, ...tokenProviders }));
+
+function toProvider(name: string, chosen: string | Provider): Provider {
   if (typeof chosen === "string") {
-    const known = new Map(Object.entries(providers)).get(chosen);
+    const known = byName.get(chosen);
     if (known) return known;
     throw new TypeError(
-      `The webhook ${name} has no known provider. Set the option provider to an object, or to one of: ${Object.keys(providers).join(", ")}`,
+      `The webhook ${name} has no known provider. Set the option provider to an object, or to one of: ${[...byName.keys()].join(", ")}`,
     );
   }
-  const { encoding, signed, read } = chosen;
-  const hasFunctions = typeof signed === "function" && typeof read === "function";
-  if (hasFunctions && (encoding === "hex" || encoding === "base64")) return chosen;
+  const canVerify = isSigning(chosen)
+    ? typeof chosen.signed === "function" && ["hex", "base64"].includes(chosen.encoding)
+    : typeof chosen.tokenHeader === "string" && /^[\w.-]+$/.test(chosen.tokenHeader);
+  if (canVerify && typeof chosen.read === "function") return chosen;
   throw new TypeError(
-    `The provider of the webhook ${name} needs the functions signed and read, and the encoding "hex" or "base64"`,
+    `The provider of the webhook ${name} needs the functions signed and read, and the encoding "hex" or "base64". If it sends a fixed token, it needs only read, and the header's name as tokenHeader`,
   );
 }

@@ -1,4 +1,4 @@
-// From a signed request to its SQS messages. What cannot be an event becomes a dead letter.
+// From a verified request to its SQS messages. What cannot be an event becomes a dead letter.
 import { isUtf8 } from "node:buffer";
 import { gzipSync } from "node:zlib";
 import { escapeForQueue, isJsonObject, parseJson, stringifyJson } from "../base/json.ts";
@@ -18,7 +18,7 @@ import type { OutgoingEvent } from "../sending/outgoing-event.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { Header, WebhookEvent } from "./providers.ts";
 
-export interface SignedRequest {
+export interface VerifiedRequest {
   readonly body: Buffer;
   readonly header: Header;
 }
@@ -30,7 +30,7 @@ export interface RequestContent {
 }
 
 /** It never throws, because some providers do not retry. */
-export function readRequest(endpoint: Endpoint, request: SignedRequest): RequestContent {
+export function readRequest(endpoint: Endpoint, request: VerifiedRequest): RequestContent {
   const unreadable = (fault: string) => toDeadLetter(endpoint, request, fault);
   const { formField, formatAdvice = SEND_JSON } = endpoint.known ?? {};
   if (!isUtf8(request.body)) {
@@ -71,7 +71,7 @@ function fieldOfForm(text: string, field: string | undefined): string | undefine
 /** @returns the event, or why it is none */
 function toEvent(
   endpoint: Endpoint,
-  request: SignedRequest,
+  request: VerifiedRequest,
   { id, type, source, data }: WebhookEvent,
 ): OutgoingEvent | string {
   const { name, known } = endpoint;
@@ -79,7 +79,8 @@ function toEvent(
     ? `. Let proxies pass on these headers: ${known.eventHeaders.join(", ")}`
     : "";
   const ownId = toEventId(id);
-  if (ownId === "") return `An event has no id${advice}`;
+  const idAdvice = known?.idAdvice ? `. ${known.idAdvice}` : "";
+  if (ownId === "") return `An event has no id${idAdvice}${advice}`;
   const eventId = `${name}/${ownId}`;
   const named = `The event ${printable(eventId, 100)}`;
   const hasType = typeof type === "string" && type !== "";
@@ -101,7 +102,7 @@ type Attributes = QueueMessage["messageAttributes"];
 /** Far more than an id or a time needs. It leaves room for the body. */
 const MAX_ATTRIBUTE_LENGTH = 1_000;
 
-function attributesOf({ known }: Endpoint, { header }: SignedRequest): Attributes {
+function attributesOf({ known }: Endpoint, { header }: VerifiedRequest): Attributes {
   return Object.fromEntries(
     Object.entries(known?.attributes?.(header) ?? {})
       // SQS would refuse the whole message.
@@ -113,7 +114,7 @@ function attributesOf({ known }: Endpoint, { header }: SignedRequest): Attribute
 }
 
 /** Holds the request, or as much of its start as fits into a message. */
-function toDeadLetter(endpoint: Endpoint, request: SignedRequest, fault: string): OutgoingEvent {
+function toDeadLetter(endpoint: Endpoint, request: VerifiedRequest, fault: string): OutgoingEvent {
   const { name, provider } = endpoint;
   const { body, header } = request;
   const id = `${name}/${sha256Hex(body.toString("base64"))}`;
@@ -124,9 +125,10 @@ function toDeadLetter(endpoint: Endpoint, request: SignedRequest, fault: string)
   // As text if possible, so that a search for a person's data finds it.
   const field = isUtf8(body) ? "body" : "body_base64";
   const text = body.toString(field === "body" ? "utf8" : "base64");
+  const what = endpoint.kind === "token" ? "a request" : "a signed request";
   for (let length = text.length; ; length = Math.floor(length * 0.8)) {
     const kept = length === text.length ? "the whole body" : "only the start of the body";
-    const why = `The webhook ${name} got a signed request of ${body.length} bytes. ${printable(fault, 500)}. This dead letter has ${kept}`;
+    const why = `The webhook ${name} got ${what} of ${body.length} bytes. ${printable(fault, 500)}. This dead letter has ${kept}`;
     const data = { why, headers, [field]: text.slice(0, length) };
     // A corrected body is redriven with these attributes.
     const event = toOutgoing(

@@ -1,6 +1,6 @@
 // Finds the signature in a request's headers, also after a proxy has rewritten them.
-import type { Endpoint } from "./endpoint.ts";
-import { type Header, providers, type Signed } from "./providers.ts";
+import type { SignedEndpoint } from "./endpoint.ts";
+import { type Header, providers, type Signed, tokenProviders } from "./providers.ts";
 
 /** One way to read the headers. The events are read in the way that gave the right signature. */
 export interface HeaderReading {
@@ -21,7 +21,7 @@ interface Found {
 const ORDINARY_HEADER =
   /^(host|authorization|date|via|origin|referer|user-agent|forwarded|content-(type|length|encoding)|x-(request-id|real-ip)|(accept|cloudfront-|x-forwarded-|x-original-|x-amzn-|x-amz-cf-).*)$/i;
 
-export function findSignature({ provider, known }: Endpoint, headers: Headers): Found {
+export function findSignature({ provider, known }: SignedEndpoint, headers: Headers): Found {
   const asked = new Set<string>();
   const asSent: Header = (name) => {
     asked.add(name);
@@ -51,11 +51,15 @@ export function findSignature({ provider, known }: Endpoint, headers: Headers): 
 export const signingProvider = (headers: Headers): string | undefined =>
   Object.entries(providers).find(([, one]) => hasAny(headers, one.signatureHeaders))?.[0];
 
-const hasAny = (headers: Headers, names: readonly string[]): boolean =>
+/** @returns the name of a known provider whose token header is there */
+export const tokenProvider = (headers: Headers): string | undefined =>
+  Object.entries(tokenProviders).find(([, one]) => hasAny(headers, [one.tokenHeader]))?.[0];
+
+export const hasAny = (headers: Headers, names: readonly string[]): boolean =>
   names.some((name) => typeof headers.get(name) === "string");
 
 /** A proxy may put spaces around commas, or repeat a header: `a,b` then arrives as `a, b, a, b`. */
-function tidy(value: string): string {
+export function tidy(value: string): string {
   const fields = value.split(",").flatMap((field) => field.trim() || []);
   const repeatsAfter = (count: number) =>
     fields.length % count === 0 && fields.every((field, at) => field === fields[at % count]);

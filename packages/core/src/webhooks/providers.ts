@@ -4,18 +4,10 @@ import { toEventId } from "../definition/event-id.ts";
 /** Returns a header of the request, or "" if it is missing. */
 export type Header = (name: string) => string;
 
-/** How a provider signs its requests, and where their events are. */
-export interface WebhookProvider {
-  /** The hash function of the HMAC. @default "sha256" */
-  readonly algorithm?: "sha1" | "sha256" | "sha512";
-  /** How a signature is written. */
-  readonly encoding: "hex" | "base64";
-  /** Turns the secret into the key of the HMAC. @default the secret's UTF-8 bytes */
-  key?(secret: string): Uint8Array;
-  /** Reads the headers that belong to the signature. */
-  signed(header: Header): Signed;
+/** Where a provider's events are. */
+interface EventReader {
   /**
-   * Finds the events of a request whose signature is right.
+   * Finds the events of a request whose signature or token is right.
    *
    * @param body parsed as JSON. Integers beyond 2^53 are bigints.
    * @returns the events, or the text that answers a handshake
@@ -23,16 +15,39 @@ export interface WebhookProvider {
    */
   read(body: JsonObject, header: Header): readonly WebhookEvent[] | string;
   /** The headers that `read` uses. The dead letter of an unreadable request keeps them. */
-  readonly eventHeaders?: readonly string[];
+  readonly eventHeaders?: readonly string[] | undefined;
+}
+
+/** How a provider signs its requests, and where their events are. */
+export interface WebhookProvider extends EventReader {
+  /** The hash function of the HMAC. @default "sha256" */
+  readonly algorithm?: "sha1" | "sha256" | "sha512" | undefined;
+  /** How a signature is written. */
+  readonly encoding: "hex" | "base64";
+  /** Turns the secret into the key of the HMAC. @default the secret's UTF-8 bytes */
+  key?: KeyMethod["key"] | undefined;
+  /** Reads the headers that belong to the signature. */
+  signed(header: Header): Signed;
+}
+
+/** As a method, it also accepts an app's function whose parameter is a narrower kind of string. */
+interface KeyMethod {
+  key(secret: string): Uint8Array;
+}
+
+/** A provider that signs nothing, and sends the same token with each request. */
+export interface TokenProvider extends EventReader {
+  /** The header whose whole value is the token. `read` and dead letters do not get this header. */
+  readonly tokenHeader: string;
 }
 
 export interface Signed {
   /** One of them must be right. */
   readonly signatures: readonly string[];
   /** What is signed before the body. */
-  readonly prefix?: string;
+  readonly prefix?: string | undefined;
   /** The time of the request in epoch seconds, if `prefix` includes it. */
-  readonly seconds?: string;
+  readonly seconds?: string | undefined;
 }
 
 export interface WebhookEvent {
@@ -47,13 +62,13 @@ export interface WebhookEvent {
 }
 
 /** What Todoke also knows of its own providers. Apps cannot set these fields. */
-export interface KnownProvider extends WebhookProvider {
-  /** A request with none of them has no signature. */
-  readonly signatureHeaders: readonly string[];
-  /** @returns what is wrong with the secret's form, as a fixed text that follows "The secret" */
+interface KnownDetails {
+  /** @returns what is wrong with its form, as a fixed text that follows "The secret" or "The token" */
   secretFault(secret: string): string | undefined;
   /** The setting to change if a body is not a JSON object. */
   readonly formatAdvice?: string;
+  /** What to check first if an event has no id. */
+  readonly idAdvice?: string;
   /** The field of a form that holds the JSON. */
   readonly formField?: string;
   /** The body cannot tell the type, so the app could not name an event without one. */
@@ -62,7 +77,14 @@ export interface KnownProvider extends WebhookProvider {
   attributes?(header: Header): Readonly<Record<string, string>>;
 }
 
-/** Mistakes in copying a secret. @see KnownProvider.secretFault */
+export interface KnownProvider extends WebhookProvider, KnownDetails {
+  /** A request with none of them has no signature. */
+  readonly signatureHeaders: readonly string[];
+}
+
+export interface KnownTokenProvider extends TokenProvider, KnownDetails {}
+
+/** Mistakes in copying a secret or a token. @see KnownDetails.secretFault */
 export function pastingFault(secret: string): string | undefined {
   if (secret !== secret.trim() || secret.endsWith("\\n")) {
     return "starts or ends with a space or a line break. Remove that";
@@ -70,7 +92,7 @@ export function pastingFault(secret: string): string | undefined {
   return /^["'`“‘].*["'`”’]$/s.test(secret) ? "is in quotes. Remove them" : undefined;
 }
 
-/** For another credential that the provider shows near the signing secret. */
+/** For another credential that the provider shows near the right one. */
 const mistakenFor = (form: RegExp, fault: string) => (secret: string) =>
   form.test(secret) ? fault : pastingFault(secret);
 
@@ -237,3 +259,38 @@ const standard: KnownProvider = {
 export const providers = { stripe, github, shopify, slack, line, standard };
 
 export type ProviderName = keyof typeof providers;
+
+/** https://docs.pay.jp/v2/guide/developers/event-webhook */
+const payjp: KnownTokenProvider = {
+  tokenHeader: "x-payjp-webhook-token",
+  secretFault: mistakenFor(
+    /^[sp]k_(live|test)_/,
+    "is an API key. Pass the token from PAY.JP's webhook settings",
+  ),
+  // `pending_webhooks` counts the endpoints that have not answered yet. In API v2, the event also
+  // has `updated_at`, which may change with that count.
+  read: ({ pending_webhooks: _count, updated_at: _time, ...data }) => [
+    { id: data.id, type: data.type, data },
+  ],
+};
+
+/** https://docs.gitlab.com/user/project/integrations/webhooks/#delivery-headers */
+const gitlab: KnownTokenProvider = {
+  tokenHeader: "x-gitlab-token",
+  secretFault: mistakenFor(
+    /^(glpat-|whsec_)/,
+    "is an access token or a signing token. Pass the text of the webhook's field Secret token",
+  ),
+  formatAdvice: "At GitLab, remove the webhook's custom template, or let it make a JSON object",
+  idAdvice: "Use GitLab 17.4 or later",
+  // X-Gitlab-Webhook-UUID is new in each resend. X-Gitlab-Event-UUID is shared by events that cause
+  // each other. Some events, such as those of a group's members, have only `event_name`.
+  read: (data, header) => [
+    { id: header("idempotency-key"), type: data.object_kind ?? data.event_name, data },
+  ],
+  eventHeaders: ["idempotency-key"],
+};
+
+export const tokenProviders = { payjp, gitlab };
+
+export type TokenProviderName = keyof typeof tokenProviders;

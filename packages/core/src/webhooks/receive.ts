@@ -1,18 +1,32 @@
 import { errorText } from "../base/errors.ts";
 import type { Clock } from "../base/time.ts";
 import type { OutgoingEvent } from "../sending/outgoing-event.ts";
-import { type Endpoint, secretAdvice } from "./endpoint.ts";
-import { readRequest } from "./events.ts";
-import { findSignature, type HeaderReading, signingProvider } from "./headers.ts";
+import {
+  type Endpoint,
+  type SignedEndpoint,
+  secretAdvice,
+  type TokenEndpoint,
+} from "./endpoint.ts";
+import { readRequest, type VerifiedRequest } from "./events.ts";
+import {
+  findSignature,
+  type HeaderReading,
+  hasAny,
+  signingProvider,
+  tokenProvider,
+} from "./headers.ts";
 import { providers } from "./providers.ts";
 import { hasRightSignature, hasRightTime } from "./signature.ts";
+import { checkToken } from "./token.ts";
 
-/** Why a request was not accepted. It holds no part of the request or of a secret. */
+/** Why a request was not accepted. It holds no part of the request, of a secret or of a token. */
 export type NotAccepted =
   | {
       readonly why:
         | "no_signature"
         | "wrong_signature"
+        | "no_token"
+        | "wrong_token"
         | "invalid_secret"
         | "wrong_provider"
         | "wrong_time"
@@ -34,11 +48,13 @@ export interface Receiving {
 const STATUS: Readonly<Record<NotAccepted["why"], number>> = {
   no_signature: 401,
   wrong_signature: 401,
+  no_token: 401,
+  wrong_token: 401,
   invalid_secret: 401,
   wrong_provider: 401,
   wrong_time: 401,
   too_large: 413,
-  // The app's framework gives this answer, because the handler throws.
+  // If the handler throws, the app's framework gives this answer.
   body_read: 500,
   not_sent: 503,
 };
@@ -62,28 +78,24 @@ export async function receiveWebhook(
     return new Response(null, { status: STATUS[notAccepted.why] });
   };
 
-  const { readings, hasSignatureHeader, thrown } = findSignature(endpoint, request.headers);
   if (request.bodyUsed || request.body?.locked) {
-    if (hasSignatureHeader || signingProvider(request.headers)) {
-      await report({ why: "body_read", advice: LEAVE_BODY });
-    }
+    if (isFromProvider(endpoint, request)) await report({ why: "body_read", advice: LEAVE_BODY });
+    const step = endpoint.kind === "token" ? "read the events" : "check the signature";
     throw new TypeError(
-      `The webhook ${endpoint.name} cannot check the signature, because the request's body was already read. ${LEAVE_BODY}`,
+      `The webhook ${endpoint.name} cannot ${step}, because the request's body was already read. ${LEAVE_BODY}`,
     );
   }
-  if (readings.length === 0) {
-    const response = await refuse(hasSignatureHeader ? UNREADABLE_HEADER : whyUnsigned(request));
-    if (thrown) throw thrown.error;
+  // The app's options choose the check. Nothing in a request can choose the weaker one.
+  const result = await (endpoint.kind === "token"
+    ? verifyToken(request, endpoint)
+    : verifySignature(request, endpoint, clock));
+  if ("refusal" in result) {
+    const response = await refuse(result.refusal);
+    if (result.thrown) throw result.thrown.error;
     return response;
   }
-  const body = await readBody(request);
-  if (body === undefined) return refuse({ why: "too_large" });
-  const right = readings.find(({ signed }) => hasRightSignature(endpoint, signed, body));
-  if (!right) return refuse(whyWrong(endpoint, readings, request, body));
-  const { signed, header } = right;
-  if (!hasRightTime(signed, clock())) return refuse({ why: "wrong_time" });
 
-  const { events, answer = "" } = readRequest(endpoint, { body, header });
+  const { events, answer = "" } = readRequest(endpoint, result);
   try {
     if (events.length > 0) await send(events);
   } catch (error) {
@@ -91,6 +103,64 @@ export async function receiveWebhook(
     return refuse({ why: "not_sent", error: errorText(error) });
   }
   return new Response(answer, { headers: { "content-type": "text/plain; charset=utf-8" } });
+}
+
+interface Refused {
+  readonly refusal: NotAccepted;
+  /** Set if the app's `signed` has thrown. */
+  readonly thrown?: { readonly error: unknown } | undefined;
+}
+
+async function verifySignature(
+  request: Request,
+  endpoint: SignedEndpoint,
+  clock: Clock,
+): Promise<VerifiedRequest | Refused> {
+  const { readings, hasSignatureHeader, thrown } = findSignature(endpoint, request.headers);
+  if (readings.length === 0) {
+    if (hasSignatureHeader) return { refusal: UNREADABLE_HEADER, thrown };
+    return { refusal: wrongProvider(request) ?? { why: "no_signature" }, thrown };
+  }
+  const body = await readBody(request);
+  if (body === undefined) return { refusal: { why: "too_large" } };
+  const right = readings.find(({ signed }) => hasRightSignature(endpoint, signed, body));
+  if (!right) return { refusal: whyWrong(endpoint, readings, request, body) };
+  if (!hasRightTime(right.signed, clock())) return { refusal: { why: "wrong_time" } };
+  return { body, header: right.header };
+}
+
+async function verifyToken(
+  request: Request,
+  endpoint: TokenEndpoint,
+): Promise<VerifiedRequest | Refused> {
+  if (!hasAny(request.headers, [endpoint.provider.tokenHeader])) {
+    return { refusal: wrongProvider(request) ?? { why: "no_token" } };
+  }
+  const header = checkToken(endpoint, request.headers);
+  if (!header) {
+    const advice = secretAdvice(endpoint);
+    return { refusal: { why: "wrong_token", ...(advice && { advice }) } };
+  }
+  const body = await readBody(request);
+  if (body === undefined) return { refusal: { why: "too_large" } };
+  // After express.json(), the route passes on an object, which becomes this text. No signature fails
+  // here, so the provider would get 200, and the dead letter would not have the event.
+  if (body.equals(PARSED_BODY))
+    return { refusal: { why: "body_read", advice: `The body was already parsed. ${PASS_BYTES}` } };
+  return { body, header };
+}
+
+const PARSED_BODY = Buffer.from("[object Object]");
+
+const PASS_BYTES = "Pass its bytes unchanged. In Express, add this route before express.json()";
+
+/** False for a scanner's request, which has no header for a signature or a token. */
+function isFromProvider(endpoint: Endpoint, request: Request): boolean {
+  const hasOwnHeader =
+    endpoint.kind === "token"
+      ? hasAny(request.headers, [endpoint.provider.tokenHeader])
+      : findSignature(endpoint, request.headers).hasSignatureHeader;
+  return hasOwnHeader || wrongProvider(request) !== undefined;
 }
 
 /** Not `instanceof`: frameworks have their own classes. */
@@ -111,15 +181,21 @@ const UNREADABLE_HEADER: NotAccepted = {
     "The headers hold no signature of a known form and version. Let the provider sign with an HMAC, and let proxies pass its headers on unchanged",
 };
 
-function whyUnsigned({ headers }: Request): NotAccepted {
-  const other = signingProvider(headers);
-  if (other === undefined) return { why: "no_signature" };
-  const advice = `The request has the signature header of the provider "${other}". Set the option provider to that, or give the sender the URL of its own route`;
+/** For a request without this webhook's own header. @returns undefined if it has no known one either */
+function wrongProvider({ headers }: Request): NotAccepted | undefined {
+  const signer = signingProvider(headers);
+  if (signer !== undefined) {
+    const advice = `The request has the signature header of the provider "${signer}". Set the option provider to that, or give the sender the URL of its own route`;
+    return { why: "wrong_provider", advice };
+  }
+  const sender = tokenProvider(headers);
+  if (sender === undefined) return undefined;
+  const advice = `The request has the token header of the provider "${sender}", which this webhook does not accept. Check the URL and the settings at the sender, and the option provider`;
   return { why: "wrong_provider", advice };
 }
 
 function whyWrong(
-  endpoint: Endpoint,
+  endpoint: SignedEndpoint,
   readings: readonly HeaderReading[],
   { headers }: Request,
   body: Buffer,
@@ -137,8 +213,7 @@ function whyWrong(
     return { why: "invalid_secret", advice };
   }
   if (Number(headers.get("content-length") ?? body.length) !== body.length) {
-    const advice =
-      "The body has another length than was sent. Pass its bytes unchanged. In Express, add this route before express.json()";
+    const advice = `The body has another length than was sent. ${PASS_BYTES}`;
     return { why: "wrong_signature", advice };
   }
   return { why: "wrong_signature" };

@@ -1,5 +1,5 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Endpoint } from "./endpoint.ts";
+import type { SignedEndpoint } from "./endpoint.ts";
 import type { Signed, WebhookProvider } from "./providers.ts";
 
 /** Stripe, Slack and Standard Webhooks all advise five minutes. */
@@ -15,7 +15,7 @@ export const signatureOf = (
 
 /** Compares in constant time, so the time of an answer tells nothing about the right signature. */
 export function hasRightSignature(
-  { provider, keys }: Endpoint,
+  { provider, keys }: SignedEndpoint,
   signed: Signed,
   body: Uint8Array,
 ): boolean {

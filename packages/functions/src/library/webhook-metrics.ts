@@ -1,5 +1,5 @@
 // Counts the requests of a webhook in CloudWatch's embedded metric format. A log line needs no
-// permission, and a request without a valid signature must not write to a queue or a table.
+// permission, and a refused request must not write to a queue or a table.
 import { areMetricsOff, metrics, WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import { Resource } from "sst";
 import { linkedComponent } from "./linked-queue.ts";

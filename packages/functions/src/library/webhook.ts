@@ -1,22 +1,47 @@
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
-import { type EndpointOptions, toEndpoint } from "@todoke/core/webhooks/endpoint";
+import {
+  type EndpointOptions,
+  endpointOptionNames,
+  type TokenEndpointOptions,
+  toEndpoint,
+} from "@todoke/core/webhooks/endpoint";
 import { type NotAccepted, receiveWebhook } from "@todoke/core/webhooks/receive";
 import { log, logWarnings } from "./log.ts";
 import { sendToComponent, shortTimeFor } from "./send.ts";
 import { countRequest, whyUncounted } from "./webhook-metrics.ts";
 
-export interface WebhookOptions extends EndpointOptions {
+interface Destination {
   /** The name of a linked component. Needed only to choose between several. */
-  readonly to?: string;
+  readonly to?: string | undefined;
 }
 
-const OPTIONS = { secret: true, provider: true, to: true } satisfies KnownNames<WebhookOptions>;
+export interface WebhookOptions extends EndpointOptions, Destination {}
+
+export interface TokenWebhookOptions extends TokenEndpointOptions, Destination {}
+
+const OPTIONS = { to: true } satisfies KnownNames<Destination>;
 
 // Shared, because an app may call `webhook` for each request.
 const warn = logWarnings("webhook");
 
+/**
+ * Returns the handler of a webhook whose provider sends a fixed token in a header, such as PAY.JP or
+ * GitLab. It answers 401 to a wrong token. Its events and other answers are those of a signed webhook.
+ *
+ * A token does not protect the body. Anyone who has seen the token can send any event.
+ *
+ * @param name part of each event's id, so do not change it later
+ * @throws TypeError if a token is empty or not ASCII, or the provider is unknown or signs its requests
+ * @example
+ * const payjp = webhook("payjp", { token: Resource.PayjpToken.value });
+ */
+export function webhook(
+  name: string,
+  options: TokenWebhookOptions,
+): (request: Request) => Promise<Response>;
+// `Parameters<typeof webhook>` reads the last overload. Apps can rely on its `secret`.
 /**
  * Returns the handler of a signed webhook, for a route of your app. It verifies the request, and
  * sends each event to the linked component with the id `NAME/ID` and the type `NAME.TYPE`.
@@ -39,9 +64,14 @@ const warn = logWarnings("webhook");
 export function webhook(
   name: string,
   options: WebhookOptions,
+): (request: Request) => Promise<Response>;
+export function webhook(
+  name: string,
+  options: WebhookOptions | TokenWebhookOptions,
 ): (request: Request) => Promise<Response> {
+  const known = { ...endpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.
-  for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, OPTIONS))
+  for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, known))
     warn(warning);
   const endpoint = toEndpoint(name, options);
   const { to } = options;
@@ -63,8 +93,9 @@ async function report(
   to: string | undefined,
 ): Promise<void> {
   const fields = { webhook: name, ...notAccepted };
-  // Scanners send no signature, and must not raise the alarm.
-  if (notAccepted.why === "no_signature") return log("webhook", "WARN", "refused", fields);
+  // Scanners send no signature or token, and must not raise the alarm.
+  if (notAccepted.why === "no_signature" || notAccepted.why === "no_token")
+    return log("webhook", "WARN", "refused", fields);
   const uncounted = whyUncounted(to);
   if (notAccepted.why === "not_sent") log("webhook", "ERROR", "not sent", { ...fields, uncounted });
   else log("webhook", "WARN", "refused", { ...fields, uncounted });

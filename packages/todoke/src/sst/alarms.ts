@@ -362,7 +362,7 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
     },
     WebhooksRefused: {
       description:
-        "A webhook did not accept a request that has a signature. If the provider sent it, its event is not in the queue. The dashboard and the route's log name the webhook and the reason.",
+        "A webhook did not accept a request that has a signature or a token. If the provider sent it, its event is not in the queue. The dashboard and the route's log name the webhook and the reason.",
       metric: counted("webhook", metrics.webhook.refused),
       statistic: "Sum",
       periodSeconds: 300,

@@ -2,33 +2,40 @@ import { randomUUID } from "node:crypto";
 import { stringifyJson } from "@todoke/core/base/json";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
-import { type EndpointOptions, toEndpoint } from "@todoke/core/webhooks/endpoint";
-import type { ProviderName } from "@todoke/core/webhooks/providers";
+import {
+  type EndpointOptions,
+  endpointOptionNames,
+  type TokenEndpointOptions,
+  toEndpoint,
+} from "@todoke/core/webhooks/endpoint";
+import type { ProviderName, TokenProviderName } from "@todoke/core/webhooks/providers";
 import { signatureOf } from "@todoke/core/webhooks/signature";
 import type { WebhookOptions } from "@todoke/functions/webhook";
 import { collectWarnings } from "./test-warnings.ts";
 
 type HeaderValues = Readonly<Record<string, string>>;
 
-export interface SignedRequestOptions extends EndpointOptions {
+interface RequestOptions {
   /** A text or bytes are sent as they are, anything else as JSON. */
   readonly body: unknown;
   /** @default "http://localhost/" */
-  readonly url?: string | URL;
-  /** For GitHub, Shopify and Standard Webhooks, which send the id as a header. @default a new one */
-  readonly id?: string;
+  readonly url?: string | URL | undefined;
+  /** For GitHub, GitLab, Shopify and Standard Webhooks, which send the id as a header. @default a new one */
+  readonly id?: string | undefined;
   /** Needed for GitHub and Shopify, which send it as a header: `issues`, `orders/create`. */
-  readonly type?: string;
+  readonly type?: string | undefined;
   /** The signed time. @default the current time */
-  readonly now?: Date;
-  /** Further headers. For a provider object, pass a function that puts the signature into its header. */
-  readonly headers?: HeaderValues | ((signature: string) => HeaderValues);
+  readonly now?: Date | undefined;
+  /** Further headers. For a provider object that signs, pass a function that puts the signature into its header. */
+  readonly headers?: HeaderValues | ((signature: string) => HeaderValues) | undefined;
 }
+
+export interface SignedRequestOptions extends EndpointOptions, RequestOptions {}
+
+export interface TokenRequestOptions extends TokenEndpointOptions, RequestOptions {}
 
 /** With `to`, because a test can pass on the options of its `webhook`. */
 const OPTIONS = {
-  secret: true,
-  provider: true,
   to: true,
   body: true,
   url: true,
@@ -36,7 +43,7 @@ const OPTIONS = {
   type: true,
   now: true,
   headers: true,
-} satisfies KnownNames<SignedRequestOptions & WebhookOptions>;
+} satisfies KnownNames<RequestOptions & Pick<WebhookOptions, "to">>;
 
 interface Delivery {
   readonly signature: string;
@@ -45,7 +52,10 @@ interface Delivery {
   readonly type: string | undefined;
 }
 
-const headersByProvider: Record<ProviderName, (delivery: Delivery) => HeaderValues> = {
+const headersByProvider: Record<
+  ProviderName | TokenProviderName,
+  (delivery: Delivery) => HeaderValues
+> = {
   stripe: ({ signature, seconds }) => ({ "stripe-signature": `t=${seconds},v1=${signature}` }),
   github: ({ signature, id, type }) => ({
     "x-hub-signature-256": `sha256=${signature}`,
@@ -68,6 +78,8 @@ const headersByProvider: Record<ProviderName, (delivery: Delivery) => HeaderValu
     "webhook-timestamp": seconds,
     "webhook-id": id,
   }),
+  payjp: () => ({}),
+  gitlab: ({ id }) => ({ "idempotency-key": id }),
 };
 
 function required(type: string | undefined): string {
@@ -76,20 +88,34 @@ function required(type: string | undefined): string {
 }
 
 /**
+ * Makes a request with a provider's fixed token. Pass it to your route, or to `fetch`.
+ *
+ * @param name with `token` and `provider`, as for `webhook`. The first token of a list is sent.
+ */
+export function signedRequest(name: string, options: TokenRequestOptions): Request;
+// `Parameters<typeof signedRequest>` reads the last overload. Apps can rely on its `secret`.
+/**
  * Makes a request as a webhook's provider would sign it. Pass it to your route, or to `fetch`.
  *
  * @param name with `secret` and `provider`, as for `webhook`. The first secret of a list signs.
  * @example
  * const request = signedRequest("stripe", { secret, body: { id: "evt_1", type: "invoice.paid" } });
  */
-export function signedRequest(name: string, options: SignedRequestOptions): Request {
-  collectWarnings(
-    unknownOptions({ name: "signedRequest", callee: signedRequest }, options, OPTIONS),
-  );
-  const { provider, keys } = toEndpoint(name, options);
+export function signedRequest(name: string, options: SignedRequestOptions): Request;
+export function signedRequest(
+  name: string,
+  options: SignedRequestOptions | TokenRequestOptions,
+): Request {
+  const names = { ...endpointOptionNames(options), ...OPTIONS };
+  collectWarnings(unknownOptions({ name: "signedRequest", callee: signedRequest }, options, names));
+  const endpoint = toEndpoint(name, options);
   const { url = "http://localhost/", id = randomUUID(), type, now = new Date(), headers } = options;
   const chosen = options.provider ?? name;
-  if (typeof chosen !== "string" && typeof headers !== "function") {
+  if (
+    endpoint.kind === "signature" &&
+    typeof chosen !== "string" &&
+    typeof headers !== "function"
+  ) {
     throw new TypeError("For a provider object, pass headers: (signature) => ({ … }).");
   }
   const [, providersHeaders] =
@@ -98,14 +124,18 @@ export function signedRequest(name: string, options: SignedRequestOptions): Requ
   const headersWith = (signature: string) => {
     const own = providersHeaders?.({ signature, seconds, id, type });
     const all = new Headers({ "content-type": "application/json", ...own });
+    if (endpoint.kind === "token") all.set(endpoint.provider.tokenHeader, endpoint.tokens[0]);
     const further = typeof headers === "function" ? headers(signature) : headers;
     for (const [header, value] of Object.entries(further ?? {})) all.set(header, value);
     return all;
   };
-  // What is signed before the body comes from the other headers.
   const unsigned = headersWith("");
-  const signed = provider.signed((header) => unsigned.get(header) ?? "");
   const body = toBytes(options.body);
+  if (endpoint.kind === "token")
+    return new Request(url, { method: "POST", headers: unsigned, body });
+  const { provider, keys } = endpoint;
+  // What is signed before the body comes from the other headers.
+  const signed = provider.signed((header) => unsigned.get(header) ?? "");
   const signature = signatureOf(provider, keys[0], signed, body);
   return new Request(url, { method: "POST", headers: headersWith(signature), body });
 }

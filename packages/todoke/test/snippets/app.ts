@@ -47,8 +47,8 @@ export const app = {
       indexes: { byDay: { pk: { field: "pk", composite: ["day"] } } },
     });
     declare const note: string | undefined, handler: string, response: Response;
-    declare const app: Hono, secret: string, idempotencyKey: string;
-    declare const remember: import("todoke/subscriber").HandlerContext["remember"];
+    declare const app: Hono, secret: string;
+    declare const stripe: ReturnType<typeof webhook>, isTestStage: boolean;
     declare const eventId: string, eventType: string, body: { yen: number }, copies: number;
 
     // The examples give this name to the component and to a table.
@@ -113,6 +113,7 @@ export const app = {
         ShippingInbox: { name: string };
         ModerationInbox: { name: string };
         StripeKey: { value: string };
+        PayjpToken: { value: string };
         StripeSecret: { value: string };
         ResendKey: { value: string };
         CarrierUrl: { value: string };

@@ -23,7 +23,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   unreadable_envelope: {
     title: "Unreadable envelope",
     means:
-      "The envelope is damaged, the message holds more than 2,000 events, or the decoded body exceeds 4 MiB. Or a signed webhook request is unreadable or too large.",
+      "The envelope is damaged, the message holds more than 2,000 events, or the decoded body exceeds 4 MiB. Or a webhook's request is unreadable or too large.",
     action: "Fix the producer, or correct the body.",
   },
   unknown_type: {

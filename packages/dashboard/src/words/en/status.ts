@@ -204,12 +204,13 @@ export const words = {
           ` It accepted an event at ${at}. Without a further refusal, this ends at about ${end}.`,
         reasons: {
           wrong_signature: refusal("wrong signature", "Compare its secret with the provider's. "),
+          wrong_token: refusal("wrong token", "Compare its token with the provider's. "),
           invalid_secret: refusal(
             "its secret has a wrong form",
             "The route's log names the right form. ",
           ),
           wrong_provider: refusal(
-            "another provider's signature",
+            "another provider's signature or token",
             "Check its option `provider`, and the URL at the provider. ",
           ),
           wrong_time: refusal("wrong time", "Check the server's clock. "),

@@ -16,7 +16,7 @@ const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {
   unreadable_envelope: {
     title: "メッセージの形式を読み取れない",
     means:
-      "外側の形式が壊れているか、イベントが 2,000 件、またはデコード後の本文が 4 MiB を超えています。署名付きの Webhook リクエストが読み取れない場合や大きすぎる場合も該当します。",
+      "外側の形式が壊れているか、イベントが 2,000 件、またはデコード後の本文が 4 MiB を超えています。Webhook のリクエストが読み取れない場合や大きすぎる場合も該当します。",
     action: "送信元の不具合を直すか、本文を修正してください。",
   },
   unknown_type: {

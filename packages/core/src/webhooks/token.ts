@@ -1,0 +1,29 @@
+import { createHash, timingSafeEqual } from "node:crypto";
+import type { TokenEndpoint } from "./endpoint.ts";
+import { tidy } from "./headers.ts";
+import type { Header } from "./providers.ts";
+
+/**
+ * Checks the token, also after a proxy has repeated the headers.
+ *
+ * @returns undefined if it is wrong. Otherwise the other headers, so that no later step can store the token.
+ */
+export function checkToken(
+  { provider, tokens }: TokenEndpoint,
+  headers: Headers,
+): Header | undefined {
+  const tokenHeader = provider.tokenHeader.toLowerCase();
+  const asSent: Header = (name) => headers.get(name) ?? "";
+  const tidied: Header = (name) => tidy(asSent(name));
+  const right = [asSent, tidied].find((header) =>
+    tokens.some((token) => isSame(header(tokenHeader), token)),
+  );
+  if (!right) return undefined;
+  return (name) => (name.toLowerCase() === tokenHeader ? "" : right(name));
+}
+
+/** In constant time. Hashes have one length, so a guess of the right length takes no longer. */
+const isSame = (given: string, token: string): boolean =>
+  timingSafeEqual(sha256(given), sha256(token));
+
+const sha256 = (text: string): Buffer => createHash("sha256").update(text).digest();
