@@ -1,4 +1,4 @@
-// The code of docs/webhooks.md, from a signed request through the local queue to rows.
+// The code of docs/webhooks.md and its recipes, from a request through the local queue to rows.
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { createServer } from "node:http";
@@ -22,6 +22,7 @@ import { sqs as webhooksSqs } from "../src/library/sqs.ts";
 import { webhook } from "../src/library/webhook.ts";
 
 const secret = "whsec_c2VjcmV0";
+const token = "whook_for_this_test";
 const Billing = { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } } as const;
 
 async function startLinked() {
@@ -47,16 +48,28 @@ beforeEach(async () => {
   return world.stop;
 });
 
-/** Loads the page as one module. Its `handler` is the options of the consumer. */
+const recipe = (name: string, start: string) => block(`recipes/${name}.md`, start);
+
+/** Loads the pages as one module. Its `handler` is the options of the consumer. */
 async function loadPage(stage: string, edit = (code: string) => code) {
-  const recipe = (start: string) => block("webhooks.md", start);
-  const links = { App: { stage }, Billing: { name: "Billing" }, StripeSecret: { value: secret } };
+  const links = {
+    App: { stage },
+    Billing: { name: "Billing" },
+    PayjpToken: { value: token },
+    StripeSecret: { value: secret },
+  };
   const code = [
     `import { GiveUp } from "todoke";`,
     `const Resource = ${JSON.stringify(links)}, createConsumer = (options) => options;`,
     block("getting-started.md", "// src/events.ts"),
-    ...["// src/api.ts", "// Only two stages", "import express", "const paidOrder"].map(recipe),
-    `export const { ignore, overrideType } = { ${recipe("ignore:")} ${recipe("overrideType:")} };`,
+    block("webhooks.md", "// src/api.ts"),
+    block("webhooks.md", "// Only two stages"),
+    recipe("webhook-routes", "import express"),
+    recipe("shopify", "const paidOrder"),
+    recipe("payjp-gitlab", "export const payjp"),
+    recipe("webhook-ids", "const switchAt").replace("stripeInvoicePaid", "switching"),
+    recipe("reopened-invoice", "const secondPayments"),
+    `export const { ignore, overrideType } = { ${block("webhooks.md", "ignore:")} ${recipe("webhook-provider", "overrideType:")} };`,
   ]
     .join("\n")
     .replaceAll('import { Resource } from "sst";', "")
@@ -100,7 +113,7 @@ async function balances() {
 }
 
 function payment(yen: number, more: object, origin = "http://127.0.0.1") {
-  const data = { object: { customer: "C-1", amount_paid: yen } };
+  const data = { object: { id: `in_${yen}`, customer: "C-1", amount_paid: yen } };
   // With white space, which parsing would lose.
   const body = JSON.stringify({ id: `evt_${yen}`, type: "invoice.paid", data, ...more }, null, 2);
   return signedRequest("stripe", { secret, url: `${origin}/webhooks/stripe`, body });
@@ -139,6 +152,125 @@ describe("Stripe's recipe", () => {
   });
 });
 
+describe("the id of a paid invoice", () => {
+  /** 2030-04-01T00:00:00Z, the time of the recipe's switch. */
+  const SWITCH = 1_901_232_000;
+  const stripe = webhook("stripe", { secret });
+  function paid(id: string, changes = {}, created = SWITCH) {
+    const object = {
+      id: "in_1",
+      customer: "C-1",
+      amount_paid: 500,
+      status_transitions: { paid_at: 100 },
+      ...changes,
+    };
+    return queued(stripe(payment(500, { id, created, livemode: true, data: { object } })));
+  }
+  const paidAgain = { status_transitions: { paid_at: 200 } };
+
+  test("two events for one payment book it once, without a dead letter", async () => {
+    const { handler } = await loadPage("production");
+    expect(await consume(handler, await paid("evt_1"))).toBe("recorded");
+    expect(await consume(handler, await paid("evt_2", { invoice_pdf: "b" }, SWITCH + 1))).toBe(
+      "skipped",
+    );
+    expect(await consume(handler, await paid("evt_3", { id: "in_2" }))).toBe("recorded");
+    expect(await balances()).toEqual([1_000]);
+    expect(await world.deadLetters()).toEqual([]);
+  });
+
+  test.each([paidAgain, { amount_paid: 700 }, { customer: "C-2" }])(
+    "a payment with %j is not skipped",
+    async (changes) => {
+      const { handler } = await loadPage("production");
+      await consume(handler, await paid("evt_1"));
+      expect(await consume(handler, await paid("evt_2", changes))).toBe("payload_mismatch");
+      expect(await balances()).toEqual([500]);
+    },
+  );
+
+  test.each([
+    [500, 1_000, "skipped"],
+    [200, 700, "payload_mismatch"],
+  ])("an operator books a second payment of %i once", async (yen, total, ofRetry) => {
+    const { handler } = await loadPage("production");
+    await consume(handler, await paid("evt_1"));
+    await consume(handler, await paid("evt_456", paidAgain));
+    const [letter] = await world.deadLetters();
+    const { handler: fixed } = await loadPage("production", (code) =>
+      code.replace(/eventId: \(\{ data \}\) => `stripe.*/, "eventId: paymentId,"),
+    );
+    const body = letter?.body.replace('"amount_paid":500', `"amount_paid":${yen}`) ?? "";
+    expect(await consume(fixed, queueRecord(body))).toBe("recorded");
+    expect(await consume(fixed, await paid("evt_1"))).toBe("skipped");
+    expect(await consume(fixed, await paid("evt_456", paidAgain))).toBe(ofRetry);
+    expect(await consume(fixed, await paid("evt_457", paidAgain))).toBe("payload_mismatch");
+    expect(await balances()).toEqual([total]);
+  });
+
+  async function deploys() {
+    const { switching, handler: byInvoice } = await loadPage("production");
+    const { handler: byEvent } = await loadPage("production", (code) =>
+      code.replace(
+        /eventId: \(\{ data \}\) => `stripe.*?write:/s,
+        "eventId: (_, { id }) => id, write:",
+      ),
+    );
+    return { byEvent, switched: { events: [switching] }, byInvoice };
+  }
+
+  test("a running app switches by `created`, and books no retry", async () => {
+    const { byEvent, switched } = await deploys();
+    const old = (changes = {}) => paid("evt_1", changes, SWITCH - 1);
+    expect(await consume(byEvent, await old())).toBe("recorded");
+    expect(await consume(switched, await old())).toBe("skipped");
+    // The old receipt has no identity, so the whole payload is compared.
+    expect(await consume(switched, await old({ invoice_pdf: "b" }))).toBe("payload_mismatch");
+    expect(await consume(switched, await paid("evt_2", { id: "in_2" }))).toBe("recorded");
+    expect(await consume(switched, await paid("evt_3", { id: "in_2" }))).toBe("skipped");
+    expect(await consume(switched, await paid("evt_4", { id: "in_2", ...paidAgain }))).toBe(
+      "payload_mismatch",
+    );
+    expect(await balances()).toEqual([1_000]);
+  });
+
+  test("code without the switch books a retry again, so a rollback must keep it", async () => {
+    const { byEvent, switched, byInvoice } = await deploys();
+    const before = await paid("evt_1", {}, SWITCH - 1);
+    const after = await paid("evt_2", { id: "in_2" });
+    for (const record of [before, after]) await consume(switched, record);
+    expect(await consume(byEvent, before)).toBe("skipped");
+    expect(await consume(byInvoice, after)).toBe("skipped");
+    expect(await consume(byEvent, after)).toBe("recorded");
+    expect(await consume(byInvoice, before)).toBe("recorded");
+  });
+
+  test("the limit: two events on either side of the switch are both booked", async () => {
+    const { switched } = await deploys();
+    await consume(switched, await paid("evt_1", {}, SWITCH - 1));
+    await consume(switched, await paid("evt_2"));
+    expect(await balances()).toEqual([1_000]);
+  });
+});
+
+test("PAY.JP's recipe books a charge once, and keeps an invalid one as a dead letter", async () => {
+  const { payjp, payjpCharged } = await loadPage("production");
+  async function charge(id: string, changes = {}, livemode = true) {
+    const data = { id: "ch_1", customer: "C-1", amount: 500, captured: true, ...changes };
+    const body = { id, type: "charge.succeeded", livemode, data };
+    return consume(
+      { events: [payjpCharged] },
+      await queued(payjp(signedRequest("payjp", { token, body }))),
+    );
+  }
+  expect(await charge("evnt_1")).toBe("recorded");
+  expect(await charge("evnt_2")).toBe("skipped");
+  expect(await charge("evnt_3", { amount: 700 })).toBe("payload_mismatch");
+  expect(await charge("evnt_4", { id: "ch_2", captured: false })).toBe("schema_failed");
+  expect(await charge("evnt_5", { id: "ch_3" }, false)).toBe("schema_failed");
+  expect(await balances()).toEqual([500]);
+});
+
 describe("Express's recipe", () => {
   async function listen(edit: (code: string) => string) {
     const page = await loadPage("production", edit);
@@ -162,13 +294,20 @@ describe("Express's recipe", () => {
     expect(await echo.text()).toBe("tea");
   });
 
-  test("the log names the cause if express.json() comes first", async () => {
+  test.each([
+    ["stripe", 401],
+    ["payjp", 500],
+  ])("%s refuses, and logs the cause, if express.json() comes first", async (name, status) => {
     const { origin } = await listen((code) =>
-      code.replace("express()", "express().use(express.json())"),
+      code
+        .replace("express()", "express().use(express.json())")
+        .replace("await stripe(", `await ${name}(`),
     );
+    const request = payment(500, { livemode: true }, origin);
+    request.headers.set("x-payjp-webhook-token", token);
     const write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
     onTestFinished(() => write.mockRestore());
-    expect((await fetch(payment(500, { livemode: true }, origin))).status).toBe(401);
+    expect((await fetch(request)).status).toBe(status);
     expect(write.mock.calls.join()).toContain("before express.json()");
   });
 });
