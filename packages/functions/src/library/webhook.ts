@@ -27,27 +27,14 @@ const OPTIONS = { to: true } satisfies KnownNames<Destination>;
 const warn = logWarnings("webhook");
 
 /**
- * Returns the handler of a webhook whose provider sends a fixed token in a header, such as PAY.JP or
- * GitLab. It answers 401 to a wrong token. Its events and other answers are those of a signed webhook.
- *
- * A token does not protect the body. Anyone who has seen the token can send any event.
- *
- * @param name part of each event's id, so do not change it later
- * @throws TypeError if a token is empty or not ASCII, or the provider is unknown or signs its requests
- * @example
- * const payjp = webhook("payjp", { token: Resource.PayjpToken.value });
- */
-export function webhook(
-  name: string,
-  options: TokenWebhookOptions,
-): (request: Request) => Promise<Response>;
-// `Parameters<typeof webhook>` reads the last overload. Apps can rely on its `secret`.
-/**
- * Returns the handler of a signed webhook, for a route of your app. It verifies the request, and
+ * Returns the handler of a webhook, for a route of your app. It verifies the request, and
  * sends each event to the linked component with the id `NAME/ID` and the type `NAME.TYPE`.
  *
- * The handler answers 200 when SQS has the events, 401 to a wrong signature or time, 413 to a body
- * over 6 MiB, and 503 if it could not send. A signed request that is no event becomes a dead letter.
+ * Pass `secret` if the provider signs its requests. Pass `token` if it sends a fixed token in a
+ * header, as PAY.JP and GitLab do. A token does not protect the body.
+ *
+ * The handler answers 200 when SQS has the events, 401 to a wrong signature, time or token, 413 to a body
+ * over 6 MiB, and 503 if it could not send. A verified request that is no event becomes a dead letter.
  * If you supply the queue, let it accept 1 MiB: a message over its limit gets 503 on each retry.
  *
  * If the route has sent its events to Todoke without `webhook` before, `eventId` must still return the
@@ -56,11 +43,16 @@ export function webhook(
  * It runs on Node 20 or later. `next build` loads each route, so it needs the secret too.
  *
  * @param name part of each event's id, so do not change it later
- * @throws TypeError if a secret is empty, or the provider is unknown
+ * @throws TypeError if the provider is unknown, or the secret or token that it needs is missing or invalid
  * @example
  * const stripe = webhook("stripe", { secret: Resource.StripeSecret.value });
  * app.post("/webhooks/stripe", (c) => stripe(c.req.raw));
  */
+export function webhook(
+  name: string,
+  options: WebhookOptions | TokenWebhookOptions,
+): (request: Request) => Promise<Response>;
+// `Parameters<typeof webhook>` reads the last overload. Apps can rely on its `secret`.
 export function webhook(
   name: string,
   options: WebhookOptions,

@@ -88,19 +88,17 @@ function required(type: string | undefined): string {
 }
 
 /**
- * Makes a request with a provider's fixed token. Pass it to your route, or to `fetch`.
+ * Makes a request as a webhook's provider would send it. Pass it to your route, or to `fetch`.
  *
- * @param name with `token` and `provider`, as for `webhook`. The first token of a list is sent.
- */
-export function signedRequest(name: string, options: TokenRequestOptions): Request;
-// `Parameters<typeof signedRequest>` reads the last overload. Apps can rely on its `secret`.
-/**
- * Makes a request as a webhook's provider would sign it. Pass it to your route, or to `fetch`.
- *
- * @param name with `secret` and `provider`, as for `webhook`. The first secret of a list signs.
+ * @param name with `provider`, and `secret` or `token`, as for `webhook`. The first of a list is used.
  * @example
  * const request = signedRequest("stripe", { secret, body: { id: "evt_1", type: "invoice.paid" } });
  */
+export function signedRequest(
+  name: string,
+  options: SignedRequestOptions | TokenRequestOptions,
+): Request;
+// `Parameters<typeof signedRequest>` reads the last overload. Apps can rely on its `secret`.
 export function signedRequest(name: string, options: SignedRequestOptions): Request;
 export function signedRequest(
   name: string,
