@@ -11,6 +11,7 @@ import { copyOf } from "../values/copy.ts";
 import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
 import type { NotificationContent } from "./notification.ts";
 import type { EventContext, EventOptions, LoadContext, WithAttempt } from "./options.ts";
+import { isStandardSchema, notStandardSchema } from "./standard-schema.ts";
 
 export { type BusinessWrite, unlessSuperseded } from "./business-write.ts";
 export type { EventContext, EventDefinition } from "./options.ts";
@@ -154,6 +155,8 @@ export function defineEvent<
     hasNotification: notify !== undefined || notifyAfter !== undefined,
     uncheckedId: (payload, message) => eventId(payload, withUnlistedSns(message)),
     read(payload, message) {
+      // Not when the event is defined: the consumer must still start, and handle its other types.
+      if (!isStandardSchema(schema)) throw new DefinitionFault(notStandardSchema(type));
       const result = schema["~standard"].validate(payload);
       if ("then" in result) {
         result.then(undefined, () => {});

@@ -22,6 +22,7 @@ import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
 import { TABLE_NAME_ADVICE } from "../dynamodb/transaction.ts";
 import type { Guard } from "./guard.ts";
 import { watchRow } from "./schema-names.ts";
+import { isStandardSchema, notStandardSchema } from "./standard-schema.ts";
 
 /**
  * Reads a row, strongly consistent. The event commits only if the row is still the same, or still
@@ -259,7 +260,8 @@ function ofTable(
   options: GetOptions | undefined,
   warn: Warn,
 ): Request {
-  if (!isJsonObject(key) || !schema?.["~standard"]) throw new DefinitionFault(USAGE);
+  if (!isJsonObject(key) || !schema) throw new DefinitionFault(USAGE);
+  if (!isStandardSchema(schema)) throw new DefinitionFault(notStandardSchema("get()"));
   const { wrapNumbers = false } = options ?? {};
   // The copy also has keys if a list or a text stands in place of the options.
   for (const name of unknownNames({ ...options }, OPTIONS))

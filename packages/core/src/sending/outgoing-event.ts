@@ -8,6 +8,7 @@ import { printable, textFault } from "../base/text.ts";
 import { defineEvent, type EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventOptions } from "../definition/options.ts";
+import { isStandardSchema, notStandardSchema } from "../definition/standard-schema.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
@@ -157,7 +158,8 @@ function toDefinition(given: unknown): EventType {
   const { read, type, schema, eventId, identity } = asObject(given);
   // Only a result of defineEvent() has `read`.
   if (typeof read === "function") return given as EventType;
-  if (typeof type === "string" && asObject(schema)["~standard"] && typeof eventId === "function") {
+  if (typeof type === "string" && schema && typeof eventId === "function") {
+    if (!isStandardSchema(schema)) throw quoting(new SendRefused(notStandardSchema(type)));
     // The signature of send() has the types of these functions, which no check can see.
     return defineEvent({ type, schema, eventId, identity } as Parameters<typeof defineEvent>[0]);
   }
