@@ -15,3 +15,7 @@ test("does not guess", () => {
   expect(() => linkedQueueUrl({ Orders, Nested }, undefined)).toThrow(/Several.*Orders, Nested/);
   expect(() => linkedQueueUrl({ ...others, Orders }, "Jobs")).toThrow(/Jobs is not linked.*Orders/);
 });
+
+test.each([undefined, "Orders"])("tells a definition what to use instead, if to is %s", (to) => {
+  expect(() => linkedQueueUrl(others, to)).toThrow(/definition.*notify.*from a subscriber/);
+});

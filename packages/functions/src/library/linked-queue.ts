@@ -23,6 +23,10 @@ export function linkedComponent(links: object, to: string | undefined): Componen
 export const componentOfQueue = (links: object, queueUrl: string): string | undefined =>
   componentsOf(links).find(([, link]) => link.queue === queueUrl)?.[0];
 
+/** A consumer is a part of its component, so it cannot link it. */
+const IN_DEFINITION =
+  "A definition cannot send to its own component: use notify, and send from a subscriber.";
+
 /**
  * Finds the event queue of a linked component.
  *
@@ -40,7 +44,7 @@ export function linkedQueueUrl(links: object, to: string | undefined): string {
   }
   throw new SendRefused(
     to === undefined
-      ? "No Todoke component is linked to this function. Add it to the function's link. In a subscriber, use the send of the handler's second argument"
-      : `The component ${to} is not linked to this function. Add it to the function's link. Linked components: ${names || "none"}`,
+      ? `No Todoke component is linked to this function. ${IN_DEFINITION} In a subscriber, use the send of the handler's second argument. In any other function, add the component to its link`
+      : `The component ${to} is not linked to this function. ${IN_DEFINITION} Otherwise, add the component to the function's link. Linked components: ${names || "none"}`,
   );
 }
