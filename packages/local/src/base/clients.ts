@@ -53,3 +53,13 @@ export function createFunctionClients(endpoint: string, maxAttempts?: number) {
     sqs: new SQSClient({ ...account("sqs"), useQueueUrlAsEndpoint: false }),
   };
 }
+
+/**
+ * A client for code that runs inside an app's tests. `mockClient(DynamoDBClient)` and spies replace
+ * `send` for all clients of that class. This one keeps the method of the SDK's base class.
+ */
+export function createUnmockedDynamoDb(endpoint: string, maxAttempts?: number): DynamoDBClient {
+  const client = new DynamoDBClient(clientConfig(endpoint, maxAttempts));
+  client.send = Object.getPrototypeOf(DynamoDBClient.prototype).send;
+  return client;
+}

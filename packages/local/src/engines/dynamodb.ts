@@ -6,11 +6,12 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { promisify } from "node:util";
-import { DynamoDBClient, ListTablesCommand } from "@aws-sdk/client-dynamodb";
-import { clientConfig } from "../base/clients.ts";
+import { ListTablesCommand } from "@aws-sdk/client-dynamodb";
+import { asObject } from "@todoke/core/base/object";
+import { createUnmockedDynamoDb } from "../base/clients.ts";
 import { spawnOwn } from "../base/own-process.ts";
 import { listen } from "../base/server.ts";
-import { UsageError } from "../base/usage-error.ts";
+import { messageOf, UsageError } from "../base/usage-error.ts";
 import {
   type DynamoDbLocal,
   dynamoDbLocalArguments,
@@ -106,6 +107,9 @@ class EngineFailed extends UsageError {
   override readonly name = "EngineFailed";
 }
 
+/** This process may not connect to the engine's address. */
+class EngineBlocked extends EngineFailed {}
+
 /**
  * Starts the engine and resolves when it answers a request. An engine with a directory is restarted
  * if it dies.
@@ -119,7 +123,8 @@ export async function startDynamoDb(
   if (plan.kind === "external") {
     return { kind: "external", url: plan.url, pid: undefined, stop: async () => {} };
   }
-  let address = await freeAddress(plan.kind === "dynoxide");
+  let isHidden = plan.kind === "dynoxide";
+  let address = await freeAddress(isHidden);
   if (directory !== undefined) await mkdir(directory, { recursive: true });
   let isStopping = false;
   const start = async () => {
@@ -131,8 +136,10 @@ export async function startDynamoDb(
     try {
       return await start();
     } catch (error) {
-      if (triesLeft === 0 || !/already in use/i.test(String(error))) throw error;
-      address = await freeAddress(plan.kind === "dynoxide");
+      // Tests that block the network usually allow 127.0.0.1, but no other loopback address.
+      if (isHidden && error instanceof EngineBlocked) isHidden = false;
+      else if (triesLeft <= 0 || !/already in use/i.test(String(error))) throw error;
+      address = await freeAddress(isHidden);
       return startOnFreePort(triesLeft - 1);
     }
   };
@@ -234,12 +241,19 @@ async function startEngine(
     // A program that could not be spawned at all never closes.
     child.once("error", () => child.pid === undefined && resolve(output));
   });
-  const client = new DynamoDBClient(clientConfig(`http://${host}:${port}`, 1));
+  const client = createUnmockedDynamoDb(`http://${host}:${port}`, 1);
+  let lastError: unknown;
   const giveUp = new AbortController();
   const answers = async () => {
     while (!giveUp.signal.aborted) {
-      const answer = client.send(new ListTablesCommand({ Limit: 1 }));
-      if (await answer.then(Boolean, () => false)) return "answers";
+      try {
+        await client.send(new ListTablesCommand({ Limit: 1 }));
+        return "answers";
+      } catch (error) {
+        lastError = error;
+        // nock's code for an address that it blocks. Waiting would not help.
+        if (asObject(error).code === "ENETUNREACH") return "blocked";
+      }
       await wait(20);
     }
     return "";
@@ -250,5 +264,12 @@ async function startEngine(
   client.destroy();
   if (outcome === "answers") return { process: child, ended };
   child.kill("SIGKILL");
-  throw new EngineFailed(`${file} did not start: ${await ended}`);
+  const lastOutput = await ended;
+  if (outcome === "blocked") {
+    throw new EngineBlocked(
+      `Requests to the local DynamoDB are blocked: ${messageOf(lastError)}. Allow connections to 127.0.0.1. With nock, call nock.enableNetConnect("127.0.0.1").`,
+    );
+  }
+  const request = lastError ? `\nThe last request to it failed: ${messageOf(lastError)}` : "";
+  throw new EngineFailed(`${file} did not start: ${lastOutput}${request}`);
 }

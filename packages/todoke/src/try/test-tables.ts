@@ -1,5 +1,5 @@
 import {
-  DynamoDBClient,
+  type DynamoDBClient,
   GetItemCommand,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
@@ -10,7 +10,7 @@ import { isNumberValue, toItem, toUnrounded } from "@todoke/core/dynamodb/attrib
 import type { Table, TableKeys, Tables } from "@todoke/core/dynamodb/tables";
 import type { Groups, PreparedSlot } from "@todoke/core/recording/order";
 import type { Recorder } from "@todoke/core/recording/record";
-import { clientConfig } from "@todoke/local/base/clients";
+import { createUnmockedDynamoDb } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
 import { expressionFault } from "@todoke/local/faults/strict";
@@ -40,7 +40,7 @@ export async function startTestTables(declared: Tables): Promise<TestTables> {
   );
   // Never AWS_ENDPOINT_URL_DYNAMODB: a test must not write to tables that hold other data.
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
-  const dynamodb = new DynamoDBClient(clientConfig(engine.url));
+  const dynamodb = createUnmockedDynamoDb(engine.url);
   dynamodb.middlewareStack.add((next) => (request) => {
     const fault = expressionFault({ ...request.input });
     if (fault) throw Object.assign(new Error(fault), { name: "ValidationException" });
