@@ -1,8 +1,9 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import { asObject } from "../base/object.ts";
 
 /** A schema can also be a function, as those of ArkType are. */
 export const isStandardSchema = (schema: unknown): schema is StandardSchemaV1 =>
-  typeof Object(schema)["~standard"]?.validate === "function";
+  typeof asObject(asObject(schema)["~standard"]).validate === "function";
 
 /** @param owner an event type, or the function that has got the schema */
 export const notStandardSchema = (owner: string): string =>
