@@ -88,7 +88,13 @@ try {
   }
 } catch (error) {
   // The messages of SST and of `parseArgs` are meant for users.
-  const { stderr, message } = asObject(error);
+  const { stderr, message, code } = asObject(error);
   process.stderr.write(`${String(stderr || message).trim()}\n`);
+  // Under Plug'n'Play, ElectroDB does not find the AWS SDK, and the local system does not find fauxqs.
+  if (process.versions.pnp && String(code).endsWith("MODULE_NOT_FOUND")) {
+    process.stderr.write(
+      `\nTodoke does not work with Yarn's Plug'n'Play. Add the line "nodeLinker: node-modules" to .yarnrc.yml, and run yarn install.\n`,
+    );
+  }
   process.exitCode = 2;
 }

@@ -9,7 +9,7 @@ import { inMarkdown, inSource, type Snippet } from "./snippets/find.ts";
 
 /** Inline code that is a value in an answer, or an option of another tool. */
 const NOT_OURS =
-  /^(\{ id|canceled|casing|dev|errorCachingMinTtl|extensionsToTreatAsEsm|omitted|partialResponses|prepare|protect): /;
+  /^(\{ id|canceled|casing|dev|errorCachingMinTtl|extensionsToTreatAsEsm|nodeLinker|omitted|partialResponses|prepare|protect): /;
 
 const find = (patterns: string[], finder: typeof inSource): Snippet[] =>
   globSync(patterns, { cwd: root })
