@@ -86,7 +86,7 @@ const insertStamp = (key: string, eventType: string, condition: string): string 
 const ABORT_MILLISECONDS = 30_000;
 
 const NO_TRANSACTION =
-  "tx is not an open transaction, so nothing was sent. Pass the tx of pg, postgres.js, Drizzle, Kysely or Prisma 7, and not a pool or db. With pg, pass the client after BEGIN. Await send before the transaction ends, and not in Promise.all";
+  "tx is not an open transaction, so nothing was sent. Pass the tx of pg, postgres.js, Drizzle, Kysely or Prisma 7, and not a pool or db. With pg, pass the client after BEGIN. Await send before the transaction ends, and not in Promise.all. For Knex, TypeORM and Sequelize, see docs/recipes/knex-typeorm-sequelize.md of Todoke";
 
 const PRISMA_8 = `tx comes from Prisma 8, so nothing was sent. Pass the client of pg on which you have run BEGIN. ${PRISMA_8_RECIPE}`;
 

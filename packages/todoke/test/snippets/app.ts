@@ -47,7 +47,10 @@ export const app = {
       indexes: { byDay: { pk: { field: "pk", composite: ["day"] } } },
     });
     declare const note: string | undefined, handler: string, response: Response;
-    declare const app: Hono, secret: string;
+    // mock-tools.test.ts runs this call with the real nock.
+    declare const nock: { enableNetConnect(host: string): void };
+    declare const app: Hono, secret: string, idempotencyKey: string;
+    declare const remember: import("todoke/subscriber").HandlerContext["remember"];
     declare const stripe: ReturnType<typeof webhook>, isTestStage: boolean;
     declare const eventId: string, eventType: string, body: { yen: number }, copies: number;
 
@@ -79,6 +82,20 @@ export const app = {
   // Prisma 8 is not installed. packages/postgres/test/prisma-8.ts checks its recipe with the real types.
   "prisma-8.d.ts": `declare module "@prisma/orm-postgres/*";`,
   "docs/recipes/prisma-8.md/src/prisma/db.ts": "export declare const contract: object;",
+  // These are not installed. knex-typeorm-sequelize.test.ts checks their recipe with the real types.
+  "orms.d.ts": `
+    declare module "knex" {
+      interface Knex { transaction(body: (trx: Knex.Transaction) => Promise<void>): Promise<void> }
+      namespace Knex {
+        interface Transaction {
+          (table: string): { insert(row: object): Promise<unknown> };
+          client: { acquireConnection(): Promise<object> };
+        }
+      }
+    }
+    declare module "typeorm" { interface EntityManager { queryRunner?: { connect(): Promise<object> } } }
+    declare module "sequelize" { class Transaction {} }
+  `,
   // Sentry is not installed. These are the parts of its types that the examples use.
   "sentry.d.ts": `
     declare module "@sentry/aws-serverless" {
