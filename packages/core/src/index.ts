@@ -1,6 +1,7 @@
 // What event definitions import. The functions import the other modules of core directly.
 
 export { GiveUp, NotYet, RetryAfter } from "./base/errors.ts";
+export type { Json, JsonObject } from "./base/json.ts";
 export {
   type BusinessWrite,
   check,

@@ -1,3 +1,7 @@
 // Event definitions and the consumer. The SST component is in `todoke/sst`.
 export * from "@todoke/core";
-export { type ConsumerOptions, createConsumer } from "@todoke/functions/create-consumer";
+export {
+  type ConsumerHandler,
+  type ConsumerOptions,
+  createConsumer,
+} from "@todoke/functions/create-consumer";

@@ -1,3 +1,4 @@
+export type { SenderDatabase } from "@todoke/core/consumer/commits";
 export { database, transaction } from "@todoke/postgres/kysely";
 export { guardPool } from "@todoke/postgres/pool";
 export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

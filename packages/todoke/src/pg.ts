@@ -1,2 +1,3 @@
+export type { SenderDatabase } from "@todoke/core/consumer/commits";
 export { database, transaction } from "@todoke/postgres/pg";
 export type { SqlTransaction, TransactionOptions } from "@todoke/postgres/write";

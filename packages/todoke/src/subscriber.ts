@@ -20,7 +20,9 @@ export {
 } from "@todoke/core/subscriber/subscriber";
 export {
   createSubscriber,
+  type NotificationEvent,
   noticeEvent,
   notificationEvent,
+  type SubscriberHandler,
   type SubscriberOptions,
 } from "@todoke/functions/create-subscriber";

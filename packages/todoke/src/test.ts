@@ -8,11 +8,14 @@ export {
   type TokenRequestOptions,
 } from "./try/signed-request.ts";
 export {
+  type AcceptedEvent,
   type ConsumerTrial,
   EventRefused,
   type EventTrial,
+  type RefusedEvent,
   type TestMessage,
   type TriedEvent,
+  type TriedNotification,
   type TryEventOptions,
   type TryOptions,
   tryConsumer,

@@ -71,7 +71,10 @@ export class WriteRefused extends Error {
   /** @param options `isFinal` is true by default, for a rule of your own in a SQL function */
   constructor(
     message?: string,
-    options?: ErrorOptions & { readonly isFinal?: boolean; readonly reason?: string | undefined },
+    options?: ErrorOptions & {
+      readonly isFinal?: boolean | undefined;
+      readonly reason?: string | undefined;
+    },
   ) {
     super(message, options);
     this.isFinal = options?.isFinal ?? true;
@@ -100,7 +103,7 @@ export class NotYet extends Error {
    * @param options.waitSeconds from the first `NotYet` of the event, and anew after a redrive. The
    *   default is one hour. The queue ends a wait after about two days, with `too_many_receives`.
    */
-  constructor(text: string, options: { readonly waitSeconds?: number } = {}) {
+  constructor(text: string, options: { readonly waitSeconds?: number | undefined } = {}) {
     super(text);
     this.waitSeconds = options.waitSeconds ?? limits.defaultWaitSeconds;
     optionsOfErrors.set(this, options);

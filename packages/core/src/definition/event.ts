@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { AllowUndefined } from "../base/allow-undefined.ts";
 import { DefinitionFault, errorText } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
@@ -17,12 +18,12 @@ export { type BusinessWrite, unlessSuperseded } from "./business-write.ts";
 export type { EventContext, EventDefinition } from "./options.ts";
 
 /** What a subscriber gets: the text from `notify()`, or its object with the event's id and type. */
-type BodyOf<Content extends NotificationContent> = Content["body"] extends string
+type BodyOf<Content extends AllowUndefined<NotificationContent>> = Content["body"] extends string
   ? string
   : Sent<Content["body"]> & { readonly event_id: string; readonly event_type: string };
 
 /** It includes null if the event may have no notification. */
-type OptionalBodyOf<Content extends NotificationContent | null> =
+type OptionalBodyOf<Content extends AllowUndefined<NotificationContent> | null> =
   IsAny<Content> extends true
     ? BodyOf<NonNullable<Content>>
     : [Content] extends [null]
@@ -117,11 +118,19 @@ const DEFINITION_KEYS = {
 export function defineEvent<
   Schema extends StandardSchemaV1,
   const Type extends string,
-  Content extends NotificationContent | null = null,
+  Content extends AllowUndefined<NotificationContent> | null = null,
   Loaded = undefined,
   Writes extends readonly WriteInput[] = readonly WriteInput[],
 >(
-  definition: EventOptions<Schema, Type, Content, Loaded, Writes, LoadContext & WithAttempt>,
+  definition: EventOptions<
+    Schema,
+    Type,
+    Content,
+    Loaded,
+    Writes,
+    LoadContext & WithAttempt,
+    undefined
+  >,
 ): EventType<Type, OptionalBodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
   const {
     type,
@@ -166,6 +175,7 @@ export function defineEvent<
       if (result.issues) return { kind: "invalid", detail: describeIssues(result.issues, payload) };
       const { value } = result;
       // The casts below are safe: `loaded` comes from load(), and `returned` from write()'s transaction.
+      // buildNotification() reads an undefined field as a missing one.
       return {
         kind: "read",
         eventId: eventId(value, withUnlistedSns(message)),
@@ -180,7 +190,12 @@ export function defineEvent<
         },
         notifyAfter:
           notifyAfter &&
-          ((returned, context) => notifyAfter(returned as never, copyOf(value), context as never)),
+          ((returned, context) =>
+            notifyAfter(
+              returned as never,
+              copyOf(value),
+              context as never,
+            ) as NotificationContent | null),
         write(context, warn) {
           const own = load || notifyAfter ? copyOf(value) : value;
           if (misspelledWrite) warn?.({ code: "write_misspelled", key: misspelledWrite });

@@ -1,6 +1,7 @@
 import { unmarshall } from "@aws-sdk/util-dynamodb";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrodb";
+import type { AllowUndefined } from "../base/allow-undefined.ts";
 import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { isJsonObject } from "../base/json.ts";
@@ -59,7 +60,7 @@ export interface Get {
     table: string,
     key: Readonly<Record<string, string | number | bigint | Uint8Array>>,
     schema: RowSchema,
-    options?: GetOptions,
+    options?: AllowUndefined<GetOptions>,
   ): Promise<StandardSchemaV1.InferOutput<RowSchema> | null>;
 }
 
@@ -182,7 +183,7 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
     source: string | ReadableEntity,
     key: unknown,
     schema?: StandardSchemaV1,
-    options?: GetOptions,
+    options?: AllowUndefined<GetOptions>,
   ) {
     if (isClosed)
       throw new DefinitionFault("get() was called after load() had ended. Await it in load()");
@@ -257,7 +258,7 @@ function ofTable(
   table: string,
   key: unknown,
   schema: StandardSchemaV1 | undefined,
-  options: GetOptions | undefined,
+  options: AllowUndefined<GetOptions> | undefined,
   warn: Warn,
 ): Request {
   if (!isJsonObject(key) || !schema) throw new DefinitionFault(USAGE);

@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { AllowUndefined } from "../base/allow-undefined.ts";
 import type { Json } from "../base/json.ts";
 import type { Message } from "../messages/message.ts";
 import type { BusinessWrite, WriteInput } from "./business-write.ts";
@@ -45,10 +46,11 @@ export interface LoadContext extends EventContext, Partial<WithAttempt> {
 export interface EventOptions<
   Schema extends StandardSchemaV1,
   Type extends string = string,
-  Content extends NotificationContent | null = NotificationContent | null,
+  Content extends AllowUndefined<NotificationContent> | null = NotificationContent | null,
   Loaded = undefined,
   Writes extends readonly WriteInput[] = readonly WriteInput[],
   Context = LoadContext,
+  Missing = never,
 > {
   /** As producers state it, e.g. `order.placed`, or an EventBridge detail-type. */
   readonly type: Type;
@@ -59,7 +61,7 @@ export interface EventOptions<
    *
    * @default []
    */
-  readonly aliases?: readonly string[];
+  readonly aliases?: readonly string[] | Missing;
   /** Any Standard Schema: zod, Valibot, ArkType. It must not be asynchronous. */
   readonly schema: Schema;
   /**
@@ -85,10 +87,12 @@ export interface EventOptions<
    * With a Postgres `transaction()`, it runs again after a crash, and sees the committed rows. So do
    * not throw because of rows that the event itself writes. Decide inside the transaction.
    */
-  readonly load?: (
-    payload: StandardSchemaV1.InferOutput<Schema>,
-    context: Context,
-  ) => Loaded | PromiseLike<Loaded>;
+  readonly load?:
+    | ((
+        payload: StandardSchemaV1.InferOutput<Schema>,
+        context: Context,
+      ) => Loaded | PromiseLike<Loaded>)
+    | Missing;
   /**
    * Returns the business writes. They are committed together with the event's receipt, at most
    * once per event id. It must be synchronous. If it throws, the event becomes a dead letter.
@@ -96,10 +100,12 @@ export interface EventOptions<
    *
    * @default no writes: the event is only published
    */
-  readonly write?: (
-    payload: StandardSchemaV1.InferOutput<Schema>,
-    context: LoadedContext<NoInfer<Loaded>>,
-  ) => Writes;
+  readonly write?:
+    | ((
+        payload: StandardSchemaV1.InferOutput<Schema>,
+        context: LoadedContext<NoInfer<Loaded>>,
+      ) => Writes)
+    | Missing;
   /**
    * Returns the notification that is published for the event, or null for none. It must be
    * synchronous. If it returns undefined, the event becomes a dead letter, because that is usually a
@@ -107,20 +113,24 @@ export interface EventOptions<
    *
    * @default no notification
    */
-  readonly notify?: (
-    payload: StandardSchemaV1.InferOutput<Schema>,
-    context: LoadedContext<NoInfer<Loaded>>,
-  ) => Content;
+  readonly notify?:
+    | ((
+        payload: StandardSchemaV1.InferOutput<Schema>,
+        context: LoadedContext<NoInfer<Loaded>>,
+      ) => Content)
+    | Missing;
   /**
    * Replaces `notify` if `write` returns a Postgres `transaction()`. It gets what the transaction's
    * function returned, and runs before COMMIT. It needs the table `todoke_notifications`.
    * If it throws, or its notification is invalid, the transaction is rolled back.
    */
-  readonly notifyAfter?: (
-    result: ResultOf<NoInfer<Writes>>,
-    payload: StandardSchemaV1.InferOutput<Schema>,
-    context: LoadedContext<NoInfer<Loaded>>,
-  ) => Content;
+  readonly notifyAfter?:
+    | ((
+        result: ResultOf<NoInfer<Writes>>,
+        payload: StandardSchemaV1.InferOutput<Schema>,
+        context: LoadedContext<NoInfer<Loaded>>,
+      ) => Content)
+    | Missing;
   /**
    * Returns what must be equal for two events with one id to be duplicates. Use it to leave out
    * what a producer changes on each retry. It gets the payload as sent, not the schema's output.
@@ -133,14 +143,14 @@ export interface EventOptions<
    *
    * @default the payload, and the fields of `message.body` that `write` and `notify` read
    */
-  readonly identity?: (payload: Json, message: Message) => Json;
+  readonly identity?: ((payload: Json, message: Message) => Json) | Missing;
   /**
    * Keeps the inbox row, so that the event can always be viewed and republished. Duplicates are
    * recognised without it, by the receipt.
    *
    * @default false
    */
-  readonly keepForever?: boolean;
+  readonly keepForever?: boolean | Missing;
 }
 
 /** What the function of a `transaction()` returns. */

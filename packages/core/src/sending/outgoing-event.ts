@@ -1,4 +1,5 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
+import type { AllowUndefined } from "../base/allow-undefined.ts";
 import { errorText } from "../base/errors.ts";
 import { escapeForQueue, isJsonObject } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
@@ -56,6 +57,10 @@ export interface SendOptions<Payload = unknown> {
   readonly tx?: object;
 }
 
+/** An undefined `tx` is refused, because the event would be sent without its transaction. */
+export type SendInput<Payload> = AllowUndefined<Omit<SendOptions<Payload>, "tx">> &
+  Pick<SendOptions, "tx">;
+
 /** The part of a definition that `send` needs. A producer that imports only this needs no other link. */
 export type EventShape<Schema extends StandardSchemaV1 = StandardSchemaV1> = Pick<
   EventOptions<Schema>,
@@ -66,7 +71,9 @@ export type EventShape<Schema extends StandardSchemaV1 = StandardSchemaV1> = Pic
  * `EventShape` under another name. TypeScript compares two `EventShape`s only by their schemas, and
  * wants those equal. With this name it compares their fields.
  */
-export interface ShapeOf<Payload, Output> extends EventShape<StandardSchemaV1<Payload, Output>> {}
+export interface ShapeOf<Payload, Output>
+  extends Omit<EventShape<StandardSchemaV1<Payload, Output>>, "identity">,
+    AllowUndefined<Pick<EventShape, "identity">> {}
 
 /**
  * An event that the consumer's schema accepts, as an SQS message. A call holds all of its events
@@ -90,7 +97,10 @@ export class SendRefused extends Error {
   /** Of each refused payload in the call, from 0. Empty if the fault is not in a payload. */
   readonly indexes: readonly number[];
 
-  constructor(message?: string, options?: ErrorOptions & { readonly indexes?: readonly number[] }) {
+  constructor(
+    message?: string,
+    options?: ErrorOptions & { readonly indexes?: readonly number[] | undefined },
+  ) {
     super(message, options);
     this.indexes = options?.indexes ?? [];
   }
@@ -117,7 +127,7 @@ const OPTIONS = {
 export function toOutgoingEvents<Payload, Output>(
   given: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
   payloads: unknown,
-  options: SendOptions<Payload> = {},
+  options: SendInput<Payload> = {},
   warn?: Warn,
 ): OutgoingEvent[] {
   const definition = toDefinition(given);
@@ -188,7 +198,7 @@ export const payloadOf = (event: OutgoingEvent): unknown => eventsIn(event)[0]?.
 function toOutgoingEvent<Payload>(
   definition: EventType,
   data: Payload,
-  options: SendOptions<Payload>,
+  options: SendInput<Payload>,
   warn: Warn | undefined,
   first: OutgoingEvent | undefined,
 ): { readonly event: OutgoingEvent; readonly content: string } {

@@ -9,12 +9,7 @@ import type { EventType } from "../definition/event.ts";
 import { messageBytes } from "../messages/attributes.ts";
 import { type OutgoingMessage, sendToQueue } from "../messages/queue.ts";
 import { currentHandlerRun, followUpAttributes, type HandlerRun } from "./follow-up.ts";
-import {
-  type OutgoingEvent,
-  type SendOptions,
-  SendRefused,
-  type ShapeOf,
-} from "./outgoing-event.ts";
+import { type OutgoingEvent, type SendInput, SendRefused, type ShapeOf } from "./outgoing-event.ts";
 
 /** An array is always several payloads, so a payload that is an array must be in another. */
 type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload[];
@@ -26,11 +21,16 @@ type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload
  * @throws SendRefused if a payload or an option is invalid. Nothing was sent.
  * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
  */
-export type Send = <Payload, Output = unknown>(
-  definition: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
-  payloads: NoInfer<Payloads<Payload>>,
-  options?: NoInfer<SendOptions<Payload>>,
-) => Promise<void>;
+export interface Send extends SendMethod {}
+
+/** TypeScript compares the parameters of a method loosely. So an app's fake can take `SendOptions`. */
+type SendMethod = {
+  send<Payload, Output = unknown>(
+    definition: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
+    payloads: NoInfer<Payloads<Payload>>,
+    options?: NoInfer<SendInput<Payload>>,
+  ): Promise<void>;
+}["send"];
 
 export interface UnsentEvent {
   /** Of its payload in the call, from 0. */

@@ -108,11 +108,11 @@ export type NotificationHandler<Body = unknown, Context = NotificationContext> =
 export type NotificationHandlers<
   Events extends readonly EventType[],
   Context = NotificationContext,
+  Missing = never,
 > = {
-  readonly [Event in Events[number] as Event["type"]]?: NotificationHandler<
-    NonNullable<Event["body"]>,
-    Context
-  >;
+  readonly [Event in Events[number] as Event["type"]]?:
+    | NotificationHandler<NonNullable<Event["body"]>, Context>
+    | Missing;
 };
 
 // The names of version 0.1.

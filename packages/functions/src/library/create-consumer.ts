@@ -33,7 +33,9 @@ export type { ConsumerOptions };
  * Fits `SQSHandler`, but a wrapper need not pass the callback, which is never called. A wrapper
  * should not declare it either: Lambda's Node 24 refuses a handler with three parameters.
  */
-type ConsumerHandler = {
+export interface ConsumerHandler extends ConsumerMethod {}
+
+type ConsumerMethod = {
   // TypeScript compares the parameters of a method loosely. So an app can also assign a wrapped
   // handler, whose type is `SQSHandler`, to a variable of this type.
   handle(

@@ -1,4 +1,5 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import type { AllowUndefinedDeep } from "@todoke/core/base/allow-undefined";
 import { type InvocationTime, sleep } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
 import { assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
@@ -72,7 +73,7 @@ export const optionsOfHandlers = new WeakMap<
   }
 >();
 
-type SubscriberHandler = (
+export type SubscriberHandler = (
   event: SQSEvent | SNSEvent,
   context: Context,
   /** Never called. A wrapper may pass it on. */
@@ -94,7 +95,7 @@ type SubscriberHandler = (
  */
 export function createSubscriber<Events extends readonly EventType[]>(
   options:
-    | SubscriberOptions<Events, DeliveredContext>
+    | SubscriberOptions<Events, DeliveredContext, undefined>
     | SubscribedOptions<Events, DeliveredContext>,
 ): SubscriberHandler;
 // `Parameters<typeof createSubscriber>` reads the last signature. Apps can rely on its `name`.
@@ -103,7 +104,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
 ): SubscriberHandler;
 export function createSubscriber<Events extends readonly EventType[]>(
   options:
-    | SubscriberOptions<Events, DeliveredContext>
+    | SubscriberOptions<Events, DeliveredContext, undefined>
     | SubscribedOptions<Events, DeliveredContext>,
 ): SubscriberHandler {
   const call = { name: "createSubscriber", callee: createSubscriber };
@@ -239,15 +240,19 @@ function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string):
   return Promise.all(all.filter((one) => typeof one === "object"));
 }
 
+/** It has its own name, so that an app without `@types/aws-lambda` can export it. */
+export interface NotificationEvent extends SQSEvent {}
+
 /**
  * For tests: the Lambda event with which SQS would deliver a notification.
  *
  * @param copies how many messages of the batch hold this notification
  */
 export const notificationEvent = (
-  notification: Omit<ReceivedNotification, "subject">,
+  notification: Omit<ReceivedNotification, "subject" | "trace"> &
+    AllowUndefinedDeep<Pick<ReceivedNotification, "trace">>,
   copies = 1,
-): SQSEvent => ({
+): NotificationEvent => ({
   Records: Array.from({ length: copies }, (_, index) => ({
     messageId: `${notification.eventId}-${index + 1}`,
     receiptHandle: "",
@@ -262,7 +267,11 @@ export const notificationEvent = (
     messageAttributes: {
       event_id: { dataType: "String", stringValue: encodeURIComponent(notification.eventId) },
       event_type: { dataType: "String", stringValue: encodeURIComponent(notification.eventType) },
-      ...toAttributes(notification.trace ?? {}),
+      ...toAttributes(
+        Object.fromEntries(
+          Object.entries(notification.trace ?? {}).filter(([, text]) => text !== undefined),
+        ),
+      ),
     },
     md5OfBody: "",
     eventSource: "aws:sqs",

@@ -44,20 +44,26 @@ const CONSUMER = {
   ignore: true,
 } satisfies KnownNames<ConsumerOptions>;
 
-export interface SubscriberOptions<Events extends readonly EventType[], Context = HandlerContext> {
+export interface SubscriberOptions<
+  Events extends readonly EventType[],
+  Context = HandlerContext,
+  Missing = never,
+> {
   /** Part of the key of each receipt. If you change it, earlier events are no longer recognised. */
   readonly name: string;
   /** The deployed name of the table for its receipts. The partition key is `event_id`. */
   readonly inbox: string;
   /** One handler for all events, or one per event type. Types without a handler are skipped. */
-  readonly on: NotificationHandler<unknown, Context> | NotificationHandlers<Events, Context>;
+  readonly on:
+    | NotificationHandler<unknown, Context>
+    | NotificationHandlers<Events, Context, Missing>;
   /** Gets the errors of the handlers, for Sentry and the like. */
   readonly onError?: OnError | undefined;
 }
 
 /** For a function of `subscribe`, which gives it its name and its inbox. */
 export interface SubscribedOptions<Events extends readonly EventType[], Context = HandlerContext>
-  extends Omit<SubscriberOptions<Events, Context>, "name" | "inbox"> {
+  extends Omit<SubscriberOptions<Events, Context, undefined>, "name" | "inbox"> {
   readonly name?: never;
   readonly inbox?: never;
 }

@@ -41,14 +41,14 @@ export interface TodokeArgs {
    *
    * @default `[]`
    */
-  tables?: readonly sst.aws.Dynamo[];
+  tables?: readonly sst.aws.Dynamo[] | undefined;
   /**
    * Days until the inbox row of a sent event expires, with its notification. The event's receipt
    * never expires, so the event is not applied again. A change affects events sent afterwards.
    *
    * @default `30`
    */
-  retentionDays?: number;
+  retentionDays?: number | undefined;
   /**
    * An existing queue. Events wait there during an outage, so it must allow at least 100 receives.
    * Its visibility timeout must be at least 200 seconds.
@@ -68,20 +68,20 @@ export interface TodokeArgs {
    * new Todoke("Invoices", { queue, deadLetterQueue, consumer: "src/consumer.handler" });
    * ```
    */
-  queue?: sst.aws.Queue;
+  queue?: sst.aws.Queue | undefined;
   /**
    * The existing dead-letter queue of `queue`. It holds a copy of each open dead letter. It may be
    * shared: Todoke never deletes messages of other queues.
    *
    * @default A queue is created.
    */
-  deadLetterQueue?: sst.aws.Queue;
+  deadLetterQueue?: sst.aws.Queue | undefined;
   /**
    * An existing topic for the notifications. If it is FIFO, `subscribe` needs `fifo: true`.
    *
    * @default A topic is created.
    */
-  topic?: sst.aws.SnsTopic;
+  topic?: sst.aws.SnsTopic | undefined;
   /**
    * An existing inbox table, for example one restored from a backup. It also holds the receipts.
    *
@@ -104,7 +104,7 @@ export interface TodokeArgs {
    *
    * @default `false`
    */
-  fifo?: boolean;
+  fifo?: boolean | undefined;
   /**
    * The maximum number of consumers that run at once, at least 2. Use this instead of reserved
    * concurrency, with which Lambda keeps receiving messages that it cannot process.
@@ -114,7 +114,7 @@ export interface TodokeArgs {
    *
    * @default No limit. Under `sst dev`: 2.
    */
-  maximumConcurrency?: number;
+  maximumConcurrency?: number | undefined;
   /**
    * Retry a failed event after about 2, 5, 15 and 45 seconds, and then at the queue's visibility
    * timeout. With `false`, every retry waits for that timeout. That is then also the default of each
@@ -122,7 +122,7 @@ export interface TodokeArgs {
    *
    * @default `true`
    */
-  quickRetries?: boolean;
+  quickRetries?: boolean | undefined;
   /**
    * The dashboard and its API. With `false`, neither is deployed.
    *
@@ -130,7 +130,7 @@ export interface TodokeArgs {
    *
    * @default `{}`
    */
-  dashboard?: false | TodokeDashboardArgs;
+  dashboard?: false | TodokeDashboardArgs | undefined;
   /**
    * Where alarms go: email addresses, or a topic that CloudWatch may publish to. Without it, no
    * alarms and no CloudWatch dashboard are created.
@@ -144,7 +144,7 @@ export interface TodokeArgs {
    * }
    * ```
    */
-  onCall?: readonly string[] | sst.aws.SnsTopic;
+  onCall?: readonly string[] | sst.aws.SnsTopic | undefined;
   /**
    * Send the overview's sentence when a problem needs action, and when it is over. It has a link to
    * the dashboard, and no payload. The sweeper sends it, so keep `onCall` for the case that Todoke
@@ -178,23 +178,23 @@ export interface TodokeArgs {
    * }
    * ```
    */
-  transform?: TodokeTransform;
+  transform?: TodokeTransform | undefined;
 }
 
 /** Set either `slack` or `topic`. */
 export interface TodokeAlertsArgs {
   /** A secret with the URL of an incoming webhook. */
-  slack?: sst.Secret;
+  slack?: sst.Secret | undefined;
   /** A standard topic. It may be the one of `onCall`. */
-  topic?: sst.aws.SnsTopic;
+  topic?: sst.aws.SnsTopic | undefined;
   /** @default `"en"` */
-  language?: "en" | "ja";
+  language?: "en" | "ja" | undefined;
   /**
    * For the times in an alert, such as `"Europe/Berlin"`.
    *
    * @default `"Asia/Tokyo"` for Japanese, otherwise `"UTC"`.
    */
-  timeZone?: string;
+  timeZone?: string | undefined;
 }
 
 /**
@@ -208,18 +208,18 @@ export interface TodokeAlertsArgs {
  */
 export interface TodokeTransform {
   /** The event queue. */
-  queue?: Transform<aws.sqs.QueueArgs>;
-  deadLetterQueue?: Transform<aws.sqs.QueueArgs>;
+  queue?: Transform<aws.sqs.QueueArgs> | undefined;
+  deadLetterQueue?: Transform<aws.sqs.QueueArgs> | undefined;
   /** The dead-letter queue of the subscribers. */
-  undelivered?: Transform<aws.sqs.QueueArgs>;
-  topic?: Transform<aws.sns.TopicArgs>;
-  inbox?: Transform<aws.dynamodb.TableArgs>;
-  ops?: Transform<aws.dynamodb.TableArgs>;
+  undelivered?: Transform<aws.sqs.QueueArgs> | undefined;
+  topic?: Transform<aws.sns.TopicArgs> | undefined;
+  inbox?: Transform<aws.dynamodb.TableArgs> | undefined;
+  ops?: Transform<aws.dynamodb.TableArgs> | undefined;
   /** The table of dead letters. */
-  deadLetters?: Transform<aws.dynamodb.TableArgs>;
-  consumer?: Transform<sst.aws.FunctionArgs>;
-  sweeper?: Transform<sst.aws.FunctionArgs>;
-  api?: Transform<sst.aws.FunctionArgs>;
+  deadLetters?: Transform<aws.dynamodb.TableArgs> | undefined;
+  consumer?: Transform<sst.aws.FunctionArgs> | undefined;
+  sweeper?: Transform<sst.aws.FunctionArgs> | undefined;
+  api?: Transform<sst.aws.FunctionArgs> | undefined;
 }
 
 export interface TodokeDashboardArgs {
@@ -243,7 +243,7 @@ export interface TodokeDashboardArgs {
    * }
    * ```
    */
-  router?: false | { instance: sst.aws.Router; domain?: string };
+  router?: false | { instance: sst.aws.Router; domain?: string | undefined } | undefined;
   /**
    * Accept tokens of your own issuer, instead of those in the secret `OpsTokens`.
    *
@@ -262,28 +262,30 @@ export interface TodokeDashboardArgs {
    * }
    * ```
    */
-  jwt?: {
-    jwksUrl: $util.Input<string>;
-    issuer: $util.Input<string>;
-    audience: $util.Input<string>;
-    algorithms: string[];
-    /** A claim, or a path of claims such as `realm_access.roles`. */
-    roleClaim: string;
-    /** Maps the issuer's roles to Todoke's. */
-    roles: Record<string, "viewer" | "operator" | "admin">;
-  };
+  jwt?:
+    | {
+        jwksUrl: $util.Input<string>;
+        issuer: $util.Input<string>;
+        audience: $util.Input<string>;
+        algorithms: string[];
+        /** A claim, or a path of claims such as `realm_access.roles`. */
+        roleClaim: string;
+        /** Maps the issuer's roles to Todoke's. */
+        roles: Record<string, "viewer" | "operator" | "admin">;
+      }
+    | undefined;
   /**
    * Refuse every action, for all roles.
    *
    * @default `false`
    */
-  readOnly?: boolean;
+  readOnly?: boolean | undefined;
   /**
    * The folder of a page that you built yourself.
    *
    * @default Todoke's page.
    */
-  page?: string;
+  page?: string | undefined;
 }
 
 export interface TodokeSubscriberArgs extends ReaderArgs {
@@ -308,7 +310,7 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    *
    * @default `[]`
    */
-  tables?: readonly sst.aws.Dynamo[];
+  tables?: readonly sst.aws.Dynamo[] | undefined;
   /**
    * The time for one notification, from 10 seconds to 15 minutes. Include ten seconds for Todoke's
    * own writes. Each notification then has its own invocation. Apart from `quickRetries`, a failed
@@ -321,14 +323,14 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    * invoices.subscribe("Review", { handler: "src/review.handler", timeout: "3 minutes" });
    * ```
    */
-  timeout?: `${number} ${"second" | "seconds" | "minute" | "minutes"}`;
+  timeout?: `${number} ${"second" | "seconds" | "minute" | "minutes"}` | undefined;
   /**
    * How often SQS delivers a message before it is stored as undelivered, from 1 to 1,000. All
    * attempts must fit into 13 days. A copy that has to wait for another copy also uses an attempt.
    *
    * @default `200`
    */
-  maxAttempts?: number;
+  maxAttempts?: number | undefined;
   /**
    * Retry a failed notification after about 2, 5, 15 and 45 seconds, and then at the usual pause.
    * Each of these retries uses an attempt.
@@ -336,14 +338,14 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    * @default `true`, unless `maxAttempts` is set, a transform allows fewer than 100 receives, or the
    * component has `quickRetries: false`.
    */
-  quickRetries?: boolean;
+  quickRetries?: boolean | undefined;
   /**
    * The maximum number of functions that run at once, at least 2. Set it in production, as for the
    * consumer.
    *
    * @default No limit. Under `sst dev`: 2.
    */
-  maximumConcurrency?: number;
+  maximumConcurrency?: number | undefined;
   /**
    * An existing inbox of this subscriber, for example one restored from a backup. Name it as the
    * table that it replaces, so that `Resource` keeps its type. Each subscriber needs its own.
@@ -359,10 +361,10 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    */
   inbox?: sst.aws.Dynamo | undefined;
   /** The transforms of any function, and those of the subscriber's `queue` and `inbox`. */
-  transform?: NonNullable<ReaderArgs["transform"]> & SubscriberTransform;
+  transform?: (NonNullable<ReaderArgs["transform"]> & SubscriberTransform) | undefined;
 }
 
 interface SubscriberTransform {
-  queue?: Transform<aws.sqs.QueueArgs>;
-  inbox?: Transform<aws.dynamodb.TableArgs>;
+  queue?: Transform<aws.sqs.QueueArgs> | undefined;
+  inbox?: Transform<aws.dynamodb.TableArgs> | undefined;
 }

@@ -3,6 +3,7 @@ import {
   GetItemCommand,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
+import type { AllowUndefined, AllowUndefinedDeep } from "@todoke/core/base/allow-undefined";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/business-write";
 import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
@@ -34,7 +35,20 @@ export interface TestTables {
   stop(): Promise<void>;
 }
 
-export async function startTestTables(declared: Tables): Promise<TestTables> {
+interface TableInput extends AllowUndefinedDeep<Table> {}
+
+/** The options of a test function, in which each optional field may be undefined. */
+export type TestInput<Options> = AllowUndefined<{
+  [Name in keyof Options]: Name extends "tables"
+    ? Readonly<Record<string, TableInput>>
+    : Options[Name];
+}>;
+
+export async function startTestTables(
+  given: Readonly<Record<string, TableInput>>,
+): Promise<TestTables> {
+  // Each reader of a declaration takes an undefined field as a missing one.
+  const declared = given as Tables;
   const tableKeys = Object.fromEntries(
     Object.entries(declared).map(([name, table]) => [name, keyNamesOf(table)]),
   );

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { AllowUndefined } from "@todoke/core/base/allow-undefined";
 import { type DeadLetterReason, errorName, type Refusal } from "@todoke/core/base/errors";
 import { isJsonObject, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
@@ -26,7 +27,7 @@ import type { RecordOutcome } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { checkConsumerOptions } from "@todoke/functions/options";
-import { INBOX, type Row, startTestTables } from "./test-tables.ts";
+import { INBOX, type Row, startTestTables, type TestInput } from "./test-tables.ts";
 import { collectWarnings } from "./test-warnings.ts";
 
 export interface TryOptions {
@@ -76,7 +77,7 @@ export interface TestMessage {
   readonly attributes?: Readonly<Record<string, string>>;
 }
 
-interface TriedNotification {
+export interface TriedNotification {
   readonly subject?: string;
   readonly body: string;
   readonly attributes: Readonly<Record<string, string>>;
@@ -91,7 +92,7 @@ type NotificationOf<Event extends EventType> =
         : Body & null
       : never);
 
-interface Accepted<Notification = TriedNotification> {
+export interface AcceptedEvent<Notification = TriedNotification> {
   readonly outcome: "recorded" | "duplicate" | "superseded";
   readonly eventId: string;
   readonly eventType: string;
@@ -99,10 +100,10 @@ interface Accepted<Notification = TriedNotification> {
   readonly notification: Notification;
 }
 
+export type RefusedEvent = { readonly outcome: "refused" } & Omit<Refusal, "facts">;
+
 export type TriedEvent<Notification = TriedNotification> =
-  | Accepted<Notification>
-  | ({ readonly outcome: "refused" } & Omit<Refusal, "facts">)
-  | { readonly outcome: "ignored" };
+  AcceptedEvent<Notification> | RefusedEvent | { readonly outcome: "ignored" };
 
 type AnyTried = TriedEvent<TriedNotification | null>;
 
@@ -121,7 +122,7 @@ export interface ConsumerTrial<Notification = TriedNotification> {
   readonly warnings: readonly string[];
 }
 
-export type EventTrial<Notification = TriedNotification> = Accepted<Notification> &
+export type EventTrial<Notification = TriedNotification> = AcceptedEvent<Notification> &
   Pick<ConsumerTrial, "rows" | "warnings">;
 
 /** The event would become a dead letter. If your code has thrown an error, that is its `cause`. */
@@ -152,7 +153,7 @@ export class EventRefused extends Error {
 export async function tryEvent<Event extends EventType>(
   event: Event,
   payload: unknown,
-  options: TryEventOptions = {},
+  options: TestInput<TryEventOptions> = {},
 ): Promise<EventTrial<NotificationOf<Event>>> {
   const { before = [], deliveries = 1, envelope, attributes = {} } = options;
   if (!Number.isInteger(deliveries) || deliveries < 1) {
@@ -190,8 +191,8 @@ export async function tryConsumer<Event extends EventType>(
     readonly events: readonly Event[];
     readonly onError?: OnError | undefined;
   },
-  messages: readonly TestMessage[],
-  options: TryOptions = {},
+  messages: readonly AllowUndefined<TestMessage>[],
+  options: TestInput<TryOptions> = {},
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {
   const call = { name: "tryConsumer", callee: tryConsumer };
   const unknown = [
@@ -203,8 +204,8 @@ export async function tryConsumer<Event extends EventType>(
 
 async function deliver<Event extends EventType>(
   consumer: RegistryOptions & { readonly events: readonly Event[] },
-  messages: readonly TestMessage[],
-  options: TryOptions,
+  messages: readonly AllowUndefined<TestMessage>[],
+  options: TestInput<TryOptions>,
   aboutOptions: readonly Warning[],
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {
   const { warn, warnings } = collectWarnings(aboutOptions);
@@ -318,7 +319,10 @@ function startTimer(): () => number {
   return () => end - performance.now();
 }
 
-function toRecord({ body, attributes = {} }: TestMessage, index: number): QueueRecord {
+function toRecord(
+  { body, attributes = {} }: AllowUndefined<TestMessage>,
+  index: number,
+): QueueRecord {
   if (body === undefined) throw new TypeError("A message has no body. Pass [{ body: … }].");
   const text = typeof body === "string" ? body : stringifyJson(body);
   if (utf8Bytes(text) > limits.queueMessageBytes) {

@@ -24,7 +24,13 @@ import {
   type SubscriberOptions,
 } from "@todoke/functions/create-subscriber";
 import { checkSubscriberOptions } from "@todoke/functions/options";
-import { INBOX, type Row, startTestTables, type TestTables } from "./test-tables.ts";
+import {
+  INBOX,
+  type Row,
+  startTestTables,
+  type TestInput,
+  type TestTables,
+} from "./test-tables.ts";
 import { collectWarnings } from "./test-warnings.ts";
 
 export interface TestNotification {
@@ -88,12 +94,12 @@ export interface SubscriberTrial {
 export async function trySubscriber<Events extends readonly EventType[]>(
   subscriber:
     | ReturnType<typeof createSubscriber>
-    | (Pick<SubscriberOptions<Events, DeliveredContext>, "on"> & {
+    | (Pick<SubscriberOptions<Events, DeliveredContext, undefined>, "on"> & {
         readonly name?: string;
         readonly inbox?: string;
       }),
   notification: TestNotification,
-  options: TrySubscriberOptions = {},
+  options: TestInput<TrySubscriberOptions> = {},
 ): Promise<SubscriberTrial> {
   const { deliveries = 1, sendFailures = 0 } = options;
   checkCount("deliveries", deliveries, 1);

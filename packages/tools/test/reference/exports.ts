@@ -14,7 +14,7 @@ import { read } from "./page.ts";
 
 /** Apps only pass these on, or their fields are those of DynamoDB, SST or a Postgres client. */
 const OPAQUE =
-  /^(EventType|BusinessWrite|TransactItem|SqlTransaction|SenderDatabase|Table|Drizzle|DrizzleTransaction|Prisma|PgTableWithColumns)$/;
+  /^(EventType|BusinessWrite|TransactItem|SqlTransaction|SenderDatabase|Table|TableInput|Drizzle|DrizzleTransaction|Prisma|PgTableWithColumns)$/;
 
 /** Fields that ElectroDB and Pulumi define. Todoke's types only repeat them. */
 const FOREIGN_FIELDS = ["commit", "__pulumiType"];
@@ -26,7 +26,7 @@ const THROWN_BY_TODOKE = ["EventRefused", "SendFailed", "SendRefused"];
 const OLD_NAME = /^[Nn]otice|^NotificationParts$/;
 
 const sources: Record<string, string> = JSON.parse(read("packages/todoke/package.json")).exports;
-const modules = Object.keys(JSON.parse(read("package.json")).exports)
+export const modules = Object.keys(JSON.parse(read("package.json")).exports)
   .filter((path) => path !== "./package.json")
   .map((path) => ({
     module: path.replace(".", "todoke"),
@@ -58,12 +58,15 @@ export interface Exports {
  * @param sections the page's headings, in their order. A field belongs to the closest export, option
  *   or argument above it that has a section. If several lead to it, it belongs to the first.
  */
-export function readExports(sections: readonly string[]): Exports {
+export const readExports = (sections: readonly string[]): Exports =>
+  withProject((project) => exportsOf(project, sections));
+
+export function withProject<Result>(use: (project: Project) => Result): Result {
   const api = new API({ cwd: root, fs: { readFile: (file) => virtualFiles[resolve(file)] } });
   try {
     const [project] = api.updateSnapshot({ openProjects: [config] }).getProjects();
     if (project === undefined) throw new Error("The compiler has not opened the project");
-    return exportsOf(project, sections);
+    return use(project);
   } finally {
     api.close();
   }
@@ -154,10 +157,10 @@ function exportsOf({ program, checker }: Project, sections: readonly string[]): 
   return found;
 }
 
-const isOurs = (declaration: NodeHandle | undefined): boolean =>
+export const isOurs = (declaration: NodeHandle | undefined): boolean =>
   /^(?!.*\/node_modules\/).*\/packages\//.test(declaration?.path ?? "");
 
-function isPrivate(declaration: NodeHandle): boolean {
+export function isPrivate(declaration: NodeHandle): boolean {
   const node = declaration.resolve();
   return Boolean(Object(node).modifierFlags & ModifierFlags.Private);
 }

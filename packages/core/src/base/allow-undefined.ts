@@ -1,0 +1,17 @@
+/**
+ * Lets each optional field be undefined, also with `exactOptionalPropertyTypes`.
+ *
+ * Use it on a public function's parameter, and leave the exported type as it is. Apps also read those
+ * types: with `| undefined` in them, `{ ...defaults, ...options }` would no longer compile.
+ *
+ * TypeScript cannot infer type arguments through this type. Where it must, the exported type has a
+ * last parameter `Missing`, for which the function passes `undefined`.
+ */
+export type AllowUndefined<Fields> = {
+  [Name in keyof Fields]: Fields[Name] | (undefined extends Fields[Name] ? undefined : never);
+};
+
+/** The same at each level of plain data. */
+export type AllowUndefinedDeep<Value> = Value extends object
+  ? AllowUndefined<{ [Name in keyof Value]: AllowUndefinedDeep<Value[Name]> }>
+  : Value;
