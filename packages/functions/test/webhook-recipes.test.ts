@@ -69,7 +69,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     recipe("payjp-gitlab", "export const payjp"),
     recipe("webhook-ids", "const switchAt").replace("stripeInvoicePaid", "switching"),
     recipe("reopened-invoice", "const secondPayments"),
-    `export const { ignore, overrideType } = { ${block("webhooks.md", "ignore:")} ${recipe("webhook-provider", "overrideType:")} };`,
+    `export const { ignore, overrideType } = { ${recipe("webhook-ignore", "ignore:")} ${recipe("webhook-provider", "overrideType:")} };`,
   ]
     .join("\n")
     .replaceAll('import { Resource } from "sst";', "")

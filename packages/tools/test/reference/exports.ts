@@ -119,8 +119,11 @@ function exportsOf({ program, checker }: Project, sections: readonly string[]): 
       const fieldPath = [...path, field.name];
       const isErrorName = field.name === "name" && checker.getPropertyOfType(type, "stack");
       if (isErrorName || FOREIGN_FIELDS.includes(field.name)) continue;
-      if (!isNew(field.declarations[0], fieldPath)) continue;
-      add(path, field.name);
+      // Two members of a union can each declare this field. It is listed once, with the fields of both types.
+      const isListed = seen.has(fieldPath.join("."));
+      if (!isNew(field.declarations[0], [String(type.id), ...fieldPath])) continue;
+      if (!isListed) add(path, field.name);
+      seen.add(fieldPath.join("."));
       const fieldType = checker.getTypeOfSymbol(field);
       visit(fieldType && checker.getNonNullableType(fieldType), fieldPath, true);
     }
