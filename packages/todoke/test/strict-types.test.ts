@@ -151,13 +151,18 @@ test("an undefined option compiles, and acts like a missing one", async () => {
 
 test("an app that reads the exported types gets no undefined from them", async () => {
   const code = `import { defineEvent, type EventOptions, type NotificationContent, type Table } from "todoke";
-    import type { Send, SendOptions } from "todoke/send";
-    import type { TryEventOptions } from "todoke/test";
+    import type { Send, SendOptions, WebhookOptions, WebhookProvider } from "todoke/send";
+    import type { TodokeArgs, TodokeAlertsArgs, TodokeDashboardArgs } from "todoke/sst";
+    import type { SignedRequestOptions, TryEventOptions } from "todoke/test";
     ${SHAPE}
     export const mail = (content: NotificationContent): { subject?: string } => content;
     export const key = (table: Table): { rangeKey?: string } => table.primaryIndex;
     export const count = (options: TryEventOptions): number => ({ deliveries: 2, ...options }).deliveries;
     export const target = (options: Required<SendOptions>): string => options.to;
+    export const route = (options: WebhookOptions): { to?: string } => options;
+    export const hash = (provider: WebhookProvider): { algorithm?: string } => provider;
+    export const request = (options: SignedRequestOptions): { id?: string } => options;
+    export const args = (all: TodokeArgs & TodokeAlertsArgs & TodokeDashboardArgs): { fifo?: boolean; timeZone?: string; page?: string } => all;
     export const fake: Send = async <Payload>(_: unknown, __: unknown, options?: SendOptions<Payload>) => {};
     declare const options: EventOptions<typeof shape.schema>;
     export const kept: { keepForever?: boolean } = options;

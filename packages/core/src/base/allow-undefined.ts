@@ -4,8 +4,8 @@
  * Use it on a public function's parameter, and leave the exported type as it is. Apps also read those
  * types: with `| undefined` in them, `{ ...defaults, ...options }` would no longer compile.
  *
- * TypeScript cannot infer type arguments through this type. Where it must, the exported type has a
- * last parameter `Missing`, for which the function passes `undefined`.
+ * TypeScript cannot infer type arguments through this type. Where it must, or where options are
+ * nested, the exported type has a last parameter `Missing`. The function passes `undefined` for it.
  */
 export type AllowUndefined<Fields> = {
   [Name in keyof Fields]: Fields[Name] | (undefined extends Fields[Name] ? undefined : never);

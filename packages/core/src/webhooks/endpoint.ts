@@ -11,11 +11,11 @@ import {
   type WebhookProvider,
 } from "./providers.ts";
 
-export interface EndpointOptions {
+export interface EndpointOptions<Missing = undefined> {
   /** The signing secret. While you change it, pass the old one and the new one. */
   readonly secret: string | readonly string[];
   /** A known provider, or an object for another HMAC scheme. @default the webhook's name */
-  readonly provider?: ProviderName | WebhookProvider | undefined;
+  readonly provider?: ProviderName | WebhookProvider<Missing> | Missing;
 }
 
 export interface TokenEndpointOptions {
@@ -34,7 +34,7 @@ export type Endpoint = SignedEndpoint | TokenEndpoint;
 export interface SignedEndpoint {
   readonly kind: "signature";
   readonly name: string;
-  readonly provider: WebhookProvider;
+  readonly provider: WebhookProvider<undefined>;
   /** The same provider, if it is one of Todoke's. */
   readonly known: KnownProvider | undefined;
   readonly secrets: readonly string[];
@@ -80,7 +80,7 @@ export function endpointOptionNames(options: Credentials | undefined): object {
 
 function toSignedEndpoint(
   name: string,
-  provider: WebhookProvider,
+  provider: WebhookProvider<undefined>,
   options: Credentials,
 ): SignedEndpoint {
   if (options.secret === undefined && options.token !== undefined) {
@@ -158,10 +158,10 @@ export function secretAdvice(endpoint: Endpoint): string | undefined {
   return faults.join(". ") || undefined;
 }
 
-type Provider = WebhookProvider | TokenProvider;
+type Provider = WebhookProvider<undefined> | TokenProvider;
 
 /** An object with both `signed` and `tokenHeader` must never be satisfied by a token. */
-const isSigning = (provider: Provider): provider is WebhookProvider =>
+const isSigning = (provider: Provider): provider is WebhookProvider<undefined> =>
   asObject(provider).signed !== undefined;
 
 const byName = new Map(Object.entries({ ...providers, ...tokenProviders }));

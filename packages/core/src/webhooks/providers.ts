@@ -5,7 +5,7 @@ import { toEventId } from "../definition/event-id.ts";
 export type Header = (name: string) => string;
 
 /** Where a provider's events are. */
-interface EventReader {
+interface EventReader<Missing> {
   /**
    * Finds the events of a request whose signature or token is right.
    *
@@ -15,19 +15,19 @@ interface EventReader {
    */
   read(body: JsonObject, header: Header): readonly WebhookEvent[] | string;
   /** The headers that `read` uses. The dead letter of an unreadable request keeps them. */
-  readonly eventHeaders?: readonly string[] | undefined;
+  readonly eventHeaders?: readonly string[] | Missing;
 }
 
 /** How a provider signs its requests, and where their events are. */
-export interface WebhookProvider extends EventReader {
+export interface WebhookProvider<Missing = never> extends EventReader<Missing> {
   /** The hash function of the HMAC. @default "sha256" */
-  readonly algorithm?: "sha1" | "sha256" | "sha512" | undefined;
+  readonly algorithm?: "sha1" | "sha256" | "sha512" | Missing;
   /** How a signature is written. */
   readonly encoding: "hex" | "base64";
   /** Turns the secret into the key of the HMAC. @default the secret's UTF-8 bytes */
-  key?: KeyMethod["key"] | undefined;
+  key?: KeyMethod["key"] | Missing;
   /** Reads the headers that belong to the signature. */
-  signed(header: Header): Signed;
+  signed(header: Header): Signed<Missing>;
 }
 
 /** As a method, it also accepts an app's function whose parameter is a narrower kind of string. */
@@ -36,18 +36,18 @@ interface KeyMethod {
 }
 
 /** A provider that signs nothing, and sends the same token with each request. */
-export interface TokenProvider extends EventReader {
+export interface TokenProvider extends EventReader<undefined> {
   /** The header whose whole value is the token. `read` and dead letters do not get this header. */
   readonly tokenHeader: string;
 }
 
-export interface Signed {
+export interface Signed<Missing = undefined> {
   /** One of them must be right. */
   readonly signatures: readonly string[];
   /** What is signed before the body. */
-  readonly prefix?: string | undefined;
+  readonly prefix?: string | Missing;
   /** The time of the request in epoch seconds, if `prefix` includes it. */
-  readonly seconds?: string | undefined;
+  readonly seconds?: string | Missing;
 }
 
 export interface WebhookEvent {

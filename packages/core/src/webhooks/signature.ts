@@ -7,7 +7,7 @@ const TOLERANCE_SECONDS = 300;
 
 /** Signs the bytes as they were sent. Decoding them first could make two bodies equal. */
 export const signatureOf = (
-  { algorithm = "sha256", encoding }: WebhookProvider,
+  { algorithm = "sha256", encoding }: WebhookProvider<undefined>,
   key: Uint8Array,
   { prefix = "" }: Signed,
   body: Uint8Array,

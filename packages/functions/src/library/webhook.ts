@@ -12,12 +12,14 @@ import { log, logWarnings } from "./log.ts";
 import { sendToComponent, shortTimeFor } from "./send.ts";
 import { countRequest, whyUncounted } from "./webhook-metrics.ts";
 
-interface Destination {
+interface Destination<Missing = undefined> {
   /** The name of a linked component. Needed only to choose between several. */
-  readonly to?: string | undefined;
+  readonly to?: string | Missing;
 }
 
-export interface WebhookOptions extends EndpointOptions, Destination {}
+export interface WebhookOptions<Missing = never>
+  extends EndpointOptions<Missing>,
+    Destination<Missing> {}
 
 export interface TokenWebhookOptions extends TokenEndpointOptions, Destination {}
 
@@ -50,16 +52,16 @@ const warn = logWarnings("webhook");
  */
 export function webhook(
   name: string,
-  options: WebhookOptions | TokenWebhookOptions,
+  options: WebhookOptions<undefined> | TokenWebhookOptions,
 ): (request: Request) => Promise<Response>;
 // `Parameters<typeof webhook>` reads the last overload. Apps can rely on its `secret`.
 export function webhook(
   name: string,
-  options: WebhookOptions,
+  options: WebhookOptions<undefined>,
 ): (request: Request) => Promise<Response>;
 export function webhook(
   name: string,
-  options: WebhookOptions | TokenWebhookOptions,
+  options: WebhookOptions<undefined> | TokenWebhookOptions,
 ): (request: Request) => Promise<Response> {
   const known = { ...endpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.

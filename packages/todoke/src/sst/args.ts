@@ -3,7 +3,7 @@ import type { Transform } from "./transform.ts";
 /** A function's arguments, without those that Todoke sets itself. */
 export type ReaderArgs = Omit<sst.aws.FunctionArgs, "timeout" | "url">;
 
-export interface TodokeArgs {
+export interface TodokeArgs<Missing = never> {
   /**
    * The function that records your events: a handler made with `createConsumer`.
    *
@@ -41,14 +41,14 @@ export interface TodokeArgs {
    *
    * @default `[]`
    */
-  tables?: readonly sst.aws.Dynamo[] | undefined;
+  tables?: readonly sst.aws.Dynamo[] | Missing;
   /**
    * Days until the inbox row of a sent event expires, with its notification. The event's receipt
    * never expires, so the event is not applied again. A change affects events sent afterwards.
    *
    * @default `30`
    */
-  retentionDays?: number | undefined;
+  retentionDays?: number | Missing;
   /**
    * An existing queue. Events wait there during an outage, so it must allow at least 100 receives.
    * Its visibility timeout must be at least 200 seconds.
@@ -68,20 +68,20 @@ export interface TodokeArgs {
    * new Todoke("Invoices", { queue, deadLetterQueue, consumer: "src/consumer.handler" });
    * ```
    */
-  queue?: sst.aws.Queue | undefined;
+  queue?: sst.aws.Queue | Missing;
   /**
    * The existing dead-letter queue of `queue`. It holds a copy of each open dead letter. It may be
    * shared: Todoke never deletes messages of other queues.
    *
    * @default A queue is created.
    */
-  deadLetterQueue?: sst.aws.Queue | undefined;
+  deadLetterQueue?: sst.aws.Queue | Missing;
   /**
    * An existing topic for the notifications. If it is FIFO, `subscribe` needs `fifo: true`.
    *
    * @default A topic is created.
    */
-  topic?: sst.aws.SnsTopic | undefined;
+  topic?: sst.aws.SnsTopic | Missing;
   /**
    * An existing inbox table, for example one restored from a backup. It also holds the receipts.
    *
@@ -104,7 +104,7 @@ export interface TodokeArgs {
    *
    * @default `false`
    */
-  fifo?: boolean | undefined;
+  fifo?: boolean | Missing;
   /**
    * The maximum number of consumers that run at once, at least 2. Use this instead of reserved
    * concurrency, with which Lambda keeps receiving messages that it cannot process.
@@ -114,7 +114,7 @@ export interface TodokeArgs {
    *
    * @default No limit. Under `sst dev`: 2.
    */
-  maximumConcurrency?: number | undefined;
+  maximumConcurrency?: number | Missing;
   /**
    * Retry a failed event after about 2, 5, 15 and 45 seconds, and then at the queue's visibility
    * timeout. With `false`, every retry waits for that timeout. That is then also the default of each
@@ -122,7 +122,7 @@ export interface TodokeArgs {
    *
    * @default `true`
    */
-  quickRetries?: boolean | undefined;
+  quickRetries?: boolean | Missing;
   /**
    * The dashboard and its API. With `false`, neither is deployed.
    *
@@ -130,7 +130,7 @@ export interface TodokeArgs {
    *
    * @default `{}`
    */
-  dashboard?: false | TodokeDashboardArgs | undefined;
+  dashboard?: false | TodokeDashboardArgs<Missing> | Missing;
   /**
    * Where alarms go: email addresses, or a topic that CloudWatch may publish to. Without it, no
    * alarms and no CloudWatch dashboard are created.
@@ -144,7 +144,7 @@ export interface TodokeArgs {
    * }
    * ```
    */
-  onCall?: readonly string[] | sst.aws.SnsTopic | undefined;
+  onCall?: readonly string[] | sst.aws.SnsTopic | Missing;
   /**
    * Send the overview's sentence when a problem needs action, and when it is over. It has a link to
    * the dashboard, and no payload. The sweeper sends it, so keep `onCall` for the case that Todoke
@@ -159,7 +159,7 @@ export interface TodokeArgs {
    * }
    * ```
    */
-  alerts?: TodokeAlertsArgs | undefined;
+  alerts?: TodokeAlertsArgs<Missing> | undefined;
   /**
    * Change how this component creates its resources, with an object or a function, as in
    * [SST's components](https://sst.dev/docs/components#transform).
@@ -178,23 +178,23 @@ export interface TodokeArgs {
    * }
    * ```
    */
-  transform?: TodokeTransform | undefined;
+  transform?: TodokeTransform<Missing> | Missing;
 }
 
 /** Set either `slack` or `topic`. */
-export interface TodokeAlertsArgs {
+export interface TodokeAlertsArgs<Missing = never> {
   /** A secret with the URL of an incoming webhook. */
-  slack?: sst.Secret | undefined;
+  slack?: sst.Secret | Missing;
   /** A standard topic. It may be the one of `onCall`. */
-  topic?: sst.aws.SnsTopic | undefined;
+  topic?: sst.aws.SnsTopic | Missing;
   /** @default `"en"` */
-  language?: "en" | "ja" | undefined;
+  language?: "en" | "ja" | Missing;
   /**
    * For the times in an alert, such as `"Europe/Berlin"`.
    *
    * @default `"Asia/Tokyo"` for Japanese, otherwise `"UTC"`.
    */
-  timeZone?: string | undefined;
+  timeZone?: string | Missing;
 }
 
 /**
@@ -206,23 +206,23 @@ export interface TodokeAlertsArgs {
  *
  * The deploy refuses a transform of a resource that you passed yourself.
  */
-export interface TodokeTransform {
+export interface TodokeTransform<Missing = never> {
   /** The event queue. */
-  queue?: Transform<aws.sqs.QueueArgs> | undefined;
-  deadLetterQueue?: Transform<aws.sqs.QueueArgs> | undefined;
+  queue?: Transform<aws.sqs.QueueArgs> | Missing;
+  deadLetterQueue?: Transform<aws.sqs.QueueArgs> | Missing;
   /** The dead-letter queue of the subscribers. */
-  undelivered?: Transform<aws.sqs.QueueArgs> | undefined;
-  topic?: Transform<aws.sns.TopicArgs> | undefined;
-  inbox?: Transform<aws.dynamodb.TableArgs> | undefined;
-  ops?: Transform<aws.dynamodb.TableArgs> | undefined;
+  undelivered?: Transform<aws.sqs.QueueArgs> | Missing;
+  topic?: Transform<aws.sns.TopicArgs> | Missing;
+  inbox?: Transform<aws.dynamodb.TableArgs> | Missing;
+  ops?: Transform<aws.dynamodb.TableArgs> | Missing;
   /** The table of dead letters. */
-  deadLetters?: Transform<aws.dynamodb.TableArgs> | undefined;
-  consumer?: Transform<sst.aws.FunctionArgs> | undefined;
-  sweeper?: Transform<sst.aws.FunctionArgs> | undefined;
-  api?: Transform<sst.aws.FunctionArgs> | undefined;
+  deadLetters?: Transform<aws.dynamodb.TableArgs> | Missing;
+  consumer?: Transform<sst.aws.FunctionArgs> | Missing;
+  sweeper?: Transform<sst.aws.FunctionArgs> | Missing;
+  api?: Transform<sst.aws.FunctionArgs> | Missing;
 }
 
-export interface TodokeDashboardArgs {
+export interface TodokeDashboardArgs<Missing = never> {
   /**
    * The CloudFront router in front of the dashboard. With `false`, the dashboard uses its Lambda
    * function's public URL, which deploys in seconds. A token is still required.
@@ -243,7 +243,7 @@ export interface TodokeDashboardArgs {
    * }
    * ```
    */
-  router?: false | { instance: sst.aws.Router; domain?: string | undefined } | undefined;
+  router?: false | { instance: sst.aws.Router; domain?: string | Missing } | Missing;
   /**
    * Accept tokens of your own issuer, instead of those in the secret `OpsTokens`.
    *
@@ -273,22 +273,22 @@ export interface TodokeDashboardArgs {
         /** Maps the issuer's roles to Todoke's. */
         roles: Record<string, "viewer" | "operator" | "admin">;
       }
-    | undefined;
+    | Missing;
   /**
    * Refuse every action, for all roles.
    *
    * @default `false`
    */
-  readOnly?: boolean | undefined;
+  readOnly?: boolean | Missing;
   /**
    * The folder of a page that you built yourself.
    *
    * @default Todoke's page.
    */
-  page?: string | undefined;
+  page?: string | Missing;
 }
 
-export interface TodokeSubscriberArgs extends ReaderArgs {
+export interface TodokeSubscriberArgs<Missing = never> extends ReaderArgs {
   /**
    * The event types that it gets, from 1 to 150. They become the subscription's filter policy, so
    * SNS drops all others before they reach its queue.
@@ -310,7 +310,7 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    *
    * @default `[]`
    */
-  tables?: readonly sst.aws.Dynamo[] | undefined;
+  tables?: readonly sst.aws.Dynamo[] | Missing;
   /**
    * The time for one notification, from 10 seconds to 15 minutes. Include ten seconds for Todoke's
    * own writes. Each notification then has its own invocation. Apart from `quickRetries`, a failed
@@ -323,14 +323,14 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    * invoices.subscribe("Review", { handler: "src/review.handler", timeout: "3 minutes" });
    * ```
    */
-  timeout?: `${number} ${"second" | "seconds" | "minute" | "minutes"}` | undefined;
+  timeout?: `${number} ${"second" | "seconds" | "minute" | "minutes"}` | Missing;
   /**
    * How often SQS delivers a message before it is stored as undelivered, from 1 to 1,000. All
    * attempts must fit into 13 days. A copy that has to wait for another copy also uses an attempt.
    *
    * @default `200`
    */
-  maxAttempts?: number | undefined;
+  maxAttempts?: number | Missing;
   /**
    * Retry a failed notification after about 2, 5, 15 and 45 seconds, and then at the usual pause.
    * Each of these retries uses an attempt.
@@ -338,14 +338,14 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    * @default `true`, unless `maxAttempts` is set, a transform allows fewer than 100 receives, or the
    * component has `quickRetries: false`.
    */
-  quickRetries?: boolean | undefined;
+  quickRetries?: boolean | Missing;
   /**
    * The maximum number of functions that run at once, at least 2. Set it in production, as for the
    * consumer.
    *
    * @default No limit. Under `sst dev`: 2.
    */
-  maximumConcurrency?: number | undefined;
+  maximumConcurrency?: number | Missing;
   /**
    * An existing inbox of this subscriber, for example one restored from a backup. Name it as the
    * table that it replaces, so that `Resource` keeps its type. Each subscriber needs its own.
@@ -361,10 +361,10 @@ export interface TodokeSubscriberArgs extends ReaderArgs {
    */
   inbox?: sst.aws.Dynamo | undefined;
   /** The transforms of any function, and those of the subscriber's `queue` and `inbox`. */
-  transform?: (NonNullable<ReaderArgs["transform"]> & SubscriberTransform) | undefined;
+  transform?: (NonNullable<ReaderArgs["transform"]> & SubscriberTransform<Missing>) | Missing;
 }
 
-interface SubscriberTransform {
-  queue?: Transform<aws.sqs.QueueArgs> | undefined;
-  inbox?: Transform<aws.dynamodb.TableArgs> | undefined;
+interface SubscriberTransform<Missing = never> {
+  queue?: Transform<aws.sqs.QueueArgs> | Missing;
+  inbox?: Transform<aws.dynamodb.TableArgs> | Missing;
 }

@@ -28,18 +28,18 @@ import type {
 
 /** The type that each list of known names stands for. */
 interface Described {
-  component: TodokeArgs;
-  dashboard: TodokeDashboardArgs;
-  router: Exclude<TodokeDashboardArgs["router"], false | undefined>;
-  jwt: NonNullable<TodokeDashboardArgs["jwt"]>;
-  alerts: TodokeAlertsArgs;
-  transform: TodokeTransform;
+  component: TodokeArgs<undefined>;
+  dashboard: TodokeDashboardArgs<undefined>;
+  router: Exclude<TodokeDashboardArgs<undefined>["router"], false | undefined>;
+  jwt: NonNullable<TodokeDashboardArgs<undefined>["jwt"]>;
+  alerts: TodokeAlertsArgs<undefined>;
+  transform: TodokeTransform<undefined>;
   function: sst.aws.FunctionArgs;
   reader: ReaderArgs;
   readerTransform: NonNullable<ReaderArgs["transform"]>;
   nodejs: NonNullable<$util.Unwrap<ReaderArgs["nodejs"]>>;
-  subscriber: TodokeSubscriberArgs;
-  subscriberTransform: NonNullable<TodokeSubscriberArgs["transform"]>;
+  subscriber: TodokeSubscriberArgs<undefined>;
+  subscriberTransform: NonNullable<TodokeSubscriberArgs<undefined>["transform"]>;
 }
 type NamesOfTypes = { [List in keyof Described]: KnownNames<Described[List]> };
 type Covers<Names extends Others, Others> = Names;
@@ -85,12 +85,12 @@ function report(name: string, mistakes: readonly string[], fault: string | undef
   if (fault) throw new VisibleError(describe(fault));
 }
 
-function tablesFault({ tables = [] }: Pick<TodokeArgs, "tables">): string | undefined {
+function tablesFault({ tables = [] }: Pick<TodokeArgs<undefined>, "tables">): string | undefined {
   const index = tables.findIndex((table) => !(table instanceof sst.aws.Dynamo));
   return index < 0 ? undefined : notATable(index);
 }
 
-export function checkArgs(name: string, args: TodokeArgs): void {
+export function checkArgs(name: string, args: TodokeArgs<undefined>): void {
   // pnpm only warns of a peer's version, so an app can have an SST that the manifest does not allow.
   if (!sst.aws.CronV2) {
     throw new VisibleError(
@@ -141,7 +141,10 @@ export function checkHandler(name: string, { handler, bundle }: ReaderArgs): voi
   if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
 }
 
-export function checkSubscriber(name: string, args: TodokeSubscriberArgs): DeliveryOptions {
+export function checkSubscriber(
+  name: string,
+  args: TodokeSubscriberArgs<undefined>,
+): DeliveryOptions {
   report(name, subscriberWarnings(args), subscriberFault(args));
   checkNotBoth(name, "inbox", args);
   const options = readDeliveryOptions(args);
@@ -166,7 +169,7 @@ export function warnOfSharedTopic(name: string, topic: sst.aws.SnsTopic): void {
 /** The attributes of a supplied or transformed queue or topic are known only during the deploy. */
 export function checkQueue(
   name: string,
-  args: TodokeArgs,
+  args: TodokeArgs<undefined>,
   queue: sst.aws.Queue,
   topic: sst.aws.SnsTopic,
 ): void {

@@ -154,7 +154,7 @@ export class Todoke extends $util.ComponentResource {
   private readonly subscriptions: aws.sns.TopicSubscription[] = [];
   private readonly subscriberStorage: SubscriberStorage[] = [];
 
-  constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions) {
+  constructor(name: string, args: TodokeArgs<undefined>, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
     const inputs = {};
     const transformations = [...(opts?.transformations ?? []), createChildTransformation()];
@@ -341,7 +341,7 @@ export class Todoke extends $util.ComponentResource {
       });
     }
 
-    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs) {
+    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs<undefined>) {
       return {
         name: `${$app.name} ${$app.stage} ${name}`,
         language,
@@ -358,7 +358,7 @@ export class Todoke extends $util.ComponentResource {
       jwt,
       readOnly = false,
       page,
-    }: TodokeDashboardArgs): sst.aws.Function {
+    }: TodokeDashboardArgs<undefined>): sst.aws.Function {
       const settings = $jsonStringify({
         authentication: jwt ? "jwt" : "token",
         component: name,
@@ -436,7 +436,7 @@ export class Todoke extends $util.ComponentResource {
    * invoices.subscribe("Mail", { handler: "src/mail.handler" });
    * ```
    */
-  subscribe(name: string, args: TodokeSubscriberArgs): sst.aws.Function {
+  subscribe(name: string, args: TodokeSubscriberArgs<undefined>): sst.aws.Function {
     const options = checkSubscriber(name, args);
     const {
       tables = [],

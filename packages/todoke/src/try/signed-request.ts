@@ -15,22 +15,24 @@ import { collectWarnings } from "./test-warnings.ts";
 
 type HeaderValues = Readonly<Record<string, string>>;
 
-interface RequestOptions {
+interface RequestOptions<Missing = undefined> {
   /** A text or bytes are sent as they are, anything else as JSON. */
   readonly body: unknown;
   /** @default "http://localhost/" */
-  readonly url?: string | URL | undefined;
+  readonly url?: string | URL | Missing;
   /** For GitHub, GitLab, Shopify and Standard Webhooks, which send the id as a header. @default a new one */
-  readonly id?: string | undefined;
+  readonly id?: string | Missing;
   /** Needed for GitHub and Shopify, which send it as a header: `issues`, `orders/create`. */
-  readonly type?: string | undefined;
+  readonly type?: string | Missing;
   /** The signed time. @default the current time */
-  readonly now?: Date | undefined;
+  readonly now?: Date | Missing;
   /** Further headers. For a provider object that signs, pass a function that puts the signature into its header. */
-  readonly headers?: HeaderValues | ((signature: string) => HeaderValues) | undefined;
+  readonly headers?: HeaderValues | ((signature: string) => HeaderValues) | Missing;
 }
 
-export interface SignedRequestOptions extends EndpointOptions, RequestOptions {}
+export interface SignedRequestOptions<Missing = never>
+  extends EndpointOptions<Missing>,
+    RequestOptions<Missing> {}
 
 export interface TokenRequestOptions extends TokenEndpointOptions, RequestOptions {}
 
@@ -96,13 +98,13 @@ function required(type: string | undefined): string {
  */
 export function signedRequest(
   name: string,
-  options: SignedRequestOptions | TokenRequestOptions,
+  options: SignedRequestOptions<undefined> | TokenRequestOptions,
 ): Request;
 // `Parameters<typeof signedRequest>` reads the last overload. Apps can rely on its `secret`.
-export function signedRequest(name: string, options: SignedRequestOptions): Request;
+export function signedRequest(name: string, options: SignedRequestOptions<undefined>): Request;
 export function signedRequest(
   name: string,
-  options: SignedRequestOptions | TokenRequestOptions,
+  options: SignedRequestOptions<undefined> | TokenRequestOptions,
 ): Request {
   const names = { ...endpointOptionNames(options), ...OPTIONS };
   collectWarnings(unknownOptions({ name: "signedRequest", callee: signedRequest }, options, names));

@@ -20,7 +20,7 @@ function strictInputs({ program, checker }: Project): string[] {
   function allowsUndefined(field: Field, type: Type): boolean {
     // SST's types are not loaded, and count as `any`.
     if (type.flags & TypeFlags.Any)
-      return /\| undefined;?$/.test(field.declarations[0]?.resolve()?.getText() ?? "");
+      return /\| (undefined|Missing);?$/.test(field.declarations[0]?.resolve()?.getText() ?? "");
     if (type.flags & TypeFlags.Unknown) return true;
     // The compiler marks a field that may only be missing with another type of the same name.
     const members = type.isUnionType() ? (type.getTypes() ?? []) : [type];
