@@ -25,7 +25,9 @@ test("in the packed file, each link of the manual leads to a file", () => {
   expect(targets.filter((target) => !existsSync(join(folder, target)))).toEqual([]);
   const guarantees = readFileSync(join(folder, "docs/guarantees.md"), "utf8");
   expect(guarantees).toContain("kills (`packages/lab/test/kills.test.ts`)");
-  expect(readFileSync(join(folder, "README.md"), "utf8")).toContain("| `packages/core` (");
+  expect(readFileSync(join(folder, "README.md"), "utf8")).toContain(
+    "Contributing (`CONTRIBUTING.md`)",
+  );
 });
 
 // That install has the pages unchanged, so the root manifest lists the files that they link to.
