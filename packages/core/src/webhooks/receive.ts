@@ -143,10 +143,13 @@ async function verifyToken(
   }
   const body = await readBody(request);
   if (body === undefined) return { refusal: { why: "too_large" } };
-  // After express.json(), the route passes on an object, which becomes this text. No signature fails
-  // here, so the provider would get 200, and the dead letter would not have the event.
-  if (body.equals(PARSED_BODY))
-    return { refusal: { why: "body_read", advice: `The body was already parsed. ${PASS_BYTES}` } };
+  // A route can lose the body: Express gives it none without a parser, and an object after
+  // express.json(). No signature fails here, so the provider would get 200 for a lost event.
+  const isMissing = body.length === 0 && request.headers.get("content-length") !== "0";
+  if (isMissing || body.equals(PARSED_BODY)) {
+    const advice = `The body is missing, or was already parsed. ${PASS_BYTES}`;
+    return { refusal: { why: "body_read", advice } };
+  }
   return { body, header };
 }
 

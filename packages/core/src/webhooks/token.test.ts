@@ -146,6 +146,15 @@ describe.each([
     expect(await deliver(endpoint, ofSize(6 * MIB))).toEqual(refused("too_large", undefined, 413));
   });
 
+  test.each(["", "[object Object]"])(
+    "does not answer 200 if the route passes %j for the body",
+    async (body) => {
+      expect(await deliver(endpoint, sending(token, body))).toEqual(
+        refused("body_read", "Pass its bytes", 500),
+      );
+    },
+  );
+
   test("reports a body that was already read, but not a scanner's", async () => {
     const [real, scan] = [sending(token), post({})];
     await Promise.all([real.text(), scan.text()]);
