@@ -69,6 +69,7 @@ async function loadPage(stage: string, edit = (code: string) => code) {
     recipe("payjp-gitlab", "export const payjp"),
     recipe("webhook-ids", "const switchAt").replace("stripeInvoicePaid", "switching"),
     recipe("reopened-invoice", "const secondPayments"),
+    `export const payjpOptions = { events: [payjpCharged], ${recipe("payjp-gitlab", "ignore:")} };`,
     `export const { ignore, overrideType } = { ${recipe("webhook-ignore", "ignore:")} ${recipe("webhook-provider", "overrideType:")} };`,
   ]
     .join("\n")
@@ -113,7 +114,7 @@ async function balances() {
 }
 
 function payment(yen: number, more: object, origin = "http://127.0.0.1") {
-  const data = { object: { id: `in_${yen}`, customer: "C-1", amount_paid: yen } };
+  const data = { object: { id: `in_${yen}`, customer: "C-1", currency: "jpy", amount_paid: yen } };
   // With white space, which parsing would lose.
   const body = JSON.stringify({ id: `evt_${yen}`, type: "invoice.paid", data, ...more }, null, 2);
   return signedRequest("stripe", { secret, url: `${origin}/webhooks/stripe`, body });
@@ -160,6 +161,7 @@ describe("the id of a paid invoice", () => {
     const object = {
       id: "in_1",
       customer: "C-1",
+      currency: "jpy",
       amount_paid: 500,
       status_transitions: { paid_at: 100 },
       ...changes,
@@ -177,6 +179,11 @@ describe("the id of a paid invoice", () => {
     expect(await consume(handler, await paid("evt_3", { id: "in_2" }))).toBe("recorded");
     expect(await balances()).toEqual([1_000]);
     expect(await world.deadLetters()).toEqual([]);
+  });
+
+  test("dollars are not booked as yen", async () => {
+    const { handler } = await loadPage("production");
+    expect(await consume(handler, await paid("evt_1", { currency: "usd" }))).toBe("schema_failed");
   });
 
   test.each([paidAgain, { amount_paid: 700 }, { customer: "C-2" }])(
@@ -251,6 +258,21 @@ describe("the id of a paid invoice", () => {
     await consume(switched, await paid("evt_2"));
     expect(await balances()).toEqual([1_000]);
   });
+});
+
+test("PAY.JP's recipe books a later capture once, and ignores only the authorization", async () => {
+  const { payjp, payjpOptions } = await loadPage("production");
+  async function deliver(type: string, id: string, captured: boolean) {
+    const data = { id, customer: "C-1", amount: 500, captured };
+    const body = { id: `${type}/${id}`, type, livemode: true, data };
+    return consume(payjpOptions, await queued(payjp(signedRequest("payjp", { token, body }))));
+  }
+  expect(await deliver("charge.succeeded", "ch_1", false)).toBe("ignored");
+  expect(await deliver("charge.captured", "ch_1", true)).toBe("recorded");
+  expect(await deliver("charge.captured", "ch_1", true)).toBe("skipped");
+  expect(await deliver("charge.succeeded", "ch_2", true)).toBe("recorded");
+  expect(await deliver("charge.captured", "ch_2", true)).toBe("skipped");
+  expect(await balances()).toEqual([1_000]);
 });
 
 test("PAY.JP's recipe books a charge once, and keeps an invalid one as a dead letter", async () => {
