@@ -169,3 +169,14 @@ test("an app that reads the exported types gets no undefined from them", async (
     export const event = defineEvent(options);`;
   expect(await compile(code)).toBe("");
 });
+
+test("without exactOptionalPropertyTypes, a function's parameter is the exported type", async () => {
+  const code = `import { webhook, type WebhookOptions } from "todoke/send";
+    import type { Todoke, TodokeArgs } from "todoke/sst";
+    export const args = (given: ConstructorParameters<typeof Todoke>[1]): TodokeArgs => given;
+    export const options = (given: Parameters<typeof webhook>[1]): WebhookOptions => given;
+    export const fake: typeof webhook = (name: string, given: WebhookOptions) => webhook(name, given);
+    webhook("b", { token: "", provider: { tokenHeader: "b", read: (data) => [{ id: data.id, type: "b", data }] } });`;
+  writeInto(app, "app.ts", code);
+  expect(await checkTypes(app, { types: ["node"] })).toBe("");
+});

@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import type { AllowUndefined } from "../base/allow-undefined.ts";
+import type { AllowUndefined, Unset } from "../base/allow-undefined.ts";
 import { DefinitionFault, errorText } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
@@ -122,15 +122,7 @@ export function defineEvent<
   Loaded = undefined,
   Writes extends readonly WriteInput[] = readonly WriteInput[],
 >(
-  definition: EventOptions<
-    Schema,
-    Type,
-    Content,
-    Loaded,
-    Writes,
-    LoadContext & WithAttempt,
-    undefined
-  >,
+  definition: EventOptions<Schema, Type, Content, Loaded, Writes, LoadContext & WithAttempt, Unset>,
 ): EventType<Type, OptionalBodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
   const {
     type,

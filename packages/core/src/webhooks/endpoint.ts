@@ -1,3 +1,4 @@
+import type { Unset } from "../base/allow-undefined.ts";
 import { asObject } from "../base/object.ts";
 import {
   type KnownProvider,
@@ -11,7 +12,7 @@ import {
   type WebhookProvider,
 } from "./providers.ts";
 
-export interface EndpointOptions<Missing = undefined> {
+export interface EndpointOptions<Missing = Unset> {
   /** The signing secret. While you change it, pass the old one and the new one. */
   readonly secret: string | readonly string[];
   /** A known provider, or an object for another HMAC scheme. @default the webhook's name */
@@ -24,6 +25,8 @@ export interface TokenEndpointOptions {
    * has seen it can send any event. While you change it, pass the old one and the new one.
    */
   readonly token: string | readonly string[];
+  /** A token replaces the secret. */
+  readonly secret?: undefined;
   /** A known provider, or an object that names the token's header. @default the webhook's name */
   readonly provider?: TokenProviderName | TokenProvider | undefined;
 }
@@ -34,7 +37,7 @@ export type Endpoint = SignedEndpoint | TokenEndpoint;
 export interface SignedEndpoint {
   readonly kind: "signature";
   readonly name: string;
-  readonly provider: WebhookProvider<undefined>;
+  readonly provider: WebhookProvider<Unset>;
   /** The same provider, if it is one of Todoke's. */
   readonly known: KnownProvider | undefined;
   readonly secrets: readonly string[];
@@ -51,7 +54,7 @@ export interface TokenEndpoint {
   readonly tokens: readonly [string, ...string[]];
 }
 
-type Credentials = Partial<Pick<EndpointOptions, "secret"> & Pick<TokenEndpointOptions, "token">>;
+type Credentials = Partial<Record<"secret" | "token", string | readonly string[] | undefined>>;
 
 /** @throws TypeError if the name, the provider, a secret or a token is invalid */
 export function toEndpoint(
@@ -75,12 +78,13 @@ export function toEndpoint(
  * none. That is no error, because an app may pass all its settings for Slack, with the bot's token.
  */
 export function endpointOptionNames(options: Credentials | undefined): object {
-  return { secret: true, provider: true, ...(options?.secret === undefined && { token: true }) };
+  const hasBoth = options?.secret !== undefined && options.token !== undefined;
+  return { secret: true, provider: true, ...(!hasBoth && { token: true }) };
 }
 
 function toSignedEndpoint(
   name: string,
-  provider: WebhookProvider<undefined>,
+  provider: WebhookProvider<Unset>,
   options: Credentials,
 ): SignedEndpoint {
   if (options.secret === undefined && options.token !== undefined) {
@@ -158,10 +162,10 @@ export function secretAdvice(endpoint: Endpoint): string | undefined {
   return faults.join(". ") || undefined;
 }
 
-type Provider = WebhookProvider<undefined> | TokenProvider;
+type Provider = WebhookProvider<Unset> | TokenProvider;
 
 /** An object with both `signed` and `tokenHeader` must never be satisfied by a token. */
-const isSigning = (provider: Provider): provider is WebhookProvider<undefined> =>
+const isSigning = (provider: Provider): provider is WebhookProvider<Unset> =>
   asObject(provider).signed !== undefined;
 
 const byName = new Map(Object.entries({ ...providers, ...tokenProviders }));

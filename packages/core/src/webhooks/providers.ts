@@ -1,3 +1,4 @@
+import type { Unset } from "../base/allow-undefined.ts";
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
 import { toEventId } from "../definition/event-id.ts";
 
@@ -36,12 +37,12 @@ interface KeyMethod {
 }
 
 /** A provider that signs nothing, and sends the same token with each request. */
-export interface TokenProvider extends EventReader<undefined> {
+export interface TokenProvider extends EventReader<Unset> {
   /** The header whose whole value is the token. `read` and dead letters do not get this header. */
   readonly tokenHeader: string;
 }
 
-export interface Signed<Missing = undefined> {
+export interface Signed<Missing = Unset> {
   /** One of them must be right. */
   readonly signatures: readonly string[];
   /** What is signed before the body. */

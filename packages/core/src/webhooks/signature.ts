@@ -1,4 +1,5 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
+import type { Unset } from "../base/allow-undefined.ts";
 import type { SignedEndpoint } from "./endpoint.ts";
 import type { Signed, WebhookProvider } from "./providers.ts";
 
@@ -7,7 +8,7 @@ const TOLERANCE_SECONDS = 300;
 
 /** Signs the bytes as they were sent. Decoding them first could make two bodies equal. */
 export const signatureOf = (
-  { algorithm = "sha256", encoding }: WebhookProvider<undefined>,
+  { algorithm = "sha256", encoding }: WebhookProvider<Unset>,
   key: Uint8Array,
   { prefix = "" }: Signed,
   body: Uint8Array,

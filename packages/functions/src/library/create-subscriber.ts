@@ -1,5 +1,5 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { AllowUndefinedDeep } from "@todoke/core/base/allow-undefined";
+import type { AllowUndefinedDeep, Unset } from "@todoke/core/base/allow-undefined";
 import { type InvocationTime, sleep } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
 import { assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
@@ -95,7 +95,7 @@ export type SubscriberHandler = (
  */
 export function createSubscriber<Events extends readonly EventType[]>(
   options:
-    | SubscriberOptions<Events, DeliveredContext, undefined>
+    | SubscriberOptions<Events, DeliveredContext, Unset>
     | SubscribedOptions<Events, DeliveredContext>,
 ): SubscriberHandler;
 // `Parameters<typeof createSubscriber>` reads the last signature. Apps can rely on its `name`.
@@ -104,7 +104,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
 ): SubscriberHandler;
 export function createSubscriber<Events extends readonly EventType[]>(
   options:
-    | SubscriberOptions<Events, DeliveredContext, undefined>
+    | SubscriberOptions<Events, DeliveredContext, Unset>
     | SubscribedOptions<Events, DeliveredContext>,
 ): SubscriberHandler {
   const call = { name: "createSubscriber", callee: createSubscriber };

@@ -1,3 +1,4 @@
+import type { Unset } from "@todoke/core/base/allow-undefined";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
@@ -12,7 +13,7 @@ import { log, logWarnings } from "./log.ts";
 import { sendToComponent, shortTimeFor } from "./send.ts";
 import { countRequest, whyUncounted } from "./webhook-metrics.ts";
 
-interface Destination<Missing = undefined> {
+interface Destination<Missing = Unset> {
   /** The name of a linked component. Needed only to choose between several. */
   readonly to?: string | Missing;
 }
@@ -24,6 +25,16 @@ export interface WebhookOptions<Missing = never>
 export interface TokenWebhookOptions extends TokenEndpointOptions, Destination {}
 
 const OPTIONS = { to: true } satisfies KnownNames<Destination>;
+
+// `Parameters` reads the last overload, and apps rely on its `secret`. TypeScript compares the
+// parameters of methods loosely, so an app's fake does not have to accept a token.
+interface Overloads {
+  webhook(
+    name: string,
+    options: WebhookOptions<Unset> | TokenWebhookOptions,
+  ): (request: Request) => Promise<Response>;
+  webhook(name: string, options: WebhookOptions<Unset>): (request: Request) => Promise<Response>;
+}
 
 // Shared, because an app may call `webhook` for each request.
 const warn = logWarnings("webhook");
@@ -50,19 +61,7 @@ const warn = logWarnings("webhook");
  * const stripe = webhook("stripe", { secret: Resource.StripeSecret.value });
  * app.post("/webhooks/stripe", (c) => stripe(c.req.raw));
  */
-export function webhook(
-  name: string,
-  options: WebhookOptions<undefined> | TokenWebhookOptions,
-): (request: Request) => Promise<Response>;
-// `Parameters<typeof webhook>` reads the last overload. Apps can rely on its `secret`.
-export function webhook(
-  name: string,
-  options: WebhookOptions<undefined>,
-): (request: Request) => Promise<Response>;
-export function webhook(
-  name: string,
-  options: WebhookOptions<undefined> | TokenWebhookOptions,
-): (request: Request) => Promise<Response> {
+export const webhook: Overloads["webhook"] = (name, options) => {
   const known = { ...endpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.
   for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, known))
@@ -79,7 +78,7 @@ export function webhook(
       },
       report: (notAccepted) => report(name, notAccepted, to),
     });
-}
+};
 
 async function report(
   name: string,

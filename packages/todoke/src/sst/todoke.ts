@@ -1,3 +1,4 @@
+import type { Unset } from "@todoke/core/base/allow-undefined";
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
@@ -154,7 +155,7 @@ export class Todoke extends $util.ComponentResource {
   private readonly subscriptions: aws.sns.TopicSubscription[] = [];
   private readonly subscriberStorage: SubscriberStorage[] = [];
 
-  constructor(name: string, args: TodokeArgs<undefined>, opts?: $util.ComponentResourceOptions) {
+  constructor(name: string, args: TodokeArgs<Unset>, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
     const inputs = {};
     const transformations = [...(opts?.transformations ?? []), createChildTransformation()];
@@ -341,7 +342,7 @@ export class Todoke extends $util.ComponentResource {
       });
     }
 
-    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs<undefined>) {
+    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs<Unset>) {
       return {
         name: `${$app.name} ${$app.stage} ${name}`,
         language,
@@ -358,7 +359,7 @@ export class Todoke extends $util.ComponentResource {
       jwt,
       readOnly = false,
       page,
-    }: TodokeDashboardArgs<undefined>): sst.aws.Function {
+    }: TodokeDashboardArgs<Unset>): sst.aws.Function {
       const settings = $jsonStringify({
         authentication: jwt ? "jwt" : "token",
         component: name,
@@ -436,7 +437,7 @@ export class Todoke extends $util.ComponentResource {
    * invoices.subscribe("Mail", { handler: "src/mail.handler" });
    * ```
    */
-  subscribe(name: string, args: TodokeSubscriberArgs<undefined>): sst.aws.Function {
+  subscribe(name: string, args: TodokeSubscriberArgs<Unset>): sst.aws.Function {
     const options = checkSubscriber(name, args);
     const {
       tables = [],

@@ -1,4 +1,5 @@
 import { randomUUID } from "node:crypto";
+import type { Unset } from "@todoke/core/base/allow-undefined";
 import { isJsonObject, parseStructure, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
@@ -94,7 +95,7 @@ export interface SubscriberTrial {
 export async function trySubscriber<Events extends readonly EventType[]>(
   subscriber:
     | ReturnType<typeof createSubscriber>
-    | (Pick<SubscriberOptions<Events, DeliveredContext, undefined>, "on"> & {
+    | (Pick<SubscriberOptions<Events, DeliveredContext, Unset>, "on"> & {
         readonly name?: string;
         readonly inbox?: string;
       }),
