@@ -260,25 +260,33 @@ describe("the id of a paid invoice", () => {
   });
 });
 
-test("PAY.JP's recipe books a later capture once, and ignores only the authorization", async () => {
+test("PAY.JP's recipe books the captured part once, and ignores the authorization", async () => {
   const { payjp, payjpOptions } = await loadPage("production");
-  async function deliver(type: string, id: string, captured: boolean) {
-    const data = { id, customer: "C-1", amount: 500, captured };
+  async function deliver(type: string, id: string, captured: boolean, amount_refunded = 0) {
+    const data = { id, customer: "C-1", amount: 500, amount_refunded, captured };
     const body = { id: `${type}/${id}`, type, livemode: true, data };
     return consume(payjpOptions, await queued(payjp(signedRequest("payjp", { token, body }))));
   }
   expect(await deliver("charge.succeeded", "ch_1", false)).toBe("ignored");
-  expect(await deliver("charge.captured", "ch_1", true)).toBe("recorded");
-  expect(await deliver("charge.captured", "ch_1", true)).toBe("skipped");
+  expect(await deliver("charge.captured", "ch_1", true, 100)).toBe("recorded");
+  expect(await deliver("charge.captured", "ch_1", true, 100)).toBe("skipped");
   expect(await deliver("charge.succeeded", "ch_2", true)).toBe("recorded");
   expect(await deliver("charge.captured", "ch_2", true)).toBe("skipped");
-  expect(await balances()).toEqual([1_000]);
+  expect(await deliver("token.created", "tok_1", false)).toBe("ignored");
+  expect(await balances()).toEqual([900]);
 });
 
 test("PAY.JP's recipe books a charge once, and keeps an invalid one as a dead letter", async () => {
   const { payjp, payjpCharged } = await loadPage("production");
   async function charge(id: string, changes = {}, livemode = true) {
-    const data = { id: "ch_1", customer: "C-1", amount: 500, captured: true, ...changes };
+    const data = {
+      id: "ch_1",
+      customer: "C-1",
+      amount: 500,
+      amount_refunded: 0,
+      captured: true,
+      ...changes,
+    };
     const body = { id, type: "charge.succeeded", livemode, data };
     return consume(
       { events: [payjpCharged] },

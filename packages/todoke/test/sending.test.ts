@@ -130,6 +130,11 @@ test("the route and the script send invoices, and each gets a follow-up from a s
       .status;
   };
   expect([await post(0.5), await post(5000), await post(5000)]).toEqual([400, 202, 202]);
+  const cut = await fetch(new URL("/payments", system.urlOf("Payments")), {
+    method: "POST",
+    body: "{",
+  });
+  expect(cut.status).toBe(400);
   const command = block("sending.md", "npx todoke exec").replace("npx todoke", "").trim();
   const { status, output } = await todoke(app, command).ended;
   expect(status, output).toBe(0);
