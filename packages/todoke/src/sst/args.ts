@@ -288,7 +288,7 @@ export interface TodokeDashboardArgs<Missing = never> {
   page?: string | Missing;
 }
 
-export interface TodokeSubscriberArgs<Missing = never> extends ReaderArgs {
+export interface TodokeSubscriberArgs<Missing = never> extends Omit<ReaderArgs, "transform"> {
   /**
    * The event types that it gets, from 1 to 150. They become the subscription's filter policy, so
    * SNS drops all others before they reach its queue.
