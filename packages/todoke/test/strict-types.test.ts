@@ -176,6 +176,7 @@ test("without exactOptionalPropertyTypes, a function's parameter is the exported
     export const args = (given: ConstructorParameters<typeof Todoke>[1]): TodokeArgs => given;
     export const options = (given: Parameters<typeof webhook>[1]): WebhookOptions => given;
     export const fake: typeof webhook = (name: string, given: WebhookOptions) => webhook(name, given);
+    export const wrapper: typeof webhook = (name, given) => webhook(name, { ...given, secret: "test" });
     webhook("b", { token: "", provider: { tokenHeader: "b", read: (data) => [{ id: data.id, type: "b", data }] } });`;
   writeInto(app, "app.ts", code);
   expect(await checkTypes(app, { types: ["node"] })).toBe("");

@@ -25,8 +25,8 @@ export interface TokenEndpointOptions {
    * has seen it can send any event. While you change it, pass the old one and the new one.
    */
   readonly token: string | readonly string[];
-  /** A token replaces the secret. */
-  readonly secret?: undefined;
+  /** Leave it out: a provider with a token refuses it. It lets wrappers of signed webhooks compile. */
+  readonly secret?: EndpointOptions["secret"] | undefined;
   /** A known provider, or an object that names the token's header. @default the webhook's name */
   readonly provider?: TokenProviderName | TokenProvider | undefined;
 }
