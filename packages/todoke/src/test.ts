@@ -2,11 +2,13 @@
 import { Resource } from "sst";
 import { findSecret } from "./try/test-secrets.ts";
 
+export type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
 export {
   type SignedRequestOptions,
   signedRequest,
   type TokenRequestOptions,
 } from "./try/signed-request.ts";
+export type { TableInput } from "./try/test-tables.ts";
 export {
   type AcceptedEvent,
   type ConsumerTrial,

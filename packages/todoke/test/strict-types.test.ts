@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
-import { afterAll, beforeAll, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { checkTypes, installInto } from "./install.ts";
 
 const app = mkdtempSync(join(tmpdir(), "todoke-strict-"));
@@ -26,9 +26,9 @@ beforeAll(async () => {
 });
 afterAll(() => rmSync(app, { recursive: true }));
 
-function compile(code: string): Promise<string> {
+function compile(code: string, exactOptionalPropertyTypes = true): Promise<string> {
   writeInto(app, "app.ts", code);
-  return checkTypes(app, { declaration: true, exactOptionalPropertyTypes: true, types: ["node"] });
+  return checkTypes(app, { declaration: true, exactOptionalPropertyTypes, types: ["node"] });
 }
 
 const node = (args: string) => shell(app, `"${process.execPath}" ${args}`);
@@ -170,14 +170,74 @@ test("an app that reads the exported types gets no undefined from them", async (
   expect(await compile(code)).toBe("");
 });
 
-test("without exactOptionalPropertyTypes, a function's parameter is the exported type", async () => {
-  const code = `import { webhook, type WebhookOptions } from "todoke/send";
-    import type { Todoke, TodokeArgs } from "todoke/sst";
-    export const args = (given: ConstructorParameters<typeof Todoke>[1]): TodokeArgs => given;
-    export const options = (given: Parameters<typeof webhook>[1]): WebhookOptions => given;
-    export const fake: typeof webhook = (name: string, given: WebhookOptions) => webhook(name, given);
-    export const wrapper: typeof webhook = (name, given) => webhook(name, { ...given, secret: "test" });
-    webhook("b", { token: "", provider: { tokenHeader: "b", read: (data) => [{ id: data.id, type: "b", data }] } });`;
-  writeInto(app, "app.ts", code);
-  expect(await checkTypes(app, { types: ["node"] })).toBe("");
+/** This code compiles with version 0.6. Fix the product if it fails. */
+const WRAPPERS = `import { defineEvent, type EventOptions, type LoadContext, type NotificationContent, type NotYet, type Table } from "todoke";
+  import { type Send, type SendOptions, type SendRefused, send, type WebhookOptions, webhook } from "todoke/send";
+  import type { Todoke, TodokeArgs, TodokeSubscriberArgs } from "todoke/sst";
+  import { createSubscriber, type notificationEvent, type Trace, type WriteRefused } from "todoke/subscriber";
+  import type * as Test from "todoke/test";
+  const keep = <Value>(_: Value | undefined): never => { throw new Error(); };
+
+  const route: typeof webhook = (name, options) => webhook(name, { ...options, secret: options.secret.slice(1) });
+  const fakeRoute: typeof webhook = (_, options) => keep<WebhookOptions>(options);
+  const typedRoute: typeof webhook = (name: string, options: WebhookOptions) => webhook(name, options);
+  const request: typeof Test.signedRequest = (_, options) => keep<Test.SignedRequestOptions>(options);
+  const toLedger: Send = (event, payloads, options) => send(event, payloads, { to: "Ledger", ...options });
+  const fakeSend: Send = (_, __, options) => keep<SendOptions<any>>(options);
+  const typedSend: Send = async (_: unknown, __: unknown, options?: { to?: string }) => {};
+  const target: Send = (_, __, options) => keep<number>({ to: "Ledger", ...options }.to.length);
+  const get: LoadContext["get"] = async (_: unknown, __: unknown, ___?: unknown, options?: { wrapNumbers?: boolean }) => null;
+  const forever: typeof defineEvent = (options) => defineEvent({ keepForever: true, ...options });
+  const fakeEvent: typeof defineEvent = (options) => keep<EventOptions<any, any, any, any, any, any>>(options);
+  const content: typeof defineEvent = (options) => keep<NotificationContent | null>(options.notify?.(keep(0), keep(0)));
+  const subscriber: typeof createSubscriber = (options) => keep<string>(options.name);
+  const trial: typeof Test.tryEvent = (_, __, options = {}) => keep<Test.TryEventOptions>(options);
+  const messages: typeof Test.tryConsumer = (_, all) => keep<readonly Test.TestMessage[]>(all);
+  const handled: typeof Test.trySubscriber = (_, __, options) => keep<Test.TrySubscriberOptions>(options);
+
+  type Fits<Wanted, Given extends Wanted | undefined> = Given;
+  type All = [
+    Fits<WebhookOptions, Parameters<typeof webhook>[1]>,
+    Fits<SendOptions, Parameters<Send>[2]>,
+    Fits<{ keepForever?: boolean }, Parameters<typeof defineEvent>[0]>,
+    Fits<{ name: string }, Parameters<typeof createSubscriber>[0]>,
+    Fits<Trace, Parameters<typeof notificationEvent>[0]["trace"]>,
+    Fits<{ tables?: Record<string, Table> }, Parameters<typeof Test.tryEvent>[2]>,
+    Fits<TodokeSubscriberArgs, Parameters<Todoke["subscribe"]>[1]>,
+    Fits<TodokeArgs, ConstructorParameters<typeof Todoke>[1]>,
+    Fits<{ waitSeconds?: number }, ConstructorParameters<typeof NotYet>[1]>,
+    Fits<{ isFinal?: boolean }, ConstructorParameters<typeof WriteRefused>[1]>,
+    Fits<{ indexes?: readonly number[] }, ConstructorParameters<typeof SendRefused>[1]>,
+  ];`;
+
+test.each([
+  ["todoke/send", "webhook", ""],
+  ["todoke/subscriber", "notificationEvent", ""],
+  ["todoke/test", "signedRequest", ""],
+  // Its caller has definitions, and so imports their types.
+  ["todoke/test", "tryConsumer", 'import "todoke";'],
+])("%s: an app can export a wrapper of %s", async (module, name, imports) => {
+  const code = `import { ${name} } from "${module}"; ${imports}
+    declare function trace<Args extends unknown[], Result>(call: (...args: Args) => Result): (...args: Args) => Result;
+    export const traced = trace(${name});`;
+  expect(await compile(code)).toBe("");
+});
+
+const TOKENS = `import { webhook } from "todoke/send";
+  import { signedRequest } from "todoke/test";
+  webhook("b", { token: "", provider: { tokenHeader: "b", read: (data) => [{ id: data.id, type: "b", data }] } });
+  signedRequest("payjp", { token: "", body: {} });
+  // @ts-expect-error
+  webhook("payjp", {});
+  // @ts-expect-error
+  webhook("b", { token: "", provider: "stripe" });`;
+
+describe.each([false, true])("exactOptionalPropertyTypes is %s", (isExact) => {
+  test("a wrapper or a fake does not have to handle a token, or undefined", async () => {
+    expect(await compile(WRAPPERS, isExact)).toBe("");
+  });
+
+  test("a call can pass a token", async () => {
+    expect(await compile(TOKENS, isExact)).toBe("");
+  });
 });

@@ -69,13 +69,9 @@ export class WriteRefused extends Error {
   declare readonly reason?: string | undefined;
 
   /** @param options `isFinal` is true by default, for a rule of your own in a SQL function */
-  constructor(
-    message?: string,
-    options?: ErrorOptions & {
-      readonly isFinal?: boolean | undefined;
-      readonly reason?: string | undefined;
-    },
-  ) {
+  constructor(message?: string, options?: RefusalOptions<undefined>);
+  constructor(message?: string, options?: RefusalOptions<never>);
+  constructor(message?: string, options?: RefusalOptions<undefined>) {
     super(message, options);
     this.isFinal = options?.isFinal ?? true;
     // A subclass of the app may have a getter of this name.
@@ -83,6 +79,11 @@ export class WriteRefused extends Error {
     optionsOfErrors.set(this, options);
   }
 }
+
+type RefusalOptions<Missing> = ErrorOptions & {
+  readonly isFinal?: boolean | Missing;
+  readonly reason?: string | undefined;
+};
 
 /**
  * Throw it in `load` or in a SQL function if the event needs something that has not arrived. SQS
@@ -103,6 +104,8 @@ export class NotYet extends Error {
    * @param options.waitSeconds from the first `NotYet` of the event, and anew after a redrive. The
    *   default is one hour. The queue ends a wait after about two days, with `too_many_receives`.
    */
+  constructor(text: string, options?: { readonly waitSeconds?: number | undefined });
+  constructor(text: string, options?: { readonly waitSeconds?: number });
   constructor(text: string, options: { readonly waitSeconds?: number | undefined } = {}) {
     super(text);
     this.waitSeconds = options.waitSeconds ?? limits.defaultWaitSeconds;

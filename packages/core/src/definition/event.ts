@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import type { AllowUndefined, Unset } from "../base/allow-undefined.ts";
 import { DefinitionFault, errorText } from "../base/errors.ts";
+import type { AllowUndefined, InCall } from "../base/in-call.ts";
 import type { Json } from "../base/json.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
@@ -118,11 +118,20 @@ const DEFINITION_KEYS = {
 export function defineEvent<
   Schema extends StandardSchemaV1,
   const Type extends string,
-  Content extends AllowUndefined<NotificationContent> | null = null,
+  Content extends AllowUndefined<NotificationContent, InCall<Use, undefined>> | null = null,
   Loaded = undefined,
   Writes extends readonly WriteInput[] = readonly WriteInput[],
+  Use extends string = "call",
 >(
-  definition: EventOptions<Schema, Type, Content, Loaded, Writes, LoadContext & WithAttempt, Unset>,
+  definition: EventOptions<
+    Schema,
+    Type,
+    Content,
+    Loaded,
+    Writes,
+    LoadContext & WithAttempt,
+    InCall<Use, undefined>
+  >,
 ): EventType<Type, OptionalBodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
   const {
     type,

@@ -1,8 +1,8 @@
 import { unmarshall } from "@aws-sdk/util-dynamodb";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrodb";
-import type { AllowUndefined } from "../base/allow-undefined.ts";
 import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
+import type { AllowUndefined, InCall } from "../base/in-call.ts";
 import type { Json } from "../base/json.ts";
 import { isJsonObject } from "../base/json.ts";
 import { quoting } from "../base/quoting.ts";
@@ -56,11 +56,11 @@ export interface Get {
    * load: ({ customerId }, { get }) =>
    *   get(Resource.Billing.name, { pk: customerId }, z.object({ yen: z.number() })),
    */
-  <RowSchema extends StandardSchemaV1>(
+  <RowSchema extends StandardSchemaV1, Use extends string = "call">(
     table: string,
     key: Readonly<Record<string, string | number | bigint | Uint8Array>>,
     schema: RowSchema,
-    options?: AllowUndefined<GetOptions>,
+    options?: AllowUndefined<GetOptions, InCall<Use, undefined>>,
   ): Promise<StandardSchemaV1.InferOutput<RowSchema> | null>;
 }
 

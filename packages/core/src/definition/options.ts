@@ -1,5 +1,5 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import type { AllowUndefined } from "../base/allow-undefined.ts";
+import type { AllowUndefined } from "../base/in-call.ts";
 import type { Json } from "../base/json.ts";
 import type { Message } from "../messages/message.ts";
 import type { BusinessWrite, WriteInput } from "./business-write.ts";

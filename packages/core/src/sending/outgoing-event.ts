@@ -1,6 +1,6 @@
 import type { StandardSchemaV1 } from "@standard-schema/spec";
-import type { AllowUndefined } from "../base/allow-undefined.ts";
 import { errorText } from "../base/errors.ts";
+import type { AllowUndefined } from "../base/in-call.ts";
 import { escapeForQueue, isJsonObject } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
@@ -58,7 +58,10 @@ export interface SendOptions<Payload = unknown> {
 }
 
 /** An undefined `tx` is refused, because the event would be sent without its transaction. */
-export type SendInput<Payload> = AllowUndefined<Omit<SendOptions<Payload>, "tx">> &
+export type SendInput<Payload, Missing = undefined> = AllowUndefined<
+  Omit<SendOptions<Payload>, "tx">,
+  Missing
+> &
   Pick<SendOptions, "tx">;
 
 /** The part of a definition that `send` needs. A producer that imports only this needs no other link. */
@@ -71,9 +74,9 @@ export type EventShape<Schema extends StandardSchemaV1 = StandardSchemaV1> = Pic
  * `EventShape` under another name. TypeScript compares two `EventShape`s only by their schemas, and
  * wants those equal. With this name it compares their fields.
  */
-export interface ShapeOf<Payload, Output>
+export interface ShapeOf<Payload, Output, Missing = undefined>
   extends Omit<EventShape<StandardSchemaV1<Payload, Output>>, "identity">,
-    AllowUndefined<Pick<EventShape, "identity">> {}
+    AllowUndefined<Pick<EventShape, "identity">, Missing> {}
 
 /**
  * An event that the consumer's schema accepts, as an SQS message. A call holds all of its events
@@ -91,16 +94,17 @@ export interface OutgoingEvent extends QueueMessage {
   readonly delaySeconds: number | undefined;
 }
 
+type RefusalOptions<Missing> = ErrorOptions & { readonly indexes?: readonly number[] | Missing };
+
 /** A payload would become a dead letter, or SQS would refuse it. No event of the call was sent. */
 export class SendRefused extends Error {
   override readonly name = "SendRefused";
   /** Of each refused payload in the call, from 0. Empty if the fault is not in a payload. */
   readonly indexes: readonly number[];
 
-  constructor(
-    message?: string,
-    options?: ErrorOptions & { readonly indexes?: readonly number[] | undefined },
-  ) {
+  constructor(message?: string, options?: RefusalOptions<undefined>);
+  constructor(message?: string, options?: RefusalOptions<never>);
+  constructor(message?: string, options?: RefusalOptions<undefined>) {
     super(message, options);
     this.indexes = options?.indexes ?? [];
   }

@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { SQSClient } from "@aws-sdk/client-sqs";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
+import type { InCall } from "../base/in-call.ts";
 import { limits } from "../base/limits.ts";
 import { quoting } from "../base/quoting.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
@@ -21,16 +22,13 @@ type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload
  * @throws SendRefused if a payload or an option is invalid. Nothing was sent.
  * @throws SendFailed if SQS did not accept some events. Sending all of them again is safe.
  */
-export interface Send extends SendMethod {}
-
-/** TypeScript compares the parameters of a method loosely. So an app's fake can take `SendOptions`. */
-type SendMethod = {
-  send<Payload, Output = unknown>(
-    definition: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
-    payloads: NoInfer<Payloads<Payload>>,
-    options?: NoInfer<SendInput<Payload>>,
-  ): Promise<void>;
-}["send"];
+export type Send = <Payload, Output = unknown, Use extends string = "call">(
+  definition:
+    | EventType<string, unknown, Payload>
+    | ShapeOf<Payload, Output, InCall<Use, undefined>>,
+  payloads: NoInfer<Payloads<Payload>>,
+  options?: NoInfer<SendInput<Payload, InCall<Use, undefined>>>,
+) => Promise<void>;
 
 export interface UnsentEvent {
   /** Of its payload in the call, from 0. */

@@ -1,4 +1,3 @@
-import type { Unset } from "../base/allow-undefined.ts";
 import { asObject } from "../base/object.ts";
 import {
   type KnownProvider,
@@ -12,7 +11,7 @@ import {
   type WebhookProvider,
 } from "./providers.ts";
 
-export interface EndpointOptions<Missing = Unset> {
+export interface EndpointOptions<Missing = undefined> {
   /** The signing secret. While you change it, pass the old one and the new one. */
   readonly secret: string | readonly string[];
   /** A known provider, or an object for another HMAC scheme. @default the webhook's name */
@@ -25,8 +24,6 @@ export interface TokenEndpointOptions {
    * has seen it can send any event. While you change it, pass the old one and the new one.
    */
   readonly token: string | readonly string[];
-  /** Leave it out: a provider with a token refuses it. It lets wrappers of signed webhooks compile. */
-  readonly secret?: EndpointOptions["secret"] | undefined;
   /** A known provider, or an object that names the token's header. @default the webhook's name */
   readonly provider?: TokenProviderName | TokenProvider | undefined;
 }
@@ -37,7 +34,7 @@ export type Endpoint = SignedEndpoint | TokenEndpoint;
 export interface SignedEndpoint {
   readonly kind: "signature";
   readonly name: string;
-  readonly provider: WebhookProvider<Unset>;
+  readonly provider: WebhookProvider<undefined>;
   /** The same provider, if it is one of Todoke's. */
   readonly known: KnownProvider | undefined;
   readonly secrets: readonly string[];
@@ -84,7 +81,7 @@ export function endpointOptionNames(options: Credentials | undefined): object {
 
 function toSignedEndpoint(
   name: string,
-  provider: WebhookProvider<Unset>,
+  provider: WebhookProvider<undefined>,
   options: Credentials,
 ): SignedEndpoint {
   if (options.secret === undefined && options.token !== undefined) {
@@ -162,10 +159,10 @@ export function secretAdvice(endpoint: Endpoint): string | undefined {
   return faults.join(". ") || undefined;
 }
 
-type Provider = WebhookProvider<Unset> | TokenProvider;
+type Provider = WebhookProvider<undefined> | TokenProvider;
 
 /** An object with both `signed` and `tokenHeader` must never be satisfied by a token. */
-const isSigning = (provider: Provider): provider is WebhookProvider<Unset> =>
+const isSigning = (provider: Provider): provider is WebhookProvider<undefined> =>
   asObject(provider).signed !== undefined;
 
 const byName = new Map(Object.entries({ ...providers, ...tokenProviders }));

@@ -1,4 +1,3 @@
-import type { Unset } from "../base/allow-undefined.ts";
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
 import { toEventId } from "../definition/event-id.ts";
 
@@ -37,12 +36,12 @@ interface KeyMethod {
 }
 
 /** A provider that signs nothing, and sends the same token with each request. */
-export interface TokenProvider extends EventReader<Unset> {
+export interface TokenProvider extends EventReader<undefined> {
   /** The header whose whole value is the token. `read` and dead letters do not get this header. */
   readonly tokenHeader: string;
 }
 
-export interface Signed<Missing = Unset> {
+export interface Signed<Missing = undefined> {
   /** One of them must be right. */
   readonly signatures: readonly string[];
   /** What is signed before the body. */

@@ -1,5 +1,4 @@
 import { createHmac, timingSafeEqual } from "node:crypto";
-import type { Unset } from "../base/allow-undefined.ts";
 import type { SignedEndpoint } from "./endpoint.ts";
 import type { Signed, WebhookProvider } from "./providers.ts";
 
@@ -8,7 +7,7 @@ const TOLERANCE_SECONDS = 300;
 
 /** Signs the bytes as they were sent. Decoding them first could make two bodies equal. */
 export const signatureOf = (
-  { algorithm = "sha256", encoding }: WebhookProvider<Unset>,
+  { algorithm = "sha256", encoding }: WebhookProvider<undefined>,
   key: Uint8Array,
   { prefix = "" }: Signed,
   body: Uint8Array,

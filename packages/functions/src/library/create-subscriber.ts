@@ -1,5 +1,5 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { AllowUndefinedDeep, Unset } from "@todoke/core/base/allow-undefined";
+import type { AllowUndefinedDeep, InCall } from "@todoke/core/base/in-call";
 import { type InvocationTime, sleep } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
 import { assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
@@ -20,6 +20,7 @@ import {
 import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import {
   type DeliveredContext,
+  type HandlerContext,
   type ReceivedNotification,
   readWithDepth,
 } from "@todoke/core/subscriber/subscriber";
@@ -93,19 +94,19 @@ export type SubscriberHandler = (
  *   on: { "invoice.paid": (_, { once }) => once([Balance.update({ customerId: "points" }).add({ yen: 10 })]) },
  * });
  */
-export function createSubscriber<Events extends readonly EventType[]>(
+export function createSubscriber<Events extends readonly EventType[], Use extends string = "call">(
   options:
-    | SubscriberOptions<Events, DeliveredContext, Unset>
-    | SubscribedOptions<Events, DeliveredContext>,
+    | SubscriberOptions<Events, DeliveredContext, InCall<Use, undefined>>
+    | SubscribedOptions<Events, DeliveredContext, InCall<Use, undefined>>,
 ): SubscriberHandler;
 // `Parameters<typeof createSubscriber>` reads the last signature. Apps can rely on its `name`.
-export function createSubscriber<Events extends readonly EventType[]>(
-  options: SubscriberOptions<Events>,
+export function createSubscriber<Events extends readonly EventType[], Use extends string = "call">(
+  options: SubscriberOptions<Events, HandlerContext, InCall<Use, undefined>>,
 ): SubscriberHandler;
 export function createSubscriber<Events extends readonly EventType[]>(
   options:
-    | SubscriberOptions<Events, DeliveredContext, Unset>
-    | SubscribedOptions<Events, DeliveredContext>,
+    | SubscriberOptions<Events, DeliveredContext, undefined>
+    | SubscribedOptions<Events, DeliveredContext, undefined>,
 ): SubscriberHandler {
   const call = { name: "createSubscriber", callee: createSubscriber };
   const warnings = checkSubscriberOptions(call, options, { needsInbox: true });
@@ -248,37 +249,41 @@ export interface NotificationEvent extends SQSEvent {}
  *
  * @param copies how many messages of the batch hold this notification
  */
-export const notificationEvent = (
+export function notificationEvent<Use extends string = "call">(
   notification: Omit<ReceivedNotification, "subject" | "trace"> &
-    AllowUndefinedDeep<Pick<ReceivedNotification, "trace">>,
+    AllowUndefinedDeep<Pick<ReceivedNotification, "trace">, InCall<Use, undefined>>,
   copies = 1,
-): NotificationEvent => ({
-  Records: Array.from({ length: copies }, (_, index) => ({
-    messageId: `${notification.eventId}-${index + 1}`,
-    receiptHandle: "",
-    body:
-      typeof notification.body === "string" ? notification.body : JSON.stringify(notification.body),
-    attributes: {
-      ApproximateReceiveCount: "1",
-      ApproximateFirstReceiveTimestamp: "0",
-      SentTimestamp: "0",
-      SenderId: "",
-    },
-    messageAttributes: {
-      event_id: { dataType: "String", stringValue: encodeURIComponent(notification.eventId) },
-      event_type: { dataType: "String", stringValue: encodeURIComponent(notification.eventType) },
-      ...toAttributes(
-        Object.fromEntries(
-          Object.entries(notification.trace ?? {}).filter(([, text]) => text !== undefined),
+): NotificationEvent {
+  return {
+    Records: Array.from({ length: copies }, (_, index) => ({
+      messageId: `${notification.eventId}-${index + 1}`,
+      receiptHandle: "",
+      body:
+        typeof notification.body === "string"
+          ? notification.body
+          : JSON.stringify(notification.body),
+      attributes: {
+        ApproximateReceiveCount: "1",
+        ApproximateFirstReceiveTimestamp: "0",
+        SentTimestamp: "0",
+        SenderId: "",
+      },
+      messageAttributes: {
+        event_id: { dataType: "String", stringValue: encodeURIComponent(notification.eventId) },
+        event_type: { dataType: "String", stringValue: encodeURIComponent(notification.eventType) },
+        ...toAttributes(
+          Object.fromEntries(
+            Object.entries(notification.trace ?? {}).filter(([, text]) => text !== undefined),
+          ),
         ),
-      ),
-    },
-    md5OfBody: "",
-    eventSource: "aws:sqs",
-    eventSourceARN: "arn:aws:sqs:us-east-1:000000000000:notifications",
-    awsRegion: "us-east-1",
-  })),
-});
+      },
+      md5OfBody: "",
+      eventSource: "aws:sqs",
+      eventSourceARN: "arn:aws:sqs:us-east-1:000000000000:notifications",
+      awsRegion: "us-east-1",
+    })),
+  };
+}
 
 // The name of version 0.1.
 export { notificationEvent as noticeEvent };

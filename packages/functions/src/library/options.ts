@@ -1,7 +1,6 @@
 // The options of createConsumer and createSubscriber, and their checks. `todoke/test` imports this
 // before its stand-ins exist, so it must not import a file that reads `Resource`.
 
-import type { Unset } from "@todoke/core/base/allow-undefined";
 import { asObject } from "@todoke/core/base/object";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
@@ -63,8 +62,11 @@ export interface SubscriberOptions<
 }
 
 /** For a function of `subscribe`, which gives it its name and its inbox. */
-export interface SubscribedOptions<Events extends readonly EventType[], Context = HandlerContext>
-  extends Omit<SubscriberOptions<Events, Context, Unset>, "name" | "inbox"> {
+export interface SubscribedOptions<
+  Events extends readonly EventType[],
+  Context = HandlerContext,
+  Missing = never,
+> extends Omit<SubscriberOptions<Events, Context, Missing>, "name" | "inbox"> {
   readonly name?: never;
   readonly inbox?: never;
 }

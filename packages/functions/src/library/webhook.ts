@@ -1,4 +1,4 @@
-import type { Unset } from "@todoke/core/base/allow-undefined";
+import type { InCall } from "@todoke/core/base/in-call";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
@@ -13,7 +13,7 @@ import { log, logWarnings } from "./log.ts";
 import { sendToComponent, shortTimeFor } from "./send.ts";
 import { countRequest, whyUncounted } from "./webhook-metrics.ts";
 
-interface Destination<Missing = Unset> {
+interface Destination<Missing = undefined> {
   /** The name of a linked component. Needed only to choose between several. */
   readonly to?: string | Missing;
 }
@@ -25,16 +25,6 @@ export interface WebhookOptions<Missing = never>
 export interface TokenWebhookOptions extends TokenEndpointOptions, Destination {}
 
 const OPTIONS = { to: true } satisfies KnownNames<Destination>;
-
-// `Parameters` reads the last overload, and apps rely on its `secret`. TypeScript compares the
-// parameters of methods loosely, so an app's fake does not have to accept a token.
-interface Overloads {
-  webhook(
-    name: string,
-    options: WebhookOptions<Unset> | TokenWebhookOptions,
-  ): (request: Request) => Promise<Response>;
-  webhook(name: string, options: WebhookOptions<Unset>): (request: Request) => Promise<Response>;
-}
 
 // Shared, because an app may call `webhook` for each request.
 const warn = logWarnings("webhook");
@@ -61,7 +51,10 @@ const warn = logWarnings("webhook");
  * const stripe = webhook("stripe", { secret: Resource.StripeSecret.value });
  * app.post("/webhooks/stripe", (c) => stripe(c.req.raw));
  */
-export const webhook: Overloads["webhook"] = (name, options) => {
+export function webhook<Use extends string = "call">(
+  name: string,
+  options: WebhookOptions<InCall<Use, undefined>> | InCall<Use, TokenWebhookOptions>,
+): (request: Request) => Promise<Response> {
   const known = { ...endpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.
   for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, known))
@@ -78,7 +71,7 @@ export const webhook: Overloads["webhook"] = (name, options) => {
       },
       report: (notAccepted) => report(name, notAccepted, to),
     });
-};
+}
 
 async function report(
   name: string,

@@ -1,7 +1,6 @@
 // Refuses settings that would fail in the middle of a deploy, or at the first event.
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
-import type { Unset } from "@todoke/core/base/allow-undefined";
 import { limits } from "@todoke/core/base/limits";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
@@ -29,18 +28,18 @@ import type {
 
 /** The type that each list of known names stands for. */
 interface Described {
-  component: TodokeArgs<Unset>;
-  dashboard: TodokeDashboardArgs<Unset>;
-  router: Exclude<TodokeDashboardArgs<Unset>["router"], false | undefined>;
-  jwt: NonNullable<TodokeDashboardArgs<Unset>["jwt"]>;
-  alerts: TodokeAlertsArgs<Unset>;
-  transform: TodokeTransform<Unset>;
+  component: TodokeArgs<undefined>;
+  dashboard: TodokeDashboardArgs<undefined>;
+  router: Exclude<TodokeDashboardArgs<undefined>["router"], false | undefined>;
+  jwt: NonNullable<TodokeDashboardArgs<undefined>["jwt"]>;
+  alerts: TodokeAlertsArgs<undefined>;
+  transform: TodokeTransform<undefined>;
   function: sst.aws.FunctionArgs;
   reader: ReaderArgs;
   readerTransform: NonNullable<ReaderArgs["transform"]>;
   nodejs: NonNullable<$util.Unwrap<ReaderArgs["nodejs"]>>;
-  subscriber: TodokeSubscriberArgs<Unset>;
-  subscriberTransform: NonNullable<TodokeSubscriberArgs<Unset>["transform"]>;
+  subscriber: TodokeSubscriberArgs<undefined>;
+  subscriberTransform: NonNullable<TodokeSubscriberArgs<undefined>["transform"]>;
 }
 type NamesOfTypes = { [List in keyof Described]: KnownNames<Described[List]> };
 type Covers<Names extends Others, Others> = Names;
@@ -86,12 +85,12 @@ function report(name: string, mistakes: readonly string[], fault: string | undef
   if (fault) throw new VisibleError(describe(fault));
 }
 
-function tablesFault({ tables = [] }: Pick<TodokeArgs<Unset>, "tables">): string | undefined {
+function tablesFault({ tables = [] }: Pick<TodokeArgs<undefined>, "tables">): string | undefined {
   const index = tables.findIndex((table) => !(table instanceof sst.aws.Dynamo));
   return index < 0 ? undefined : notATable(index);
 }
 
-export function checkArgs(name: string, args: TodokeArgs<Unset>): void {
+export function checkArgs(name: string, args: TodokeArgs<undefined>): void {
   // pnpm only warns of a peer's version, so an app can have an SST that the manifest does not allow.
   if (!sst.aws.CronV2) {
     throw new VisibleError(
@@ -142,7 +141,10 @@ export function checkHandler(name: string, { handler, bundle }: ReaderArgs): voi
   if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
 }
 
-export function checkSubscriber(name: string, args: TodokeSubscriberArgs<Unset>): DeliveryOptions {
+export function checkSubscriber(
+  name: string,
+  args: TodokeSubscriberArgs<undefined>,
+): DeliveryOptions {
   report(name, subscriberWarnings(args), subscriberFault(args));
   checkNotBoth(name, "inbox", args);
   const options = readDeliveryOptions(args);
@@ -167,7 +169,7 @@ export function warnOfSharedTopic(name: string, topic: sst.aws.SnsTopic): void {
 /** The attributes of a supplied or transformed queue or topic are known only during the deploy. */
 export function checkQueue(
   name: string,
-  args: TodokeArgs<Unset>,
+  args: TodokeArgs<undefined>,
   queue: sst.aws.Queue,
   topic: sst.aws.SnsTopic,
 ): void {

@@ -1,4 +1,4 @@
-import type { Unset } from "@todoke/core/base/allow-undefined";
+import type { InCall } from "@todoke/core/base/in-call";
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
@@ -62,6 +62,7 @@ import {
 } from "./storage.ts";
 import { removeDependenciesOfUrn } from "./tree.ts";
 
+export type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
 export type {
   TodokeAlertsArgs,
   TodokeArgs,
@@ -155,7 +156,9 @@ export class Todoke extends $util.ComponentResource {
   private readonly subscriptions: aws.sns.TopicSubscription[] = [];
   private readonly subscriberStorage: SubscriberStorage[] = [];
 
-  constructor(name: string, args: TodokeArgs<Unset>, opts?: $util.ComponentResourceOptions) {
+  constructor(name: string, args: TodokeArgs<undefined>, opts?: $util.ComponentResourceOptions);
+  constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions);
+  constructor(name: string, args: TodokeArgs<undefined>, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
     const inputs = {};
     const transformations = [...(opts?.transformations ?? []), createChildTransformation()];
@@ -342,7 +345,7 @@ export class Todoke extends $util.ComponentResource {
       });
     }
 
-    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs<Unset>) {
+    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs<undefined>) {
       return {
         name: `${$app.name} ${$app.stage} ${name}`,
         language,
@@ -359,7 +362,7 @@ export class Todoke extends $util.ComponentResource {
       jwt,
       readOnly = false,
       page,
-    }: TodokeDashboardArgs<Unset>): sst.aws.Function {
+    }: TodokeDashboardArgs<undefined>): sst.aws.Function {
       const settings = $jsonStringify({
         authentication: jwt ? "jwt" : "token",
         component: name,
@@ -437,7 +440,10 @@ export class Todoke extends $util.ComponentResource {
    * invoices.subscribe("Mail", { handler: "src/mail.handler" });
    * ```
    */
-  subscribe(name: string, args: TodokeSubscriberArgs<Unset>): sst.aws.Function {
+  subscribe<Use extends string = "call">(
+    name: string,
+    args: TodokeSubscriberArgs<InCall<Use, undefined>>,
+  ): sst.aws.Function {
     const options = checkSubscriber(name, args);
     const {
       tables = [],

@@ -66,10 +66,8 @@ test("an optional input may be undefined, and the parameters are those of a sign
     headers: undefined,
   });
   expect(await deliver("stripe", request)).toEqual([200, "stripe/1 stripe.paid"]);
-  expectTypeOf<Parameters<typeof signedRequest>[1]>().toEqualTypeOf<
-    SignedRequestOptions<undefined>
-  >();
-  expectTypeOf<Parameters<typeof webhook>[1]>().toEqualTypeOf<WebhookOptions<undefined>>();
+  expectTypeOf<Parameters<typeof signedRequest>[1]>().toEqualTypeOf<SignedRequestOptions>();
+  expectTypeOf<Parameters<typeof webhook>[1]>().toEqualTypeOf<WebhookOptions>();
 });
 
 test("signs with a given time", async () => {

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Unset } from "@todoke/core/base/allow-undefined";
+import type { InCall } from "@todoke/core/base/in-call";
 import { stringifyJson } from "@todoke/core/base/json";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
@@ -16,7 +16,7 @@ import { collectWarnings } from "./test-warnings.ts";
 
 type HeaderValues = Readonly<Record<string, string>>;
 
-interface RequestOptions<Missing = Unset> {
+interface RequestOptions<Missing = undefined> {
   /** A text or bytes are sent as they are, anything else as JSON. */
   readonly body: unknown;
   /** @default "http://localhost/" */
@@ -90,12 +90,6 @@ function required(type: string | undefined): string {
   throw new TypeError("This provider sends the event's type as a header. Pass the option type.");
 }
 
-// These are two methods for the same reasons as those of `webhook`.
-interface Overloads {
-  signedRequest(name: string, options: SignedRequestOptions<Unset> | TokenRequestOptions): Request;
-  signedRequest(name: string, options: SignedRequestOptions<Unset>): Request;
-}
-
 /**
  * Makes a request as a webhook's provider would send it. Pass it to your route, or to `fetch`.
  *
@@ -103,7 +97,10 @@ interface Overloads {
  * @example
  * const request = signedRequest("stripe", { secret, body: { id: "evt_1", type: "invoice.paid" } });
  */
-export const signedRequest: Overloads["signedRequest"] = (name, options) => {
+export function signedRequest<Use extends string = "call">(
+  name: string,
+  options: SignedRequestOptions<InCall<Use, undefined>> | InCall<Use, TokenRequestOptions>,
+): Request {
   const names = { ...endpointOptionNames(options), ...OPTIONS };
   collectWarnings(unknownOptions({ name: "signedRequest", callee: signedRequest }, options, names));
   const endpoint = toEndpoint(name, options);
@@ -136,7 +133,7 @@ export const signedRequest: Overloads["signedRequest"] = (name, options) => {
   const signed = provider.signed((header) => unsigned.get(header) ?? "");
   const signature = signatureOf(provider, keys[0], signed, body);
   return new Request(url, { method: "POST", headers: headersWith(signature), body });
-};
+}
 
 function toBytes(body: unknown) {
   if (body === undefined) throw new TypeError("The request has no body. Pass the option body.");

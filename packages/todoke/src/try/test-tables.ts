@@ -3,7 +3,7 @@ import {
   GetItemCommand,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
-import type { AllowUndefined, AllowUndefinedDeep } from "@todoke/core/base/allow-undefined";
+import type { AllowUndefined, AllowUndefinedDeep } from "@todoke/core/base/in-call";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { toBusinessWrites, type WriteInput } from "@todoke/core/definition/business-write";
 import { fromBusinessWrite, toWrite, type Write } from "@todoke/core/definition/write";
@@ -35,14 +35,17 @@ export interface TestTables {
   stop(): Promise<void>;
 }
 
-interface TableInput extends AllowUndefinedDeep<Table> {}
+export interface TableInput<Missing = undefined> extends AllowUndefinedDeep<Table, Missing> {}
 
 /** The options of a test function, in which each optional field may be undefined. */
-export type TestInput<Options> = AllowUndefined<{
-  [Name in keyof Options]: Name extends "tables"
-    ? Readonly<Record<string, TableInput>>
-    : Options[Name];
-}>;
+export type TestInput<Options, Missing = undefined> = AllowUndefined<
+  {
+    [Name in keyof Options]: Name extends "tables"
+      ? Readonly<Record<string, TableInput<Missing>>>
+      : Options[Name];
+  },
+  Missing
+>;
 
 export async function startTestTables(
   given: Readonly<Record<string, TableInput>>,

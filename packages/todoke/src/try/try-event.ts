@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
-import type { AllowUndefined } from "@todoke/core/base/allow-undefined";
 import { type DeadLetterReason, errorName, type Refusal } from "@todoke/core/base/errors";
+import type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
 import { isJsonObject, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
@@ -150,10 +150,10 @@ export class EventRefused extends Error {
  * @example
  * const { rows, notification } = await tryEvent(invoicePaid, { invoiceId: "i-1", customerId: "c-1", yen: 500 });
  */
-export async function tryEvent<Event extends EventType>(
+export async function tryEvent<Event extends EventType, Use extends string = "call">(
   event: Event,
   payload: unknown,
-  options: TestInput<TryEventOptions> = {},
+  options: TestInput<TryEventOptions, InCall<Use, undefined>> = {},
 ): Promise<EventTrial<NotificationOf<Event>>> {
   const { before = [], deliveries = 1, envelope, attributes = {} } = options;
   if (!Number.isInteger(deliveries) || deliveries < 1) {
@@ -186,13 +186,13 @@ export async function tryEvent<Event extends EventType>(
  *
  * @param consumer the options of `createConsumer`
  */
-export async function tryConsumer<Event extends EventType>(
+export async function tryConsumer<Event extends EventType, Use extends string = "call">(
   consumer: RegistryOptions & {
     readonly events: readonly Event[];
     readonly onError?: OnError | undefined;
   },
-  messages: readonly AllowUndefined<TestMessage>[],
-  options: TestInput<TryOptions> = {},
+  messages: readonly AllowUndefined<TestMessage, InCall<Use, undefined>>[],
+  options: TestInput<TryOptions, InCall<Use, undefined>> = {},
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {
   const call = { name: "tryConsumer", callee: tryConsumer };
   const unknown = [

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { Unset } from "@todoke/core/base/allow-undefined";
+import type { InCall } from "@todoke/core/base/in-call";
 import { isJsonObject, parseStructure, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
@@ -92,15 +92,18 @@ export interface SubscriberTrial {
  * @param subscriber the result of `createSubscriber`, or its options
  * @throws TypeError if the subscriber has no handler for the notification's type
  */
-export async function trySubscriber<Events extends readonly EventType[]>(
+export async function trySubscriber<
+  Events extends readonly EventType[],
+  Use extends string = "call",
+>(
   subscriber:
     | ReturnType<typeof createSubscriber>
-    | (Pick<SubscriberOptions<Events, DeliveredContext, Unset>, "on"> & {
+    | (Pick<SubscriberOptions<Events, DeliveredContext, InCall<Use, undefined>>, "on"> & {
         readonly name?: string;
         readonly inbox?: string;
       }),
   notification: TestNotification,
-  options: TestInput<TrySubscriberOptions> = {},
+  options: TestInput<TrySubscriberOptions, InCall<Use, undefined>> = {},
 ): Promise<SubscriberTrial> {
   const { deliveries = 1, sendFailures = 0 } = options;
   checkCount("deliveries", deliveries, 1);

@@ -72,6 +72,13 @@ export function withProject<Result>(use: (project: Project) => Result): Result {
   }
 }
 
+/** @returns what a call may pass, if the type is an `InCall` */
+export function inCall(checker: Project["checker"], type: Type): Type | undefined {
+  const field =
+    type.isIndexedAccessType() && checker.getPropertyOfType(type.getObjectType(), "call");
+  return field ? checker.getTypeOfSymbol(field) : undefined;
+}
+
 function exportsOf({ program, checker }: Project, sections: readonly string[]): Exports {
   const found: Exports = { names: [], entries: [], sections: new Set() };
   const seen = new Set<string>();
@@ -133,6 +140,7 @@ function exportsOf({ program, checker }: Project, sections: readonly string[]): 
   function typesIn(type: Type): readonly (Type | undefined)[] {
     if (type.isUnionType() || type.isIntersectionType()) return type.getTypes() ?? [];
     if (type.isSubstitutionType()) return [type.getBaseType()];
+    if (type.isIndexedAccessType()) return [inCall(checker, type)];
     if (type.isTypeParameter()) return [checker.getBaseConstraintOfType(type)];
     if (type.isTypeReference()) return checker.getTypeArguments(type);
     return type.isObjectType() ? checker.getIndexInfosOfType(type).map((one) => one.valueType) : [];

@@ -7,7 +7,7 @@ import {
   TypeFlags,
 } from "typescript/unstable/sync";
 import { expect, test } from "vitest";
-import { isOurs, isPrivate, modules, withProject } from "./exports.ts";
+import { inCall, isOurs, isPrivate, modules, withProject } from "./exports.ts";
 
 /** Only Todoke creates these. */
 const OWN_VALUES = /^(EventType|SenderDatabase)$/;
@@ -24,7 +24,9 @@ function strictInputs({ program, checker }: Project): string[] {
     if (type.flags & TypeFlags.Unknown) return true;
     // The compiler marks a field that may only be missing with another type of the same name.
     const members = type.isUnionType() ? (type.getTypes() ?? []) : [type];
-    return members.some(({ id }) => id === checker.getUndefinedType().id);
+    return members.some(
+      (one) => (inCall(checker, one) ?? one).id === checker.getUndefinedType().id,
+    );
   }
 
   /** @param isInput the app creates this value. A function's arguments come from the other side. */
@@ -35,6 +37,7 @@ function strictInputs({ program, checker }: Project): string[] {
     const follow = (inner: Type | undefined) => visit(inner, owner, isInput);
     if (type.isUnionType() || type.isIntersectionType()) type.getTypes()?.forEach(follow);
     if (type.isSubstitutionType()) follow(type.getBaseType());
+    follow(inCall(checker, type));
     if (type.isTypeParameter()) follow(checker.getBaseConstraintOfType(type));
     if (!type.isObjectType()) return;
     if (type.isTypeReference() && !isOurs(type.getSymbol()?.declarations[0])) {
@@ -43,7 +46,9 @@ function strictInputs({ program, checker }: Project): string[] {
     }
     for (const { valueType } of checker.getIndexInfosOfType(type)) follow(valueType);
     for (const kind of [SignatureKind.Call, SignatureKind.Construct]) {
-      for (const signature of checker.getSignaturesOfType(type, kind)) {
+      const all = checker.getSignaturesOfType(type, kind);
+      // A constructor's second overload is only for `ConstructorParameters`.
+      for (const signature of kind === SignatureKind.Construct ? all.slice(0, 1) : all) {
         if (!isOurs(signature.declaration)) continue;
         for (const one of signature.getParameters())
           visit(checker.getTypeOfSymbol(one), owner, !isInput);
