@@ -100,10 +100,10 @@ export interface AcceptedEvent<Notification = TriedNotification> {
   readonly notification: Notification;
 }
 
-export type RefusedEvent = { readonly outcome: "refused" } & Omit<Refusal, "facts">;
+export type TriedRefusal = { readonly outcome: "refused" } & Omit<Refusal, "facts">;
 
 export type TriedEvent<Notification = TriedNotification> =
-  AcceptedEvent<Notification> | RefusedEvent | { readonly outcome: "ignored" };
+  AcceptedEvent<Notification> | TriedRefusal | { readonly outcome: "ignored" };
 
 type AnyTried = TriedEvent<TriedNotification | null>;
 
