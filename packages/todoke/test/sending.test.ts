@@ -151,8 +151,9 @@ test("each mail is sent once, although Resend's SDK returns a 429 and a lost ans
 });
 
 test("remember stores no returned error, and a second call has its own key", async () => {
+  // Four attempts fail, and the pauses after them add up to more than a minute.
   await expect
-    .poll(() => mailer.mailsTo("office@example.com"), patiently)
+    .poll(() => mailer.mailsTo("office@example.com"), { timeout: 240_000 })
     .toMatchObject(ids.map((id) => ({ text: `Invoice ${id} is paid`, requests: 3 })));
   // The two failures of the second call have not repeated the first.
   expect(mailer.mailsTo("customer@example.com")).toMatchObject(
