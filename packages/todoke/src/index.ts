@@ -1,7 +1,7 @@
 // Event definitions and the consumer. The SST component is in `todoke/sst`.
 
 export * from "@todoke/core";
-export type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
+export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
 export {
   type ConsumerHandler,
   type ConsumerOptions,

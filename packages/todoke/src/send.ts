@@ -1,5 +1,5 @@
 // For functions that link the component and send events to it.
-export type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
+export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
 export {
   type EventShape,
   type SendOptions,

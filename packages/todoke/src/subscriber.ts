@@ -1,7 +1,7 @@
 // For functions that receive notifications. They may be in another app than the component.
 
 export { GiveUp, NotYet, RetryAfter } from "@todoke/core/base/errors";
-export type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
+export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
 export type { FailedEvent, OnError } from "@todoke/core/diagnostics/on-error";
 export type { Trace } from "@todoke/core/messages/trace";
 export { SendRefused } from "@todoke/core/sending/outgoing-event";

@@ -2,7 +2,7 @@
 import { Resource } from "sst";
 import { findSecret } from "./try/test-secrets.ts";
 
-export type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
+export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
 export {
   type SignedRequestOptions,
   signedRequest,

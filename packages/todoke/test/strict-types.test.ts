@@ -179,6 +179,11 @@ const WRAPPERS = `import { defineEvent, type EventOptions, type LoadContext, typ
   const keep = <Value>(_: Value | undefined): never => { throw new Error(); };
 
   const route: typeof webhook = (name, options) => webhook(name, { ...options, secret: options.secret.slice(1) });
+  const withRest: typeof webhook = (name, { to = "Ledger", ...rest }) => webhook(name, { ...rest, to: to.trim() });
+  const withCopy: typeof webhook = (name, options) => { const copy = { ...options }; copy.secret = "a"; return webhook(name, copy); };
+  const withTables: typeof Test.tryEvent = (_, __, options) => keep<Table>({ ...options?.tables }["Rows"]);
+  type RouteOptions = Parameters<typeof webhook>[1];
+  interface OwnOptions extends RouteOptions { path: string }
   const fakeRoute: typeof webhook = (_, options) => keep<WebhookOptions>(options);
   const typedRoute: typeof webhook = (name: string, options: WebhookOptions) => webhook(name, options);
   const request: typeof Test.signedRequest = (_, options) => keep<Test.SignedRequestOptions>(options);
@@ -223,10 +228,12 @@ test.each([
   expect(await compile(code)).toBe("");
 });
 
-const TOKENS = `import { webhook } from "todoke/send";
+const CALLS = `import { send, webhook } from "todoke/send";
   import { signedRequest } from "todoke/test";
   webhook("b", { token: "", provider: { tokenHeader: "b", read: (data) => [{ id: data.id, type: "b", data }] } });
   signedRequest("payjp", { token: "", body: {} });
+  const named = <Name extends "a" | "b">(all: Record<"a" | "b", { token: string }>, name: Name) => webhook(name, all[name]);
+  const sendTo = (to?: string): typeof send => (event, payloads, options) => send(event, payloads, { ...options, to });
   // @ts-expect-error
   webhook("payjp", {});
   // @ts-expect-error
@@ -237,7 +244,7 @@ describe.each([false, true])("exactOptionalPropertyTypes is %s", (isExact) => {
     expect(await compile(WRAPPERS, isExact)).toBe("");
   });
 
-  test("a call can pass a token", async () => {
-    expect(await compile(TOKENS, isExact)).toBe("");
+  test("a call can pass them, also from generic code", async () => {
+    expect(await compile(CALLS, isExact)).toBe("");
   });
 });

@@ -6,18 +6,36 @@
  *
  * Give the function a last type parameter `Use extends string = "call"`. In a call, TypeScript takes
  * the default, and this type is `Value`. Inside a wrapper, and in `Parameters`, it takes the constraint
- * `string`, and this type is `never`. The same is true in the function's own body, so the compiler does
- * not check that it handles `Value`.
+ * `string`, and this type is `Otherwise`. The same is true in the function's own body, so the compiler
+ * does not check that it handles `Value`.
+ *
+ * TypeScript must never infer `Use` from an argument. So pass it as `NoInfer<Use>`. `Lowercase` has
+ * the same purpose: without it, an argument `all[key]` sets `Use` to the type of its key.
  *
  * A constructor has no type parameters. Give it two overloads: `ConstructorParameters` reads the last.
  */
-export type InCall<Use extends string, Value> = ({ call: Value } & Record<string, never>)[Use];
+export type InCall<Use extends string, Value, Otherwise = never> = ({ call: Value } & Record<
+  string,
+  Otherwise
+>)[Lowercase<Use>];
 
 /**
- * Lets each optional field be undefined, also with `exactOptionalPropertyTypes`. A public function
- * passes `InCall<Use, undefined>` for `Missing`.
+ * A parameter of the type `Options`, for which a call may also pass `Other`.
  *
- * Use it on the function's parameter, and leave the exported type as it is. Apps also read those
+ * Inside a wrapper, both members need the fields of `Options`. Otherwise `{ to, ...rest }` loses them.
+ */
+export type OrInCall<Use extends string, Options, Other> =
+  | Options
+  | InCall<
+      NoInfer<Use>,
+      Other,
+      string extends Use ? never : { -readonly [Name in keyof Options]: Options[Name] }
+    >;
+
+/**
+ * Lets each optional field be undefined, also with `exactOptionalPropertyTypes`.
+ *
+ * Use it with {@link InCall} on a parameter, and leave the exported type as it is. Apps also read those
  * types: with `| undefined` in them, `{ ...defaults, ...options }` would no longer compile.
  *
  * TypeScript cannot infer type arguments through this type. Where it must, or where options are
@@ -28,6 +46,6 @@ export type AllowUndefined<Fields, Missing = undefined> = {
 };
 
 /** `AllowUndefined` at each level of plain data. */
-export type AllowUndefinedDeep<Value, Missing = undefined> = Value extends object
-  ? AllowUndefined<{ [Name in keyof Value]: AllowUndefinedDeep<Value[Name], Missing> }, Missing>
+export type AllowUndefinedDeep<Value> = Value extends object
+  ? AllowUndefined<{ [Name in keyof Value]: AllowUndefinedDeep<Value[Name]> }>
   : Value;

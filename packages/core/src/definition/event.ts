@@ -118,7 +118,10 @@ const DEFINITION_KEYS = {
 export function defineEvent<
   Schema extends StandardSchemaV1,
   const Type extends string,
-  Content extends AllowUndefined<NotificationContent, InCall<Use, undefined>> | null = null,
+  Content extends AllowUndefined<
+    NotificationContent,
+    InCall<NoInfer<Use>, undefined>
+  > | null = null,
   Loaded = undefined,
   Writes extends readonly WriteInput[] = readonly WriteInput[],
   Use extends string = "call",
@@ -130,7 +133,7 @@ export function defineEvent<
     Loaded,
     Writes,
     LoadContext & WithAttempt,
-    InCall<Use, undefined>
+    InCall<NoInfer<Use>, undefined>
   >,
 ): EventType<Type, OptionalBodyOf<Content>, StandardSchemaV1.InferInput<Schema>> {
   const {

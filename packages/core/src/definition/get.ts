@@ -60,7 +60,7 @@ export interface Get {
     table: string,
     key: Readonly<Record<string, string | number | bigint | Uint8Array>>,
     schema: RowSchema,
-    options?: AllowUndefined<GetOptions, InCall<Use, undefined>>,
+    options?: AllowUndefined<GetOptions, InCall<NoInfer<Use>, undefined>>,
   ): Promise<StandardSchemaV1.InferOutput<RowSchema> | null>;
 }
 

@@ -25,9 +25,9 @@ type Payloads<Payload> = Exclude<Payload, readonly unknown[]> | readonly Payload
 export type Send = <Payload, Output = unknown, Use extends string = "call">(
   definition:
     | EventType<string, unknown, Payload>
-    | ShapeOf<Payload, Output, InCall<Use, undefined>>,
+    | ShapeOf<Payload, Output, InCall<NoInfer<Use>, undefined>>,
   payloads: NoInfer<Payloads<Payload>>,
-  options?: NoInfer<SendInput<Payload, InCall<Use, undefined>>>,
+  options?: NoInfer<SendInput<Payload, InCall<NoInfer<Use>, undefined>>>,
 ) => Promise<void>;
 
 export interface UnsentEvent {

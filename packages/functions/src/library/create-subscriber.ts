@@ -1,5 +1,5 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import type { AllowUndefinedDeep, InCall } from "@todoke/core/base/in-call";
+import type { AllowUndefinedDeep, InCall, OrInCall } from "@todoke/core/base/in-call";
 import { type InvocationTime, sleep } from "@todoke/core/base/time";
 import type { EventType } from "@todoke/core/definition/event";
 import { assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
@@ -20,7 +20,6 @@ import {
 import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import {
   type DeliveredContext,
-  type HandlerContext,
   type ReceivedNotification,
   readWithDepth,
 } from "@todoke/core/subscriber/subscriber";
@@ -96,12 +95,13 @@ export type SubscriberHandler = (
  */
 export function createSubscriber<Events extends readonly EventType[], Use extends string = "call">(
   options:
-    | SubscriberOptions<Events, DeliveredContext, InCall<Use, undefined>>
-    | SubscribedOptions<Events, DeliveredContext, InCall<Use, undefined>>,
+    | SubscriberOptions<Events, DeliveredContext, InCall<NoInfer<Use>, undefined>>
+    | SubscribedOptions<Events, DeliveredContext, InCall<NoInfer<Use>, undefined>>,
 ): SubscriberHandler;
 // `Parameters<typeof createSubscriber>` reads the last signature. Apps can rely on its `name`.
-export function createSubscriber<Events extends readonly EventType[], Use extends string = "call">(
-  options: SubscriberOptions<Events, HandlerContext, InCall<Use, undefined>>,
+// Both need the same type parameters, or the parameter of a wrapper has no type.
+export function createSubscriber<Events extends readonly EventType[], _Use extends string = "call">(
+  options: SubscriberOptions<Events>,
 ): SubscriberHandler;
 export function createSubscriber<Events extends readonly EventType[]>(
   options:
@@ -250,8 +250,12 @@ export interface NotificationEvent extends SQSEvent {}
  * @param copies how many messages of the batch hold this notification
  */
 export function notificationEvent<Use extends string = "call">(
-  notification: Omit<ReceivedNotification, "subject" | "trace"> &
-    AllowUndefinedDeep<Pick<ReceivedNotification, "trace">, InCall<Use, undefined>>,
+  notification: OrInCall<
+    Use,
+    Omit<ReceivedNotification, "subject">,
+    Omit<ReceivedNotification, "subject" | "trace"> &
+      AllowUndefinedDeep<Pick<ReceivedNotification, "trace">>
+  >,
   copies = 1,
 ): NotificationEvent {
   return {

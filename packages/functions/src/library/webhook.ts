@@ -1,4 +1,4 @@
-import type { InCall } from "@todoke/core/base/in-call";
+import type { OrInCall } from "@todoke/core/base/in-call";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
@@ -53,7 +53,7 @@ const warn = logWarnings("webhook");
  */
 export function webhook<Use extends string = "call">(
   name: string,
-  options: WebhookOptions<InCall<Use, undefined>> | InCall<Use, TokenWebhookOptions>,
+  options: OrInCall<Use, WebhookOptions, WebhookOptions<undefined> | TokenWebhookOptions>,
 ): (request: Request) => Promise<Response> {
   const known = { ...endpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.

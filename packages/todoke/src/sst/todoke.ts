@@ -62,7 +62,7 @@ import {
 } from "./storage.ts";
 import { removeDependenciesOfUrn } from "./tree.ts";
 
-export type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
+export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
 export type {
   TodokeAlertsArgs,
   TodokeArgs,
@@ -442,7 +442,7 @@ export class Todoke extends $util.ComponentResource {
    */
   subscribe<Use extends string = "call">(
     name: string,
-    args: TodokeSubscriberArgs<InCall<Use, undefined>>,
+    args: TodokeSubscriberArgs<InCall<NoInfer<Use>, undefined>>,
   ): sst.aws.Function {
     const options = checkSubscriber(name, args);
     const {

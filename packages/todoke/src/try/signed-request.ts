@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { InCall } from "@todoke/core/base/in-call";
+import type { OrInCall } from "@todoke/core/base/in-call";
 import { stringifyJson } from "@todoke/core/base/json";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
@@ -99,7 +99,11 @@ function required(type: string | undefined): string {
  */
 export function signedRequest<Use extends string = "call">(
   name: string,
-  options: SignedRequestOptions<InCall<Use, undefined>> | InCall<Use, TokenRequestOptions>,
+  options: OrInCall<
+    Use,
+    SignedRequestOptions,
+    SignedRequestOptions<undefined> | TokenRequestOptions
+  >,
 ): Request {
   const names = { ...endpointOptionNames(options), ...OPTIONS };
   collectWarnings(unknownOptions({ name: "signedRequest", callee: signedRequest }, options, names));

@@ -35,17 +35,14 @@ export interface TestTables {
   stop(): Promise<void>;
 }
 
-export interface TableInput<Missing = undefined> extends AllowUndefinedDeep<Table, Missing> {}
+export interface TableInput extends AllowUndefinedDeep<Table> {}
 
 /** The options of a test function, in which each optional field may be undefined. */
-export type TestInput<Options, Missing = undefined> = AllowUndefined<
-  {
-    [Name in keyof Options]: Name extends "tables"
-      ? Readonly<Record<string, TableInput<Missing>>>
-      : Options[Name];
-  },
-  Missing
->;
+export type TestInput<Options> = AllowUndefined<{
+  [Name in keyof Options]: Name extends "tables"
+    ? Readonly<Record<string, TableInput>>
+    : Options[Name];
+}>;
 
 export async function startTestTables(
   given: Readonly<Record<string, TableInput>>,

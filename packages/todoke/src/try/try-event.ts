@@ -1,6 +1,6 @@
 import { randomUUID } from "node:crypto";
 import { type DeadLetterReason, errorName, type Refusal } from "@todoke/core/base/errors";
-import type { AllowUndefined, InCall } from "@todoke/core/base/in-call";
+import type { AllowUndefined, OrInCall } from "@todoke/core/base/in-call";
 import { isJsonObject, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { utf8Bytes } from "@todoke/core/base/text";
@@ -153,7 +153,7 @@ export class EventRefused extends Error {
 export async function tryEvent<Event extends EventType, Use extends string = "call">(
   event: Event,
   payload: unknown,
-  options: TestInput<TryEventOptions, InCall<Use, undefined>> = {},
+  options: OrInCall<Use, TryEventOptions, TestInput<TryEventOptions>> = {},
 ): Promise<EventTrial<NotificationOf<Event>>> {
   const { before = [], deliveries = 1, envelope, attributes = {} } = options;
   if (!Number.isInteger(deliveries) || deliveries < 1) {
@@ -191,8 +191,8 @@ export async function tryConsumer<Event extends EventType, Use extends string = 
     readonly events: readonly Event[];
     readonly onError?: OnError | undefined;
   },
-  messages: readonly AllowUndefined<TestMessage, InCall<Use, undefined>>[],
-  options: TestInput<TryOptions, InCall<Use, undefined>> = {},
+  messages: readonly OrInCall<Use, TestMessage, AllowUndefined<TestMessage>>[],
+  options: OrInCall<Use, TryOptions, TestInput<TryOptions>> = {},
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {
   const call = { name: "tryConsumer", callee: tryConsumer };
   const unknown = [

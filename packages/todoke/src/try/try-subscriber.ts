@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import type { InCall } from "@todoke/core/base/in-call";
+import type { InCall, OrInCall } from "@todoke/core/base/in-call";
 import { isJsonObject, parseStructure, stringifyJson } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { sleep } from "@todoke/core/base/time";
@@ -98,12 +98,12 @@ export async function trySubscriber<
 >(
   subscriber:
     | ReturnType<typeof createSubscriber>
-    | (Pick<SubscriberOptions<Events, DeliveredContext, InCall<Use, undefined>>, "on"> & {
+    | (Pick<SubscriberOptions<Events, DeliveredContext, InCall<NoInfer<Use>, undefined>>, "on"> & {
         readonly name?: string;
         readonly inbox?: string;
       }),
   notification: TestNotification,
-  options: TestInput<TrySubscriberOptions, InCall<Use, undefined>> = {},
+  options: OrInCall<Use, TrySubscriberOptions, TestInput<TrySubscriberOptions>> = {},
 ): Promise<SubscriberTrial> {
   const { deliveries = 1, sendFailures = 0 } = options;
   checkCount("deliveries", deliveries, 1);

@@ -35,9 +35,15 @@ function strictInputs({ program, checker }: Project): string[] {
     seen.add(`${type.id} ${isInput}`);
     if (OWN_VALUES.test(type.getSymbol()?.name ?? "")) return;
     const follow = (inner: Type | undefined) => visit(inner, owner, isInput);
-    if (type.isUnionType() || type.isIntersectionType()) type.getTypes()?.forEach(follow);
+    if (type.isUnionType() || type.isIntersectionType()) {
+      const members = type.getTypes() ?? [];
+      // Of an `OrInCall`, only the member for calls must accept undefined.
+      const forCalls = members
+        .map((one) => inCall(checker, one))
+        .find((one) => one && !(one.flags & TypeFlags.Undefined));
+      (forCalls ? [forCalls] : members).forEach(follow);
+    }
     if (type.isSubstitutionType()) follow(type.getBaseType());
-    follow(inCall(checker, type));
     if (type.isTypeParameter()) follow(checker.getBaseConstraintOfType(type));
     if (!type.isObjectType()) return;
     if (type.isTypeReference() && !isOurs(type.getSymbol()?.declarations[0])) {
@@ -47,8 +53,10 @@ function strictInputs({ program, checker }: Project): string[] {
     for (const { valueType } of checker.getIndexInfosOfType(type)) follow(valueType);
     for (const kind of [SignatureKind.Call, SignatureKind.Construct]) {
       const all = checker.getSignaturesOfType(type, kind);
-      // A constructor's second overload is only for `ConstructorParameters`.
-      for (const signature of kind === SignatureKind.Construct ? all.slice(0, 1) : all) {
+      // Their second overload is only for `ConstructorParameters` and `Parameters`.
+      const hasCopy =
+        kind === SignatureKind.Construct || type.getSymbol()?.name === "createSubscriber";
+      for (const signature of hasCopy ? all.slice(0, 1) : all) {
         if (!isOurs(signature.declaration)) continue;
         for (const one of signature.getParameters())
           visit(checker.getTypeOfSymbol(one), owner, !isInput);
