@@ -48,8 +48,8 @@ export function createProcess(app: App, state: string) {
     /** Runs `todoke start`, with a token for each role. */
     start: (...args: string[]) =>
       launch(app.bin, ["start", ...args, "--auth", "token"], ["viewer", "operator", "admin"]),
-    /** Runs `npm start` of this repository. */
-    startExample: () => launch("npm", ["--prefix", root, "start", "--"], []),
+    /** Runs `npm start` of this repository, or of a clone. */
+    startExample: (repository = root) => launch("npm", ["--prefix", repository, "start", "--"], []),
     /** As Ctrl-C does. @returns the exit status */
     async stop() {
       if (running?.child.pid !== undefined && !hasEnded())

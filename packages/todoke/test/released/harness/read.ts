@@ -26,11 +26,12 @@ export async function readEvent({ get }: System, event_id: string): Promise<Fiel
 }
 
 /** Dead letters and undelivered notifications of every status, by id. */
-export async function readLetters({ listAll, get }: System) {
+export async function readLetters({ listAll, get }: System, isWanted = (_letter: Json) => true) {
   const letters: Fields = {};
   for (const kind of ["dead_letter", "undelivered"]) {
     for (const status of ["open", "resolved", "discarded"]) {
-      for (const { message_id } of await listAll("/dead-letters/list", { kind, status })) {
+      const listed = await listAll("/dead-letters/list", { kind, status });
+      for (const { message_id } of listed.filter(isWanted)) {
         const one = await get("/dead-letters/{message_id}", { path: { message_id } });
         letters[message_id] = {
           ...pick(

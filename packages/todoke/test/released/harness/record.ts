@@ -1,5 +1,13 @@
 // Writes the files that a new release freezes. They go to `.todoke/frozen`, so no frozen file changes.
-import { globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  cpSync,
+  globSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { WARNING_TEXTS } from "@todoke/core/diagnostics/warning-table";
@@ -7,6 +15,7 @@ import { root } from "@todoke/testing/root";
 import { shell } from "@todoke/testing/shell";
 import { expect } from "vitest";
 import { type App, expectStatus } from "./app.ts";
+import { OWN_FILES } from "./clone.ts";
 import type { Fields, Json } from "./frozen.ts";
 import type { SystemProcess } from "./process.ts";
 import type { System } from "./system.ts";
@@ -41,6 +50,41 @@ export async function recordOpenapi({ app, address }: SystemProcess): Promise<vo
 
 export function recordWarningCodes(app: App): void {
   writeFileSync(outputOf(app, "warning-codes.txt"), `${Object.keys(WARNING_TEXTS).join("\n")}\n`);
+}
+
+/** Copies the files that a clone owns, and lists what each short path of core's manifest exports. */
+export function recordClone(app: App): void {
+  const folder = outputOf(app, "clone");
+  rmSync(folder, { recursive: true, force: true });
+  const filter = (file: string) => !file.endsWith(".test.ts");
+  for (const name of globSync(OWN_FILES, { cwd: root }))
+    cpSync(join(root, name), join(folder, name), { recursive: true, filter });
+
+  const core = join(root, "packages/core");
+  const manifest = JSON.parse(readFileSync(join(core, "package.json"), "utf8"));
+  const paths = Object.entries<string>(manifest.exports)
+    .filter(([path]) => !path.includes("*"))
+    .map(([path, file]) => [`@todoke/core${path.slice(1)}`, findExports(join(core, file))]);
+  recordJson(app, "clone-imports.json", Object.fromEntries(paths), 1);
+}
+
+/** It reads the text, because an import would not show the types. */
+function findExports(file: string): string[] {
+  const names = readFileSync(file, "utf8")
+    .split(/^export /m)
+    .slice(1)
+    .flatMap((statement) => {
+      const other = /^(?:type )?\* from "(.+)"/.exec(statement)?.[1];
+      if (other !== undefined) return findExports(join(file, "..", other));
+      const list = /^(?:type |const )?\{([^}]*)\}/.exec(statement)?.[1];
+      if (list !== undefined) return list.match(/\w+(?=\s*(,|$))/g) ?? [];
+      const name = /^(?:async )?(?:const|function\*?|class|interface|type) (\w+)/.exec(
+        statement,
+      )?.[1];
+      if (name === undefined) throw new Error(`Unknown kind of export: ${statement.slice(0, 60)}`);
+      return name;
+    });
+  return [...new Set(names)].sort();
 }
 
 /** @param schema creates the app's own tables */
@@ -79,12 +123,22 @@ const LEFT_OUT = [
   "pglite",
 ];
 
-/** Stops the system, and packs its state folder. @param expected what the API has shown of it */
-export async function recordState({ app, stop }: System, expected: Fields): Promise<void> {
-  expect(await stop()).toBe(0);
+/**
+ * Stops the system, and packs its state folder.
+ *
+ * @param expected what the API has shown of it
+ * @param prefix of the two files
+ */
+export async function recordState(
+  { app, stop }: System,
+  expected: Fields,
+  prefix = "",
+): Promise<void> {
+  // npm ends with the signal that it has got.
+  expect([0, "SIGINT"]).toContain(await stop());
   const madeAt = new Date();
   const stoppedAt = new Date(madeAt.getTime() + Number(app.read("state/clock")));
-  recordJson(app, "expected.json", { madeAt, stoppedAt, ...expected }, 3);
+  recordJson(app, `${prefix}expected.json`, { madeAt, stoppedAt, ...expected }, 3);
   for (const name of LEFT_OUT) rmSync(app.path("state", name), { recursive: true, force: true });
   for (const file of globSync(app.path("state/**/*.db"))) {
     const database = new DatabaseSync(file);
@@ -96,5 +150,6 @@ export async function recordState({ app, stop }: System, expected: Fields): Prom
     .map(({ parentPath, name }) => join(parentPath, name))
     .filter((file) => [app.folder, root].some((path) => readFileSync(file).includes(path)));
   expect(withPaths, "files that name a folder of this machine").toEqual([]);
-  await shell(app.folder, `tar czf "${outputOf(app, "state.tar.gz")}" --owner=0 --group=0 state`);
+  const archive = outputOf(app, `${prefix}state.tar.gz`);
+  await shell(app.folder, `tar czf "${archive}" --owner=0 --group=0 state`);
 }

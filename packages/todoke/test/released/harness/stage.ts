@@ -2,6 +2,7 @@
 import type { Resource } from "@todoke/testing/iam/resource";
 import { afterAll, beforeAll, expect } from "vitest";
 import { type Account, openAccount } from "../../sst/deploy.ts";
+import { isCode, updatedInputs } from "../../sst/replacement.ts";
 import type { App } from "./app.ts";
 import type { Fields, Json } from "./frozen.ts";
 
@@ -49,7 +50,44 @@ export function useStage(app: App) {
           .toSorted((a, b) => (a.urn < b.urn ? -1 : 1))
           .map((one) => [one.urn.split("::").slice(2).join("::"), fixedFactsOf(one)]),
       ),
+    /** The same for every resource of AWS but the code, with each input that would replace it. */
+    allLasting: (): Fields =>
+      Object.fromEntries(
+        resources
+          .filter(({ type }) => type.startsWith("aws:") || type in FIXED_INPUTS)
+          .filter((resource) => !isCode(resource))
+          .toSorted((a, b) => (a.urn < b.urn ? -1 : 1))
+          .map((resource) => [
+            // SST names a mapping after a hash of its queue's random name.
+            resource.urn
+              .split("::")
+              .slice(2)
+              .join("::")
+              .replace(/\w{6}(?=EventSourceMapping$)/, ""),
+            { ...fixedFactsOf(resource), ...findReplacingInputs(resource, resources) },
+          ]),
+      ),
   };
+}
+
+/** An input can hold the random name of another resource. It gets that resource's fixed name instead. */
+function findReplacingInputs(resource: Resource, resources: readonly Resource[]): Fields {
+  const { inputs, outputs, ignoreChanges } = resource;
+  const replacing = Object.entries(inputs).filter(
+    ([name]) =>
+      !updatedInputs(
+        resource,
+        { ...inputs, [name]: "changed" },
+        `${outputs.region}`,
+        ignoreChanges,
+      ),
+  );
+  let text = JSON.stringify(Object.fromEntries(replacing));
+  for (const other of resources) {
+    if (other.inputs.name && other.ignoreChanges.includes("name"))
+      text = text.replaceAll(other.inputs.name, `<${other.name}>`);
+  }
+  return JSON.parse(text);
 }
 
 /** The resources that hold data or an address, with the inputs that an upgrade must not change. */

@@ -16,14 +16,8 @@ export async function typeErrors(app: App): Promise<string[]> {
 }
 
 /** With this repository's compiler, which reads SST's sources much faster. It needs an account. */
-export const configTypeErrors = (app: App): Promise<string[]> =>
-  compile(
-    app,
-    join(root, "node_modules/typescript"),
-    "-p",
-    "tsconfig.config.json",
-    "--singleThreaded",
-  );
+export const configTypeErrors = (app: App, project = "tsconfig.config.json"): Promise<string[]> =>
+  compile(app, join(root, "node_modules/typescript"), "-p", project, "--singleThreaded");
 
 async function compile(app: App, compiler: string, ...flags: string[]): Promise<string[]> {
   const ended = await app.node([join(compiler, "bin/tsc"), "--pretty", "false", ...flags]);
