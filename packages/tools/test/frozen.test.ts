@@ -36,6 +36,7 @@ test("no frozen file of a release is changed, added or removed", () => {
     "0.4": "b7ca11180256c5a3",
     "0.5": "04583b6a381d80f7",
     "0.6": "67b28a20f3d8ab21",
+    "0.7": "47b2a142353b1ea8",
   });
 });
 

@@ -1,0 +1,3 @@
+import { denyOnFault } from "./role.ts";
+
+denyOnFault("redrive_result", "handled check");
