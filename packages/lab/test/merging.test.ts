@@ -60,7 +60,7 @@ test.each(REACHED)("the explorer reaches merged transactions: %s", async (name, 
   expect(reached).toEqual(expect.arrayContaining(situations));
 });
 
-// explorer.test.ts has the first 50.
+// explorer.system.test.ts has the first 50.
 test("random histories reach merged transactions", async () => {
   const situations: Situation[] = ["committed", "cancelled by a duplicate"];
   const reached = await situationsIn(() => searchRandomly(51, 150, {}));

@@ -1,4 +1,4 @@
-// Credentials from the user's file to a program. packages/todoke/test/prove.test.ts does so with SST.
+// Credentials from the user's file to a program. packages/todoke/test/prove.rehearsals.test.ts does so with SST.
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import { devNull, tmpdir } from "node:os";

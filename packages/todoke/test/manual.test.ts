@@ -24,7 +24,7 @@ test("in the packed file, each link of the manual leads to a file", () => {
   expect(targets).toContain(join("docs", "limits.md"));
   expect(targets.filter((target) => !existsSync(join(folder, target)))).toEqual([]);
   const guarantees = readFileSync(join(folder, "docs/guarantees.md"), "utf8");
-  expect(guarantees).toContain("kills (`packages/lab/test/kills.test.ts`)");
+  expect(guarantees).toContain("kills (`packages/lab/test/kills.system.test.ts`)");
   expect(readFileSync(join(folder, "README.md"), "utf8")).toContain(
     "Contributing (`CONTRIBUTING.md`)",
   );

@@ -1,8 +1,15 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { join, matchesGlob, relative } from "node:path";
+import { join, relative } from "node:path";
 import { expect, test } from "vitest";
-import { defaultParts, filesOf, partNames, partOf, root, testFiles } from "../src/tests/parts.ts";
+import {
+  defaultParts,
+  filesOf,
+  findParts,
+  partNames,
+  root,
+  testFiles,
+} from "../src/tests/parts.ts";
 
 const read = (file: string) => readFileSync(join(root, file), "utf8");
 
@@ -16,13 +23,21 @@ test("each test file is in a part, and Vitest finds it once", () => {
   expect(new Set(partNames.flatMap(filesOf))).toEqual(new Set(files));
 });
 
-// Otherwise a slow file that is renamed would move into `npm test` unnoticed.
-test("each pattern of a part matches a file", () => {
-  const files = testFiles();
-  const unused = partNames
-    .flatMap((name) => [...partOf(name).files, ...(partOf(name).repeats ?? [])])
-    .filter((pattern) => !files.some((file) => matchesGlob(file, `packages/${pattern}`)));
-  expect(unused).toEqual([]);
+test.each([
+  ["api/test/jobs.test.ts", ["quick"]],
+  ["dashboard/src/page.test.tsx", ["quick"]],
+  ["dashboard/test/page.test.ts", ["browser"]],
+  ["todoke/test/postgres.test.ts", ["deploy"]],
+  ["todoke/test/released-apps.test.ts", ["deploy"]],
+  ["todoke/test/released/0.1/stored.test.ts", ["released"]],
+  ["local/test/system/once.long.test.ts", ["long"]],
+  ["postgres/test/commits.system.postgres.test.ts", ["system", "postgres"]],
+])("the name or the folder of %s gives the parts %j", (file, parts) => {
+  expect(findParts(`packages/${file}`)).toEqual(parts);
+});
+
+test("a misspelled part in a file's name is refused", () => {
+  expect(() => findParts("packages/api/test/jobs.lnog.test.ts")).toThrow('"lnog" is not a part');
 });
 
 test("each Postgres test runs on a server, except the one of PGlite", () => {
@@ -30,7 +45,7 @@ test("each Postgres test runs on a server, except the one of PGlite", () => {
   const others = testFiles().filter(
     (file) => file.startsWith("packages/postgres/test/") && !onServer.includes(file),
   );
-  expect(others).toEqual(["packages/postgres/test/pglite.test.ts"]);
+  expect(others).toEqual(["packages/postgres/test/pglite.long.test.ts"]);
 });
 
 test("the GitHub workflow has a job for each part", () => {

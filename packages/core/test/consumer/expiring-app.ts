@@ -4,7 +4,7 @@ import { createConsumer } from "@todoke/functions/create-consumer";
 import { Entity } from "electrodb";
 import * as z from "zod";
 
-// The consumer of expiry.test.ts. None of its writes would fail if it were applied a second time.
+// The consumer of expiry.system.test.ts. None of its writes would fail if it were applied a second time.
 
 const Row = new Entity(
   {

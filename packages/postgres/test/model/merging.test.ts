@@ -1,4 +1,4 @@
-// The properties of model.test.ts, with mergeable writes among the other types. These are runs of their
+// The properties of model.system.postgres.test.ts, with mergeable writes among the other types. These are runs of their
 // own, so that the other types are not rarer there.
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import pg from "pg";

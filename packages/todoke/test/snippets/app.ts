@@ -107,7 +107,7 @@ export const app = {
       export function flush(timeout?: number): Promise<boolean>;
     }
   `,
-  // The same for Express. webhook-recipes.test.ts runs the example with the real package.
+  // The same for Express. webhook-recipes.long.test.ts runs the example with the real package.
   "express.d.ts": `
     declare module "express" {
       type Request = import("node:http").IncomingMessage & { body: Buffer<ArrayBuffer> };

@@ -44,7 +44,7 @@ export const testsOfLibraries: readonly string[] = [
   "packages/todoke/test/insides.test.ts",
   "packages/todoke/test/same-as-deploy.test.ts",
   "packages/todoke/test/sst-dev.test.ts",
-  "packages/todoke/test/wiring.test.ts",
+  "packages/todoke/test/wiring.rehearsals.test.ts",
   // Drizzle, Kysely, Prisma and pg
   "packages/postgres/test/clients.test.ts",
   "packages/postgres/test/commits-clients.test.ts",
@@ -52,7 +52,7 @@ export const testsOfLibraries: readonly string[] = [
   "packages/postgres/test/prisma-8.test.ts",
   // ElectroDB
   "packages/core/src/recording/plan.test.ts",
-  "packages/core/test/consumer/electrodb.test.ts",
+  "packages/core/test/consumer/electrodb.system.test.ts",
   "packages/core/test/consumer/guards.test.ts",
   "packages/core/test/consumer/mergeable.test.ts",
   "packages/core/test/consumer/recipes.test.ts",

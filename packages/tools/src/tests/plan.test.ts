@@ -3,7 +3,7 @@ import { testFiles } from "./parts.ts";
 import { plan } from "./plan.ts";
 
 const filesIn = (...given: string[]) => plan(given).runs.flatMap(({ args }) => args);
-const model = "packages/postgres/test/model/model.test.ts";
+const model = "packages/postgres/test/model/model.system.postgres.test.ts";
 
 test("without arguments, one run uses PGlite, and the other parts are named", () => {
   expect(plan([])).toMatchObject({

@@ -1,4 +1,4 @@
-// The Postgres cells of kills.test.ts. `npm test` runs them on PGlite, and this file on a server.
+// The Postgres cells of kills.system.test.ts. `npm test` runs them on PGlite, and this file on a server.
 import { expect, test } from "vitest";
 import { chooseCells } from "../src/matrix/command.ts";
 import { run } from "./run.ts";

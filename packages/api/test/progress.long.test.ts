@@ -6,9 +6,9 @@ import { queueLimits, queueSample } from "../src/health/judge/samples.ts";
 import { queueAt, waitAt } from "./facts.ts";
 import { createModel, FAULTS, type Mode, type Options, RETRY, TIMEOUT } from "./pipeline-model.ts";
 
-// local/test/system/progress.test.ts does the same with real processes.
+// local/test/system/progress.long.test.ts does the same with real processes.
 
-/** For a longer search: `SEEDS=500 npm test -- packages/api/test/progress.test.ts`. */
+/** For a longer search: `SEEDS=500 npm test -- packages/api/test/progress.long.test.ts`. */
 const FIRST_SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 12) }, (_, seed) => seed);
 /** In 79 and 94, slow waits look like a stall. In 145 and 400, waits can hide a stall. */
 const SEEDS = [...new Set([...FIRST_SEEDS, 79, 94, 145, 400])];

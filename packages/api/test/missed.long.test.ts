@@ -1,4 +1,4 @@
-// What missed-model.test.ts does not reach. The check runs on the local engines, with the sweeper's role.
+// What missed-model.long.test.ts does not reach. The check runs on the local engines, with the sweeper's role.
 import { isoTime } from "@todoke/core/base/time";
 import { kinds } from "@todoke/core/ops/kinds";
 import { queryOpsRows } from "@todoke/core/ops/store";

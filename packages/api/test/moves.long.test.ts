@@ -17,7 +17,7 @@ import { subscribe } from "./subscriber-queue.ts";
 
 const world = useWorld(startDeadLetterWorld);
 
-/** For a longer search: `SEEDS=50 npm test -- packages/api/test/moves.test.ts`. */
+/** For a longer search: `SEEDS=50 npm test -- packages/api/test/moves.long.test.ts`. */
 const SEEDS = Array.from({ length: Number(process.env.SEEDS ?? 3) }, (_, seed) => seed);
 
 async function causes(): Promise<string[]> {

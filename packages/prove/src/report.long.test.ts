@@ -1,4 +1,4 @@
-// The judges, on made-up evidence. packages/todoke/test/prove.test.ts runs the command.
+// The judges, on made-up evidence. packages/todoke/test/prove.rehearsals.test.ts runs the command.
 import { homedir } from "node:os";
 import { page } from "@todoke/testing/manual";
 import { expect, onTestFinished, test, vi } from "vitest";
