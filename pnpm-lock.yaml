@@ -716,6 +716,9 @@ importers:
       '@cloud-copilot/iam-simulate':
         specifier: 'catalog:'
         version: 0.1.173
+      '@electric-sql/pglite':
+        specifier: 'catalog:'
+        version: 0.6.4
       '@todoke/api':
         specifier: workspace:*
         version: link:../api
@@ -740,6 +743,9 @@ importers:
       electrodb:
         specifier: 'catalog:'
         version: 3.9.3(@aws-sdk/client-dynamodb@3.1189.0)
+      esbuild:
+        specifier: 'catalog:'
+        version: 0.28.2
       pg:
         specifier: 'catalog:'
         version: 8.23.1

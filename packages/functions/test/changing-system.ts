@@ -1,6 +1,5 @@
 // A local system whose code a test changes. It stops when the test ends.
 import { join } from "node:path";
-import { bundleFunctions } from "@todoke/local/lambda/build";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { type Code, createChangingApp } from "@todoke/testing/app/changing";
 import { startWhole } from "@todoke/testing/app/whole";
@@ -18,7 +17,6 @@ export async function start(code: Code, settings: Record<string, object> = { Mai
   async function run(subscribers: typeof settings, fresh: boolean) {
     const whole = await startWhole({
       app: changing.appWith(subscribers),
-      bundler: bundleFunctions,
       stateDirectory: join(folder.path, "state"),
       fresh,
       sweepIntervalSeconds: 600,

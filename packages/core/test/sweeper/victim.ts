@@ -1,4 +1,5 @@
 import { createRequire } from "node:module";
+import { join } from "node:path";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Call, publishEntries } from "@todoke/local/faults/wire";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
@@ -21,7 +22,7 @@ export async function startVictim(world: SweepWorld, isRelevant = isOfSweep) {
   const name = "sweeper";
   const environment = {
     ...handlerEnvironment(world.messaging, world.gateway.endpointFor(name)),
-    NODE_COMPILE_CACHE: directory.path,
+    NODE_COMPILE_CACHE: join(directory.path, "compiled"),
   };
   const create = () => createWorker({ name, bundle, environment, timeoutMilliseconds: 50_000 });
   const pool = createPool({ size: 1, create });

@@ -17,6 +17,11 @@ export interface EmbeddedPostgres {
 export async function startPglite(directory?: string, port = 0): Promise<EmbeddedPostgres> {
   const { PGlite } = await import("@electric-sql/pglite");
   const pglite = await PGlite.create(directory === undefined ? {} : { dataDir: directory });
+  return servePglite(pglite, port);
+}
+
+/** `stop` also closes the database. */
+export async function servePglite(pglite: PGlite, port = 0): Promise<EmbeddedPostgres> {
   let lastTurn = Promise.resolve();
   const takeTurn = async () => {
     const before = lastTurn;

@@ -1,52 +1,65 @@
-import { hash, randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
+// Bundles functions for the tests of the local system. Tests of the package and of deploys do not use it.
+import { existsSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
 import type { FunctionCode } from "@todoke/local/base/app";
 import { buildVersion } from "@todoke/local/build-version";
 import { bundleFunctions } from "@todoke/local/lambda/build";
 import type { Bundle } from "@todoke/local/lambda/bundle";
+import { createOnce } from "../cache.ts";
 import { root } from "../root.ts";
 
-const cache = join(root, "node_modules/.cache/bundles");
-const cacheFile = (module: string) => join(cache, hash("sha256", module));
-const read = (file: string) => (existsSync(file) ? readFileSync(file, "utf8") : "");
-
-/** Other modules belong to one test, and may have a new path in each run. */
-const isShared = (module: string) =>
-  dirname(module) === import.meta.dirname || module.startsWith(join(root, "packages/functions"));
-
-/** Bundles a shared function once for all tests, and again when a source or a dependency changes. */
+/**
+ * A function that tests share is bundled once, exactly as for a user. Any other is bundled at each
+ * call, because its test may change it, and imports the large libraries from one shared bundle.
+ */
 export const cachedBundler: typeof bundleFunctions = async (functions, outDirectory) => {
-  const version = buildVersion(root);
-  // The version does not cover the sources of this package.
-  const stampOf = ({ sources }: Bundle) => hash("sha256", [version, ...sources.map(read)].join());
-  const bundles: Record<string, Bundle> = {};
-  const missing: Record<string, FunctionCode> = {};
-  for (const [name, one] of Object.entries(functions)) {
-    const { bundle, stamp, code, map } = JSON.parse(read(cacheFile(one.module)) || "{}");
-    if (bundle && stamp === stampOf(bundle)) {
-      const file = join(outDirectory, name, "bundle.mjs");
-      write(file, code);
-      write(`${file}.map`, map);
-      bundles[name] = { ...bundle, file };
-    } else missing[name] = one;
+  await shareCompileCache(outDirectory);
+  const shared: Record<string, Bundle> = {};
+  const own: Record<string, FunctionCode> = {};
+  for (const [name, code] of Object.entries(functions)) {
+    if (isShared(code)) shared[name] = await bundleOnce(code.module);
+    else own[name] = { ...code, nodejs: code.nodejs ?? { plugins } };
   }
-  if (Object.keys(missing).length === 0) return bundles;
-
-  const built = await bundleFunctions(missing, outDirectory);
-  for (const [name, { module }] of Object.entries(missing)) {
-    const bundle = built[name];
-    if (!bundle || !isShared(module)) continue;
-    const [code, map] = [read(bundle.file), read(`${bundle.file}.map`)];
-    write(cacheFile(module), JSON.stringify({ bundle, stamp: stampOf(bundle), code, map }));
-  }
-  return { ...bundles, ...built };
+  return { ...shared, ...(await bundleFunctions(own, outDirectory)) };
 };
 
-/** Another process never reads a partial file. */
-function write(file: string, text: string): void {
-  const partial = `${file}.${randomUUID()}`;
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(partial, text);
-  renameSync(partial, file);
+const plugins = join(import.meta.dirname, "shared-libraries.ts");
+
+const isShared = ({ module, nodejs, copyFiles }: FunctionCode): boolean =>
+  nodejs === undefined &&
+  copyFiles === undefined &&
+  (dirname(module) === import.meta.dirname ||
+    module.startsWith(join(root, "packages/functions/src")));
+
+let sources: readonly string[] | undefined;
+
+/** The build's version covers the sources of all packages but this one. */
+function readSources(): readonly string[] {
+  sources ??= [
+    buildVersion(root),
+    ...globSync("packages/testing/src/**/*.ts", { cwd: root })
+      .sort()
+      .map((file) => readFileSync(join(root, file), "utf8")),
+  ];
+  return sources;
+}
+
+async function bundleOnce(module: string): Promise<Bundle> {
+  const name = join("bundles", relative(root, module));
+  // The source map names its files from the current folder.
+  const folder = await createOnce(name, [process.cwd(), ...readSources()], async (empty) => {
+    const { code } = await bundleFunctions({ code: { module } }, empty);
+    writeFileSync(join(empty, "bundle.json"), JSON.stringify(code));
+  });
+  const bundle: Bundle = JSON.parse(readFileSync(join(folder, "bundle.json"), "utf8"));
+  const inCache = (file: string) => join(folder, "code", basename(file));
+  return { ...bundle, file: inCache(bundle.file), outputs: bundle.outputs.map(inCache) };
+}
+
+/** A system keeps Node's compile cache beside its bundles. With this link, its first start is fast too. */
+async function shareCompileCache(outDirectory: string): Promise<void> {
+  const shared = await createOnce("compiled", readSources(), async () => {});
+  const link = join(outDirectory, "compiled");
+  mkdirSync(outDirectory, { recursive: true });
+  if (!existsSync(link)) symlinkSync(shared, link, "junction");
 }

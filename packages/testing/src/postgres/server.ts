@@ -10,6 +10,7 @@ import { notificationsTable } from "@todoke/postgres/notifications";
 import { receiptsTable } from "@todoke/postgres/receipts";
 import { Pool } from "pg";
 import { freePort } from "../free-port.ts";
+import { startEmptyPglite } from "./empty-pglite.ts";
 
 export interface TestPostgres extends EmbeddedPostgres {
   /** False for PGlite, which runs one transaction at a time and has no timeouts or passwords. */
@@ -39,10 +40,15 @@ function findBinaries(): string | undefined {
 const binaries = findBinaries();
 export const hasRealPostgres = binaries !== undefined;
 
-/** Starts a temporary database on loopback, with Todoke's table. */
-export async function startPostgres(): Promise<TestPostgres> {
+/**
+ * Starts a temporary database on loopback, with Todoke's table.
+ *
+ * @param options.hasOwnIdentity for a second database that Todoke must tell from the first. Without it,
+ *   each PGlite is a copy of one database, with the same system identifier
+ */
+export async function startPostgres({ hasOwnIdentity = false } = {}): Promise<TestPostgres> {
   const real = binaries === undefined ? undefined : await startReal(binaries);
-  const server = real ?? (await startPglite());
+  const server = real ?? (await (hasOwnIdentity ? startPglite() : startEmptyPglite()));
   const openPool = () =>
     new Pool({ connectionString: server.url, max: 1, application_name: "test" }).on(
       "error",

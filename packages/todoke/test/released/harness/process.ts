@@ -1,5 +1,7 @@
 // Starts and stops the process of a local system.
+import { existsSync } from "node:fs";
 import { freePort } from "@todoke/testing/free-port";
+import { copyEmptyPglite } from "@todoke/testing/postgres/empty-pglite";
 import { root } from "@todoke/testing/root";
 import type { App } from "./app.ts";
 import { until } from "./until.ts";
@@ -46,8 +48,11 @@ export function createProcess(app: App, state: string) {
     /** Of the AWS endpoint. */
     port: () => port,
     /** Runs `todoke start`, with a token for each role. */
-    start: (...args: string[]) =>
-      launch(app.bin, ["start", ...args, "--auth", "token"], ["viewer", "operator", "admin"]),
+    async start(...args: string[]) {
+      const database = app.path(state, "pglite");
+      if (args.includes("--migrate") && !existsSync(database)) await copyEmptyPglite(database);
+      await launch(app.bin, ["start", ...args, "--auth", "token"], ["viewer", "operator", "admin"]);
+    },
     /** Runs `npm start` of this repository, or of a clone. */
     startExample: (repository = root) => launch("npm", ["--prefix", repository, "start", "--"], []),
     /** As Ctrl-C does. @returns the exit status */
