@@ -37,6 +37,8 @@ import { watchStoppedChains } from "./stopped-chains.ts";
 export interface ComponentSettings extends Pauses {
   /** The number of batches that a function processes at once, each in its own process. */
   readonly concurrency: number;
+  /** Idle processes keep running, as on Lambda. That costs memory, and saves tests many starts. @default false */
+  readonly staysWarm?: boolean;
   readonly sweepIntervalSeconds: number;
   /** Receives the differences between handlers and definitions. */
   readonly onMismatch?: (line: string) => void;
@@ -169,7 +171,8 @@ async function startFunctions(
       processes += 1;
       return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds, environment);
     };
-    const pool = own(createPool({ size: settings.concurrency, spare: 1, create, onProblem }));
+    const { concurrency, staysWarm = false } = settings;
+    const pool = own(createPool({ size: concurrency, spare: 1, staysWarm, create, onProblem }));
     pools.set(name, pool);
     // Each component has its own Lambda API, where the name of its consumer is always the same.
     deployed.push({

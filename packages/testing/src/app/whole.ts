@@ -33,6 +33,7 @@ export async function startWhole({
     fresh: true,
     fifo: false,
     concurrency: 2,
+    staysWarm: true,
     quickRetries: false,
     redeliverySeconds: 1,
     sweepIntervalSeconds: 60,
