@@ -6,7 +6,7 @@ import {
   type IncomingMessage,
   type ServerResponse,
 } from "node:http";
-import { buffer } from "node:stream/consumers";
+import { finished } from "node:stream/promises";
 import { setTimeout as wait } from "node:timers/promises";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { close, listen } from "../base/server.ts";
@@ -138,7 +138,7 @@ export async function startGateway(options: GatewayOptions) {
     if (isCrossSite(request.headers))
       return refuse(response, 403, "Requests from web pages are refused.");
     const headers = plainHeaders(request);
-    const body = await buffer(request);
+    const body = await readBody(request);
     if (request.url === METRICS_PATH) {
       for (const listener of metricsListeners) listener(String(body));
       return void response.writeHead(204).end();
@@ -229,9 +229,20 @@ const askEngines =
     return {
       status: incoming.statusCode ?? 502,
       headers: plainHeaders(incoming),
-      body: await buffer(incoming),
+      body: await readBody(incoming),
     };
   };
+
+/**
+ * `buffer` of `node:stream/consumers` does the same through a Blob, which is slow for small bodies.
+ *
+ * @throws if the connection breaks before the body is complete
+ */
+async function readBody(message: IncomingMessage): Promise<Buffer> {
+  const chunks: Buffer[] = [];
+  await finished(message.on("data", (chunk) => chunks.push(chunk)));
+  return Buffer.concat(chunks);
+}
 
 /** Headers that belong to one connection and are not forwarded. */
 const HOP_HEADERS = new Set([
