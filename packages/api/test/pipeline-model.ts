@@ -55,7 +55,13 @@ export interface Options {
   readonly lateSeconds?: () => number;
 }
 
-const iso = (second: number) => isoTime(second * 1_000);
+/** Each history has the same seconds, and formatting them would take a fifth of its time. */
+const times = new Map<number, string>();
+function iso(second: number): string {
+  const time = times.get(second) ?? isoTime(second * 1_000);
+  times.set(second, time);
+  return time;
+}
 
 export function createModel(options: Options = {}) {
   const { pollSeconds = 5, concurrency = 1_000, isSilent = false, isQuick = false } = options;
@@ -153,7 +159,7 @@ export function createModel(options: Options = {}) {
     const late = counts.at(-1 - (options.lateSeconds?.() ?? 0)) ?? { waiting: 0, in_flight: 0 };
     const isEmpty = late.waiting + late.in_flight === 0;
     const age = ages.findLast(({ knownAt }) => knownAt <= truth.now);
-    const expired = isoTime(now);
+    const expired = iso(truth.now);
     const rows = [...messages].flatMap(({ row }) =>
       row && row.expires_at > expired && !isEmpty && !isSilent ? row : [],
     );

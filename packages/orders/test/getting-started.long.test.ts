@@ -1,4 +1,4 @@
-import { execFileSync, spawnSync } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
@@ -7,6 +7,7 @@ import { createClients } from "@todoke/local/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/dynamodb";
 import { block } from "@todoke/testing/manual";
 import { root } from "@todoke/testing/root";
+import { shell, TSC } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
 // Follows "Add an event type" of the README word for word, in a copy of the repository.
@@ -45,10 +46,15 @@ test("a clone gets an event type with its own table by following the manual", as
     if (text.startsWith("diff\n")) edit(join(home, file), text.slice("diff\n".length));
     else file = text.match(/`(packages\/[^`]+\.ts)`/)?.[1] ?? file;
   }
-  const tsc = join(root, "node_modules/typescript/bin/tsc");
-  expect(spawnSync(process.execPath, [tsc, "-p", home, "--singleThreaded"]).stdout.toString()).toBe(
-    "",
-  );
+  // `npm run check` has the rest of the repository, which knows no event type.
+  const include = [
+    "packages/orders",
+    "packages/functions/src/*.ts",
+    "packages/tools/src/*.ts",
+    "sst-env.d.ts",
+  ];
+  writeFileSync(join(home, "domain.json"), JSON.stringify({ extends: "./tsconfig.json", include }));
+  expect(await shell(home, `${TSC} -p domain.json`)).toBe("");
 
   const commands = block("getting-started.md", "cat > invoices.jsonl");
   const args = ["-e", "-c", commands.replace("npx todoke start", "npm start --")];

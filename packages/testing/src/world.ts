@@ -1,4 +1,9 @@
-import { DeleteTableCommand, type DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import {
+  BatchWriteItemCommand,
+  DeleteTableCommand,
+  type DynamoDBClient,
+  ScanCommand,
+} from "@aws-sdk/client-dynamodb";
 import {
   DeleteMessageBatchCommand,
   type Message,
@@ -14,6 +19,7 @@ import {
   paginateQuery,
   paginateScan,
 } from "@aws-sdk/lib-dynamodb";
+import { inBatches } from "@todoke/core/base/batches";
 import type { TimeLeft } from "@todoke/core/base/time";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Registry } from "@todoke/core/definition/event";
@@ -174,10 +180,8 @@ export function rowsBehind(client: DynamoDBClient) {
     delete: remove,
     put: (TableName: string, Item: Row) => documents.send(new PutCommand({ TableName, Item })),
     all: (TableName: string) => itemsOf(paginateScan({ client: documents }, { TableName })),
-    /** Creates the tables again, which is faster than deleting thousands of rows. */
     async clear(...names: (keyof typeof ownTables)[]) {
-      for (const TableName of names) await client.send(new DeleteTableCommand({ TableName }));
-      await createTables(client, Object.fromEntries(names.map((name) => [name, ownTables[name]])));
+      for (const name of names) await clearTable(client, name);
     },
     inbox: (event_id: string) => get("ProcessedEvents", { event_id }),
     order: (order_id: string) => get("Orders", { order_id }),
@@ -202,6 +206,22 @@ export function rowsBehind(client: DynamoDBClient) {
       );
     },
   };
+}
+
+async function clearTable(client: DynamoDBClient, TableName: keyof typeof ownTables) {
+  const table = ownTables[TableName];
+  const AttributesToGet = Object.values(table.primaryIndex);
+  const scan = new ScanCommand({ TableName, AttributesToGet, ConsistentRead: true, Limit: 100 });
+  const { Items = [], LastEvaluatedKey } = await client.send(scan);
+  // Creating a table and its indexes takes longer than deleting a few rows, but not thousands.
+  if (LastEvaluatedKey) {
+    await client.send(new DeleteTableCommand({ TableName }));
+    return createTables(client, { [TableName]: table });
+  }
+  for (const keys of inBatches(Items, { maxEntries: 25 })) {
+    const RequestItems = { [TableName]: keys.map((Key) => ({ DeleteRequest: { Key } })) };
+    await client.send(new BatchWriteItemCommand({ RequestItems }));
+  }
 }
 
 /** Receives and deletes. On FIFO, a group's next message appears only after the delete. */

@@ -194,14 +194,26 @@ function keyOf(key: string): Pick<Question, "resource" | "resourcePolicy"> {
 
 const decisions = new Map<string, Promise<boolean>>();
 
+/** Each call of a test asks a question, so a policy's long text is not read again for each. */
+const knownPolicies = new Map<string, { readonly id: number; readonly lowerCase: string }>();
+
+function lookUpPolicy(text: string) {
+  const known = knownPolicies.get(text) ?? {
+    id: knownPolicies.size,
+    lowerCase: text.toLowerCase(),
+  };
+  knownPolicies.set(text, known);
+  return known;
+}
+
 function decide(question: Question): Promise<boolean> {
-  const { policies, resourcePolicy = "", context } = question;
+  const { policies, resourcePolicy = "", context, ...request } = question;
+  const known = [...policies, resourcePolicy].map(lookUpPolicy);
   // Without this, each event id would be a new question.
-  const texts = [...policies, resourcePolicy];
   const read = Object.entries(context).filter(([key]) =>
-    texts.some((text) => text.toLowerCase().includes(key.toLowerCase())),
+    known.some(({ lowerCase }) => lowerCase.includes(key.toLowerCase())),
   );
-  const key = JSON.stringify({ ...question, context: read });
+  const key = JSON.stringify([request, known.map(({ id }) => id), read]);
   const decision = decisions.get(key) ?? simulate(question);
   decisions.set(key, decision);
   return decision;
