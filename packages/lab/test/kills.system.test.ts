@@ -1,26 +1,18 @@
-import { readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
+// Todoke's cells of the quick matrix. report.test.ts adds the alternatives, and uses a Postgres server.
 import { expect, test } from "vitest";
-import { run, SLOW, temporaryFolder } from "./run.ts";
+import { chooseCells } from "../src/matrix/command.ts";
+import { run } from "./run.ts";
 
-test(
-  "killed processes lose and duplicate nothing, with DynamoDB and with Postgres",
-  SLOW,
-  async () => {
-    const folder = join(temporaryFolder(), "report");
-    const { status, output } = await run("lab", "report", "--quick", "--output", folder);
-    expect(output).toContain("B-marker-first            1 → 1      0 → 0      0 → 0");
-    expect(output).toContain("G-side-effect-outside-db  0 → 1      0 → 1      1 → 2");
-    expect(output).toContain("Todoke kept its guarantees in every cell.");
-    // The last three columns: the pattern writes no event twice, Powertools and no protection one each.
-    expect(output).toMatch(
-      /after the DynamoDB write .* 0 · 0 · 0 · 0 {2}of 4 +0 · 1 · 0 · 0 {2}of 4 +0 · 1 · 0 · 0/,
-    );
-    expect(status).toBe(0);
-    expect(readdirSync(folder).toSorted()).toEqual(["boundaries", "matrix", "report.html"]);
-    const page = readFileSync(join(folder, "report.html"), "utf8");
-    expect(page).toContain('id="todoke-sql/standard/after-sql-commit/killed"');
-    expect(page).toContain("SQL COMMIT (answer lost)");
-    expect(page).toContain("クラッシュテストの結果");
-  },
-);
+test("killed processes lose and duplicate nothing, with DynamoDB and with Postgres", async () => {
+  const cells = chooseCells().filter(({ system }) => system.isTodoke);
+  expect(cells.map(({ system }) => system.key)).toEqual(
+    expect.arrayContaining(["todoke", "todoke-sql", "todoke-subscriber"]),
+  );
+  const { status, output } = await run(
+    "lab",
+    "matrix",
+    ...cells.map(({ name }) => `--cell=${name}`),
+  );
+  expect(output).toContain("Todoke kept its guarantees in every cell.");
+  expect(status).toBe(0);
+});
