@@ -1,6 +1,7 @@
 // How each kind of test runs. packages/tools/src/tests/parts.ts says which command runs it.
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { tables } from "@todoke/domain/tables";
+import { goSettings } from "@todoke/testing/go";
 import { totalsReporter } from "@todoke/tools/tests/totals";
 import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
@@ -55,9 +56,8 @@ const shared = { ...native, isolate: false };
 export const real = {
   // Many polls read a page or the overview. More of them would slow down what they wait for.
   expect: { poll: { timeout: 60_000, interval: 250 } },
-  // SST, esbuild and tsc are Go programs. With more memory they collect garbage less often.
-  env: { GOGC: "400" },
-  // The same for Node. All cores are busy, so more threads would only add work.
+  env: goSettings,
+  // With more memory, Node collects garbage less often. All cores are busy, so threads would not help.
   execArgv: ["--min-semi-space-size=32", "--single-threaded-gc"],
   // Only for a test that hangs. The longest takes two minutes, and five beside other work.
   testTimeout: 600_000,

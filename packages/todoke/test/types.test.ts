@@ -1,4 +1,7 @@
 // The `types` of a subscriber, on a stage that is deployed several times.
+import { hash } from "node:crypto";
+import { globSync, readFileSync } from "node:fs";
+import { join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { find } from "./deployed.ts";
@@ -18,6 +21,11 @@ function setTypes(types: unknown): void {
 
 const subscription = () =>
   find(stage.resources, "sns/topicSubscription:TopicSubscription", "StatisticsSubscription");
+
+const hashOwnBundles = () =>
+  globSync(join(stage.app, ".sst/artifacts/Invoices{Api,SweeperHandler}-src/bundle.*"))
+    .sort()
+    .map((file) => hash("sha256", readFileSync(file)));
 
 test("types are added and changed without replacing the subscription, and SNS drops the others", async () => {
   await stage.deploy();
@@ -40,7 +48,12 @@ test("types are added and changed without replacing the subscription, and SNS dr
   ]);
 
   setTypes(["返金.𠮷", "invoice.paid"]);
+  // This deploy also shows that the copies of sst/builds.ts are what SST bundles itself.
+  const copies = hashOwnBundles();
+  expect(copies).toHaveLength(4);
+  Object.assign(stage.aws.environment, { SST_TEST_CACHED_APP: "" });
   await stage.deploy();
+  expect(hashOwnBundles()).toEqual(copies);
   expect(subscription().created).toBe(created);
   await stage.deliver([invoice("I-2", "C-1", 100)]);
   expect(await stage.counted()).toBe(1);

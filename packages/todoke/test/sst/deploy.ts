@@ -5,6 +5,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
+  realpathSync,
   rmSync,
   symlinkSync,
   writeFileSync,
@@ -13,6 +14,7 @@ import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as wait } from "node:timers/promises";
+import { goSettings } from "@todoke/testing/go";
 import { account, type Resource } from "@todoke/testing/iam/resource";
 import { isPrepared, preparePlatform } from "../../../../infra/platform.ts";
 import { startAws } from "./aws.ts";
@@ -79,13 +81,15 @@ export async function openAccount(app: string, { hasOwnSst = false } = {}): Prom
     AWS_REGION: "us-west-2",
     AWS_REQUEST_CHECKSUM_CALCULATION: "when_required",
     NODE_COMPILE_CACHE: join(repository, "node_modules/.cache/node"),
-    GOGC: process.env.GOGC ?? "",
+    ...goSettings,
     SST_TELEMETRY_DISABLED: "1",
     SST_NO_BUN: "1",
     SST_SKIP_DEPENDENCY_CHECK: "1",
     SST_TEST_PLATFORM: join(sstRoot, ".sst/platform"),
     SST_TEST_RESOURCES: resources,
     SST_TEST_EXISTING: existing,
+    // Another version of SST would bundle differently.
+    ...(!hasOwnSst && { SST_TEST_CACHED_APP: realpathSync(app) }),
   };
   const lastChange: Account["lastChange"] = () => JSON.parse(readFileSync(resources, "utf8"));
   async function run(command: string, options: readonly string[]): Promise<Deployment> {

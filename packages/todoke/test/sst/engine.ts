@@ -9,6 +9,7 @@ import { dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { isDeepStrictEqual } from "node:util";
 import { type Resource, region } from "@todoke/testing/iam/resource";
+import { startBuildCache } from "./builds.ts";
 import { lookUp, outputsOf } from "./provider.ts";
 import { refusalToRemove, removedFrom, updatedInputs } from "./replacement.ts";
 import { refusalsOf } from "./rules.ts";
@@ -19,6 +20,8 @@ const {
   SST_TEST_RESOURCES = "",
   SST_TEST_EXISTING = "",
   SST_TEST_HOLD_REMOVAL,
+  SST_TEST_CACHED_APP,
+  SST_SERVER = "",
 } = process.env;
 const platform = createRequire(join(SST_TEST_PLATFORM, "package.json"));
 const pulumi = createRequire(platform.resolve(PULUMI));
@@ -197,6 +200,9 @@ async function deploy(isPreview: boolean): Promise<number> {
     stdio: ["ignore", "pipe", "pipe"],
     env: {
       ...process.env,
+      ...(SST_TEST_CACHED_APP && {
+        SST_SERVER: await startBuildCache(SST_SERVER, SST_TEST_CACHED_APP),
+      }),
       PULUMI_CONFIG: JSON.stringify(config()),
       PULUMI_CONFIG_SECRET_KEYS: "[]",
       PULUMI_NODEJS_TYPESCRIPT: "true",
