@@ -166,53 +166,6 @@ describe("a component with transforms, on a router that also has a site", () => 
   });
 });
 
-test("settings that would hide a site or lose messages are refused", async () => {
-  const { succeeded, said } = await deploy(
-    "invalid",
-    `try {
-      new Todoke("Both", { consumer, topic: new sst.aws.SnsTopic("Mine"), transform: { topic: {} } });
-    } catch (error) {
-      $util.log.info(error.message);
-    }
-    const hook = new sst.Secret("Hook", "");
-    for (const [index, alerts] of [{}, { slack: hook.value }, { slack: hook, lang: "ja" }, { slack: hook, language: "jp" }, { slack: hook, timeZone: "Tokyo" }].entries()) {
-      try {
-        new Todoke("Alerts" + index, { consumer, alerts });
-      } catch (error) {
-        $util.log.info(error.message);
-      }
-    }
-    try {
-      new Todoke("Quick", { consumer, quickRetries: "no" });
-    } catch (error) {
-      $util.log.info(error.message);
-    }
-    const invoices = new Todoke("Invoices", { consumer, dashboard: { router: { instance: router } } });
-    try {
-      invoices.subscribe("Statistics", { handler: consumer, types: [] });
-    } catch (error) {
-      $util.log.info(error.message);
-    }
-    new sst.aws.StaticSite("Site", { path: "site", router: { instance: router } });`,
-  );
-  expect(succeeded).toBe(false);
-  expect(said).toContain("Both: transform.topic has no effect");
-  expect(said).toContain('Quick: quickRetries is "no". Use true or false.');
-  expect(said).toContain("Statistics: types is empty");
-  const faults = [
-    " needs either",
-    ".slack is not a secret",
-    ".lang is unknown",
-    ".language must",
-    ".timeZone is not",
-  ];
-  for (const [index, fault] of faults.entries())
-    expect(said).toContain(`Alerts${index}: alerts${fault}`);
-  expect(said).toContain(
-    "Invoices: the dashboard would have the same address on the router as Site",
-  );
-});
-
 // These tests only read the resources, so they share one deploy.
 describe("components with their own queues, retries and concurrency", () => {
   let resources: readonly Resource[];
@@ -281,25 +234,4 @@ describe("components with their own queues, retries and concurrency", () => {
       AsksFunction: "200,9,quick",
     });
   });
-});
-
-test("alerts are not published to the subscribers", async () => {
-  const { succeeded, said } = await deploy(
-    "topic",
-    `const topic = new sst.aws.SnsTopic("Mine");
-    new Todoke("Invoices", { consumer, dashboard: false, topic, alerts: { topic } });`,
-  );
-  expect(succeeded).toBe(false);
-  expect(said).toContain("Invoices: alerts.topic is the topic of the notifications");
-});
-
-test("a transform cannot make the event queue unsafe", async () => {
-  const { said } = await deploy(
-    "unsafe",
-    `const redrivePolicy = JSON.stringify({ deadLetterTargetArn: "a", maxReceiveCount: 3 });
-    const queue = { visibilityTimeoutSeconds: 60, redrivePolicy };
-    new Todoke("Invoices", { consumer, dashboard: false, transform: { queue } });`,
-  );
-  expect(said).toContain("Invoices: the queue allows only 3 receives");
-  expect(said).toContain("Invoices: the queue delivers a message again after 60 seconds");
 });

@@ -371,7 +371,7 @@ describe("the example and two more components, deployed", () => {
     expect(alarms[0]?.inputs.alarmDescription).toMatch(/docs\/operations\.md#[a-z]+ of Todoke/);
   });
 
-  test("invalid settings are refused with an explanation", async () => {
+  test("invalid settings are refused with an explanation", () => {
     for (const sentence of [
       'NoFileConsumer: there is no function "src/payment.handler".',
       "NoTable: tables[0] is not a table.",
@@ -381,26 +381,5 @@ describe("the example and two more components, deployed", () => {
     ]) {
       expect(deployment.said).toContain(sentence);
     }
-    const config = `
-      const { Todoke } = await import("todoke/sst");
-      const others = { consumer: "src/consumer.handler", dashboard: false };
-      const wait = { visibilityTimeout: "200 seconds" };
-      new Todoke("Invoices", {
-        ...others, queue: new sst.aws.Queue("Mine", { ...wait, fifo: true }),
-        topic: new sst.aws.SnsTopic("Ours"),
-      });
-      new Todoke("Orders", {
-        ...others, queue: new sst.aws.Queue("Yours", { ...wait, fifo: true }),
-        topic: new sst.aws.SnsTopic("Theirs", { fifo: true }),
-      });
-      const dlq = new sst.aws.Queue("DeadLetters").arn;
-      new Todoke("Refunds", { ...others, queue: new sst.aws.Queue("FewReceives", { ...wait, dlq }) });`;
-    write("sst.config.ts", configuration(config));
-    // With --dev, SST does not bundle the six functions.
-    const { succeeded, said } = await aws.deploy("--stage", "hanako", "--dev");
-    expect(succeeded).toBe(false);
-    expect(said).toContain("Invoices: the queue is FIFO and the topic is not");
-    expect(said).toContain("Orders: the queue is FIFO, but the queues that Todoke creates");
-    expect(said).toContain("Refunds: the queue allows only 3 receives");
   });
 });

@@ -187,27 +187,6 @@ test("settings that cannot work are refused before Todoke creates anything, also
   }
 });
 
-test("a transform that gives a queue another type than its dead-letter queue is refused", async () => {
-  writeConfiguration(
-    stage.app,
-    'new Todoke("Orders", { ...base, transform: { deadLetterQueue: { fifoQueue: true } } });',
-  );
-  const { said } = await stage.aws.deploy("--stage", "mixed");
-  expect(said).toContain("OrdersQueue would be a standard queue with a FIFO dead-letter queue");
-});
-
-test("functions that share a bundle are refused if a link needs SST's file", async () => {
-  writeInto(stage.app, "built/index.mjs", "export const handler = async () => {};");
-  writeConfiguration(
-    stage.app,
-    `const orders = new Todoke("Orders", base), built = { bundle: "built", handler: "index.handler" };
-    for (const name of ["send-mail", "Audit"]) orders.subscribe(name, built);`,
-  );
-  const { succeeded, said } = await stage.aws.deploy("--stage", "bundles");
-  expect(succeeded).toBe(false);
-  expect(said).toMatch(/send-mail: .*Give each its own folder/);
-});
-
 test("a test's deploy fails if a resource breaks a rule of AWS", async () => {
   writeConfiguration(stage.app, 'new sst.aws.Queue("Late", { delay: "16 minutes" });');
   const { succeeded, said } = await stage.aws.deploy("--stage", "rules");

@@ -136,17 +136,6 @@ describe("a function with the name of one of Todoke's", () => {
     const built = namesOf(ofType(aws.lastChange().resources, "lambda/function:Function"));
     expect(built.filter((name) => name.startsWith("Shop"))).toEqual(["ShopApiFunction"]);
   });
-
-  test("is refused as a site on the dashboard's router too", async () => {
-    const { succeeded, said } = await deploy(
-      "site",
-      `const instance = new sst.aws.Router("Web");
-      new Todoke("Orders", { consumer: handler, dashboard: { router: { instance, domain: "ops.example.com" } } });
-      new sst.aws.StaticSite("OrdersApi", { path: "site", router: { instance } });`,
-    );
-    expect(succeeded).toBe(false);
-    expect(said).toContain("Your site OrdersApi has the name of the dashboard's function.");
-  });
 });
 
 test("a region that may have no function URLs gets a warning, until the URL exists", async () => {

@@ -42,6 +42,7 @@ export const libraries: readonly Library[] = [
 export const testsOfLibraries: readonly string[] = [
   // SST
   "packages/todoke/test/insides.test.ts",
+  "packages/todoke/test/refusals.test.ts",
   "packages/todoke/test/same-as-deploy.test.ts",
   "packages/todoke/test/sst-dev.test.ts",
   "packages/todoke/test/wiring.rehearsals.test.ts",
