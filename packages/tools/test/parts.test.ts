@@ -55,8 +55,8 @@ test("the GitHub workflow has a job for each part", () => {
   expect(workflow).toContain("- run: npm run check\n");
 });
 
-test(".ci/run has each part that `npm test` leaves out, except the rehearsals", () => {
-  const rest = partNames.filter((name) => !defaultParts.includes(name) && name !== "rehearsals");
+test(".ci/run has each part that `npm test` leaves out", () => {
+  const rest = partNames.filter((name) => !defaultParts.includes(name));
   expect(read(".ci/run")).toContain(`for part in ${rest.join(" ")}; do\n`);
 });
 
