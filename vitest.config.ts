@@ -31,7 +31,7 @@ class LongFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     const order = [
       /todoke\/test\/(install-|prove|start|released\/.*programs)|postgres\/test\/clients|bench\.test/,
-      /todoke\/test\/(wiring|procedures|upgrade|settings|oldest-sst)/,
+      /todoke\/test\/(wiring|procedures|upgrade|settings|oldest-sst|postgres|components|sst-dev|subscribers)/,
       /dashboard\/test\/(dead-letters|page|pipeline|polling|send-again|waiting)/,
       /merg(ing|ed-total)\.test|subscriber-model|system\/progress|functions\/test\/(alerts|changes)/,
       /dashboard\/test\//,
