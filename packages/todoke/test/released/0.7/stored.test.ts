@@ -59,7 +59,7 @@ test("an idempotency key stays used", async () => {
   expect(answer).toMatchObject({ code: "repeated" });
 });
 
-test("a job that runs handlers again continues behind its last result", async () => {
+test("a job that runs handlers again continues after its last result", async () => {
   const job_id = Object.keys(expected.jobs).find((id) => expected.jobs[id].state === undefined);
   const job = await until(
     "it is done",
@@ -87,7 +87,7 @@ test("receipts say which notifications can run again", async () => {
   );
 });
 
-test("the crashes of a message are counted on", async () => {
+test("the count of a message's crashes continues", async () => {
   carrier.faults.set("load/crashing", "crashes");
   await post("/consumer/resume", { reason });
   await until(
