@@ -33,12 +33,12 @@ class LongFirst extends BaseSequencer {
       /todoke\/test\/(install-|prove|start|released\/.*programs)|postgres\/test\/clients|bench\.test/,
       /todoke\/test\/(wiring|procedures|upgrade|settings|oldest-sst|postgres|components|sst-dev|subscribers)/,
       /dashboard\/test\/(dead-letters|page|pipeline|polling|send-again|waiting)/,
-      /merg(ing|ed-total)\.test|subscriber-model|system\/progress|functions\/test\/(alerts|changes)/,
+      /merg(ing|ed-total)\.|subscriber-model|system\/progress|functions\/test\/(alerts|changes)/,
       /dashboard\/test\//,
       // These wait for SST's components, which are installed meanwhile.
       /todoke\/test\//,
       /lab\/test\//,
-      /(postgres|orders)\/test\/|test\/system\/|(alerts|kills|large)\.test/,
+      /(postgres|orders)\/test\/|test\/system\/|(alerts|kills|large)\./,
       /\/test\//,
       /./,
     ];
