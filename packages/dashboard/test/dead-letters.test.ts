@@ -49,7 +49,10 @@ test("groups show a real error and its share, give each advice once, and notice 
   await send([order("b", { lines: [] })]);
   await untilOpen(5);
   const causes = region(await open("/dead-letters"), "Causes");
-  await says(causes, /4 in total.*failed on it 2 .*cannot do \S+ \(at \S+:\d+\).*Fix it, deploy/);
+  await says(
+    causes,
+    /4 in total.*failed on it 2 .*cannot do \S+ \(at \S+domain\.ts:\d+\).*Fix it, deploy/,
+  );
   await updatesTo(causes, /fit the schema 1 of 5 lines: Too small: expected array to have >=1/);
   expect((await textOf(causes)).match(/Fix the schema/g)).toHaveLength(1);
 

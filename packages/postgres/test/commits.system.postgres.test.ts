@@ -174,7 +174,7 @@ test("a commit of another table is handled when its row is copied", async () => 
 test.runIf(hasRealPostgres)(
   "a server with the same database and table is another table",
   async () => {
-    const other = await startPostgres({ hasOwnIdentity: true });
+    const other = await startPostgres();
     const elsewhere = openPg(other.url);
     onTestFinished(async () => {
       await elsewhere.end();

@@ -16,7 +16,8 @@ import { asObject } from "@todoke/core/base/object";
 import { findProcess } from "@todoke/local/base/own-process";
 import { root } from "./root.ts";
 
-export const cacheDirectory = join(root, "node_modules/.cache/tests");
+/** Not in `node_modules`, where Todoke takes a bundle for a library, and reports no line of its errors. */
+export const cacheDirectory = join(root, ".todoke/test-cache");
 const dependencies = hash("sha256", readFileSync(join(root, "pnpm-lock.yaml")));
 
 /**

@@ -1,4 +1,5 @@
 // Bundles functions for the tests of the local system. Tests of the package and of deploys do not use it.
+import { hash } from "node:crypto";
 import { existsSync, globSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, relative } from "node:path";
 import type { FunctionCode } from "@todoke/local/base/app";
@@ -31,24 +32,29 @@ const isShared = ({ module, nodejs, copyFiles }: FunctionCode): boolean =>
   (dirname(module) === import.meta.dirname ||
     module.startsWith(join(root, "packages/functions/src")));
 
-let sources: readonly string[] | undefined;
-
 /** The build's version covers the sources of all packages but this one. */
-function readSources(): readonly string[] {
-  sources ??= [
+function hashSources(): string {
+  const sources = [
     buildVersion(root),
     ...globSync("packages/testing/src/**/*.ts", { cwd: root })
       .sort()
       .map((file) => readFileSync(join(root, file), "utf8")),
   ];
-  return sources;
+  return hash("sha256", JSON.stringify(sources));
 }
+
+/** Reading the sources for each system would be slow. */
+let firstHash: string | undefined;
+const getSourceHash = (): string => (firstHash ??= hashSources());
 
 async function bundleOnce(module: string): Promise<Bundle> {
   const name = join("bundles", relative(root, module));
   // The source map names its files from the current folder.
-  const folder = await createOnce(name, [process.cwd(), ...readSources()], async (empty) => {
+  const folder = await createOnce(name, [process.cwd(), getSourceHash()], async (empty) => {
     const { code } = await bundleFunctions({ code: { module } }, empty);
+    // Otherwise the changed code would be kept, and used again after the change is undone.
+    if (hashSources() !== getSourceHash())
+      throw new Error("A source file has changed since the tests began. Run them again.");
     writeFileSync(join(empty, "bundle.json"), JSON.stringify(code));
   });
   const bundle: Bundle = JSON.parse(readFileSync(join(folder, "bundle.json"), "utf8"));
@@ -58,7 +64,7 @@ async function bundleOnce(module: string): Promise<Bundle> {
 
 /** A system keeps Node's compile cache beside its bundles. With this link, its first start is fast too. */
 async function shareCompileCache(outDirectory: string): Promise<void> {
-  const shared = await createOnce("compiled", readSources(), async () => {});
+  const shared = await createOnce("compiled", [getSourceHash()], async () => {});
   const link = join(outDirectory, "compiled");
   mkdirSync(outDirectory, { recursive: true });
   if (!existsSync(link)) symlinkSync(shared, link, "junction");

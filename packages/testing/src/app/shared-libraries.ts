@@ -48,7 +48,8 @@ const sharedLibraries: Plugin = {
   name: "shared-libraries",
   async setup({ onResolve }) {
     const inputs = [readFileSync(import.meta.filename, "utf8"), commonJsBindings];
-    const folder = await createOnce("libraries", inputs, bundleLibraries);
+    // With this name in the path, Todoke does not report a library's line as the place of an error.
+    const folder = await createOnce("node_modules", inputs, bundleLibraries);
     onResolve({ filter: new RegExp(`^(${libraries.join("|")})$`) }, ({ path, kind }) => {
       const file = join(folder, `${toFileName(path)}.mjs`);
       const target = kind === "require-call" ? file : pathToFileURL(file).href;

@@ -1,5 +1,5 @@
 // Creating a PGlite database takes seconds, so tests start from a copy of an empty one.
-import { mkdirSync, openAsBlob, writeFileSync } from "node:fs";
+import { mkdirSync, openAsBlob, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type EmbeddedPostgres, servePglite } from "@todoke/local/engines/pglite";
 import { createOnce } from "../cache.ts";
@@ -7,11 +7,15 @@ import { shell } from "../shell.ts";
 
 /** @returns the path of an archive with its files */
 async function saveEmptyDatabase(): Promise<string> {
-  const folder = await createOnce("pglite", [], async (empty) => {
-    const { PGlite } = await import("@electric-sql/pglite");
-    await using pglite = await PGlite.create();
-    writeFileSync(join(empty, "data.tar"), await (await pglite.dumpDataDir("none")).bytes());
-  });
+  const folder = await createOnce(
+    "pglite",
+    [readFileSync(import.meta.filename, "utf8")],
+    async (empty) => {
+      const { PGlite } = await import("@electric-sql/pglite");
+      await using pglite = await PGlite.create();
+      writeFileSync(join(empty, "data.tar"), await (await pglite.dumpDataDir("none")).bytes());
+    },
+  );
   return join(folder, "data.tar");
 }
 

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import { promisify } from "node:util";
 import { spawnOwn } from "@todoke/local/base/own-process";
-import { type EmbeddedPostgres, startPglite } from "@todoke/local/engines/pglite";
+import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
 import { notificationsTable } from "@todoke/postgres/notifications";
 import { receiptsTable } from "@todoke/postgres/receipts";
 import { Pool } from "pg";
@@ -41,14 +41,12 @@ const binaries = findBinaries();
 export const hasRealPostgres = binaries !== undefined;
 
 /**
- * Starts a temporary database on loopback, with Todoke's table.
- *
- * @param options.hasOwnIdentity for a second database that Todoke must tell from the first. Without it,
- *   each PGlite is a copy of one database, with the same system identifier
+ * Starts a temporary database on loopback, with Todoke's table. Each PGlite is a copy of one database,
+ * with the same system identifier. A test in which Todoke must tell two apart needs `hasRealPostgres`.
  */
-export async function startPostgres({ hasOwnIdentity = false } = {}): Promise<TestPostgres> {
+export async function startPostgres(): Promise<TestPostgres> {
   const real = binaries === undefined ? undefined : await startReal(binaries);
-  const server = real ?? (await (hasOwnIdentity ? startPglite() : startEmptyPglite()));
+  const server = real ?? (await startEmptyPglite());
   const openPool = () =>
     new Pool({ connectionString: server.url, max: 1, application_name: "test" }).on(
       "error",

@@ -68,7 +68,8 @@ async function buildOnce(input: BuildInput, app: string, build: Build): Promise<
     .map((file) => hash("sha256", read(file)));
 
   let built: BuildResponse | undefined;
-  const cached = await createOnce(name, code, async (folder) => {
+  const inputs = [...code, readFileSync(import.meta.filename, "utf8")];
+  const cached = await createOnce(name, inputs, async (folder) => {
     built = await build(input);
     copyBundle(outputFolder(built), folder);
   });
