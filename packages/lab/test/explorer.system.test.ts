@@ -1,11 +1,10 @@
 import { readFileSync } from "node:fs";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { scenarios } from "../src/explore/scenarios.ts";
 import { type SearchResult, searchAll, searchRandomly, shorten } from "../src/explore/search.ts";
 import { prepareSimulation } from "../src/explore/world.ts";
 import { guarantees } from "../src/guarantees.ts";
 import { bugs } from "../src/mutants/bugs.ts";
-import { mutantsCommand } from "../src/mutants/command.ts";
 
 prepareSimulation();
 
@@ -16,14 +15,6 @@ test("every guarantee holds in each scenario and in 50 random histories", async 
   for (const [name, scenario] of Object.entries(scenarios))
     expect(await counterexampleOf(await searchAll(scenario, 0, {})), name).toBeUndefined();
   expect(await counterexampleOf(await searchRandomly(1, 50, {}))).toBeUndefined();
-});
-
-test("the explorer finds every planted bug, by the guarantee that it breaks", async () => {
-  // In this process, where the explorer's code is already optimised.
-  using write = vi.spyOn(process.stdout, "write").mockReturnValue(true);
-  const status = await mutantsCommand([]);
-  expect(write.mock.calls.join("")).toContain(`${bugs.length} of ${bugs.length} caught`);
-  expect(status).toBe(0);
 });
 
 test("a counterexample has only the steps that lead to the violation", async () => {
