@@ -1,6 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { join, relative } from "node:path";
+import { basename, join, relative } from "node:path";
 import { expect, test } from "vitest";
 import {
   defaultParts,
@@ -10,6 +10,7 @@ import {
   root,
   testFiles,
 } from "../src/tests/parts.ts";
+import { plan } from "../src/tests/plan.ts";
 
 const read = (file: string) => readFileSync(join(root, file), "utf8");
 
@@ -55,9 +56,17 @@ test("the GitHub workflow has a job for each part", () => {
   expect(workflow).toContain("- run: npm run check\n");
 });
 
-test(".ci/run has each part that `npm test` leaves out", () => {
-  const rest = partNames.filter((name) => !defaultParts.includes(name));
+test(".ci/run has each part that `npm test` leaves out, and rehearses the proof and the upgrades", () => {
+  const rest = partNames.filter((name) => !defaultParts.includes(name) && name !== "rehearsals");
   expect(read(".ci/run")).toContain(`for part in ${rest.join(" ")}; do\n`);
+  const [, args = ""] = /^step rehearsals npm test -- (.+)$/m.exec(read(".ci/run")) ?? [];
+  const files = plan(args.split(" ")).runs.flatMap((run) => run.args);
+  expect(files.map((file) => basename(file, ".rehearsals.test.ts"))).toEqual([
+    "prove-bugs",
+    "prove",
+    "upgrade-settings",
+    "upgrade-wiring",
+  ]);
 });
 
 test("CONTRIBUTING.md lists each part", () => {
