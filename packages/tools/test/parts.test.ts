@@ -59,7 +59,7 @@ test("the GitHub workflow has a job for each part", () => {
 test(".ci/run has each part that `npm test` leaves out, and rehearses the proof and the upgrades", () => {
   const rest = partNames.filter((name) => !defaultParts.includes(name) && name !== "rehearsals");
   expect(read(".ci/run")).toContain(`for part in ${rest.join(" ")}; do\n`);
-  const [, args = ""] = /^step rehearsals npm test -- (.+)$/m.exec(read(".ci/run")) ?? [];
+  const [, args = ""] = /^step rehearsals npm test -- (.+) --max/m.exec(read(".ci/run")) ?? [];
   const files = plan(args.split(" ")).runs.flatMap((run) => run.args);
   expect(files.map((file) => basename(file, ".rehearsals.test.ts"))).toEqual([
     "prove-bugs",
