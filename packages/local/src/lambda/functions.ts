@@ -13,6 +13,7 @@ import { watchFiles } from "./watch.ts";
 // A process has one name, in the log and at the gateway: `consumer-1`, `subscriber-Stock-1`, `sweeper`.
 // If several components run, some names also have the component's: `consumer-Orders-1`, `sweeper-Orders`.
 export const isConsumer = (name: string): boolean => /^consumer(-|$)/.test(name);
+const isSweeper = (name: string): boolean => /^sweeper(-|$)/.test(name);
 export const isSubscriber = (name: string): boolean => name.startsWith("subscriber-");
 export const subscriberFunction = (subscriber: string): string => `subscriber-${subscriber}`;
 export const routeFunction = (route: string): string => `route-${route}`;
@@ -64,6 +65,15 @@ export function createFunctions(options: FunctionsOptions) {
     onDeployed(bundles);
   };
   onDeployed(bundles);
+  const warned = new Set<string>();
+  const warnOfOpenRequest = (functionName: string, { shownAs }: AppFunction, request: string) => {
+    if (warned.has(functionName)) return;
+    warned.add(functionName);
+    const name = shownAs ? `subscriber ${shownAs}` : functionName.replace("-", " ");
+    onProblem(
+      `Warning: the ${name} has returned while an HTTP request was still open (${request}). Lambda freezes a function when it returns, so on AWS that request may never finish. Await each call, or abort it. Use for…of or Promise.all instead of forEach.`,
+    );
+  };
   const workerOf = (
     functionName: string,
     definition: AppFunction,
@@ -84,6 +94,10 @@ export function createFunctions(options: FunctionsOptions) {
         TODOKE_LOG_LEVEL: "TRACE",
       },
       onLog: (line) => onLog(line, functionName),
+      // A sweeper has no code of the app.
+      onOpenRequest: isSweeper(functionName)
+        ? undefined
+        : (request) => warnOfOpenRequest(functionName, definition, request),
     });
   return {
     /** @param environment the variables that its component gives it */

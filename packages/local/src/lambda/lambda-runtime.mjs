@@ -1,7 +1,7 @@
 /**
  * Lambda's Node runtime, with an IPC channel instead of the runtime API. It is plain JavaScript
  * without dependencies, so that it adds little to a cold start. Its arguments are the bundle's
- * path, and `streaming` for a function that streams its answer.
+ * path, `streaming` for a function that streams its answer, and `watch` to report open requests.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/runtimes-api.html
  * @see https://docs.aws.amazon.com/lambda/latest/dg/nodejs-context.html
@@ -9,10 +9,11 @@
 import { flushCompileCache } from "node:module";
 import { pathToFileURL } from "node:url";
 import { format } from "node:util";
+import { trackRequests, watchRequests } from "./open-requests.mjs";
 
 /** @typedef {import("./lambda.ts").Report} Report */
 
-const [, , bundleFile, mode] = process.argv;
+const [, , bundleFile, ...modes] = process.argv;
 
 // Handlers have no `process.send` on Lambda. Hiding it also lets the parent trust the channel.
 const sendToParent = process.send.bind(process);
@@ -55,7 +56,7 @@ if (process.env.AWS_LAMBDA_LOG_LEVEL) {
 }
 
 // https://docs.aws.amazon.com/lambda/latest/dg/config-rs-write-functions.html
-if (mode === "streaming") {
+if (modes.includes("streaming")) {
   const { PassThrough } = await import("node:stream");
   const { buffer } = await import("node:stream/consumers");
   globalThis.awslambda = {
@@ -70,6 +71,11 @@ if (mode === "streaming") {
     },
   };
 }
+
+if (modes.includes("watch")) watchRequests();
+
+/** The contexts of the invocations that have answered through their callback. */
+const calledBack = new WeakSet();
 
 const handler = await load();
 // Node writes to NODE_COMPILE_CACHE at exit, which a killed process never reaches.
@@ -116,9 +122,24 @@ async function invoke({ requestId, event, traceHeader, deadline, aheadMillisecon
   if (traceHeader === undefined) delete process.env._X_AMZN_TRACE_ID;
   else process.env._X_AMZN_TRACE_ID = traceHeader;
   const before = process.cpuUsage();
-  const outcome = await attempt(event, contextOf(requestId, deadline));
+  const context = contextOf(requestId, deadline);
+  const { result: outcome, findOpen } = await trackRequests(() => attempt(event, context));
   const used = process.cpuUsage(before);
+  const lambdaWaits = calledBack.has(context) && context.callbackWaitsForEmptyEventLoop;
+  // Not at once: a library takes a few promises to start a request, or to pass an abort on.
+  setImmediate(() => {
+    const request = findOpen();
+    if (request && !lambdaWaits && !hasFailed(outcome))
+      void report({ kind: "open-request", request });
+  });
   await report({ ...outcome, cpuMicroseconds: used.user + used.system });
+}
+
+/** If one call in `Promise.all` fails, correct code leaves the others open. The retry repeats them. */
+function hasFailed(outcome) {
+  if (outcome.kind === "threw") return true;
+  const answer = JSON.parse(outcome.json);
+  return answer?.batchItemFailures?.length > 0 || answer?.statusCode >= 400;
 }
 
 async function attempt(event, context) {
@@ -133,9 +154,10 @@ async function attempt(event, context) {
 function call(event, context) {
   if (handler.length < 3) return handler(event, context);
   return new Promise((resolve, reject) => {
-    const result = handler(event, context, (error, value) =>
-      error ? reject(error) : resolve(value),
-    );
+    const result = handler(event, context, (error, value) => {
+      calledBack.add(context);
+      return error ? reject(error) : resolve(value);
+    });
     if (typeof result?.then === "function") result.then(resolve, reject);
   });
 }

@@ -29,6 +29,8 @@ export interface WorkerOptions {
   readonly aheadMilliseconds?: () => number;
   /** Each line of standard output and error that `AWS_LAMBDA_LOG_LEVEL` lets pass. */
   readonly onLog?: (line: string) => void;
+  /** Gets an HTTP request that a successful invocation has left open, such as `POST to example.com`. */
+  readonly onOpenRequest?: ((request: string) => void) | undefined;
 }
 
 /**
@@ -107,6 +109,7 @@ export interface Worker {
 /** The messages that `lambda-runtime.mjs` sends over the IPC channel. */
 export type Report =
   | { readonly kind: "ready" }
+  | { readonly kind: "open-request"; readonly request: string }
   | { readonly kind: "init-failed"; readonly error: HandlerError }
   /** The child serialises the result, because that can fail in Lambda's runtime too. */
   | { readonly kind: "returned"; readonly json: string; readonly cpuMicroseconds: number }
@@ -140,6 +143,7 @@ export function createWorker(options: WorkerOptions): Worker {
   const onReport = (report: Report) => {
     if (report.kind === "ready") ready.resolve();
     else if (report.kind === "init-failed") ready.reject(new InitFailed(name, report.error));
+    else if (report.kind === "open-request") options.onOpenRequest?.(report.request);
     // Ignore an answer that raced with `kill()`, which guarantees a crash.
     else if (ending !== undefined) return;
     else if (report.kind === "threw") current?.resolve(report);
@@ -221,6 +225,7 @@ function spawnRuntime(
   // Without this flag, V8 keeps up to 100 MB more memory for garbage.
   const args = ["--max-semi-space-size=2", runtime, options.bundle];
   if (options.isStreaming) args.push("streaming");
+  if (options.onOpenRequest) args.push("watch");
   const child = spawnOwn(process.execPath, args, {
     cwd: dirname(options.bundle),
     env: lambdaEnvironment(options),
