@@ -37,6 +37,8 @@ export interface App extends Component {
   readonly otherComponents?: readonly Component[] | undefined;
   /** Every component, also one that does not run now. @default those that run */
   readonly declared?: Declared | undefined;
+  /** If the app has no component of this name, its first one gets the data that is stored under it. */
+  readonly formerName?: string | undefined;
   /** The functions that have a URL, by name. */
   readonly routes?: Readonly<Record<string, Route>> | undefined;
   /** The business tables, by link name. */
@@ -49,6 +51,8 @@ export interface App extends Component {
   readonly configurationFiles?: readonly string[] | undefined;
   /** The functions that have a URL and link no component that runs. They are not served. */
   readonly unlinkedRoutes?: readonly string[] | undefined;
+  /** The names of the app's own crons. They do not run. */
+  readonly crons?: readonly string[] | undefined;
 }
 
 export const componentsOf = (app: App): readonly Component[] => [
@@ -154,6 +158,8 @@ export interface AppFunction extends FunctionCode, WithLateValues {
   readonly linkedComponents?: readonly string[] | undefined;
   /** If a subscriber has one, each notification has its own invocation. @default 30, for a route 20 */
   readonly timeoutSeconds?: number | undefined;
+  /** Of the consumer or a subscriber. It can only lower the system's `concurrency`. */
+  readonly maximumConcurrency?: number | undefined;
   /** A subscriber's `maxAttempts`. @default 200 */
   readonly maxAttempts?: number | undefined;
   /** A subscriber's `quickRetries`. @default as in a deploy */

@@ -3,13 +3,13 @@ import { defaultIdentity } from "../base/app.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 
 /** @param command what the user types, such as "npm start" */
-export const usage = (command: string): string => `\
+export const usage = (command: string, hasDemo = false): string => `\
 Todoke on this machine: SQS, the consumer, DynamoDB and SNS, without an AWS account.
 
   ${command}
-      runs until Ctrl-C, with the dashboard, and with demo events if the app has some
+      runs until Ctrl-C, with the dashboard${hasDemo ? " and demo events" : ""}
   ${withFlags(command)} --once --input FILE
-      sends your messages, prints a summary and exits; without --input it sends demo events
+      sends your messages, prints a summary and exits${hasDemo ? "; without --input it sends demo events" : ""}
 
 With --once:
   --input FILE            the messages: JSON lines, formatted objects, or one array

@@ -69,6 +69,8 @@ watch.unref();
 export interface Program extends Pick<SystemSettings, "bundler"> {
   /** What the user types, such as "npm start". */
   readonly command: string;
+  /** For the help, which does not load the app. @default false */
+  readonly hasDemo?: boolean;
   /**
    * @param leftOut linked components that must not run
    * @throws UsageError
@@ -81,7 +83,7 @@ export interface Program extends Pick<SystemSettings, "bundler"> {
 }
 
 export interface DemoRequests {
-  /** Printed instead of the routes' URLs. */
+  /** Printed after the routes' URLs, instead of the line about `todoke exec`. */
   readonly rows: readonly Row[];
   stop(): void;
 }
@@ -99,7 +101,7 @@ export async function run(program: Program, args: readonly string[]): Promise<vo
 async function main(program: Program, args: readonly string[]): Promise<number> {
   const flags = parseFlags(args, program.command);
   if (flags.help) {
-    process.stdout.write(usage(program.command));
+    process.stdout.write(usage(program.command, program.hasDemo));
     return 0;
   }
   try {
@@ -153,7 +155,7 @@ function withChosenSubscribers(app: App, flags: Flags): App {
 
 /** Says which app runs, and which of its components and subscribers. */
 function appRows(app: App, { components }: System): readonly Row[] {
-  const { identity = defaultIdentity } = app;
+  const { identity = defaultIdentity, crons = [] } = app;
   const subscribers = subscribersOf(app);
   const running = components.flatMap((one) => Object.keys(one.subscribers));
   const skipped = Object.keys(subscribers).filter((name) => !running.includes(name));
@@ -169,6 +171,7 @@ function appRows(app: App, { components }: System): readonly Row[] {
     ...(declared.length > 1 ? [["Components", names.join(", ") + ofOthers] as const] : []),
     ["Subscribers", running.length > 0 ? `${show(running)}  ${warning}` : "none"],
     ...(skipped.length > 0 ? [["Not running", show(skipped)] as const] : []),
+    ...(crons.length > 0 ? [["Crons", `${crons.join(", ")}  (not run locally)`] as const] : []),
   ];
 }
 
@@ -280,11 +283,9 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
   const rows: readonly Row[] = [
     ...rowsOf("Dashboard", urls),
     ...Object.entries(dashboards[0]?.tokens ?? {}),
-    ...(requests?.rows ?? [
-      ...routes,
-      ...unlinked,
-      ["Your server", "npx todoke exec -- COMMAND  runs it with all links"],
-    ]),
+    ...routes,
+    ...unlinked,
+    ...(requests?.rows ?? [["Your server", "npx todoke exec -- COMMAND  runs it with all links"]]),
     [
       "AWS endpoint",
       `http://127.0.0.1:${gateway.port}  for SQS, SNS and DynamoDB; any credentials`,

@@ -17,7 +17,7 @@ export const consumerLink = { name: "consumer", mapping: "00000000-0000-4000-800
 export interface LocalFunction {
   readonly name: string;
   readonly timeoutSeconds: number;
-  readonly pool: Pick<Pool, "invoke">;
+  readonly pool: Pick<Pool, "invoke" | "size">;
   /** The queue that it reads. */
   readonly queueArn?: string;
 }
@@ -26,8 +26,6 @@ export interface LambdaApiOptions {
   /** The consumer's. It starts after this API. */
   readonly eventSource: Promise<EventSource>;
   readonly functions: () => readonly LocalFunction[];
-  /** The most batches that a function gets at once. */
-  readonly concurrency: number;
   /** Exists while the event source mapping is disabled, so that a pause survives a restart. */
   readonly pausedFile: string;
   readonly clock: Clock;
@@ -37,7 +35,7 @@ export type LambdaApi = Awaited<ReturnType<typeof startLambdaApi>>;
 
 /** Serves the calls of Lambda's API that Todoke makes. Only the consumer's mapping can be changed. */
 export async function startLambdaApi(options: LambdaApiOptions) {
-  const { eventSource, functions, concurrency, pausedFile, clock } = options;
+  const { eventSource, functions, pausedFile, clock } = options;
   let code = { CodeSha256: "", LastModified: "" };
   let state = existsSync(pausedFile) ? "Disabled" : "Enabled";
   let changedAt = clock();
@@ -66,12 +64,12 @@ export async function startLambdaApi(options: LambdaApiOptions) {
     Timeout: timeoutSeconds,
     ...(name === consumerLink.name ? code : { LastModified: lambdaTime(startedAt) }),
   });
-  const mappingOf = ({ name, queueArn }: LocalFunction) => ({
+  const mappingOf = ({ name, queueArn, pool }: LocalFunction) => ({
     ...(name === consumerLink.name ? mapping() : { State: "Enabled" }),
     EventSourceArn: queueArn,
     FunctionArn: `arn:aws:lambda:${localRegion}:000000000000:function:${name}`,
     FunctionResponseTypes: ["ReportBatchItemFailures"],
-    ScalingConfig: { MaximumConcurrency: concurrency },
+    ScalingConfig: { MaximumConcurrency: pool.size },
   });
   /** A function is named by its name or its ARN. */
   const onFunction =

@@ -7,7 +7,7 @@ import { kinds } from "@todoke/core/ops/kinds";
 import { deleteOpsRow, opsKey, opsTableOf, putOpsItem, queryOpsRows } from "@todoke/core/ops/store";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import { type Component, nameOf } from "../base/app.ts";
+import { type AppFunction, type Component, nameOf } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
 import type { LocalNames } from "../base/names.ts";
 import type { State, Variables } from "../base/state.ts";
@@ -35,7 +35,7 @@ import type { Notifications } from "./notifications.ts";
 import { watchStoppedChains } from "./stopped-chains.ts";
 
 export interface ComponentSettings extends Pauses {
-  /** The number of batches that a function processes at once, each in its own process. */
+  /** The most batches that a function processes at once, each in its own process. */
   readonly concurrency: number;
   /** Idle processes keep running, as on Lambda. That costs memory, and saves tests many starts. @default false */
   readonly staysWarm?: boolean;
@@ -72,6 +72,11 @@ export type RunningComponent = Awaited<
   ReturnType<Awaited<ReturnType<typeof prepareComponent>>["start"]>
 >;
 
+interface Delivery extends Pick<AppFunction, "maximumConcurrency"> {
+  readonly timeoutSeconds: number;
+  readonly batchSize: number;
+}
+
 interface QueueReader {
   readonly queue: Queue;
   readonly source: EventSource;
@@ -99,7 +104,6 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
     await startLambdaApi({
       eventSource: consumer.promise,
       functions: () => deployed,
-      concurrency: settings.concurrency,
       pausedFile: state.path(names.pausedFile),
       clock: clock.now,
     }),
@@ -160,7 +164,7 @@ async function startFunctions(
   const subscribeToQueue = async (
     name: string,
     queue: Queue,
-    { timeoutSeconds, batchSize }: { timeoutSeconds: number; batchSize: number },
+    { timeoutSeconds, batchSize, maximumConcurrency = Infinity }: Delivery,
     retries: RetryPolicy,
     environment: Variables,
     beforeRedelivery?: EventSourceOptions["beforeRedelivery"],
@@ -172,7 +176,8 @@ async function startFunctions(
       return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds, environment);
     };
     const { concurrency, staysWarm = false } = settings;
-    const pool = own(createPool({ size: concurrency, spare: 1, staysWarm, create, onProblem }));
+    const size = Math.min(concurrency, maximumConcurrency);
+    const pool = own(createPool({ size, spare: 1, staysWarm, create, onProblem }));
     pools.set(name, pool);
     // Each component has its own Lambda API, where the name of its consumer is always the same.
     deployed.push({
@@ -224,10 +229,11 @@ async function startFunctions(
     // The previous run may have ended in the middle of a handler.
     await releaseOrphanedClaims(clients.dynamodb, inboxOf(name));
     const retries = subscriberRetries(name, component, settings);
+    const subscriber = component.subscribers[name];
     subscribers[name] = await subscribeToQueue(
       subscriberFunction(name),
       queue,
-      deliveryOf(component.subscribers[name] ?? {}),
+      { ...deliveryOf(subscriber ?? {}), maximumConcurrency: subscriber?.maximumConcurrency },
       retries,
       variables.subscriber(name, retries),
       // A copy must not return, and use up an attempt, while the same claim still stops it.
@@ -241,7 +247,11 @@ async function startFunctions(
   const consumer = await subscribeToQueue(
     functionNames.consumer,
     messaging.events,
-    { timeoutSeconds: limits.consumerTimeoutSeconds, batchSize: limits.batchSize },
+    {
+      timeoutSeconds: limits.consumerTimeoutSeconds,
+      batchSize: limits.batchSize,
+      maximumConcurrency: component.consumer.maximumConcurrency,
+    },
     retries,
     variables.consumer(retries),
   );

@@ -9,9 +9,12 @@ test("after a reset has moved the clock back, no change lies in the future", asy
   const api = await startLambdaApi({
     eventSource: new Promise(() => undefined),
     functions: () => [
-      { name: "consumer", timeoutSeconds: 30, pool: { invoke: () => expect.unreachable() } },
+      {
+        name: "consumer",
+        timeoutSeconds: 30,
+        pool: { size: 2, invoke: () => expect.unreachable() },
+      },
     ],
-    concurrency: 2,
     pausedFile: join(tmpdir(), randomUUID()),
     clock: () => now,
   });

@@ -638,3 +638,15 @@ describe("routes", () => {
     expect(await read(run, { servesRoutes: false })).toMatchObject({ routes: {}, warnings: [] });
   });
 });
+
+test("each function has its own maximumConcurrency, and one that AWS refuses gets a warning", async () => {
+  const { consumer, subscribers, warnings } = await read(`
+    const orders = new Todoke("Orders", { consumer: handler, maximumConcurrency: 3 });
+    orders.subscribe("Free", { handler });
+    orders.subscribe("Single", { handler, maximumConcurrency: 1 });`);
+  const functions = [consumer, subscribers.Free, subscribers.Single];
+  expect(functions.map((found) => found?.maximumConcurrency)).toEqual([3, undefined, 1]);
+  expect(warnings).toEqual([
+    expect.stringContaining("Single: maximumConcurrency is 1, so a deploy fails"),
+  ]);
+});

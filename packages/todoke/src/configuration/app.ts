@@ -19,6 +19,7 @@ import { localTableName } from "./components.ts";
 import type { Component, Declarations, Resource } from "./declarations.ts";
 import { createFunctionReader, declaredTables } from "./function-reader.ts";
 import { resolveArgs } from "./functions.ts";
+import { Unknown } from "./outputs.ts";
 import { readRoutes } from "./routes.ts";
 import type { Configuration } from "./run.ts";
 import { checkSettings } from "./settings.ts";
@@ -57,6 +58,32 @@ function topicUseOf({ resource }: Component, { components }: Declarations): App[
   return components.some((other) => other.resource.args?.topic === topic) ? "shared" : undefined;
 }
 
+const CRON_TYPES = ["sst.aws.Cron", "sst.aws.CronV2", "aws.scheduler/schedule.Schedule"];
+
+const findCrons = ({ resources }: Declarations): string[] =>
+  [...resources.values()]
+    .filter(({ type, isOwn }) => CRON_TYPES.includes(type) && !isOwn)
+    .map(({ name }) => name);
+
+/** @see https://docs.aws.amazon.com/lambda/latest/api/API_ScalingConfig.html */
+async function readConcurrency(
+  given: unknown,
+  { name, at }: Resource,
+  { outputs, warn }: Declarations,
+): Promise<Pick<AppFunction, "maximumConcurrency">> {
+  const value = await outputs.resolve(given);
+  // A deploy also takes 0 for no limit.
+  if (!value || value instanceof Unknown) return {};
+  const limit = Number(value);
+  const isCount = Number.isInteger(limit) && limit > 0;
+  if (!isCount || limit < 2 || limit > 1_000)
+    warn(
+      `${name}: maximumConcurrency is ${value}, so a deploy fails. Use a whole number from 2 to 1000`,
+      at,
+    );
+  return isCount ? { maximumConcurrency: limit } : {};
+}
+
 type Reader = ReturnType<typeof createFunctionReader>;
 
 async function readComponent(
@@ -69,7 +96,10 @@ async function readComponent(
   const alertFault = alerts && alertsFault(alerts, (one) => declarations.resources.get(one)?.type);
   if (alertFault) fail(component.resource, alertFault);
 
-  const consumer = await toReader(component.consumer, OWN_LINKS.consumer);
+  const consumer = {
+    ...(await toReader(component.consumer, OWN_LINKS.consumer)),
+    ...(await readConcurrency(args.maximumConcurrency, component.resource, declarations)),
+  };
   await warnOfCycle(component, consumer, declarations);
   const earlier = declarations.running.slice(0, declarations.running.indexOf(component));
   const subscribers: Record<string, AppFunction> = {};
@@ -80,7 +110,11 @@ async function readComponent(
     subscribers[name] =
       typeof delivery === "string"
         ? fail(one.resource, delivery)
-        : { ...(await toReader(one, OWN_LINKS.subscriber)), ...delivery };
+        : {
+            ...(await toReader(one, OWN_LINKS.subscriber)),
+            ...(await readConcurrency(one.given.maximumConcurrency, one.resource, declarations)),
+            ...delivery,
+          };
   }
   const sweeper = await readSettings(component.sweeper.resource, [], OWN_LINKS.sweeper);
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
@@ -153,6 +187,7 @@ export async function toApp(
     declared: Object.fromEntries(declared),
     routes,
     unlinkedRoutes,
+    crons: findCrons(declarations),
     configurationFiles: files,
     tables: await tablesOf([...needed], declarations),
     otherTables: await tablesOf([...reached.difference(needed)], declarations),
