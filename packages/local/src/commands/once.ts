@@ -16,6 +16,7 @@ import {
 } from "../system/ledger.ts";
 import { sendMessages, withCopies } from "../system/producer.ts";
 import type { System } from "../system/system.ts";
+import { secondsToNextDelayed, skipDelay } from "./delays.ts";
 import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
 import { addAccounts, counted, type Summary, sum } from "./summary.ts";
@@ -90,7 +91,7 @@ export async function runOnce(
     system.faults.clear();
     await redriveEnded(system, progress);
   }
-  await waitUntilQuiet(watch);
+  await waitUntilQuiet(target, watch);
   // SQS has only moved its message to a queue. The sweeper stores it as a dead letter.
   for (const { hasStoppedChain, sweeper } of systems) if (hasStoppedChain()) await sweeper.run();
   const seconds = Math.round((performance.now() - started) / 10) / 100;
@@ -152,14 +153,11 @@ function readQueues({ parts }: Pick<Watch, "parts">) {
       messagesIn(system, system.messaging.events),
       system.killed,
       ledger.finished,
-      delaySecondsLeft(system),
+      secondsToNextDelayed([system]),
     ]),
   ]);
   return { subscribers, state, consuming: parts.filter(({ system }) => isConsuming(system)) };
 }
-
-const delaySecondsLeft = ({ messaging }: System): number =>
-  Math.max(0, Math.ceil((messaging.delayedUntil(messaging.events) - Date.now()) / 1_000));
 
 /**
  * Also ends without progress: what the events wait for may be a dead letter that needs a redrive.
@@ -175,6 +173,7 @@ async function waitForConsumer(
     const { subscribers, consuming } = readQueues({ parts: senders });
     if (!isConsuming(system) && subscribers.length + consuming.length === 0) return;
     if (watch.stalled(readQueues(watch).state, true).seconds > CONSUMER_STALL_SECONDS) return;
+    await skipDelay(system);
     watch.progress(describeQueues(watch));
     await wait(50);
   }
@@ -187,9 +186,10 @@ async function waitForConsumer(
  * It gives up only when none of them can be expected to make progress. If only pending events are
  * left then, the summary reports them.
  */
-async function waitUntilQuiet(watch: Watch): Promise<void> {
+async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
   const { parts, progress } = watch;
   for (;;) {
+    await skipDelay(target);
     const before = readQueues(watch);
     const waiting = await Promise.all(parts.map(({ system }) => waitingEvents(system)));
     const pending = waiting
@@ -254,8 +254,8 @@ function describeQueues({ parts }: Watch): string {
   const notYet = waiting > 0 ? `, ${waiting} waiting with NotYet` : "";
   const crashes = sum(systems.map((system) => system.killed));
   const killed = crashes > 0 ? `, ${crashes} processes killed` : "";
-  const seconds = Math.max(...systems.map(delaySecondsLeft));
-  const delayed = seconds > 0 ? `, the last delay ends in ${seconds} s` : "";
+  const seconds = secondsToNextDelayed(systems);
+  const delayed = seconds > 0 ? `, the next delay ends in ${seconds} s` : "";
   return `${queued} messages in the queue${notYet}${delayed}${killed}`;
 }
 

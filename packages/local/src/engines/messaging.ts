@@ -88,9 +88,12 @@ export async function startMessaging(options: MessagingOptions) {
       hiddenMessage(engineQueue(queue), receiptHandle),
     shortenDelays: (queue: Queue, milliseconds: number) =>
       shortenDelays(engineQueue(queue), milliseconds),
-    /** When the last delayed message becomes visible, in epoch milliseconds. 0 without one. */
-    delayedUntil: (queue: Queue): number =>
-      messagesIn(queue).delayed.reduce((last, { delayUntil = 0 }) => Math.max(last, delayUntil), 0),
+    /** When the first delayed message becomes visible, in epoch milliseconds. Infinity without one. */
+    firstDelayEnd: (queue: Queue): number =>
+      messagesIn(queue).delayed.reduce(
+        (first, { delayUntil = 0 }) => Math.min(first, delayUntil),
+        Infinity,
+      ),
     /**
      * When the oldest message was sent, in epoch milliseconds. On AWS, CloudWatch reports its age.
      *

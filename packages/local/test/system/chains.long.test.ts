@@ -89,23 +89,51 @@ test.each([
   }
 });
 
-test("--once waits for a delayed event, and a moved clock ends the delay", async () => {
+test("--once moves the clock to each delayed event in turn", async () => {
+  const { system, once } = await start();
+  const recorded: string[] = [];
+  system.onOutcome(({ outcome, event_id = "" }) => outcome === "sent" && recorded.push(event_id));
+  const summary = await once(
+    { chain: "timeout", last: 2, delaySeconds: 900 },
+    { chain: "payment", last: 3, delaySeconds: 300 },
+  );
+  expect(summary).toMatchObject({ recorded: 5, sentBySubscribers: 3, lost: 0 });
+  expect(recorded.slice(2)).toEqual(["payment-2", "payment-3", "timeout-2"]);
+  expect(system.clock.aheadMilliseconds).toBeGreaterThan(600_000);
+  expect(system.clock.aheadMilliseconds).toBeLessThanOrEqual(900_000);
+});
+
+test("--once keeps the clock while an event is pending or a subscriber has work, and does not give up", async () => {
   const { system, once, progress } = await start();
   const now = performance.now.bind(performance);
   let ahead = 0;
   // Only `--once` measures its patience with this clock.
   const clock = vi.spyOn(performance, "now").mockImplementation(() => now() + ahead);
   onTestFinished(() => clock.mockRestore());
-  const run = once({ chain: "a", last: 2, delaySeconds: 900 });
-  await expect.poll(() => progress.at(-1)).toMatch(/the last delay ends in \d{3} s/);
-  await expect.poll(() => system.subscribers.Stepper?.underWay).toBe(0);
-  for (let move = 0; move < 10; move += 1) {
-    const lines = progress.length;
-    await expect.poll(() => progress.length).toBeGreaterThan(lines + 1);
-    ahead += 10_000;
-    system.moveClock(10);
+  async function passTime() {
+    for (let move = 0; move < 7; move += 1) {
+      const lines = progress.length;
+      await expect.poll(() => progress.length).toBeGreaterThan(lines + 1);
+      ahead += 10_000;
+      system.moveClock(10);
+    }
+    expect(system.clock.aheadMilliseconds).toBe(ahead);
   }
-  expect(system.messaging.inspect(system.messaging.events).delayed).toBe(1);
-  system.moveClock(800);
-  expect(await run).toMatchObject({ recorded: 2, sentBySubscribers: 1, lost: 0 });
+  const MessageBody = JSON.stringify({ type: "step.made", data: { chain: "timeout", last: 1 } });
+  const QueueUrl = system.messaging.events.url;
+  await system.clients.sqs.send(
+    new SendMessageCommand({ QueueUrl, MessageBody, DelaySeconds: 900 }),
+  );
+  await system.subscribers.Stepper?.pause();
+  const outage = system.faults.add({ service: "sns", times: Infinity, fault: { kind: "refuse" } });
+  const run = once({ chain: "payment", last: 1 });
+  await expect
+    .poll(() => progress.at(-1))
+    .toMatch(/^1 messages in the queue, the next delay ends in \d{3} s/);
+  await passTime();
+  outage.remove();
+  await system.sweeper.run();
+  await passTime();
+  system.subscribers.Stepper?.resume();
+  expect(await run).toMatchObject({ recorded: 2, lost: 0 });
 });

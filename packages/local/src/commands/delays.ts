@@ -1,0 +1,39 @@
+// `--once` moves the clock instead of waiting for `delaySeconds`. It does not drop the delays, because a
+// timeout would then overtake its payment.
+import { waitingEvents } from "../system/ledger.ts";
+import type { System } from "../system/system.ts";
+import { print } from "./terminal.ts";
+
+/** A shorter delay ends before a move would have an effect. */
+const LEAST_SECONDS = 2;
+
+/** In whole seconds, rounded down. 0 without a delayed event. */
+export function secondsToNextDelayed(systems: readonly System[]): number {
+  const end = Math.min(
+    ...systems.map(({ messaging }) => messaging.firstDelayEnd(messaging.events)),
+  );
+  return end === Infinity ? 0 : Math.max(0, Math.floor((end - Date.now()) / 1_000));
+}
+
+/** Moves the clock to the earliest delayed event, if no component has any other work. */
+export async function skipDelay({ components, moveClock }: System): Promise<void> {
+  const canSkip = () =>
+    components.every(isIdle) && secondsToNextDelayed(components) >= LEAST_SECONDS;
+  if (!canSkip()) return;
+  // The subscriber of a pending event may still send the event that must come first.
+  const waiting = await Promise.all(components.map(waitingEvents));
+  if (waiting.some((events) => [...events.values()].includes("pending"))) return;
+  // The sweeper may have published one during that read.
+  if (!canSkip()) return;
+  const seconds = secondsToNextDelayed(components);
+  print(`Only delayed events remain, so the local clock moves ahead by ${seconds} s.`);
+  moveClock(seconds);
+}
+
+function isIdle({ messaging, consumer, subscribers }: System): boolean {
+  const queues = [messaging.events, ...Object.values(messaging.subscriberQueues)];
+  return (
+    [consumer, ...Object.values(subscribers)].every(({ underWay }) => underWay === 0) &&
+    queues.map(messaging.inspect).every(({ ready, inflight }) => ready + inflight === 0)
+  );
+}
