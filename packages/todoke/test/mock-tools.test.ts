@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { writeInto } from "@todoke/testing/manual";
+import { block, writeInto } from "@todoke/testing/manual";
 import { installPackages, shell } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { installInto } from "./install.ts";
@@ -10,7 +10,7 @@ import { installInto } from "./install.ts";
 const home = mkdtempSync(join(tmpdir(), "todoke-mocks-"));
 const app = join(home, "app");
 beforeAll(async () => {
-  await installPackages(home, "nock@15.0.2 aws-sdk-client-mock@4.1.0");
+  await installPackages(home, "nock@15.0.2 aws-sdk-client-mock@4.1.0 msw@3.0.13");
   await installInto(app, ["@aws-sdk/lib-dynamodb"]);
 });
 afterAll(() => rmSync(home, { recursive: true }));
@@ -47,6 +47,17 @@ test("names the cause and the fix if nock allows nothing", async () => {
   const trial = tryAfter(BLOCK);
   await expect(trial).rejects.toThrow("are blocked: Nock: Disallowed net connect");
   await expect(trial).rejects.toThrow(ALLOW);
+});
+
+const MSW = `import { http, passthrough } from "msw";
+  import { setupServer } from "msw/node";
+  const server = setupServer();
+  server.listen({ onUnhandledRequest: "error", onUnhandledFrame: "error" })`;
+
+test("names the cause if MSW refuses unhandled requests, and works with the manual's handler", async () => {
+  await expect(tryAfter(MSW)).rejects.toThrow(/are blocked: .*For MSW, see "With mocks"/s);
+  const allow = block("recipes/test-tools.md", "server.use");
+  expect(await tryAfter(`${MSW}; ${allow}`)).toBe("duplicate 5 skipped 5\n");
 });
 
 test("works if the SDK's clients are mocked, and the mocks get only the app's calls", async () => {

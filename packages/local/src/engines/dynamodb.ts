@@ -211,6 +211,8 @@ interface Engine {
 
 /** Java needs some seconds on a busy machine. */
 const START_MILLISECONDS = 30_000;
+/** If so many requests to a listening engine fail, something blocks them, such as MSW. */
+const BLOCKED_REQUESTS = 3;
 
 async function startEngine(
   plan: Exclude<DynamoDbPlan, { kind: "external" }>,
@@ -245,7 +247,9 @@ async function startEngine(
   let lastError: unknown;
   const giveUp = new AbortController();
   const answers = async () => {
-    while (!giveUp.signal.aborted) {
+    for (let unanswered = 0; !giveUp.signal.aborted; ) {
+      // dynoxide prints this when its port is open.
+      const isListening = output.includes("listening on");
       try {
         await client.send(new ListTablesCommand({ Limit: 1 }));
         return "answers";
@@ -253,6 +257,8 @@ async function startEngine(
         lastError = error;
         // nock's code for an address that it blocks. Waiting would not help.
         if (asObject(error).code === "ENETUNREACH") return "blocked";
+        if (isListening) unanswered += 1;
+        if (unanswered === BLOCKED_REQUESTS) return "blocked";
       }
       await wait(20);
     }
@@ -267,7 +273,7 @@ async function startEngine(
   const lastOutput = await ended;
   if (outcome === "blocked") {
     throw new EngineBlocked(
-      `Requests to the local DynamoDB are blocked: ${messageOf(lastError)}. Allow connections to 127.0.0.1. With nock, call nock.enableNetConnect("127.0.0.1").`,
+      `Requests to the local DynamoDB are blocked: ${messageOf(lastError)}. Allow connections to 127.0.0.1. With nock, call nock.enableNetConnect("127.0.0.1"). For MSW, see "With mocks" in docs/recipes/test-tools.md.`,
     );
   }
   const request = lastError ? `\nThe last request to it failed: ${messageOf(lastError)}` : "";

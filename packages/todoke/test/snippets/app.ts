@@ -47,8 +47,10 @@ export const app = {
       indexes: { byDay: { pk: { field: "pk", composite: ["day"] } } },
     });
     declare const note: string | undefined, handler: string, response: Response;
-    // mock-tools.test.ts runs this call with the real nock.
+    // mock-tools.test.ts runs these calls with the real nock and MSW.
     declare const nock: { enableNetConnect(host: string): void };
+    declare const http: { all(url: RegExp, resolver: () => Response): object }, passthrough: () => Response;
+    declare const server: { use(handler: object): void }, client: import("@aws-sdk/client-dynamodb").DynamoDBClient;
     declare const app: Hono, secret: string, idempotencyKey: string;
     declare const remember: import("todoke/subscriber").HandlerContext["remember"];
     declare const stripe: ReturnType<typeof webhook>, isTestStage: boolean;
