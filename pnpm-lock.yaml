@@ -770,6 +770,9 @@ importers:
       '@aws-sdk/client-sqs':
         specifier: 'catalog:'
         version: 3.1183.0
+      '@aws-sdk/lib-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1186.0(@aws-sdk/client-dynamodb@3.1189.0)
       '@todoke/api':
         specifier: workspace:*
         version: link:../api

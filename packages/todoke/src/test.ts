@@ -1,8 +1,9 @@
 // `todoke/test`. Import it before the definitions: they read `Resource` while they load.
 import { Resource } from "sst";
-import { findSecret } from "./try/test-secrets.ts";
+import { findSecret } from "./configuration/secrets.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
+export type { AppClient } from "./try/app-clients.ts";
 export {
   type SignedRequestOptions,
   signedRequest,

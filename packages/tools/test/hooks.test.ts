@@ -21,6 +21,7 @@ test("only the files of core's hooks folder hook into Node", () => {
     "core/src/hooks/at-exit.ts": ["process.once"],
     "core/src/hooks/background-errors.ts": [...storage, "process.emit"],
     "core/src/hooks/current-handler.ts": storage,
+    "core/src/hooks/current-trial.ts": storage,
     "core/src/hooks/dynamodb-calls.ts": [
       "node:async_hooks",
       "node:diagnostics_channel",

@@ -1,5 +1,7 @@
 // Where a secret has its value on this machine. `todoke start` and `todoke/test` both follow this.
-import { join } from "node:path";
+import { existsSync, readFileSync, statSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { parseEnv } from "node:util";
 import { defaultIdentity } from "@todoke/local/base/app";
 
 export const secretVariable = (name: string): string => `SST_SECRET_${name}`;
@@ -7,3 +9,25 @@ export const secretVariable = (name: string): string => `SST_SECRET_${name}`;
 /** The shell comes before all of them. Then the first file with the variable wins. */
 export const envFilesOf = (root: string, stage: string): string[] =>
   [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"].map((name) => join(root, name));
+
+/**
+ * Finds a secret as `todoke start` does. It does not load the files into `process.env`: their other
+ * variables, such as `DATABASE_URL`, could lead a test to real data.
+ */
+export function findSecret(name: string, stage: string): string | undefined {
+  const variable = secretVariable(name);
+  if (process.env[variable] !== undefined) return process.env[variable];
+  for (const file of envFilesOf(appFolderOf(process.cwd()) ?? process.cwd(), stage)) {
+    // Python's `.env` is a folder.
+    if (!existsSync(file) || statSync(file).isDirectory()) continue;
+    const value = parseEnv(readFileSync(file, "utf8"))[variable];
+    if (value !== undefined) return value;
+  }
+  return undefined;
+}
+
+/** In a monorepo, tests run in a package's folder, and the files are beside `sst.config.ts`. */
+function appFolderOf(folder: string): string | undefined {
+  if (existsSync(join(folder, "sst.config.ts"))) return folder;
+  return dirname(folder) === folder ? undefined : appFolderOf(dirname(folder));
+}

@@ -1,6 +1,7 @@
 import {
   type DynamoDBClient,
   GetItemCommand,
+  paginateScan,
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
 import type { AllowUndefined, AllowUndefinedDeep } from "@todoke/core/base/in-call";
@@ -15,6 +16,8 @@ import { createUnmockedDynamoDb } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
 import { expressionFault } from "@todoke/local/faults/strict";
+import { type AppClient, type Connection, checkClients, withConnection } from "./app-clients.ts";
+import { createConnection, type TableUse } from "./app-requests.ts";
 
 export const INBOX = "TodokeTestInbox";
 
@@ -24,15 +27,13 @@ export const INBOX = "TodokeTestInbox";
  */
 export type Row = Readonly<Record<string, unknown>>;
 
-/** The in-memory DynamoDB of one `tryEvent`. A table is created when it is first written. */
+/** The in-memory DynamoDB of one `tryEvent`. A table is created when it is first needed. */
 export interface TestTables {
   readonly dynamodb: DynamoDBClient;
   readonly tableKeys: TableKeys;
-  seed(rows: readonly WriteInput[]): Promise<void>;
   /** Creates the inbox. The returned recorder creates each table that it writes, and adds to {@link rows}. */
   prepareRecorder<Given extends Recorder>(recorder: Given): Promise<Given>;
   rows(): Promise<readonly Row[]>;
-  stop(): Promise<void>;
 }
 
 export interface TableInput extends AllowUndefinedDeep<Table> {}
@@ -44,9 +45,38 @@ export type TestInput<Options> = AllowUndefined<{
     : Options[Name];
 }>;
 
-export async function startTestTables(
+interface TablesOptions {
+  readonly tables?: Readonly<Record<string, TableInput>> | undefined;
+  readonly rows?: readonly WriteInput[] | undefined;
+  readonly clients?: readonly AppClient[] | undefined;
+}
+
+/** Runs a trial on new tables that have the given rows, and stops their engine afterwards. */
+export async function withTestTables<Result>(
+  options: TablesOptions,
+  trial: (tables: TestTables) => Promise<Result>,
+): Promise<Result> {
+  const clients = options.clients ?? [];
+  checkClients(clients);
+  const tables = await startTestTables(options.tables ?? {}, clients.length > 0);
+  try {
+    await tables.seed(options.rows ?? []);
+    return await withConnection(clients, tables.connection, () => trial(tables));
+  } finally {
+    await tables.stop();
+  }
+}
+
+interface StartedTables extends TestTables {
+  readonly connection: Connection;
+  seed(rows: readonly WriteInput[]): Promise<void>;
+  stop(): Promise<void>;
+}
+
+async function startTestTables(
   given: Readonly<Record<string, TableInput>>,
-): Promise<TestTables> {
+  hasAppClients: boolean,
+): Promise<StartedTables> {
   // Each reader of a declaration takes an undefined field as a missing one.
   const declared = given as Tables;
   const tableKeys = Object.fromEntries(
@@ -63,13 +93,17 @@ export async function startTestTables(
   const created = new Map<string, Table>();
   const seeded: Write[] = [];
   const written: Write[] = [];
+  /** The app's own requests can come at the same time, and each must wait for its table. */
+  const creations: Promise<unknown>[] = [];
   /** A plain Put does not show its key. Another write to its table may. */
-  const createTablesFor = async (writes: readonly Write[]) => {
-    for (const write of writes.toSorted((a, b) => Number(!a.key) - Number(!b.key))) {
-      if (created.has(write.table)) continue;
-      const table = declared[write.table] ?? tableOf(write);
-      created.set(write.table, table);
-      await createTables(dynamodb, { [write.table]: table });
+  const createTablesFor = async (uses: readonly TableUse[]) => {
+    for (const use of uses.toSorted((a, b) => Number(!a.key) - Number(!b.key))) {
+      if (!created.has(use.table)) {
+        const table = declared[use.table] ?? tableOf(use);
+        created.set(use.table, table);
+        creations.push(createTables(dynamodb, { [use.table]: table }));
+      }
+      await Promise.all(creations);
     }
   };
   const withKey = (write: Write): Write => {
@@ -92,9 +126,28 @@ export async function startTestTables(
       throw error;
     }
   };
+  /** Only a scan finds the rows that the app's own clients have written. */
+  const scan = async (): Promise<Write[]> => {
+    const found: Write[] = [];
+    for (const [TableName, table] of created) {
+      if (TableName === INBOX) continue;
+      for await (const { Items = [] } of paginateScan({ client: dynamodb }, { TableName })) {
+        for (const item of Items)
+          found.push(toWrite({ TableName, Item: toUnrounded(item) }, keyNamesOf(table)));
+      }
+    }
+    return found;
+  };
   return {
     dynamodb,
     tableKeys,
+    connection: createConnection({
+      url: engine.url,
+      dynamodb,
+      declared,
+      hasTable: (name) => created.has(name),
+      createTablesFor,
+    }),
     async seed(rows) {
       const writes = toBusinessWrites(rows).map((row) => fromBusinessWrite(row, tableKeys));
       await createTablesFor(writes);
@@ -116,8 +169,9 @@ export async function startTestTables(
       };
     },
     async rows() {
+      const others = hasAppClients ? await scan() : [];
       const distinct = new Map(
-        [...written, ...seeded].map(withKey).map((write) => [write.rowId, write]),
+        [...written, ...seeded, ...others].map(withKey).map((write) => [write.rowId, write]),
       );
       return (await Promise.all([...distinct.values()].map(read))).flat();
     },
@@ -131,7 +185,7 @@ export async function startTestTables(
 const keyNamesOf = ({ primaryIndex: { hashKey, rangeKey } }: Table): string[] =>
   rangeKey === undefined ? [hashKey] : [hashKey, rangeKey];
 
-function tableOf({ table, key = {} }: Write): Table {
+function tableOf({ table, key = {} }: TableUse): Table {
   const [hashKey, rangeKey] = Object.keys(key);
   if (hashKey === undefined) {
     throw new TypeError(

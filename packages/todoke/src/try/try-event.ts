@@ -27,7 +27,8 @@ import type { RecordOutcome } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { checkConsumerOptions } from "@todoke/functions/options";
-import { INBOX, type Row, startTestTables, type TestInput } from "./test-tables.ts";
+import type { AppClient } from "./app-clients.ts";
+import { INBOX, type Row, type TestInput, withTestTables } from "./test-tables.ts";
 import { collectWarnings } from "./test-warnings.ts";
 
 export interface TryOptions {
@@ -39,6 +40,11 @@ export interface TryOptions {
    * @default each table gets the key of the first write to it
    */
   readonly tables?: Tables;
+  /**
+   * Your own DynamoDB clients. During this call they use its in-memory tables, also behind ElectroDB or a
+   * document client. Any other client reaches the AWS account of your shell.
+   */
+  readonly clients?: readonly AppClient[];
   /** Becomes `recordedAt`. @default the current time */
   readonly now?: Date;
   /** The topic's `MaximumMessageSize`, in bytes. @default 262144 */
@@ -59,6 +65,7 @@ export interface TryEventOptions extends TryOptions {
 const OPTIONS = {
   rows: true,
   tables: true,
+  clients: true,
   now: true,
   maximumMessageSize: true,
 } satisfies KnownNames<TryOptions>;
@@ -212,9 +219,7 @@ async function deliver<Event extends EventType>(
   const { now = new Date(), maximumMessageSize: maxBytes = limits.notificationBytes } = options;
   const registry = createRegistry(consumer.events, consumer);
   const records = messages.map(toRecord);
-  const tables = await startTestTables(options.tables ?? {});
-  try {
-    await tables.seed(options.rows ?? []);
+  return withTestTables(options, async (tables) => {
     const { dynamodb, tableKeys } = tables;
     const clock = () => now.getTime();
     const inbox = { dynamodb, tableName: INBOX, tableKeys, clock, sleep, random: Math.random };
@@ -233,9 +238,7 @@ async function deliver<Event extends EventType>(
     // A notification is null only for a definition whose type says so.
     const events = tried as TriedEvent<NotificationOf<Event>>[];
     return withWarnings({ events, rows: await tables.rows() }, warnings);
-  } finally {
-    await tables.stop();
-  }
+  });
 }
 
 /** Not enumerable, because apps' tests compare the whole result with `toEqual` or a snapshot. */

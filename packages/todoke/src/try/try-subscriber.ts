@@ -25,13 +25,8 @@ import {
   type SubscriberOptions,
 } from "@todoke/functions/create-subscriber";
 import { checkSubscriberOptions } from "@todoke/functions/options";
-import {
-  INBOX,
-  type Row,
-  startTestTables,
-  type TestInput,
-  type TestTables,
-} from "./test-tables.ts";
+import type { AppClient } from "./app-clients.ts";
+import { INBOX, type Row, type TestInput, type TestTables, withTestTables } from "./test-tables.ts";
 import { collectWarnings } from "./test-warnings.ts";
 
 export interface TestNotification {
@@ -47,6 +42,11 @@ export interface TrySubscriberOptions {
   readonly rows?: readonly WriteInput[];
   /** Table declarations by name. @default each table gets the key of the first write to it */
   readonly tables?: Tables;
+  /**
+   * Your own DynamoDB clients. During this call they use its in-memory tables, also behind ElectroDB or a
+   * document client. Any other client reaches the AWS account of your shell.
+   */
+  readonly clients?: readonly AppClient[];
   /** How often the notification is delivered, one after another. Each retry raises `attempt`. @default 1 */
   readonly deliveries?: number;
   /** SQS refuses every `send` during this many deliveries, from the first on. @default 0 */
@@ -56,6 +56,7 @@ export interface TrySubscriberOptions {
 const OPTIONS = {
   rows: true,
   tables: true,
+  clients: true,
   deliveries: true,
   sendFailures: true,
 } satisfies KnownNames<TrySubscriberOptions>;
@@ -87,7 +88,7 @@ export interface SubscriberTrial {
 /**
  * Delivers a notification to a subscriber, with its real claim, `remember` and transaction. Each call
  * has its own in-memory DynamoDB, and `send` only collects events. The handler's own calls, such as
- * `fetch` or its own AWS clients, are not replaced.
+ * `fetch`, are not replaced. Nor are its AWS clients, except those in `clients`.
  *
  * @param subscriber the result of `createSubscriber`, or its options
  * @throws TypeError if the subscriber has no handler for the notification's type
@@ -125,9 +126,7 @@ export async function trySubscriber<
   }
   const errors: string[] = [];
   const sent: SentEvent[] = [];
-  const tables = await startTestTables(options.tables ?? {});
-  try {
-    await tables.seed(options.rows ?? []);
+  return withTestTables(options, async (tables) => {
     const inbox = await createInbox(tables);
     let outcome: SubscriberTrial["outcome"] = "failed";
     let givenUp = false;
@@ -172,9 +171,7 @@ export async function trySubscriber<
       sent,
       warnings,
     };
-  } finally {
-    await tables.stop();
-  }
+  });
 }
 
 function checkCount(name: string, count: number, min: number): void {
