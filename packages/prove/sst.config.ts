@@ -66,6 +66,7 @@ export default $config({
       isTopicEncrypted: topic.nodes.topic.kmsMasterKeyId.apply(Boolean),
       api: url,
       inbox: nodes.inbox.name,
+      ops: nodes.ops.name,
       deadLetters: nodes.deadLetters.name,
     });
     const functions = {

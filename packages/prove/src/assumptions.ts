@@ -28,6 +28,7 @@ import {
   timesHandled,
   timesWritten,
 } from "./snapshot.ts";
+import { keepsFailing, type TaskFailure } from "./sweeper-tasks.ts";
 import {
   describeAnswer,
   failed,
@@ -432,6 +433,19 @@ export const assumptions: Judges = {
       held: "a new copy has arrived within five minutes, also from the FIFO topic",
     });
   }),
+
+  "no task of the sweeper keeps failing": ({ taskFailures, waits, end }) => {
+    const quote = ({ component, name, error }: TaskFailure) => `"${name}" (${component}): ${error}`;
+    const hasRun = [...end.inbox.values()].some(({ sent_by }) => sent_by === "sweeper");
+    return verdict({
+      violations: taskFailures.filter((failure) => keepsFailing(failure, waits)).map(quote),
+      untried: [
+        !hasRun && "the sweeper has published nothing",
+        ...taskFailures.map((failure) => `too few runs since the error of ${quote(failure)}`),
+      ],
+      held: "no task has failed in its last run",
+    });
+  },
 
   "SQS reports a delayed message": delayedMessage,
 

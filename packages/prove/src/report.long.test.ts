@@ -83,6 +83,7 @@ function calmRun(): Open {
     actions: [],
     activity: [],
     overview: { status: 200, body: { causes: [] } },
+    taskFailures: [],
     hasTtl: true,
     areTopicsEncrypted: true,
     metrics: {},
@@ -186,6 +187,19 @@ const lineOf = (name: string, evidence: Evidence) =>
   Object.values(judge({ steps: {}, evidence, errors: [], mayExist: false }))
     .flat()
     .find((line) => line.name === name);
+
+test("a task of the sweeper fails the proof after three runs, and its error is quoted", () => {
+  const run = calmRun();
+  run.end.inbox.get(ID).sent_by = "sweeper";
+  const line = () => lineOf("no task of the sweeper keeps failing", run);
+  expect(line()).toMatchObject({ result: "held" });
+  const failure = { component: "fifo", name: "jobs", error: "AccessDenied", since: sentAt };
+  run.taskFailures = [{ ...failure, failed_at: "2026-01-01T00:01:00.000Z" }];
+  expect(line()).toMatchObject({ result: "not tried" });
+  run.taskFailures = [{ ...failure, failed_at: "2026-01-01T00:02:00.000Z" }];
+  expect(line()).toMatchObject({ result: "failed", detail: '"jobs" (fifo): AccessDenied' });
+  expect(exitStatus({ steps: {}, evidence: run, errors: [], mayExist: false })).toBe(1);
+});
 
 test.for<[string, (run: Open) => unknown]>([
   ["one effect", (run) => (written(run).n = 2)],

@@ -29,6 +29,7 @@ import {
   timesHandled,
 } from "./snapshot.ts";
 import type { Answer, Stage } from "./stage.ts";
+import { keepsFailing, type TaskFailure } from "./sweeper-tasks.ts";
 import type { Waits } from "./waits.ts";
 
 export interface Action {
@@ -55,6 +56,7 @@ export interface Evidence {
   readonly activity: readonly Answer[];
   /** Of the component that has the webhook. */
   readonly overview: Answer;
+  readonly taskFailures: readonly TaskFailure[];
   readonly hasTtl: boolean;
   readonly areTopicsEncrypted: boolean;
   /** From CloudWatch, with ages in seconds. Undefined without a value, and a text if it could not be read. */
@@ -259,6 +261,19 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     };
   }
 
+  /** One throttled run is no fault. So this waits until a task has either recovered or kept failing. */
+  async function watchTasks(): Promise<TaskFailure[]> {
+    let failures: TaskFailure[] = [];
+    await until(waits.taskFailingSeconds + waits.faultSeconds, async () => {
+      const read = () => Promise.all(components.map(stage.readTaskFailures));
+      failures = (await patiently(read)).flat();
+      const isDecided = failures.every((failure) => keepsFailing(failure, waits));
+      if (!isDecided) sayNowAndThen("A task of the sweeper has failed. Waiting for its next run");
+      return isDecided;
+    });
+    return failures;
+  }
+
   async function run(): Promise<Evidence> {
     const { hasSettled, seconds, webhook } = await causeFaults();
     const beforeActions = await look();
@@ -289,6 +304,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
       actions: actions.flat(),
       activity: await Promise.all(components.map((name) => stage.api(name, "/activity"))),
       overview: await stage.api(plan.forged.component, "/overview"),
+      taskFailures: await watchTasks(),
       hasTtl: ttls.every(Boolean),
       areTopicsEncrypted: components.every((name) => outputs[name].isTopicEncrypted),
       metrics: await readMetrics(),

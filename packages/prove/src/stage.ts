@@ -11,10 +11,14 @@ import { inBatches } from "@todoke/core/base/batches";
 import { errorText } from "@todoke/core/base/errors";
 import { parseJson, stringifyJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
+import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { flags } from "@todoke/core/ops/kinds";
+import { getOpsRow, opsTableOf } from "@todoke/core/ops/store";
 import * as z from "zod";
 import { type Component, type PlannedEvent, payloadOf } from "./plan.ts";
 import type { Session } from "./session.ts";
+import type { TaskFailure } from "./sweeper-tasks.ts";
 
 const text = z.string();
 const OfComponent = z.object({
@@ -23,6 +27,7 @@ const OfComponent = z.object({
   isTopicEncrypted: z.boolean(),
   api: text,
   inbox: text,
+  ops: text,
   deadLetters: text,
 });
 
@@ -163,6 +168,20 @@ export function openStage(
         limited(),
       );
       return (await Array.fromAsync(pages)).flatMap(({ Items = [] }) => Items);
+    },
+
+    async readTaskFailures(component: Component): Promise<TaskFailure[]> {
+      const table = opsTableOf(dynamodb, outputs[component].ops);
+      const { failed_tasks = {} } = (await getOpsRow(flags.sweeper, table, limited())) ?? {};
+      // This task keeps an error of CloudWatch in its own row, until a run succeeds.
+      const { failure } = (await getOpsRow(flags.webhooks, table, limited())) ?? {};
+      const webhooks = failure && {
+        since: isoTime(failure.since),
+        failed_at: isoTime(Date.now()),
+        error: failure.error,
+      };
+      const all = { ...(webhooks && { webhooks }), ...failed_tasks };
+      return Object.entries(all).map(([name, task]) => ({ ...task, component, name }));
     },
 
     async hasTtl(TableName: string): Promise<boolean> {

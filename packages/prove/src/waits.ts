@@ -11,6 +11,8 @@ export interface Waits {
   readonly ageSeconds: number;
   /** For one fault to happen. */
   readonly faultSeconds: number;
+  /** A task of the sweeper that fails for so long has failed in three runs. */
+  readonly taskFailingSeconds: number;
   /** For AWS to answer again. */
   readonly offlineSeconds: number;
   /** For all events to finish. Each other step gets at most half of it. */
@@ -25,6 +27,7 @@ export const onAws: Waits = {
   quietSeconds: 150,
   ageSeconds: 120,
   faultSeconds: 60,
+  taskFailingSeconds: 110,
   offlineSeconds: 300,
   mostSeconds: 900,
 };
@@ -36,6 +39,7 @@ export const inRehearsal: Waits = {
   quietSeconds: 20,
   ageSeconds: 20,
   faultSeconds: 60,
+  taskFailingSeconds: 15,
   offlineSeconds: 60,
   mostSeconds: 400,
 };

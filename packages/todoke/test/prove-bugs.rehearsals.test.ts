@@ -25,15 +25,20 @@ const overtaking = {
   right: 'if (before?.outcome.kind === "given-back")',
   wrong: "if (false)",
 };
+const failingTask = {
+  file: "functions/src/library/sweeper-tasks.ts",
+  right: "run: summariseTypes",
+  wrong: 'run: () => Promise.reject(new Error("planted in a task"))',
+};
 
 // A rehearsal takes minutes, so the bugs share one. Each breaks other guarantees.
-test("three planted bugs fail their guarantees, and the stage is removed", {
+test("four planted bugs fail their lines, and the stage is removed", {
   timeout: 1_500_000,
 }, async () => {
   const fails = ["one effect", "no loss", "sent means acknowledged", "isolation"];
   const holds = ["atomic", "no ghosts", "sst remove deletes the stage"];
   using changes = new DisposableStack();
-  for (const { file, right, wrong } of [withoutCondition, silenceAsAnswer, overtaking])
+  for (const { file, right, wrong } of [withoutCondition, silenceAsAnswer, overtaking, failingTask])
     changes.use(withChange(clone, `packages/${file}`, right, wrong));
   await using rehearsal = await openRehearsal(clone);
   const { status, said, report } = await rehearsal.run("npm run prove -- --yes").ended;
@@ -41,6 +46,9 @@ test("three planted bugs fail their guarantees, and the stage is removed", {
   expect(namesWith("failed", report), said).toEqual(expect.arrayContaining(fails));
   expect(namesWith("held", report), said).toEqual(expect.arrayContaining(holds));
   expect(report).toMatch(/^failed +isolation +handled out of order/m);
+  expect(report).toMatch(
+    /^failed +no task of the sweeper keeps failing +"known types".*planted in a task/m,
+  );
   // The removal deletes the logs, so the report must have their errors.
   expect(report).toMatch(/^Log of StandardConsumer:\n {2}\{"level":"(WARN|ERROR)"/m);
   expect(report).not.toContain("Not read");
