@@ -160,7 +160,7 @@ const spanningRetries = (periodSeconds: number, retrySeconds: $util.Input<number
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html */
 const chainStopped = ({ name }: sst.aws.Function, retrySeconds: $util.Input<number>): Alarm => ({
   description:
-    "Lambda stopped a chain of events after about 16 invocations, because it looks like a loop. The function does not get these messages. Todoke could not count this chain. It is a loop, or steady traffic through a function that sends without createSubscriber.",
+    "Lambda stopped a chain of events after about 16 invocations, because it looks like a loop. The function does not get these messages. Todoke could not count this chain. It is a loop, or steady traffic that returns to the queue without the send of a subscriber, for example through a bucket or your own function.",
   metric: {
     namespace: "AWS/Lambda",
     metricName: "RecursiveInvocationsDropped",
