@@ -18,7 +18,7 @@ test("the manual has the calls, units and dollars that `npm run bench -- --only 
   const rows = tables
     .slice(0, -1)
     .flatMap(({ figures }) => figures.map((row) => `| ${Object.values(row).join(" | ")} |`));
-  expect(rows).toHaveLength(18);
+  expect(rows).toHaveLength(19);
   const manual = ["limits.md", "../packages/lab/README.md"].flatMap((name) =>
     page(name).split("\n"),
   );

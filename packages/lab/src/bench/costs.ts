@@ -17,7 +17,7 @@ import { type BenchSettings, counterMessage, type ResultTable } from "./measure.
 import { notificationCosts } from "./notification-size.ts";
 import { outageCosts } from "./outage.ts";
 import { POLLS } from "./polls.ts";
-import { monthlyPrices } from "./prices.ts";
+import { monthlyPrices, prices } from "./prices.ts";
 
 const MINUTES_A_MONTH = 730 * 60;
 
@@ -121,6 +121,8 @@ export async function* costs({
         Object.keys(metrics.sweeper).length - 5,
         monthlyPrices.customMetric,
       ),
+      // Each run asks for refused webhooks.
+      monthly("the sweeper's calls of `GetMetricStatistics`", MINUTES_A_MONTH, prices.metricReads),
       // Recorded and MostReceives. The others are written only when their case occurs.
       monthly("the consumer's usual metrics", 2, monthlyPrices.customMetric),
       // An alarm is billed for each of its metrics, and QueueAge has two.

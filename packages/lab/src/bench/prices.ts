@@ -16,6 +16,8 @@ export const prices = {
   cloudFrontRequests: 1.1e-6,
   /** Lines of 400 bytes, at 0.50 per GB: https://aws.amazon.com/cloudwatch/pricing/ */
   logLines: 0.2e-6,
+  /** GetMetricStatistics: https://aws.amazon.com/cloudwatch/pricing/ */
+  metricReads: 10e-6,
 } as const;
 
 /** US dollars a month: https://aws.amazon.com/cloudwatch/pricing/ */
