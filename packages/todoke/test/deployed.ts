@@ -33,11 +33,12 @@ export interface Deployed {
   invoke(name: string, event: unknown): Promise<unknown>;
   /** Sends a message to the component `Invoices`. @param group for a FIFO queue */
   send(body: object | string, group?: string): Promise<unknown>;
-  /** Calls that component's API as a function URL does: a POST if there is a body. */
+  /** Calls the API of that or another component as a function URL does: a POST if there is a body. */
   request(
     token: string,
     path: string,
     body?: object,
+    component?: string,
   ): Promise<{ statusCode: number; body: string }>;
   /** @param table its name in the configuration */
   row(table: string, key: string, id: string): Promise<Record<string, AttributeValue> | undefined>;
@@ -216,9 +217,9 @@ export async function runDeployed(
       const fifo = group && { MessageGroupId: group, MessageDeduplicationId: crypto.randomUUID() };
       return clients.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody, ...fifo }));
     },
-    request(token, path, body) {
+    request(token, path, body, component = "Invoices") {
       const [rawPath, rawQueryString = ""] = path.split("?");
-      return invoke("InvoicesApi", {
+      return invoke(`${component}Api`, {
         version: "2.0",
         rawPath,
         rawQueryString,

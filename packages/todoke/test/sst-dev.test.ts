@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { functionOf } from "@todoke/testing/iam/iam";
-import { writeInto } from "@todoke/testing/manual";
+import { block, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { ofType } from "./deployed.ts";
 import { installInto } from "./install.ts";
@@ -68,6 +68,10 @@ const countSource = (code: string) => `import { Resource } from "sst";
 /** `sst dev` does not watch this folder. */
 const CLOCK_FILE = ".laptop/ahead-seconds";
 
+const [CREATE_TOKEN = "", START = ""] = block("live-development.md", "npx todoke token").split(
+  "\n",
+);
+
 const whySkipped = whyNoDevStage();
 let app = "";
 let stage: DevStage;
@@ -77,8 +81,9 @@ beforeAll(async () => {
   app = mkdtempSync(join(tmpdir(), "todoke-sst-dev-"));
   await installInto(app);
   for (const [name, source] of Object.entries(sources(app))) writeInto(app, name, source);
-  stage = openDevStage(app);
-  await stage.run("start");
+  stage = openDevStage(app, "Invoices");
+  await stage.run("signIn", CREATE_TOKEN);
+  await stage.run("start", START);
 });
 beforeEach(({ skip, onTestFailed }) => {
   skip(whySkipped !== undefined, whySkipped);
@@ -232,7 +237,7 @@ test("while `sst dev` is stopped, messages wait and the sweeper publishes. Then 
   expect(await applied("I-3")).toEqual({ consumer: 1, points: 0, slack: 0 });
   expect(await inboxRow("I-4")).toBeUndefined();
 
-  await stage.run("start");
+  await stage.run("start", START);
   await drained();
   expect([await applied("I-3"), await applied("I-4")]).toEqual([ONCE, ONCE]);
   await eventually(causes).not.toContain("dev_not_running");

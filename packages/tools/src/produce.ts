@@ -28,7 +28,8 @@ if (url === undefined || !Number.isInteger(count) || count < 1) {
   );
   // The queue's region, whatever the AWS profile says.
   const region = new URL(url).hostname.split(".")[1] ?? "";
-  await sendMessages(new SQSClient({ region }), url, messages, (sent) => {
+  const sqs = new SQSClient({ region, useQueueUrlAsEndpoint: false });
+  await sendMessages(sqs, url, messages, (sent) => {
     process.stdout.write(`sent ${sent}\n`);
   });
 }

@@ -17,6 +17,7 @@ const UNSUITABLE_NODE = `Todoke needs Node ${NEEDED_NODE} or later and this is $
 
 const commands = {
   start: [["packages/tools/src/start.ts"]],
+  dev: [["packages/tools/src/dev.ts"]],
   sweep: [["packages/tools/src/sweep.ts"]],
   produce: [["packages/tools/src/produce.ts"]],
   token: [["packages/todoke/src/cli.ts", "token"]],

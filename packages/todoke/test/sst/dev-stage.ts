@@ -1,23 +1,31 @@
 // The program inside the namespace of `dev.ts`: SST's own `sst dev` and stub, on the local engines.
-import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { chmodSync, copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import {
+  chmodSync,
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { createServer } from "node:http";
 import { networkInterfaces, tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { setTimeout as wait } from "node:timers/promises";
-import { promisify, stripVTControlCharacters } from "node:util";
+import { stripVTControlCharacters } from "node:util";
 import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
-import { createToken } from "@todoke/api/http/access";
 import { listen } from "@todoke/local/base/server";
+import { shell } from "@todoke/testing/shell";
 import { type Deployed, ofType, runDeployed } from "../deployed.ts";
 import { startAppSync } from "./appsync.ts";
-import { openAccount, sst } from "./deploy.ts";
+import { openAccount } from "./deploy.ts";
+import { createFront } from "./front.ts";
 import type { StubOptions } from "./stub.ts";
 
-const [, , app = ""] = process.argv;
-const STAGE = ["--stage", "hanako"];
+const [, , app = "", component = ""] = process.argv;
 const START_MILLISECONDS = 240_000;
 
 mkdirSync(tmpdir(), { recursive: true });
@@ -35,12 +43,16 @@ const slack = createServer(async (request, response) => {
   response.end("ok");
 });
 const SLACK_URL = `http://127.0.0.1:${await listen(slack)}/`;
-const environment = { ...aws.environment, ...appSync, SLACK_URL, TMPDIR: tmpdir() };
+const origin = `http://127.0.0.1:${await listen(createFront(deployed))}`;
+const environment = {
+  ...aws.environment,
+  ...appSync,
+  SLACK_URL,
+  TMPDIR: tmpdir(),
+  npm_config_update_notifier: "false",
+};
 
-const { token, hashed } = createToken({ name: "hanako", role: "operator" });
-const setSecret = [sst, "secret", "set", "OpsTokens", JSON.stringify([hashed]), ...STAGE];
-await promisify(execFile)(process.execPath, setSecret, { cwd: app, env: environment });
-
+let token = "";
 let terminal = "";
 let sstDev: ChildProcess | undefined;
 let running: Deployed | undefined;
@@ -84,12 +96,18 @@ async function withClockAhead<Result>(seconds: number, act: () => Promise<Result
 }
 
 const commands = {
-  /** Starts `sst dev`, and waits for its deploy. */
-  async start(): Promise<void> {
+  /** Runs a line in another terminal of the app. */
+  shell: (line: string) => shell(app, line, { ...environment, AWS_ENDPOINT_URL_SQS: origin }),
+  /** Runs a command that creates a token. `request` then uses that token. */
+  async signIn(command: string): Promise<void> {
+    token = /^ +(todoke_\S+)$/m.exec(await commands.shell(command))?.[1] ?? "";
+  },
+  /** Runs a command that starts `sst dev`, and waits for its deploy. */
+  async start(command: string): Promise<void> {
     const from = terminal.length;
     // As in the default mode, another process asks for the deploy. With `--mode basic`, SST can ask
     // before its deployer listens, and then waits forever.
-    sstDev = spawn(process.execPath, [sst, "dev", "--mode", "mono", ...STAGE], {
+    sstDev = spawn("sh", ["-c", `${command} --mode mono`], {
       cwd: app,
       env: environment,
       detached: true,
@@ -109,6 +127,9 @@ const commands = {
     }
     if (running) return;
     installStubs();
+    // A clone has built its own page, and SST would copy that into the function's archive.
+    const page = join(app, "packages/dashboard/dist");
+    if (existsSync(page)) symlinkSync(page, join(app, `.sst/artifacts/${component}Api-src/page`));
     const deployment = { succeeded: true, said: terminal, regions: [], ...aws.lastChange() };
     running = await runDeployed(deployment, app, aheadMilliseconds, 1);
   },
@@ -121,6 +142,7 @@ const commands = {
   terminal: () => terminal,
   interfaces: () => Object.keys(networkInterfaces()),
   resources: () => aws.lastChange().resources,
+  removed: () => aws.lastChange().removed,
   stubAnswers: () => readFileSync(stubOptions.answersFile, "utf8"),
   slackPosts: () => slackPosts,
   refusedCalls: () => [...deployed().refused],
@@ -143,10 +165,10 @@ const commands = {
   },
   recover: () => endOutage(),
   /** Runs the sweeper, late enough for every pending event. */
-  sweep: () => withClockAhead(120, () => deployed().invoke("InvoicesSweeperHandler", {})),
+  sweep: () => withClockAhead(120, () => deployed().invoke(`${component}SweeperHandler`, {})),
   /** Calls the API as an operator: a POST if there is a body. */
   request: (path: string, { body, aheadSeconds = 0 }: RequestOptions = {}) =>
-    withClockAhead(aheadSeconds, () => deployed().request(token, path, body)),
+    withClockAhead(aheadSeconds, () => deployed().request(token, path, body, component)),
 };
 
 interface RequestOptions {

@@ -36,8 +36,8 @@ export interface DevStage {
 }
 
 /** @param app an installed app. The stage cannot download anything. */
-export function openDevStage(app: string): DevStage {
-  const program = [process.execPath, join(import.meta.dirname, "dev-stage.ts"), app];
+export function openDevStage(app: string, component: string): DevStage {
+  const program = [process.execPath, join(import.meta.dirname, "dev-stage.ts"), app, component];
   const child = spawnOwn("unshare", [...ISOLATED, ...program], {
     stdio: ["ignore", "inherit", "inherit", "ipc"],
     // The stage is killed, so it cannot remove its temporary files.
