@@ -1,4 +1,5 @@
 import { events, tables } from "./events.ts";
+import { isLocal } from "./local.ts";
 import { stage } from "./stage.ts";
 
 const { emails = [], slack = false } = stage;
@@ -6,7 +7,8 @@ const { emails = [], slack = false } = stage;
 // The subscriber that the domain exports.
 events.subscribe("Subscriber", { handler: "packages/functions/src/subscriber.handler", tables });
 
-if (slack) {
+// `npm start -- --stage production` must not post its demo events to the real channel.
+if (slack && !isLocal) {
   events.subscribe("Slack", {
     handler: "packages/functions/src/slack.handler",
     link: [new sst.Secret("SlackWebhook")],

@@ -1,4 +1,4 @@
-import { createRequire } from "node:module";
+import { resolve } from "node:path";
 import * as demo from "@todoke/domain/demo";
 import * as declared from "@todoke/domain/tables";
 import type { App } from "@todoke/local/base/app";
@@ -11,14 +11,15 @@ interface TablesExports {
 
 const { tables, subscriberName }: TablesExports = declared;
 
-const { resolve } = createRequire(import.meta.url);
-const own = (name: string) => ({ module: resolve(`@todoke/functions/${name}`) });
+/** The file need not exist: a clone may have removed that function. */
+export const handlerFile = (name: string): string =>
+  resolve(import.meta.dirname, `../../functions/src/${name}.ts`);
 
-/** This repository's app, as `infra` deploys it. */
+/** The example without `infra/`: for tests, and for a configuration that cannot be loaded. */
 export const domain = {
-  consumer: own("consumer"),
-  sweeper: own("sweeper"),
-  subscribers: { Subscriber: { ...own("subscriber"), shownAs: subscriberName } },
+  consumer: { module: handlerFile("consumer") },
+  sweeper: { module: handlerFile("library/sweeper") },
+  subscribers: { Subscriber: { module: handlerFile("subscriber"), shownAs: subscriberName } },
   tables,
   demo: { message: demo.demoMessage, malformed: demo.malformed },
 } satisfies App;

@@ -1,6 +1,4 @@
-import { join, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
-import { type App, identityOf } from "@todoke/local/base/app";
+import { resolve } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
 import type { Program } from "@todoke/local/commands/run";
 
@@ -11,16 +9,13 @@ Object.assign(globalThis, { TODOKE_VERSION: buildVersion(repository) });
 const { run } = await import("@todoke/local/commands/run");
 const { buildPage } = await import("./build-page.ts");
 
-async function app({ stage }: { readonly stage: string }): Promise<App> {
-  // Loaded here, so that `run` reports a missing file of the domain in one line.
-  const { domain } = await import("./domain.ts");
-  Object.assign(globalThis, { $config: (config: unknown) => config });
-  const { default: config } = await import(pathToFileURL(join(repository, "sst.config.ts")).href);
-  const { routes } = await import("./webhooks.ts");
-  return { ...domain, routes, identity: identityOf(await config.app({ stage }), stage) };
-}
-
-const page = () => buildPage(resolve(".todoke/dashboard"));
-const requests: Program["requests"] = async (system, demo) =>
-  (await import("./webhooks.ts")).sendWebhooks(system, demo);
-await run({ command: "npm start", app, page, requests }, process.argv.slice(2));
+// The modules of the app are loaded late, so that `run` reports a missing file of the domain in one line.
+const program: Program = {
+  command: "npm start",
+  hasDemo: true,
+  app: async (flags, leftOut) =>
+    (await import("./repository-app.ts")).readRepository(repository, flags, leftOut),
+  page: () => buildPage(resolve(".todoke/dashboard")),
+  requests: async (system, demo) => (await import("./webhooks.ts")).sendWebhooks(system, demo),
+};
+await run(program, process.argv.slice(2));

@@ -1,39 +1,53 @@
 // The example's API in the local system, and the domain's demo webhooks.
 import { randomBytes } from "node:crypto";
-import { createRequire } from "node:module";
 import { linkVariables } from "@todoke/functions/variables";
-import { type App, defaultIdentity } from "@todoke/local/base/app";
+import { type App, defaultIdentity, type Route } from "@todoke/local/base/app";
 import type { DemoRequests } from "@todoke/local/commands/run";
 import type { Demo } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
-import { demoWebhook } from "./domain.ts";
+import { findSecret, secretVariable } from "../../todoke/src/configuration/secrets.ts";
+import { demoWebhook, handlerFile } from "./domain.ts";
 
 const DEMO_PAUSE_MILLISECONDS = 3_000;
 
-const secret = `whsec_${randomBytes(24).toString("base64")}`;
+const SECRET = "ShopWebhookSecret";
+const generated = `whsec_${randomBytes(24).toString("base64")}`;
 
-/** As `infra/server.ts` deploys it. */
+/** Call it in the app's folder, before the configuration runs. The user's own secret wins. */
+export function provideWebhookSecret(stage: string): void {
+  process.env[secretVariable(SECRET)] = findSecret(SECRET, stage) || generated;
+}
+
+/** For a configuration that cannot be loaded. */
 export const routes: App["routes"] = {
   Server: {
-    module: createRequire(import.meta.url).resolve("@todoke/functions/server"),
+    module: handlerFile("server"),
     linkedComponents: [defaultIdentity.component],
-    environment: linkVariables({ ShopWebhookSecret: { value: secret } }),
+    environment: linkVariables({ [SECRET]: { value: generated } }),
   },
 };
 
+export const isExampleServer = ({ module }: Route): boolean => module === handlerFile("server");
+
 export async function sendWebhooks(system: System, demo: Demo | undefined): Promise<DemoRequests> {
+  const served = Object.entries(system.settings.app.routes ?? {});
+  const [name = "", server] = served.find(([, route]) => isExampleServer(route)) ?? [];
+  const link = server?.environment?.[`SST_RESOURCE_${SECRET}`];
+  if (link === undefined) return { rows: [], stop: () => {} };
+
   const { signedRequest } = await import("todoke/test");
-  const url = `${system.routes.Server}webhooks/shop`;
+  const { value: secret }: { value: string } = JSON.parse(link);
+  const url = `${system.routes[name]}webhooks/shop`;
+  const post = async (body: object) =>
+    (await fetch(signedRequest("shop", { provider: "standard", secret, url, body }))).text();
   const timer = setInterval(() => {
-    if (!demoWebhook || !demo?.on) return;
-    const body = demoWebhook(system.clock.now());
     // A demo webhook that cannot be sent is dropped.
-    fetch(signedRequest("shop", { provider: "standard", secret, url, body }))
-      .then((response) => response.text())
-      .catch(() => {});
+    if (demoWebhook && demo?.on) post(demoWebhook(system.clock.now())).catch(() => {});
   }, DEMO_PAUSE_MILLISECONDS);
+  const shown =
+    secret === generated ? `this run's secret ${secret}` : `your ${secretVariable(SECRET)}`;
   return {
-    rows: [["Webhook", `${url}  Standard Webhooks, with this run's secret ${secret}`]],
+    rows: [["Webhook", `${url}  Standard Webhooks, with ${shown}`]],
     stop: () => clearInterval(timer),
   };
 }

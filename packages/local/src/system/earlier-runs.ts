@@ -15,20 +15,25 @@ import {
   subscriberQueueName,
   withOwners,
 } from "../base/names.ts";
-import type { State } from "../base/state.ts";
+import type { State, StoredComponents } from "../base/state.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import { createTables } from "../engines/tables.ts";
 
 /**
  * @param running the components that run now
  * @param declared all that the app has now
+ * @param formerName of the first running component
  */
 export function readEarlierRuns(
   state: State,
   running: readonly NamedComponent[],
   declared: Declared,
+  formerName?: string,
 ) {
-  const stored = state.readComponents();
+  const isRenamed = formerName !== undefined && !Object.hasOwn(declared, formerName);
+  const found = state.readComponents();
+  const stored =
+    found && isRenamed && running[0] ? rename(found, formerName, running[0].name) : found;
   // Earlier versions ran one component at a time, and gave each the plain names.
   const hasOneInbox = stored === undefined && state.hasRun;
   const last = hasOneInbox ? lastComponentOf(state) : undefined;
@@ -53,6 +58,15 @@ export function readEarlierRuns(
       state.rememberComponents({ owners, declared });
     },
   };
+}
+
+function rename(stored: StoredComponents, from: string, to: string): StoredComponents {
+  // Both have run here, so each has its own data.
+  if (Object.hasOwn(stored.declared, to)) return stored;
+  const renamed = (name: string) => (name === from ? to : name);
+  const owners = Object.entries(stored.owners).map(([part, name]) => [part, renamed(name)]);
+  const declared = Object.entries(stored.declared).map(([name, list]) => [renamed(name), list]);
+  return { owners: Object.fromEntries(owners), declared: Object.fromEntries(declared) };
 }
 
 function lastComponentOf(state: State): NamedComponent | undefined {

@@ -129,7 +129,12 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   // Runs while the engines start. Its failure is thrown where it is awaited below.
   bundling.catch(() => {});
 
-  const earlierRuns = readEarlierRuns(state, components.map(toNamed), declaredOf(app));
+  const earlierRuns = readEarlierRuns(
+    state,
+    components.map(toNamed),
+    declaredOf(app),
+    app.formerName,
+  );
   const aws = await startEngines(starting, earlierRuns.owners);
   const { tables, linked } = await prepareTables(starting, aws, earlierRuns);
 

@@ -15,7 +15,7 @@ export function npm(words: string, state: string): Command {
   return launch("npm", ["run", "--silent", script, "--", ...args, "--state", state], state);
 }
 
-/** Runs what `npm start` runs, but without npm, with cached bundles, and without building the page. */
+/** Runs the example as `npm start` does, but without npm and `infra/`, with cached bundles, and without building the page. */
 export function start(flags: string, state: string, env?: NodeJS.ProcessEnv): Command {
   const program = join(import.meta.dirname, "start.ts");
   const args = [program, ...flags.split(" ").filter(Boolean), "--state", state];

@@ -193,7 +193,8 @@ export function createGlobals(declarations: Declarations, root: string): Globals
         if (path) transforms.set(path, [...(transforms.get(path) ?? []), transform]);
       },
       $dev: true,
-      $cli: { command: "dev", paths: { root } },
+      // SST has no `isLocal`. The example's infra/local.ts reads it.
+      $cli: { command: "dev", paths: { root }, isLocal: true },
       $asset: anything,
       $linkable: wrap,
       $output: output,

@@ -50,6 +50,16 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
   });
 }
 
+/** `sst.config.ts` may read files by their path from the app's folder. */
+export async function inFolder<Result>(
+  folder: string,
+  work: () => Promise<Result>,
+): Promise<Result> {
+  const before = process.cwd();
+  process.chdir(folder);
+  return work().finally(() => process.chdir(before));
+}
+
 const MODULES = "$todokeModules";
 
 /** @param undefinedNames the error of each global that an earlier run has missed */

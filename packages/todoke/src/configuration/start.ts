@@ -1,15 +1,15 @@
 import { createRequire } from "node:module";
 import { dirname } from "node:path";
+import type { App } from "@todoke/local/base/app";
 import type { Flags } from "@todoke/local/commands/flags";
 import { run } from "@todoke/local/commands/run";
 import { print } from "@todoke/local/commands/terminal";
 import { toApp } from "./app.ts";
 import type { Choice } from "./choose.ts";
 import { writeResourceTypes } from "./resource-types.ts";
-import { runConfiguration } from "./run.ts";
+import { type Configuration, runConfiguration } from "./run.ts";
 
-function choiceOf(name: string | undefined, flags: Flags): Choice {
-  const names = name === undefined ? undefined : [name];
+function choiceOf(names: Choice["names"], flags: Flags): Choice {
   if (!flags.once) return { names, flagForOne: flags.fifo ? "--fifo" : undefined };
   // The name says which component gets the input. Its events may lead to events of the others.
   return {
@@ -22,13 +22,20 @@ function choiceOf(name: string | undefined, flags: Flags): Choice {
 /** The app is read again for each component that is left out. Its warnings must not be repeated. */
 const printed = new Set<string>();
 
-/** @throws UsageError */
-async function readApp(name: string | undefined, flags: Flags, leftOut: readonly string[]) {
-  const configuration = await runConfiguration(process.cwd(), flags.stage);
+/**
+ * Also prints the warnings of the configuration.
+ *
+ * @param names the components to run, by default all
+ * @throws UsageError
+ */
+export async function readApp(
+  configuration: Configuration,
+  names: Choice["names"],
+  flags: Flags,
+  leftOut: readonly string[],
+): Promise<App> {
   try {
-    // Before the checks of the app, because the user needs the types to write a missing handler.
-    writeResourceTypes(configuration);
-    return await toApp(configuration, { ...choiceOf(name, flags), leftOut }, !flags.once);
+    return await toApp(configuration, { ...choiceOf(names, flags), leftOut }, !flags.once);
   } finally {
     for (const warning of configuration.declarations.warnings.difference(printed)) {
       print(warning);
@@ -43,7 +50,12 @@ export function startApp(args: readonly string[]): Promise<void> {
   const name = /^\w/.test(first) ? first : undefined;
   const program = {
     command: "npx todoke start",
-    app: (flags: Flags, leftOut: readonly string[]) => readApp(name, flags, leftOut),
+    async app(flags: Flags, leftOut: readonly string[]) {
+      const configuration = await runConfiguration(process.cwd(), flags.stage);
+      // Before the checks of the app, because the user needs the types to write a missing handler.
+      writeResourceTypes(configuration);
+      return readApp(configuration, name === undefined ? undefined : [name], flags, leftOut);
+    },
     page: async () => dirname(createRequire(import.meta.url).resolve("#page/index.html")),
   };
   return run(program, name === undefined ? args : rest);

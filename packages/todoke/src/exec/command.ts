@@ -4,6 +4,7 @@ import { parseArgs } from "node:util";
 import { withShellProofLinks } from "@todoke/local/base/links";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { runChild } from "@todoke/local/commands/child";
+import { inFolder } from "../configuration/run.ts";
 import { accountOverrides, withoutAccount } from "./account.ts";
 import { localVariables } from "./variables.ts";
 
@@ -72,10 +73,3 @@ function parseFlags(args: string[]) {
 
 const foldersUpFrom = (folder: string): string[] =>
   dirname(folder) === folder ? [folder] : [folder, ...foldersUpFrom(dirname(folder))];
-
-/** `sst.config.ts` may read files by their path from the app's folder. */
-async function inFolder<Result>(folder: string, work: () => Promise<Result>): Promise<Result> {
-  const before = process.cwd();
-  process.chdir(folder);
-  return work().finally(() => process.chdir(before));
-}

@@ -1,0 +1,75 @@
+// What `npm start` runs: the app of `sst.config.ts`, or the plain example if that cannot be loaded.
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { type App, type AppIdentity, defaultIdentity, identityOf } from "@todoke/local/base/app";
+import { messageOf, OtherComponentFailed } from "@todoke/local/base/usage-error";
+import type { Flags } from "@todoke/local/commands/flags";
+import { print } from "@todoke/local/commands/terminal";
+import { inFolder, runConfiguration } from "../../todoke/src/configuration/run.ts";
+import { readApp } from "../../todoke/src/configuration/start.ts";
+import { domain } from "./domain.ts";
+import { exampleFirst, withExample } from "./example.ts";
+import { provideWebhookSecret, routes } from "./webhooks.ts";
+
+/** @throws OtherComponentFailed with `--once`, which then starts without that component */
+export async function readRepository(
+  root: string,
+  flags: Flags,
+  leftOut: readonly string[],
+): Promise<App> {
+  const shell = { ...process.env };
+  try {
+    return await inFolder(root, () => withoutExit(() => readDeclared(root, flags, leftOut)));
+  } catch (error) {
+    if (flags.once && error instanceof OtherComponentFailed) throw error;
+    // A released clone may have a configuration that needs AWS, and it must still start.
+    print(
+      `Warning: sst.config.ts cannot be loaded, so NOTHING THAT infra/ ADDS IS RUNNING. This run has only the domain's consumer, tables and subscriber, and the example's API. The error is:\n${messageOf(error)}\n`,
+    );
+    for (const name of Object.keys(process.env)) if (!(name in shell)) delete process.env[name];
+    return { ...domain, routes, identity: await readIdentity(root, flags.stage) };
+  }
+}
+
+/** Unlike `todoke start`, it does not write `sst-env.d.ts`, because that file is in git. */
+async function readDeclared(root: string, flags: Flags, leftOut: readonly string[]): Promise<App> {
+  provideWebhookSecret(flags.stage);
+  const configuration = await runConfiguration(root, flags.stage);
+  const all = exampleFirst(configuration.declarations.components);
+  // These flags are for one component.
+  const names = flags.once || flags.fifo ? all.slice(0, 1) : all;
+  return withExample(
+    await readApp(configuration, all.length > 0 ? names : undefined, flags, leftOut),
+  );
+}
+
+/** @throws if the configuration calls `process.exit`, or awaits something that never comes */
+async function withoutExit<Result>(load: () => Promise<Result>): Promise<Result> {
+  const stuck = Promise.withResolvers<never>();
+  const onStuck = () => stuck.reject(new Error("It awaits a value that only a deploy has."));
+  const { exit } = process;
+  process.once("beforeExit", onStuck);
+  process.exit = (status) => {
+    // Such a status is that of a signal, such as Ctrl-C.
+    if (Number(status) > 128) exit(status);
+    throw new Error("It has called process.exit");
+  };
+  try {
+    return await Promise.race([load(), stuck.promise]);
+  } finally {
+    process.exit = exit;
+    process.off("beforeExit", onStuck);
+  }
+}
+
+/** Runs only `app()`. Receipts in Postgres have the app's name in their key. */
+async function readIdentity(root: string, stage: string): Promise<AppIdentity> {
+  Object.assign(globalThis, { $config: (config: unknown) => config });
+  try {
+    const { default: config } = await import(pathToFileURL(join(root, "sst.config.ts")).href);
+    return identityOf(await config.app({ stage }), stage);
+  } catch {
+    // The warning has this error.
+    return { ...defaultIdentity, stage };
+  }
+}
