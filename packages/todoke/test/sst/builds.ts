@@ -33,10 +33,12 @@ const KNOWN_SETTINGS = ["architecture", "banner", "esbuild", "format", "minify",
  */
 export async function startBuildCache(sstServer: string, app: string): Promise<string> {
   const server = createServer(async (request, response) => {
+    // On a busy machine, an idle connection can time out just when it is used again.
+    response.setHeader("connection", "close");
     const call = Object(await json(request));
     const forward = async (...params: unknown[]) => {
       // Not `fetch`, whose first call takes a good part of what the cache saves.
-      const outgoing = httpRequest(sstServer + request.url, { method: "POST" });
+      const outgoing = httpRequest(sstServer + request.url, { method: "POST", agent: false });
       const [incoming] = await once(outgoing.end(JSON.stringify({ ...call, params })), "response");
       return Object(await json(incoming));
     };
