@@ -141,7 +141,7 @@ test("a call that comes after its trial fails, and does not reach the account", 
 });
 
 test("a table without rows is empty for each kind of read", async () => {
-  const Key = { id: 1 };
+  const Key = { id: 1, hash: new Uint8Array([1]) };
   const { seen, errors } = await run(() =>
     Promise.all([
       readNames(),
@@ -172,6 +172,38 @@ test("an index needs the option tables, and the error says so", async () => {
   expect((await run(find, { rows, tables: { Members } })).seen).toEqual([
     { team: "a", name: "aki" },
   ]);
+});
+
+test("a missing table name and a failed condition are errors, as on AWS", async () => {
+  const Key = { id: 1 };
+  const nameError = (call: Promise<unknown>) => call.catch(({ name }) => name);
+  const { seen } = await run(async () => [
+    await nameError(documents.scan({ TableName: undefined })),
+    await nameError(
+      documents.delete({ TableName: "First", Key, ConditionExpression: "attribute_exists(id)" }),
+    ),
+  ]);
+  expect(seen).toEqual(["ValidationException", "ConditionalCheckFailedException"]);
+});
+
+test("a trial inside another keeps the outer one's client", async () => {
+  const inner = async () => (await run(readNames, { clients: [new DynamoDB(settings)] })).seen;
+  expect([(await run(inner, { rows: members("aki") })).seen, escaped]).toEqual([["aki"], []]);
+});
+
+test("a request with another address stays in the trial", async () => {
+  const moved = new DynamoDB(settings);
+  const { hostname, port } = new URL(settings.endpoint);
+  moved.middlewareStack.add(
+    (next) => (args) =>
+      next({ ...args, request: Object.assign(Object(args.request), { hostname, port }) }),
+    { step: "build" },
+  );
+  const trial = await run(() => moved.scan({ TableName: "Members" }), {
+    rows: members("aki"),
+    clients: [moved],
+  });
+  expect([trial.seen, escaped]).toMatchObject([{ Count: 1 }, []]);
 });
 
 test("anything but a list of clients is refused", async () => {

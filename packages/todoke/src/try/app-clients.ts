@@ -50,7 +50,10 @@ export function withConnection<Result>(
 ): Result {
   if (clients.length === 0) return run();
   for (const { config } of clients) prepare(config);
-  return trials.run(new Map(clients.map(({ config }) => [config, connection])), run);
+  // In a trial inside another, the outer one keeps its other clients.
+  const connections = new Map(trials.getStore());
+  for (const { config } of clients) connections.set(config, connection);
+  return trials.run(connections, run);
 }
 
 /** It is never undone. A call that a handler has not awaited must fail, and not go to AWS. */

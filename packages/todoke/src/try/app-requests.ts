@@ -1,16 +1,16 @@
 // What a trial does with a request of the app's own client. On AWS every table exists. Here a table is
 // created when its key is known.
 import { Readable } from "node:stream";
+import { json } from "node:stream/consumers";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
-import { type Item, toUnrounded } from "@todoke/core/dynamodb/attribute-value";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { expressionFault } from "@todoke/local/faults/strict";
 import type { Connection } from "./app-clients.ts";
 
 export interface TableUse {
   readonly table: string;
-  /** Undefined for a Put, a Query and a Scan. */
+  /** Only its names and types count. Undefined for a Put, a Query and a Scan. */
   readonly key?: Readonly<Record<string, unknown>> | undefined;
 }
 
@@ -24,6 +24,9 @@ interface Engine {
   createTablesFor(uses: readonly TableUse[]): Promise<void>;
 }
 
+const DECLARE =
+  "The test does not know the table's keys and indexes. Declare the table in the option tables.";
+
 export function createConnection(engine: Engine): Connection {
   const { url, dynamodb, declared, hasTable, createTablesFor } = engine;
   const { region, credentials, signer, requestHandler } = dynamodb.config;
@@ -36,17 +39,22 @@ export function createConnection(engine: Engine): Connection {
 
     // A statement of PartiQL can use any of them.
     await createTablesFor(Object.keys(declared).map((table) => ({ table })));
-    const { TableName, IndexName } = input;
+    const uses = findTableUses(input);
     const isSearch = /\.(Query|Scan)$/.test(request.headers["x-amz-target"]);
-    if (isSearch && !hasTable(TableName))
+    if (isSearch && uses.some(({ table }) => !hasTable(table)))
       return answer(200, { Items: [], Count: 0, ScannedCount: 0 });
-    if (IndexName !== undefined && declared[TableName] === undefined) {
-      throw new TypeError(
-        `The index ${IndexName} of the table ${TableName} is unknown. Declare the table in the option tables.`,
-      );
-    }
-    await createTablesFor(findTableUses(input));
-    return requestHandler.handle(request, options);
+    await createTablesFor(uses);
+
+    // An SDK from before 2023 may have no `endpointProvider`.
+    const { protocol, hostname, port } = new URL(url);
+    Object.assign(request, { protocol, hostname, port: Number(port), path: "/" });
+    const { response } = await requestHandler.handle(request, options);
+    const isDeclared = uses.every(({ table }) => Object.hasOwn(declared, table));
+    if (response.statusCode !== 400 || isDeclared) return { response };
+    const error = asObject(await json(response.body));
+    const mayBeSchema =
+      /ValidationException$/.test(String(error.__type)) && /key|index/i.test(String(error.message));
+    return answer(400, mayBeSchema ? { ...error, message: `${error.message}. ${DECLARE}` } : error);
   };
   return {
     region,
@@ -66,9 +74,9 @@ const answer = (statusCode: number, body: object) => ({
 /** Of a single request, a transaction or a batch. */
 function findTableUses(input: unknown): TableUse[] {
   const { TableName, Key, TransactItems, RequestItems } = asObject(input);
-  // The SDK has written the key in DynamoDB's format.
-  if (typeof TableName === "string")
-    return [{ table: TableName, key: Key ? toUnrounded(Key as Item) : undefined }];
+  // Without a name, the engine refuses the request. An ARN ends with the name.
+  if (typeof TableName === "string" && TableName !== "")
+    return [{ table: TableName.replace(/^arn:.*\//, ""), key: Key ? readKey(Key) : undefined }];
   if (Array.isArray(TransactItems))
     return TransactItems.flatMap(Object.values).flatMap(findTableUses);
   return Object.entries(asObject(RequestItems)).flatMap(([table, requests]) => {
@@ -77,4 +85,14 @@ function findTableUses(input: unknown): TableUse[] {
       : [asObject(requests).Keys].flat();
     return keys.flatMap((key) => findTableUses({ TableName: table, Key: key }));
   });
+}
+
+/** @param key as JSON on the wire, where a binary value is a text too */
+function readKey(key: unknown): TableUse["key"] {
+  const entries = Object.entries(asObject(key)).map(([name, value]) => {
+    const { S, N, B } = asObject(value);
+    if (typeof B === "string") return [name, Buffer.from(B, "base64")];
+    return [name, N === undefined ? S : Number(N)];
+  });
+  return Object.fromEntries(entries);
 }
