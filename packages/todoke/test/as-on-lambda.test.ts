@@ -32,20 +32,23 @@ beforeAll(async () => {
       const { Todoke } = await import("todoke/sst");
       const events = new Todoke("Events", { consumer: "app.consumer", maximumConcurrency: 2 });
       events.subscribe("Mail", { handler: "app.mail", maximumConcurrency: 2 });
+      events.subscribe("Quitter", { handler: "app.quitter" });
       events.subscribe("Hasty", { handler: "app.hasty" });
     } });`,
   );
   writeInto(
     app,
     "app.ts",
-    `import { createConsumer, defineEvent } from "todoke";
+    `import { createConsumer, defineEvent, GiveUp } from "todoke";
     import { createSubscriber } from "todoke/subscriber";
     import * as z from "zod";
     const call = async (name) => (await fetch("http://127.0.0.1:${await listen(service)}/" + name + "/" + process.pid)).text();
-    const asked = defineEvent({ type: "asked", schema: z.object({ id: z.string() }), eventId: ({ id }) => id, load: () => call("consumer"), notify: (body) => ({ body }) });
+    const giveUp = () => Promise.all([call("never"), Promise.reject(new GiveUp("no"))]);
+    const asked = defineEvent({ type: "asked", schema: z.object({ id: z.string() }), eventId: ({ id }) => id, load: ({ id }) => (id === "e0" ? giveUp() : call("consumer")), notify: (body) => ({ body }) });
     export const consumer = (event, context) => (created ??= createConsumer({ events: [asked] }))(event, context);
     export const mail = (event, context) => (created ??= createSubscriber({ on: () => call("Mail") }))(event, context);
     export const hasty = (event, context) => (created ??= createSubscriber({ on: async () => ["never"].forEach(call) }))(event, context);
+    export const quitter = (event, context) => (created ??= createSubscriber({ on: giveUp }))(event, context);
     let created;`,
   );
   const events = Array.from({ length: 40 }, (_, id) => ({ type: "asked", data: { id: `e${id}` } }));

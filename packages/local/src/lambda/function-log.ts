@@ -131,6 +131,12 @@ function outputOf(line: string, json: unknown): string | undefined {
   return uncounted ? `${text}. The dashboard cannot show this, because ${uncounted}` : text;
 }
 
+/** Whether a line says that the app has thrown `GiveUp`. */
+export function isGiveUp(line: string): boolean {
+  const json: unknown = parseJson(line);
+  return isOutcome(json) && (json.outcome === "given-up" || json.reason === "given_up");
+}
+
 /** The app's own code writes to the same log, and may use the word "outcome" too. */
 const isOutcome = (line: unknown): line is EventOutcome =>
   isJsonObject(line) && typeof line.service === "string" && typeof line.outcome === "string";

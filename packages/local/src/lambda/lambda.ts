@@ -7,7 +7,7 @@ import { backoffMilliseconds } from "@todoke/core/base/time";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import { spawnOwn } from "../base/own-process.ts";
 import { UsageError } from "../base/usage-error.ts";
-import { passesLogLevel } from "./function-log.ts";
+import { isGiveUp, passesLogLevel } from "./function-log.ts";
 
 const RUNTIME_FILE = "lambda-runtime.mjs";
 
@@ -131,6 +131,8 @@ export function createWorker(options: WorkerOptions): Worker {
   let child: ChildProcess | undefined;
   let ending: "killed" | "timed-out" | "stopped" | undefined;
   let current: PromiseWithResolvers<InvocationOutcome> | undefined;
+  /** Of the latest invocation. */
+  let lines: string[] = [];
 
   const end = (why: NonNullable<typeof ending>) => {
     ending ??= why;
@@ -140,10 +142,14 @@ export function createWorker(options: WorkerOptions): Worker {
   const fail = (errorType: string, errorMessage: string) => {
     ready.reject(new InitFailed(name, { errorType, errorMessage, stackTrace: [] }));
   };
+  /** After `GiveUp`, only the log shows the failure. It comes through another pipe, so wait for one turn. */
+  const reportOpenRequest = (request: string, logged: readonly string[]) => {
+    if (!logged.some(isGiveUp)) options.onOpenRequest?.(request);
+  };
   const onReport = (report: Report) => {
     if (report.kind === "ready") ready.resolve();
     else if (report.kind === "init-failed") ready.reject(new InitFailed(name, report.error));
-    else if (report.kind === "open-request") options.onOpenRequest?.(report.request);
+    else if (report.kind === "open-request") setImmediate(reportOpenRequest, report.request, lines);
     // Ignore an answer that raced with `kill()`, which guarantees a crash.
     else if (ending !== undefined) return;
     else if (report.kind === "threw") current?.resolve(report);
@@ -160,7 +166,10 @@ export function createWorker(options: WorkerOptions): Worker {
     ended: ended.promise,
     async start() {
       if (ending === undefined && child === undefined) {
-        child = spawnRuntime(options, onReport, onLog);
+        child = spawnRuntime(options, onReport, (line) => {
+          lines.push(line);
+          onLog(line);
+        });
         // Not "close", which never fires if the parent has closed the channel first.
         child.once("exit", () => {
           const timedOut = ending === "timed-out";
@@ -185,6 +194,7 @@ export function createWorker(options: WorkerOptions): Worker {
       if (current) throw new Error("An execution environment runs one invocation at a time");
       if (ending !== undefined || child === undefined) return { kind: "crashed" };
       current = Promise.withResolvers();
+      lines = [];
       const requestId = randomUUID();
       const timer = setTimeout(() => {
         // Lambda logs the same line.

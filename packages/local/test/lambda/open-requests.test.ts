@@ -58,6 +58,7 @@ async function invoke(body: string, { top = "", parameters = "async (event)" } =
   const outcome = await worker.invoke({});
   // Its answer comes after the report of the first.
   await worker.invoke({ idle: true });
+  await new Promise(setImmediate);
   return { open, outcome };
 }
 
