@@ -79,6 +79,7 @@ test("a table and a subscriber of infra/ run, with the secrets of .env", async (
 
 test("no stage runs Vite or Slack, and it starts from any folder", async () => {
   edit("infra/stage.ts", "slack: false", 'slack: true, alerts: "ja"');
+  writeInto(clone, ".env/pyvenv.cfg", "");
   const { output } = await start("--stage production --skip-subscribers Stock", "docs");
   expect(output).toMatch(/Subscribers +none\n +Not running +Stock\n/);
   expect(output).not.toContain("Warning");
@@ -104,6 +105,11 @@ test("the state folder stays valid if infra/ has other names, and a second compo
   expect(summary).toMatchObject({ recorded: 1, letters: 0 });
   expect(Object.keys(summary.subscribers)).toEqual(["Stock"]);
   expect((await readRows("SubscriberInbox"))?.length).toBeGreaterThan(Number(inboxBefore?.length));
+
+  addToInfra('throw new Error("needs AWS");');
+  const plain = await start();
+  expect(plain.summary).toMatchObject({ recorded: 0, skipped: 4, letters: 0 });
+  expect(plain.output.match(/Warning: \S+/g)).toEqual(["Warning: sst.config.ts"]);
 });
 
 test.each([
@@ -123,8 +129,21 @@ test.each([
   const { output, summary } = await start();
   expect(output).toContain("Warning: sst.config.ts cannot be loaded");
   expect(output).toMatch(error);
-  expect(summary).toMatchObject({ recorded: 3, lost: 0 });
+  expect(summary).toMatchObject({
+    recorded: 3,
+    lost: 0,
+    configurationError: expect.stringMatching(error),
+  });
   expect(Object.keys(summary.subscribers)).toEqual(["Stock"]);
+});
+
+test("a promise of infra/ that rejects is a warning, and the app runs", async () => {
+  addToInfra(
+    'Promise.reject(new Error("early")); setTimeout(() => Promise.reject(new Error("late")), 500);',
+  );
+  const { output, summary } = await start();
+  expect(output).toMatch(/has failed: early.*has failed: late/s);
+  expect([summary.recorded, summary.configurationError]).toEqual([3, undefined]);
 });
 
 test("npm run dev names npm start only if credentials are missing", async () => {

@@ -23,7 +23,7 @@ export function withExample(app: App): App {
   return {
     ...app,
     ...nameSubscriber(app),
-    formerName: defaultIdentity.component,
+    storedAs: defaultIdentity.component,
     demo: domain.demo,
     // The first route gets `--route-port`.
     routes: {

@@ -1,6 +1,7 @@
 // What `npm start` runs: the app of `sst.config.ts`, or the plain example if that cannot be loaded.
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import { catchBackgroundErrors } from "@todoke/core/hooks/background-errors";
 import { type App, type AppIdentity, defaultIdentity, identityOf } from "@todoke/local/base/app";
 import { messageOf, OtherComponentFailed } from "@todoke/local/base/usage-error";
 import type { Flags } from "@todoke/local/commands/flags";
@@ -19,17 +20,24 @@ export async function readRepository(
 ): Promise<App> {
   const shell = { ...process.env };
   try {
-    return await inFolder(root, () => withoutExit(() => readDeclared(root, flags, leftOut)));
+    const read = () =>
+      catchBackgroundErrors(() => readDeclared(root, flags, leftOut), warnOfLateError);
+    return await inFolder(root, () => withoutExit(read));
   } catch (error) {
     if (flags.once && error instanceof OtherComponentFailed) throw error;
     // A released clone may have a configuration that needs AWS, and it must still start.
     print(
-      `Warning: sst.config.ts cannot be loaded, so NOTHING THAT infra/ ADDS IS RUNNING. This run has only the domain's consumer, tables and subscriber, and the example's API. The error is:\n${messageOf(error)}\n`,
+      `Warning: sst.config.ts cannot be loaded, so nothing that you have added in infra/ runs. This run has only the domain's consumer, tables and subscriber, and the example's API. The error is:\n${messageOf(error)}\n`,
     );
     for (const name of Object.keys(process.env)) if (!(name in shell)) delete process.env[name];
-    return { ...domain, routes, identity: await readIdentity(root, flags.stage) };
+    const identity = await readIdentity(root, flags.stage);
+    return { ...domain, routes, identity, configurationError: messageOf(error) };
   }
 }
+
+/** Such as a call to AWS whose promise is the argument of a resource. It can fail after the start. */
+const warnOfLateError = (error: unknown): void =>
+  print(`Warning: work that sst.config.ts has not awaited has failed: ${messageOf(error)}`);
 
 /** Unlike `todoke start`, it does not write `sst-env.d.ts`, because that file is in git. */
 async function readDeclared(root: string, flags: Flags, leftOut: readonly string[]): Promise<App> {

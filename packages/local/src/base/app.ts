@@ -37,8 +37,10 @@ export interface App extends Component {
   readonly otherComponents?: readonly Component[] | undefined;
   /** Every component, also one that does not run now. @default those that run */
   readonly declared?: Declared | undefined;
-  /** If the app has no component of this name, its first one gets the data that is stored under it. */
-  readonly formerName?: string | undefined;
+  /** If the app has no component of this name, the state folder has its first one under this name. */
+  readonly storedAs?: string | undefined;
+  /** Set if `sst.config.ts` cannot be loaded, so that this is only a part of the app. */
+  readonly configurationError?: string | undefined;
   /** The functions that have a URL, by name. */
   readonly routes?: Readonly<Record<string, Route>> | undefined;
   /** The business tables, by link name. */

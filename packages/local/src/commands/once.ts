@@ -96,6 +96,7 @@ export async function runOnce(
   for (const { hasStoppedChain, sweeper } of systems) if (hasStoppedChain()) await sweeper.run();
   const seconds = Math.round((performance.now() - started) / 10) / 100;
   const accounts = await Promise.all(parts.map(({ ledger }) => ledger.close()));
+  const { configurationError } = target.settings.app;
   return {
     sent: all.length,
     ...addAccounts(accounts),
@@ -103,6 +104,7 @@ export async function runOnce(
     crashes: sum(systems.map(({ killed }) => killed)),
     awsCalls: target.gateway.counts(isConsumer),
     seconds,
+    ...(configurationError !== undefined && { configurationError }),
   };
 }
 
@@ -223,7 +225,9 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
     }
 
     if (first)
-      progress(`${counted(first.left, "notification")} left for the subscriber ${first.name}`);
+      progress(
+        `${counted(first.left, "notification")} left for the subscriber ${shownName(first)}`,
+      );
     else if (pending > 0) {
       progress(
         `${pending} events wait for the sweeper, due ${limits.sweepGraceSeconds} s after they were recorded`,
@@ -236,8 +240,13 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
 const cannotStart = ({ name, part }: Backlog): boolean =>
   part.system.failedStartsOf(name).length >= MAX_FAILED_STARTS;
 
-function explainSubscriber({ name, left, part }: Backlog): string {
-  const failure = part.system.failedStartsOf(name).at(-1);
+const shownName = ({ name, part }: Backlog): string =>
+  part.system.component.subscribers[name]?.shownAs ?? name;
+
+function explainSubscriber(backlog: Backlog): string {
+  const { left, part } = backlog;
+  const name = shownName(backlog);
+  const failure = part.system.failedStartsOf(backlog.name).at(-1);
   return failure === undefined
     ? `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${lastError("subscriber", part)}`
     : `The subscriber ${name} cannot start, so its queue keeps ${counted(left, "notification")}. ${messageOf(failure)}`;

@@ -13,6 +13,8 @@ export interface Summary extends Account {
   /** The consumer's calls by operation, without receiving and deleting, which Lambda does. */
   readonly awsCalls: Readonly<Record<string, number>>;
   readonly seconds: number;
+  /** Only for `npm start`, if it could not load `sst.config.ts`. */
+  readonly configurationError?: string;
 }
 
 export const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
@@ -133,6 +135,9 @@ function conclusion(summary: Summary, logFile: string, command: string): string 
   const { recorded, skipped, letters, undelivered } = summary;
   return [
     resultOf(summary),
+    ...(summary.configurationError === undefined
+      ? []
+      : ["But sst.config.ts was not loaded, so nothing that you have added in infra/ has run."]),
     ...(recorded === 0 && skipped > 0
       ? ["An earlier run recorded the duplicates; --fresh starts empty."]
       : []),

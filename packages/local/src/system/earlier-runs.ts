@@ -4,6 +4,7 @@ import { BatchWriteItemCommand, type DynamoDBClient, paginateScan } from "@aws-s
 import { inBatches } from "@todoke/core/base/batches";
 import { localTableNames, ownTables } from "@todoke/core/dynamodb/tables";
 import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import { type App, declaredOf, nameOf } from "../base/app.ts";
 import {
   type Declared,
   messagingNames,
@@ -19,21 +20,11 @@ import type { State, StoredComponents } from "../base/state.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import { createTables } from "../engines/tables.ts";
 
-/**
- * @param running the components that run now
- * @param declared all that the app has now
- * @param formerName of the first running component
- */
-export function readEarlierRuns(
-  state: State,
-  running: readonly NamedComponent[],
-  declared: Declared,
-  formerName?: string,
-) {
-  const isRenamed = formerName !== undefined && !Object.hasOwn(declared, formerName);
-  const found = state.readComponents();
-  const stored =
-    found && isRenamed && running[0] ? rename(found, formerName, running[0].name) : found;
+/** @param running the components that run now */
+export function readEarlierRuns(state: State, running: readonly NamedComponent[], app: App) {
+  const { stored, remember } = readComponents(state, app);
+  // Without its configuration, nothing shows that a part of the app has vanished.
+  const declared = (app.configurationError !== undefined && stored?.declared) || declaredOf(app);
   // Earlier versions ran one component at a time, and gave each the plain names.
   const hasOneInbox = stored === undefined && state.hasRun;
   const last = hasOneInbox ? lastComponentOf(state) : undefined;
@@ -55,14 +46,28 @@ export function readEarlierRuns(
         onProblem(`Warning: ${text} Here, ${owners.tables} has taken over its data.`);
       }
       for (const change of changes) onProblem(`Warning: ${change}`);
-      state.rememberComponents({ owners, declared });
+      for (const text of describeStandardQueues(running, owners, aws))
+        onProblem(`Warning: ${text}`);
+      remember({ owners, declared });
     },
   };
 }
 
+/** Reads and writes the state folder's components, with the names that the app has for them. */
+function readComponents(state: State, app: App) {
+  const stored = state.readComponents();
+  const name = nameOf(app);
+  const { storedAs = name } = app;
+  // Two components that have run side by side each keep their own data.
+  if (Object.hasOwn(declaredOf(app), storedAs) || Object.hasOwn(stored?.declared ?? {}, name))
+    return { stored, remember: state.rememberComponents };
+  return {
+    stored: stored && rename(stored, storedAs, name),
+    remember: (next: StoredComponents) => state.rememberComponents(rename(next, name, storedAs)),
+  };
+}
+
 function rename(stored: StoredComponents, from: string, to: string): StoredComponents {
-  // Both have run here, so each has its own data.
-  if (Object.hasOwn(stored.declared, to)) return stored;
   const renamed = (name: string) => (name === from ? to : name);
   const owners = Object.entries(stored.owners).map(([part, name]) => [part, renamed(name)]);
   const declared = Object.entries(stored.declared).map(([name, list]) => [renamed(name), list]);
@@ -123,6 +128,20 @@ const waitingIn = (queuesOf: (fifo: boolean) => readonly string[], aws: LocalAws
     .flatMap(queuesOf)
     .flatMap((name) => Object.values(aws.messaging.inspect({ name })))
     .reduce((sum, count) => sum + count, 0);
+
+/** A FIFO queue is another queue, so nothing reads what an earlier run has left in the standard one. */
+function describeStandardQueues(
+  running: readonly NamedComponent[],
+  owners: Owners,
+  aws: LocalAws,
+): string[] {
+  return running.flatMap(({ name, fifo }) => {
+    const { events } = messagingNames(namesOf({ name, fifo: false }, owners).prefix, false);
+    const waiting = waitingIn((isFifo) => (isFifo ? [] : [events]), aws);
+    if (!fifo || waiting === 0) return [];
+    return `${name} uses FIFO, and its standard queue still has messages (${waiting}). To process them, start once without fifo.`;
+  });
+}
 
 function describeVanishedComponent(
   name: string,

@@ -7,7 +7,6 @@ import {
   changeAppFunctions,
   changeComponents,
   componentsOf,
-  declaredOf,
   nameOf,
 } from "../base/app.ts";
 import { createMovedClock, type MovedClock } from "../base/clock.ts";
@@ -129,12 +128,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   // Runs while the engines start. Its failure is thrown where it is awaited below.
   bundling.catch(() => {});
 
-  const earlierRuns = readEarlierRuns(
-    state,
-    components.map(toNamed),
-    declaredOf(app),
-    app.formerName,
-  );
+  const earlierRuns = readEarlierRuns(state, components.map(toNamed), app);
   const aws = await startEngines(starting, earlierRuns.owners);
   const { tables, linked } = await prepareTables(starting, aws, earlierRuns);
 

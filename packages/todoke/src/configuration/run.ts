@@ -14,7 +14,7 @@ import { build, type Plugin } from "esbuild";
 import { createDeclarations, type Declarations } from "./declarations.ts";
 import { createGlobals } from "./globals.ts";
 import { APPLY_MILLISECONDS } from "./outputs.ts";
-import { envFilesOf } from "./secrets.ts";
+import { envFilesOf, isEnvFile } from "./secrets.ts";
 import { countAwaitedCalls } from "./stand-ins.ts";
 
 export interface Configuration {
@@ -42,7 +42,7 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
     throw new UsageError(`${FILE} cannot be bundled. ${messageOf(error)}`);
   });
   // A variable that is already set is kept, so the first file wins.
-  for (const file of envFilesOf(root, stage).filter(existsSync)) process.loadEnvFile(file);
+  for (const file of envFilesOf(root, stage).filter(isEnvFile)) process.loadEnvFile(file);
   const slow = setTimeout(print, APPLY_MILLISECONDS, STILL_RUNNING);
   return run(bundle, root, stage, new Map()).finally(() => {
     clearTimeout(slow);

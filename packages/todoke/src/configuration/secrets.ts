@@ -10,6 +10,10 @@ export const secretVariable = (name: string): string => `SST_SECRET_${name}`;
 export const envFilesOf = (root: string, stage: string): string[] =>
   [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"].map((name) => join(root, name));
 
+/** Python's `.env` is a folder. */
+export const isEnvFile = (path: string): boolean =>
+  existsSync(path) && !statSync(path).isDirectory();
+
 /**
  * Finds a secret as `todoke start` does. It does not load the files into `process.env`: their other
  * variables, such as `DATABASE_URL`, could lead a test to real data.
@@ -18,8 +22,7 @@ export function findSecret(name: string, stage: string): string | undefined {
   const variable = secretVariable(name);
   if (process.env[variable] !== undefined) return process.env[variable];
   for (const file of envFilesOf(appFolderOf(process.cwd()) ?? process.cwd(), stage)) {
-    // Python's `.env` is a folder.
-    if (!existsSync(file) || statSync(file).isDirectory()) continue;
+    if (!isEnvFile(file)) continue;
     const value = parseEnv(readFileSync(file, "utf8"))[variable];
     if (value !== undefined) return value;
   }
