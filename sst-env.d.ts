@@ -10,6 +10,7 @@ declare module "sst" {
       "api": string
       "consumer": string
       "deadLetterQueue": string
+      "deadLetters": string
       "inbox": string
       "ops": string
       "queue": string
@@ -26,6 +27,15 @@ declare module "sst" {
     "OrderRecords": {
       "name": string
       "type": "sst.aws.Dynamo"
+    }
+    "Server": {
+      "name": string
+      "type": "sst.aws.Function"
+      "url": string
+    }
+    "ShopWebhookSecret": {
+      "type": "sst.sst.Secret"
+      "value": string
     }
     "Stock": {
       "name": string
