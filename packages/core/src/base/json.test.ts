@@ -1,3 +1,4 @@
+import fc from "fast-check";
 import { expect, test } from "vitest";
 import { parseForCopy, parseJson, stringifyJson } from "./json.ts";
 
@@ -10,6 +11,11 @@ test.each([
   // As many producers write 0.1 and 0.1 + 0.2.
   ["0.10000000000000001", 0.1],
   ["0.30000000000000004", 0.1 + 0.2],
+  // Exactly between two decimals of 17 digits. Python pads the exponent.
+  ["2.0853042602539062", 2_186_600 / 2 ** 20],
+  ["2.0853042602539063", 2_186_600 / 2 ** 20],
+  ["2.0853042602539061", "2.0853042602539061"],
+  ["2.9802322387695312e-08", 2 ** -25],
   ["1.50e2", 150],
   ["5e-324", 5e-324],
   ["12345678901234.123456", "12345678901234.123456"],
@@ -32,6 +38,30 @@ test.each([1 + 2 ** -17, 2 ** -25, -(2 ** 49 + 0.25)])(
     expect(parseJson(stringifyJson([number]))).toEqual([number]);
   },
 );
+
+test("writes a decimal as version 0.7 can read it", () => {
+  expect(stringifyJson(1 + 2 ** -17)).toBe("1.0000076293945313");
+});
+
+/** Python's `repr` has the same digits. It uses an exponent below 0.0001, with at least two digits. */
+const asPython = (value: number) =>
+  Math.abs(value) < 1e-4 ? value.toExponential().replace(/e-(\d)$/, "e-0$1") : String(value);
+
+test.each([
+  ["doubles", fc.double({ noNaN: true, min: -(2 ** 52), max: 2 ** 52 })],
+  ["32-bit floats", fc.float({ noNaN: true, min: -(2 ** 23), max: 2 ** 23 })],
+  ["longitudes", fc.float({ noNaN: true, min: 139, max: 140 })],
+  ["megabytes", fc.nat().map((bytes) => bytes / 2 ** 20)],
+  ["powers of two", fc.integer({ min: -1_074, max: -1 }).map((power) => 2 ** power)],
+])("reads printed %s as JSON.parse does, also after a copy", (_, numbers) => {
+  const property = fc.property(numbers, (value) => {
+    const text = `[${value},${asPython(value)}]`;
+    // An array of events is copied, and a webhook writes what it has read.
+    const texts = [text, JSON.stringify(parseForCopy(text)), stringifyJson(parseJson(text))];
+    expect(texts.map(parseJson)).toEqual(Array(3).fill(JSON.parse(text)));
+  });
+  fc.assert(property, { seed: 20270102, numRuns: 2_000 });
+});
 
 test("skips a byte order mark, and returns undefined for invalid JSON", () => {
   expect(parseJson('\u{feff}{"a":1}')).toEqual({ a: 1 });

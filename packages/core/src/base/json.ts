@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { significant } from "./decimal.ts";
+import { normalNumber, significant } from "./decimal.ts";
 
 /** A JSON value. Integers beyond 2^53 are bigints: see {@link parseJson}. */
 export type Json = null | boolean | number | bigint | string | readonly Json[] | JsonObject;
@@ -25,8 +25,16 @@ export const isJsonObject = (value: unknown): value is JsonObject =>
  *
  * @returns undefined when the text is not JSON (JSON itself has no undefined)
  */
-export const parseJson = (text: string): Json | undefined =>
-  parse(text, (digits) => (WHOLE.test(digits) && digits.length <= 100 ? BigInt(digits) : digits));
+export const parseJson = (text: string): Json | undefined => parse(text, readLongNumber);
+
+function readLongNumber(digits: string): Json {
+  if (digits.length > 100) return digits;
+  if (WHOLE.test(digits)) return BigInt(digits);
+  // JavaScript and Python print 1.00000762939453125 as …312, and isHeld() expects …313. Both are the
+  // same double. isHeld() stays strict, so that a copy keeps its spelling: receipts hash that text.
+  const value = Number(digits);
+  return normalNumber(digits) === normalNumber(String(value)) ? value : digits;
+}
 
 /** As {@link parseJson}, for JSON that is written again: `JSON.stringify` returns every digit. */
 export const parseForCopy = (text: string): Json | undefined =>
@@ -71,8 +79,7 @@ function ownSpelling(value: unknown, original: unknown): string | undefined {
   // Apps define BigInt.prototype.toJSON. One that returns a number would round two ids to one.
   // One that returns a text loses nothing, and the app's readers expect that text.
   if (typeof original === "bigint") return String(original);
-  // JavaScript prints 1.00000762939453125 as …312, and isHeld() expects …313. Both are the same double.
-  // isHeld() cannot accept both, because stored fingerprints have the first as a string.
+  // The reader may have version 0.7 or earlier, which takes a decimal for a string unless isHeld().
   const text = String(value);
   const isMisread = SUSPICIOUS.test(text) && !WHOLE.test(text) && !isHeld(value, text);
   return isMisread ? value.toPrecision(17) : undefined;

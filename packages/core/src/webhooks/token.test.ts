@@ -218,3 +218,9 @@ test.each([
   expect(sent).toEqual([{ id: "gitlab/K", type, data }]);
   expect(await deliver(gitlab, post(headers, data))).toMatchObject(unreadable("GitLab 17.4"));
 });
+
+test("a decimal with 17 digits stays a number", async () => {
+  const data = { ...event, longitude: Math.fround(139.7128) };
+  const endpoint = toEndpoint("own", { token, provider: own });
+  expect((await deliver(endpoint, post({ "x-key": token }, data))).sent).toMatchObject([{ data }]);
+});
