@@ -78,3 +78,15 @@ test("a union in a union is explained, and deep or wide ones stay short", async 
   const wide = z.union([..."abcdefgh"].map((name) => z.object({ [name]: z.string() })));
   expect(await faultOf(wide, {})).toMatch(/^a: .*, or d: [^:]*, or another option$/);
 });
+
+test("ten issues read the payload once, and none shows its values", () => {
+  let reads = 0;
+  const payload = {
+    get name() {
+      reads += 1;
+      return "Yamada";
+    },
+  };
+  const text = describeIssues(Array(10).fill({ message: "Yamada is unknown" }), payload);
+  expect([reads, new Set(text.split("; "))]).toEqual([1, new Set(["the payload: … is unknown"])]);
+});

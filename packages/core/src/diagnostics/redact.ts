@@ -12,7 +12,7 @@ import {
 import { isJsonObject, type Json } from "../base/json.ts";
 import { quotedBy } from "../base/quoting.ts";
 import { printable } from "../base/text.ts";
-import { shownKey, withoutPayload } from "./payload-values.ts";
+import { shareValues, shownKey, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
 
 /**
@@ -77,10 +77,11 @@ type Issue = StandardSchemaV1.Issue;
 export function describeIssues(issues: readonly Issue[], payload: Json): string {
   // A recursive schema nests unions as deep as the payload, and each sentence may search the payload.
   let unionsLeft = MAX_UNIONS;
+  const values = shareValues([payload]);
 
   function explain(issue: Issue): string {
     const options = unionsLeft > 0 ? optionsOf(issue) : [];
-    if (options.length === 0) return sentenceOf(issue, payload);
+    if (options.length === 0) return sentenceOf(issue, payload, values);
     unionsLeft -= 1;
     const nearest = options.toSorted((a, b) => a.length - b.length).slice(0, MAX_OPTIONS);
     const all = nearest.map((option) => {
@@ -134,8 +135,12 @@ function optionsOf(issue: UnionIssue): readonly (readonly Issue[])[] {
   );
 }
 
-/** `lines.0.quantity: expected a number, got nothing`, even if zod says only `Invalid input`. */
-function sentenceOf(issue: Issue, payload: Json): string {
+/**
+ * `lines.0.quantity: expected a number, got nothing`, even if zod says only `Invalid input`.
+ *
+ * @param values the payload from {@link shareValues}, so that ten issues read it only once
+ */
+function sentenceOf(issue: Issue, payload: Json, values: Json): string {
   const path = (issue.path ?? []).map((part) => (typeof part === "object" ? part.key : part));
   const names = path.map(String).map(shownKey);
   const place = path.length === 0 ? "the payload" : names.join(".");
@@ -148,7 +153,7 @@ function sentenceOf(issue: Issue, payload: Json): string {
     return `${place}: expected ${withArticle(String(issue.expected))}, got ${kindOf(found)}`;
   }
   const isBare = issue.message === "Invalid input" && code !== "";
-  return `${place}: ${isBare ? code.replaceAll("_", " ") : redact(issue.message, payload)}`;
+  return `${place}: ${isBare ? code.replaceAll("_", " ") : redact(issue.message, values)}`;
 }
 
 const withArticle = (noun: string): string => `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun}`;
