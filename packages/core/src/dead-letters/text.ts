@@ -31,8 +31,11 @@ export const withoutAdvice = (reason: string, detail: string): string =>
 
 /** An error without the ids and numbers of one event, so that one cause has one text. */
 export function normalizeError(reason: string, detail: string): string {
-  // A deploy changes line numbers without changing the cause.
-  const text = printable(detail, 1_000).replace(/; and \d+ more$|:\d+(?=\)$)/, "");
+  // A deploy changes line numbers without changing the cause. A write's position can differ in each order.
+  const text = printable(detail, 1_000).replace(
+    /; and \d+ more$| \(write number \d+\)$|:\d+(?=\)$)/,
+    "",
+  );
   // Digits stay: the types `order.v2` and `order.v3` are two problems.
   if (adviceReasons.includes(reason)) return printable(withoutAdvice(reason, text), 300);
   const withoutValues = text

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { normalizeError } from "../dead-letters/text.ts";
 import { withGuards } from "../definition/guard.ts";
 import { toWrite } from "../definition/write.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
@@ -48,5 +49,32 @@ test.each([
       failed,
     ]);
     expect(verdict).toEqual({ kind });
+  },
+);
+
+const other = toWrite({ TableName: "Other", Item: { pk: "a" } }, ["pk"]);
+
+test.each([
+  ["included", [put("receipt"), put("a"), other], " (write number 3)"],
+  ["no-room", [put("a")], " (write number 2)"],
+  // The row that load() has read is no second write to its table.
+  ["included", [put("receipt"), other], ""],
+  [undefined, [put("a")], ""],
+] as const)(
+  "only the consumer says which of several writes to a table has failed: %#",
+  (receipt, before, position) => {
+    const last = put("last");
+    const writes = withGuards([put("inbox"), ...before, last], [guard]);
+    const verdictFor = (reason: Reason) =>
+      verdictOf(
+        { ...event, writes, ...(receipt && { receipt }) },
+        writes.map((write) => (write === last ? reason : none)),
+      );
+    const missing = "The row of T that this event would change does not exist";
+    expect(verdictFor({ ...failed, item: undefined })).toMatchObject({
+      detail: missing + position,
+    });
+    expect(Object(verdictFor(failed)).detail.split("replacing it")[1]).toBe(position);
+    expect(normalizeError("row_missing", missing + position)).toBe(missing);
   },
 );

@@ -145,33 +145,54 @@ function mismatchOf(event: IdentifiedEvent, stored: StoredContent): FinalVerdict
   return detail === undefined ? undefined : { kind: "refused", reason: "payload_mismatch", detail };
 }
 
-function businessVerdict(
-  { eventId, receipt }: PlannedEvent,
-  failed: readonly FailedCondition[],
-): Verdict {
+function businessVerdict(event: PlannedEvent, failed: readonly FailedCondition[]): Verdict {
+  const { eventId, receipt } = event;
   const warning = appliedWithoutReceipt(eventId, failed);
   if (warning !== undefined) return { kind: "already-applied", warning };
 
   const missing = failed.find(({ stored }) => stored === undefined);
   if (missing) {
     const detail = `The row of ${missing.write.table} that this event would ${verbOf(missing.write)} does not exist`;
-    return { kind: "refused", reason: "row_missing", detail };
+    return refuseWrite(event, missing.write, "row_missing", detail);
   }
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
   if (conflict === undefined) {
-    return compositeConflict(failed) ?? { kind: receipt ? "newly-superseded" : "superseded" };
+    return (
+      compositeConflict(event, failed) ?? { kind: receipt ? "newly-superseded" : "superseded" }
+    );
   }
   const detail = conflict.item.Put
     ? `The row of ${conflict.table} that this event would write already exists, and its create(), where() or ConditionExpression forbids replacing it`
     : `The row of ${conflict.table} that this event would ${verbOf(conflict)} does not match its where() or ConditionExpression`;
-  return { kind: "refused", reason: "business_conflict", detail };
+  return refuseWrite(event, conflict, "business_conflict", detail);
+}
+
+/** Adds the write's position to `detail`, if the name of its table does not identify it. */
+function refuseWrite(
+  { writes, receipt }: PlannedEvent,
+  write: Write,
+  reason: Refused["reason"],
+  detail: string,
+): Refused {
+  // A subscriber's handler gets this text as `WriteRefused.message`, and may parse it.
+  if (receipt === undefined) return { kind: "refused", reason, detail };
+  // Without the inbox row, the receipt, and the checks of rows that load() has only read.
+  const ofApp = writes
+    .slice(receipt === "included" ? 2 : 1)
+    .filter(({ item, guard }) => !item.ConditionCheck || guard?.isJoined !== false);
+  const isAmbiguous = ofApp.filter(({ table }) => table === write.table).length > 1;
+  const position = isAmbiguous ? ` (write number ${ofApp.indexOf(write) + 1})` : "";
+  return { kind: "refused", reason, detail: detail + position };
 }
 
 /**
  * DynamoDB does not say which part of a condition has failed. If the part from `composite()` has, the
  * event may be the newest one, and must not be skipped.
  */
-function compositeConflict(failed: readonly FailedCondition[]): Refused | undefined {
+function compositeConflict(
+  event: PlannedEvent,
+  failed: readonly FailedCondition[],
+): Refused | undefined {
   for (const { write, stored } of failed) {
     const other = write.composites?.find(({ field, values }) => {
       const found = stored?.[field];
@@ -179,7 +200,7 @@ function compositeConflict(failed: readonly FailedCondition[]): Refused | undefi
     });
     if (other === undefined) continue;
     const detail = `The row of ${write.table} that this event would change has another ${other.field} than its composite() states. So it is unknown whether the event is superseded`;
-    return { kind: "refused", reason: "business_conflict", detail };
+    return refuseWrite(event, write, "business_conflict", detail);
   }
   return undefined;
 }
