@@ -184,7 +184,7 @@ const subscribers = {
     `The subscriber's name has changed from ${before} to ${after}, so it handles a copy of an earlier event again. Its receipts are under the old name. Change the name back`,
   /** With an undelivered queue, it is moved there. See [Remove a handler](changing-events.md#remove-a-handler). */
   handler_removed: () =>
-    "A notification was retrying, and is skipped because its handler is gone. If the handler has moved, send the event to its new subscriber. Otherwise add the handler again, and send it the event",
+    "A notification was retrying, and is skipped because its handler is gone. If the handler has moved without guards, send the event to its new subscriber. Otherwise add the handler again, and send it the event",
   /** It compares with the first 20 events that were sent. See [chains](recipes/follow-ups.md). */
   follow_up_id_changed: ({ type }: Parts<"type">) =>
     `A retry has sent ${type} with another id than before, so the consumer applies both. Build the id only from the notification and the result of remember()`,
@@ -194,6 +194,9 @@ const subscribers = {
   /** See [chains that Todoke cannot count](recipes/follow-ups.md#chains-that-todoke-cannot-count). */
   follow_up_without_depth: ({ type }: Parts<"type">) =>
     `The message of ${type} has no room for the depth of its chain, so Lambda may stop steady follow-ups as a loop. Pass at most nine attributes to send(). If its size is near the queue's limit, send less`,
+  /** A correct handler can do this too. See [Try refused rows again](configuration.md#try-refused-rows-again). */
+  refusal_removed: () =>
+    "The handler has acted on a refusal of once(), and its next attempt tries those rows again. If it has declined this event, check whether the rows were written too",
   /** The rows are written. This is logged for each event. */
   failed_after_once: ({ cause }: Parts<"cause">) =>
     `The handler failed after once() had committed, and is not called again. Await all other work, then call once(). ${cause}`,

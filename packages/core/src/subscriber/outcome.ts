@@ -1,7 +1,7 @@
 // From the state of an attempt to its outcome: a receipt, a retry, or the undelivered queue.
 import { isDeepStrictEqual } from "node:util";
 import { GiveUp, NotYet, type Thrown } from "../base/errors.ts";
-import type { Warning } from "../diagnostics/warnings.ts";
+import type { Warn, Warning } from "../diagnostics/warnings.ts";
 import type { Depth } from "../messages/depth.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { SendFailed } from "../sending/send.ts";
@@ -61,11 +61,16 @@ export interface Carrier {
   reportCrash?(): Promise<void>;
 }
 
-/** Takes the attempt from the phase `closing` to `ended`. It never throws. */
+/**
+ * Takes the attempt from the phase `closing` to `ended`. It never throws.
+ *
+ * @param logWarning writes a line with the event's id
+ */
 export async function toOutcome(
   attempt: Attempt,
   notification: ReceivedNotification,
   carrier: Carrier | undefined,
+  logWarning: Warn,
 ): Promise<SubscriberOutcome> {
   const { claim } = attempt;
   const { rows, failure } = attempt.state;
@@ -77,7 +82,7 @@ export async function toOutcome(
         (error: unknown) => ({ error }),
       ));
     if (thrown)
-      return withoutReceipt(thrown, attempt, notification, carrier).finally(() =>
+      return withoutReceipt(thrown, attempt, notification, carrier, logWarning).finally(() =>
         attempt.end(false),
       );
   }
@@ -95,6 +100,7 @@ async function withoutReceipt(
   attempt: Attempt,
   notification: ReceivedNotification,
   carrier: Carrier | undefined,
+  logWarning: Warn,
 ): Promise<SubscriberOutcome> {
   const { error } = thrown;
   const { claim } = attempt;
@@ -105,6 +111,8 @@ async function withoutReceipt(
 
   const isChanged = !isDeepStrictEqual(kept, refusals);
   const triesRowsAgain = kept.filter(isActedOn).length < refusals.filter(isActedOn).length;
+  // Before the release, so that a crash cannot remove the refusal without this line.
+  if (triesRowsAgain) logWarning({ code: "refusal_removed" });
   const hasSent = sent.length > 0 || claim.sentBefore.sent_count > 0;
   const waited = claim.hasWaited || (hasSent && (isRequestToWait(error) || triesRowsAgain));
   const released = claim.release({

@@ -29,6 +29,8 @@ export const CLAIMED_ELSEWHERE = "Another copy of this notification is being han
 export interface Subscriber extends OnceOptions, Inbox, Sender {
   readonly sleep: Sleep;
   readonly warn?: Warnings;
+  /** Unlike `warn`, it logs a line for each event, and reaches no alert and no result of a test. */
+  readonly logEventWarning?: Warnings;
 }
 
 /**
@@ -76,7 +78,10 @@ export async function handleNotification(
     attempt,
     (error) => describeError(error, notification, attempt),
   );
-  return toOutcome(attempt, notification, carrier);
+  const source = { type: notification.eventType, eventId: notification.eventId };
+  return toOutcome(attempt, notification, carrier, (warning) =>
+    subscriber.logEventWarning?.(warning, source),
+  );
 }
 
 export const warnerOf =

@@ -17,11 +17,13 @@ const world = useWorld(() => startWorld({ tables: { Inbox: subscriberInbox, Wall
 const declined = defineEvent({ type: "declined", schema: z.object({}), eventId: () => "no" });
 const acted = vi.fn(async () => {});
 const warn = vi.fn();
+const logEventWarning = vi.fn();
 let id = "";
 beforeEach(({ task }) => {
   id = task.id;
   acted.mockClear();
   warn.mockClear();
+  logEventWarning.mockClear();
 });
 
 const add = (pk: string, yen: number, ConditionExpression?: string) => [
@@ -53,6 +55,7 @@ function deliver(handler: Act, dynamodb = world.host.dynamodb) {
       recorder: withSql(createRecorder(inbox), { ...inbox, component: "test" }),
       sendEvents: acted,
       warn,
+      logEventWarning,
     },
   );
 }
@@ -142,6 +145,19 @@ const sending = (id: string) => () => {
   return sendEvents(toOutgoingEvents(mail, { id }, undefined), () => 10_000, queue);
 };
 const same = (error: unknown) => error;
+
+test.each([
+  ["thrown again", failing(same), 1],
+  ["answered with NotYet", waiting(decline), 1],
+  ["kept", declining(decline, true), 0],
+  ["not acted on", failing(same, async () => {}), 0],
+])("only the removal of a stored refusal is logged: %s", async (_, handler, lines) => {
+  await deliver(handler);
+  const line = [{ code: "refusal_removed" }, { eventId: id, type: "order.placed" }];
+  expect(logEventWarning.mock.calls).toEqual(Array(lines).fill(line));
+  // That function feeds the alerts, and the `warnings` of trySubscriber.
+  expect(warn).not.toHaveBeenCalled();
+});
 
 const item = () => world.rows.get("Inbox", { event_id: `charge/${id}` });
 const putRefusals = (refusals: object[]) =>

@@ -41,7 +41,7 @@ import {
   takeName,
 } from "./created-subscribers.ts";
 import { invocationTime } from "./live-clock.ts";
-import { detailFields, log, logStart, logWarnings } from "./log.ts";
+import { detailFields, log, logEventWarnings, logStart, logWarnings } from "./log.ts";
 import {
   checkSubscriberOptions,
   isUnnamed,
@@ -138,6 +138,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
     name,
     recorder: withSql(createRecorder(inbox), sql),
     warn,
+    logEventWarning: logEventWarnings(name),
     sendEvents: (events, timeLeft, to) => sendToComponent(events, timeLeft, to, ownQueueUrl),
     on,
     log: (handled) => logOutcome(name, on, handled),

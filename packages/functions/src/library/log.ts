@@ -78,3 +78,9 @@ export function detailFields(details: {
 /** Logs each warning once in a function instance. */
 export const logWarnings = (service: string): Warnings =>
   createWarnings((warning) => log(service, "WARN", "warning", warningFields(warning)));
+
+/** Logs every warning, with its event. */
+export const logEventWarnings =
+  (service: string): Warnings =>
+  (warning, { eventId, type } = {}) =>
+    log(service, "WARN", "warning", detailFields({ event_id: eventId, event_type: type, warning }));
