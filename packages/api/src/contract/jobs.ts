@@ -1,4 +1,5 @@
 import { z } from "@hono/zod-openapi";
+import { asObject } from "@todoke/core/base/object";
 import { resolutions } from "@todoke/core/dead-letters/row";
 import {
   IdIsGuessed,
@@ -36,18 +37,38 @@ const common = {
 
 const hasCondition = (selection: object): boolean => Object.keys(selection).length > 0;
 
-const selection = z
-  .union([z.object({ message_ids: MessageIds }).strict(), DeadLetterFilter.strict()])
-  .describe(
-    "Ids, or a filter: all that match it now. `{}` selects all, but a discard needs a condition. " +
-      "A redrive and a resend ignore `kind`. A discard or a restore selects notifications only with the `kind` `undelivered`.",
-  );
+const NEEDS_CONDITION = {
+  error: "needs at least one condition",
+  // An invalid condition is missing from the parsed value.
+  when: ({ issues }: { readonly issues: readonly unknown[] }) => issues.length === 0,
+};
+
+/** If the ids are invalid, zod tries the filter, and would report them as an unknown key. */
+function idsOrFilter<Ids extends z.ZodObject, Shape extends z.ZodRawShape>(
+  ids: Ids,
+  filter: z.ZodObject<Shape>,
+) {
+  const [name = ""] = Object.keys(ids.shape);
+  function error({ input }: { readonly input?: unknown }): string | undefined {
+    if (!(name in asObject(input))) return undefined;
+    const issue = ids.safeParse(input).error?.issues[0];
+    return issue && `${issue.path.join(".") || `beside ${name}`}: ${issue.message}`;
+  }
+  return z.union([ids, z.strictObject(filter.shape, { error })], { error });
+}
+
+const selection = idsOrFilter(
+  z.strictObject({ message_ids: MessageIds }),
+  DeadLetterFilter,
+).describe(
+  "Ids, or a filter: all that match it now. `{}` selects all, but a discard needs a condition. " +
+    "A redrive and a resend ignore `kind`. A discard or a restore selects notifications only with the `kind` `undelivered`.",
+);
 
 export const RepublishJob = z.object({
   action: z.literal("event.republish"),
-  events: z
-    .union([z.object({ event_ids: EventIds }), EventFilter.strict()])
-    .refine(hasCondition, "needs at least one condition")
+  events: idsOrFilter(z.object({ event_ids: EventIds }), EventFilter)
+    .refine(hasCondition, NEEDS_CONDITION)
     .describe("Ids, or a filter: all that match it now."),
   force: RepublishBody.shape.force,
   ...common,
@@ -63,7 +84,7 @@ export const ReplayJob = z.object({
   action: z.literal("subscriber.replay").describe("Sends events to one subscriber's queue."),
   subscriber: SubscriberName,
   events: ReplayEvents.strict()
-    .refine(hasCondition, "needs at least one condition")
+    .refine(hasCondition, NEEDS_CONDITION)
     .refine(
       ({ event_ids, ...others }) => !event_ids || !hasCondition(others),
       "takes `event_ids` or other conditions, not both",
@@ -101,7 +122,7 @@ export const JobBody = z
     }),
     z.object({
       action: z.literal("dead_letters.discard").describe("For admins."),
-      letters: selection.refine(hasCondition, "needs at least one condition"),
+      letters: selection.refine(hasCondition, NEEDS_CONDITION),
       ...common,
     }),
     z.object({
