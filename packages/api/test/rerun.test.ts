@@ -1,5 +1,6 @@
 import { isoTime } from "@todoke/core/base/time";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { receiptKey } from "@todoke/core/inbox/receipt";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { kinds } from "@todoke/core/ops/kinds";
 import { createRecorder } from "@todoke/core/recording/record";
@@ -9,9 +10,17 @@ import type { Handler } from "@todoke/core/subscriber/dispatch";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { createProgressReporter } from "@todoke/core/telemetry/progress";
 import { createTables } from "@todoke/local/engines/tables";
-import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import { pass } from "@todoke/local/faults/gateway";
+import { errorAnswer } from "@todoke/local/faults/wire";
+import {
+  putFailures,
+  putRows,
+  rowWithoutNotification,
+  sentRow,
+  undelivered,
+} from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
-import { beforeAll, describe, expect, test } from "vitest";
+import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 import { subscribe } from "./subscriber-queue.ts";
 
@@ -322,16 +331,77 @@ test("it reopens only the receipt of this type, and only under a name that is ce
   ]);
 });
 
-test("sending to all warns of a moved handler before its new subscriber has reported it", async () => {
-  await deploy("Mail", { handlers: ["other"] });
-  const loyalty = await deploy("Loyalty", { handlers: ["other"] });
+test("no receipt is removed unless the sweeper can check its new run", async () => {
+  const mail = await deploy();
   await record("A");
-  await loyalty.run("A");
-  const body = { action: "event.republish", events: { event_ids: ["A"] }, force: true };
-  expect((await world.ask("POST /job-preview", { body })).body.former_subscribers).toEqual([
-    { subscriber: "Loyalty", event_type: PLACED, evidence: "receipts", count: 1 },
-  ]);
+  await mail.run("A");
+  const answer = errorAnswer("dynamodb", {
+    status: 403,
+    code: "AccessDeniedException",
+    message: "Denied",
+  });
+  onTestFinished(
+    world.gateway.onCall(({ phase, operation, body }) =>
+      phase === "request" && operation === "PutItem" && body.includes('"reopened"')
+        ? { kind: "answer", answer }
+        : pass,
+    ),
+  );
+  expect((await rerun()).error).toContain("AccessDenied");
+  expect([await mail.takeIds(), await mail.run("A")]).toEqual([[], "skipped"]);
 });
+
+test("sending undelivered notifications warns of a moved handler, even after their events have expired", async () => {
+  const mail = await deploy();
+  const points = await deploy("Points", { handlers: ["other"] });
+  const ids = ["moved", "moved", "by both", "by neither"];
+  for (const id of ["moved", "by both"]) await points.run(id);
+  await mail.run("by both");
+  const recorded_at = isoTime(world.clock());
+  await world.rows.put("ProcessedEvents", {
+    event_id: receiptKey("moved"),
+    event_type: PLACED,
+    recorded_at,
+  });
+  world.time.ahead += DAY;
+  await putFailures(
+    world.direct,
+    ids.map((id, index) => ({
+      ...undelivered(id),
+      id: `m-${index}`,
+      subscriber: "Mail",
+      at: world.clock(),
+    })),
+  );
+  const former = async (letters: object) =>
+    (await world.post("/job-preview", { action: "undelivered.resend", letters }))
+      .former_subscribers;
+  const warning = [{ subscriber: "Points", event_type: PLACED, evidence: "receipts", count: 1 }];
+  expect([await former({}), await former({ message_ids: ["m-0"] })]).toEqual([warning, warning]);
+  expect(await former({ message_ids: ["m-2", "m-3"] })).toBeUndefined();
+
+  await points.storeName({ handlers: [PLACED], finished_at: Date.parse(recorded_at) });
+  expect(await former({})).toBeUndefined();
+  await points.unsubscribe();
+  expect(await former({})).toMatchObject([{ evidence: "removed", count: 1 }]);
+});
+
+test.each([
+  ["reported it", () => deploy("Mail", { handlers: ["other"] })],
+  ["run", () => subscribe(world, "Mail")],
+])(
+  "sending to all warns of a moved handler before its new subscriber has %s",
+  async (_, addMail) => {
+    await addMail();
+    const loyalty = await deploy("Loyalty", { handlers: ["other"] });
+    await record("A");
+    await loyalty.run("A");
+    const body = { action: "event.republish", events: { event_ids: ["A"] }, force: true };
+    expect((await world.ask("POST /job-preview", { body })).body.former_subscribers).toEqual([
+      { subscriber: "Loyalty", event_type: PLACED, evidence: "receipts", count: 1 },
+    ]);
+  },
+);
 
 describe.each(["subscriber.replay", "subscriber.rerun"])("%s", (action) => {
   const former = async (events: object = ALL) =>

@@ -1,4 +1,3 @@
-import type { InboxRow } from "@todoke/core/inbox/row";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import type { EventName } from "@todoke/core/subscriber/key";
@@ -39,7 +38,7 @@ export async function readReactions(
   };
 }
 
-export const nameOf = (row: InboxRow): EventName => ({
+export const nameOf = (row: Pick<c.Receipt, "event_id" | "event_type">): EventName => ({
   eventId: row.event_id,
   eventType: row.event_type ?? "",
 });

@@ -1,6 +1,5 @@
 // Receipts belong to one subscriber. If a handler has moved, its new subscriber has none for the earlier
 // events, and would do their work again. Only the team knows whether it is the same work, so this warns.
-import type { InboxRow } from "@todoke/core/inbox/row";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsQuery, readOpsItem } from "@todoke/core/ops/store";
@@ -14,6 +13,9 @@ import { queryAll } from "../dead-letters/query.ts";
 import { nameOf } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 
+/** An undelivered notification can be sent after its inbox row has expired. */
+type RecordedEvent = Pick<c.Receipt, "event_id" | "event_type" | "recorded_at">;
+
 /** One event that one subscriber has handled. */
 export type Former = Omit<c.FormerSubscriber, "count">;
 
@@ -22,7 +24,7 @@ export type Former = Omit<c.FormerSubscriber, "count">;
  * @returns the subscribers that have handled these events, and no longer have the handler
  */
 export async function findFormerSubscribers(
-  rows: readonly InboxRow[],
+  rows: readonly RecordedEvent[],
   recipient: string | undefined,
   subscriptions: readonly Subscription[],
   context: OperationsContext,
@@ -59,7 +61,7 @@ const mayContinue = ({ inbox, report }: Deployed, earlier: ProgressColumns): boo
 const COLUMNS = ["done_at", "reopened_at"];
 
 async function ofDeployed(
-  rows: readonly InboxRow[],
+  rows: readonly RecordedEvent[],
   { name: subscriber, inbox, types, report }: Deployed,
   context: OperationsContext,
 ): Promise<Former[]> {
@@ -83,7 +85,7 @@ async function ofDeployed(
 }
 
 /** Access to an inbox ends with its subscriber. So this goes by its report. */
-function ofRemoved(rows: readonly InboxRow[], reports: readonly ProgressColumns[]): Former[] {
+function ofRemoved(rows: readonly RecordedEvent[], reports: readonly ProgressColumns[]): Former[] {
   return rows.flatMap(({ event_type = "", recorded_at = "" }) => {
     const ranAfter = ({ finished_at = 0 }: ProgressColumns) =>
       finished_at + REPEAT_MILLISECONDS >= Date.parse(recorded_at);

@@ -51,7 +51,7 @@ type Position = z.infer<typeof Position>;
 
 interface Page {
   readonly forecasts: readonly Forecast[];
-  readonly former?: readonly Former[];
+  readonly former: readonly Former[];
   readonly next: Position | undefined;
 }
 
@@ -82,7 +82,7 @@ export async function previewJob(
         ? await previewUndelivered(request, next, subscriptions, context)
         : await previewEvents(request, next, target, subscriptions, context);
     forecasts.push(...page.forecasts);
-    former.push(...(page.former ?? []));
+    former.push(...page.former);
     next = page.next;
     if (timeLeft() < 3 * STEP_MILLISECONDS) break;
   }
@@ -211,9 +211,12 @@ async function previewEvents(
     return toOneQueue(rows, request.subscriber, subscriptions, context);
   }
   const found = await forecast();
+  const own = subscriptions.flatMap((one) => (one.own ? one.name : []));
   const atRisk = rows.filter((_, index) =>
     found[index]?.deliveries.some((one) =>
-      target ? !NO_RISK.includes(one.forecast) : MAY_RUN.includes(one.forecast),
+      target
+        ? !NO_RISK.includes(one.forecast)
+        : own.includes(one.subscriber) && MAY_RUN.includes(one.forecast),
     ),
   );
   const former = await findFormerSubscribers(atRisk, target?.name, subscriptions, context);
@@ -223,8 +226,8 @@ async function previewEvents(
 /** Other events that are not run again do get the warning, because the admin will repair them in another way. */
 const NO_RISK = ["handled", "filtered", "handler_gone"];
 
-/** A subscriber that has just taken over a handler has not reported it yet. */
-const MAY_RUN = ["gets", "no_handler"];
+/** A subscriber that has just taken over a handler has not reported it yet, or has never run. */
+const MAY_RUN = ["gets", "no_handler", "unchecked"];
 
 const unsent = (job: c.JobForecast, length: number): Forecast[] =>
   Array.from({ length }, () => ({ event_type: "", job, deliveries: [] }));
@@ -347,6 +350,7 @@ async function previewUndelivered(
     ...unsent("closed", closed),
     ...unsent("not_found", rows.length - whole.length),
   ];
+  const former: Former[] = [];
   for (const [subscriber, some] of Map.groupBy(whole, (row) => row.subscriber ?? "")) {
     const queueUrl = queues.get(subscriber);
     const target = subscriptions.find((one) => queueUrl && one.queueUrl === queueUrl);
@@ -370,6 +374,26 @@ async function previewUndelivered(
         deliveries,
       });
     }
+    const atRisk = some.filter((row) => {
+      const event = eventOf(row);
+      return event && reactionTo && MAY_RUN.includes(reactionTo(event));
+    });
+    const recorded = await readRecordedEvents(atRisk, context);
+    former.push(...(await findFormerSubscribers(recorded, subscriber, subscriptions, context)));
   }
-  return { forecasts, next };
+  return { forecasts, former, next };
+}
+
+/** Each event once. Its time is from its receipt, which an event of another component lacks. */
+async function readRecordedEvents(rows: readonly DeadLetterRow[], context: ApiContext) {
+  const receipts = await readReceipts(
+    rows.flatMap((row) => row.event_id ?? []),
+    context,
+  );
+  const times = new Map(receipts.map((one) => [keyOf(nameOf(one)), one.recorded_at]));
+  const events = rows.map(({ event_id = "", event_type, sent_at }) => {
+    const key = keyOf(nameOf({ event_id, event_type }));
+    return [key, { event_id, event_type, recorded_at: times.get(key) ?? sent_at }] as const;
+  });
+  return [...new Map(events).values()];
 }
