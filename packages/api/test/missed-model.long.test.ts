@@ -54,6 +54,7 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
     ([on, filter], index) =>
       new Subscriber(`S${seed}-${index}`, on, filter, { clock, random, saw, put }),
   );
+  for (const [index, one] of subscribers.entries()) one.isFifo = (seed + index) % 3 === 0;
   const oracles = new Map(subscribers.map((one) => [one, createOracle(one, newTypes)]));
   const countUndelivered = () => subscribers.flatMap(({ givenUp }) => givenUp).length;
   const aws = createAws({ subscribers, countUndelivered, onRow });
@@ -259,6 +260,7 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
       if (every(20)) one.hasCloudWatch = random() < 0.8;
       if (every(30)) await close(one, random() < 0.75 ? "sent" : "discarded");
       if (every(60) && one.queue.size > 0) one.purge();
+      if (every(150)) one.leaksUntil = now + random() * 40 * MINUTE;
     }
   }
 
@@ -274,6 +276,9 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
         put("ProcessedEvents", { ...rowOf(event), sent_at: isoTime(now) });
         for (const one of subscribers) one.publish(event, isRough);
       }
+      // The waits overlap, so a FIFO queue is never empty.
+      if (now % (2 * MINUTE) === 0 && seed % 4 !== 0)
+        for (const one of subscribers) if (one.isFifo) one.addWaitingGroup();
       for (const one of subscribers) one.step();
       if (now % MINUTE !== 0 || now < sweeperDownUntil) continue;
       if (now >= importDownUntil) await importGivenUp();
@@ -286,7 +291,8 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
   }
 
   async function settle(): Promise<void> {
-    for (const one of subscribers) one.mode = "running";
+    for (const one of subscribers)
+      Object.assign(one, { mode: "running", hasCloudWatch: true, leaksUntil: 0 });
     sweeperDownUntil = 0;
     await pass(16);
     // First each subscriber reports its handlers. Then each removed handler skips an event.
@@ -336,7 +342,7 @@ test("the check reports each covered loss once, reports nothing else, and sends 
     ...["one function for all types", "a handler for each type"],
     ...["purge", "backlog while slow", "backlog while paused", "retry without age or row"],
     ...["cannot start", "pending", "late import", "late counts", "no age", "sent", "discarded"],
-    ...["two runs at once", ...FAULTS],
+    ...["held back", "overlapping waits", "spread loss", "two runs at once", ...FAULTS],
     ...["plain", "handler_late", "handler_back", "missed_again"].map((one) => `reported: ${one}`),
     ...[
       ...["never sent", "purged", "long in the queue", "repeated write"],

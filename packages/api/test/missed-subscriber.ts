@@ -26,11 +26,16 @@ interface Message {
   readonly sentAt: number;
   readonly failsUntil: number;
   readonly givesUp: boolean;
+  /** Only FIFO uses it. */
+  readonly group: string;
   visibleAt: number;
   receives: number;
   /** The next attempt, as its retry row has it. */
   nextAt?: number;
 }
+
+/** Another component on the topic has published it, so the check never reports it. */
+const FOREIGN: Event = { id: "foreign", type: "foreign", at: 0 };
 
 export interface Surroundings {
   readonly clock: () => number;
@@ -50,7 +55,10 @@ export class Subscriber {
   on: Types;
   types: Types;
   mode: (typeof MODES)[number] = "running";
+  isFifo = false;
   hasCloudWatch = true;
+  /** Until then, another reader of its queue deletes half of the messages. */
+  leaksUntil = 0;
   resentAt: number | undefined;
   report: ProgressColumns | undefined;
   readonly queue = new Set<Message>();
@@ -101,8 +109,27 @@ export class Subscriber {
     const fails = mayFail && random() < 0.08;
     const failsUntil = fails ? sentAt + random() * 50 * MINUTE : 0;
     const givesUp = fails && random() < 0.4;
-    this.queue.add({ event, sentAt, failsUntil, givesUp, visibleAt: sentAt, receives: 0 });
+    const group = `customer ${Math.floor(random() * 5)}`;
+    this.queue.add({ event, group, sentAt, failsUntil, givesUp, visibleAt: sentAt, receives: 0 });
     if (this.rerunMessages.has(event)) this.rerunMessages.set(event, "sent");
+  }
+
+  /** A new group waits for three minutes, and holds back its second message. */
+  addWaitingGroup(): void {
+    const sentAt = this.#world.clock();
+    const message = {
+      event: FOREIGN,
+      group: `${sentAt}`,
+      sentAt,
+      givesUp: false,
+      visibleAt: sentAt,
+      receives: 0,
+    };
+    for (const failsUntil of [sentAt + 3 * MINUTE, 0]) this.queue.add({ ...message, failsUntil });
+  }
+
+  #isHeldBack(message: Message): boolean {
+    return this.isFifo && [...this.queue].find(({ group }) => group === message.group) !== message;
   }
 
   purge(): void {
@@ -137,25 +164,38 @@ export class Subscriber {
     const visible = () => [...this.queue].filter(({ visibleAt }) => visibleAt <= now);
     const room = { running: Infinity, slow: 1, paused: 0, "cannot start": Infinity }[this.mode];
     const due = visible().sort((a, b) => a.visibleAt - b.visibleAt);
-    for (const message of due.slice(0, room)) this.#receive(message);
+    let received = 0;
+    for (const message of due) {
+      if (this.#isHeldBack(message)) this.#world.saw("held back");
+      else if (received++ < room) this.#receive(message);
+    }
     const waiting = visible().length;
     if (waiting > 10) this.#world.saw(`backlog while ${this.mode}`);
     this.#counts.push({ waiting, in_flight: this.queue.size - waiting });
-    // CloudWatch leaves a message out of the age from its third receive.
-    const at = [...this.queue].find(({ receives }) => receives < 3)?.sentAt ?? now;
+    // On a standard queue, CloudWatch leaves a message out of the age from its third receive.
+    const at = [...this.queue].find(({ receives }) => this.isFifo || receives < 3)?.sentAt ?? now;
     this.#ages.push({ at, ageSeconds: (now - at) / 1_000 });
   }
 
   #receive(message: Message): void {
-    const { clock, saw, put } = this.#world;
+    const { clock, random, saw, put } = this.#world;
     const [now, { event }] = [clock(), message];
     const { on } = this.#old && now < this.#old.codeUntil ? this.#old : this;
     message.receives += 1;
     message.visibleAt = now + visibilitySeconds * 1_000;
     if (this.waiting.has(event) && now - message.sentAt > 30 * MINUTE)
       saw("rerun: long in the queue");
+    if (now < this.leaksUntil && random() < 0.5) {
+      this.queue.delete(message);
+      return void saw("spread loss");
+    }
     if (this.mode === "cannot start") return void saw(this.mode);
+    if (event === FOREIGN && now < message.failsUntil) {
+      message.nextAt = message.visibleAt;
+      return;
+    }
     if (this.handled.has(event)) saw("skipped copy");
+    else if (event === FOREIGN) saw("overlapping waits");
     else if (has(on, event.type)) {
       const claim = this.#claimOf(event);
       put(this.name, claim);
@@ -207,12 +247,12 @@ export class Subscriber {
       next_at: isoTime(nextAt),
       deadline: isoTime(sentAt + 60 * MINUTE),
     }));
-    const { name, report, resentAt } = this;
+    const { name, report, resentAt, isFifo } = this;
     const subscriber = { name, queueArn: ARN + name };
     return queueAt(
       now,
       { ...counts, rows, oldest: age?.ageSeconds ? age : undefined, noneBefore: age?.at },
-      { subscriber, report, resentAt, timeoutSeconds, visibilitySeconds },
+      { subscriber, report, resentAt, isFifo, timeoutSeconds, visibilitySeconds },
     );
   }
 }

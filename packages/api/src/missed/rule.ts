@@ -44,6 +44,10 @@ export function isDue({ checked_to, hold }: Check, lastEventAt: number, now: num
   return unchecked >= (mayHaveEvents ? 0 : IDLE_READ);
 }
 
+/** Whether the check has passed all events of a loss whose cause was fixed by this time. */
+export const hasPassed = ({ checked_to, has_filter }: Check, fixedAt: number): boolean =>
+  checked_to > fixedAt + (has_filter ? OLD_FILTER : OLD_CODE);
+
 // 1. Which events count
 
 export interface CheckedEvent extends EventName {
@@ -229,18 +233,23 @@ const isEmpty = ({ content }: QueueFacts): boolean =>
 function oldestIn(queue: QueueFacts, progress: c.Progress | undefined, now: number) {
   if (isEmpty(queue)) return now;
   const { retries, noneBefore, waiting = 0, delayed = 0, in_flight = 0 } = queue.content ?? {};
-  if (noneBefore === undefined || !retries || retries.isCapped || retries.isUnread)
-    return undefined;
+  if (noneBefore === undefined || !retries || retries.isUnread) return undefined;
+  const oldest = retries.rows.reduce(
+    (time, { first_at, sent_at = first_at }) => Math.min(time, Date.parse(sent_at)),
+    Math.min(now, noneBefore),
+  );
+  // Only a standard queue moves a failing message to its back, which takes it out of the age. On FIFO,
+  // messages wait behind a retry in normal work, so the conditions below might never hold.
+  // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
+  if (queue.isFifo) return oldest;
+  if (retries.isCapped) return undefined;
   // CloudWatch leaves a message out of the age from its third receive. Its retry row shows it, but
   // expires if the next attempt is late, as in a stall or a backlog.
   if (!progress?.caught_up || ["stalled", "unknown"].includes(progress.state)) return undefined;
   // A few such messages count as neither. They wait for their turn, or the function cannot start.
   const rate = progress.finished_per_minute ?? 0;
   if (waiting - delayed > rate || (rate === 0 && in_flight > retries.rows.length)) return undefined;
-  return retries.rows.reduce(
-    (oldest, { first_at, sent_at = first_at }) => Math.min(oldest, Date.parse(sent_at)),
-    Math.min(now, noneBefore),
-  );
+  return oldest;
 }
 
 /** @returns undefined if a notification without a receipt can no longer get one */
