@@ -139,7 +139,15 @@ export function createAlerts(stored: KnownCauses = {}) {
     const overview = forRole(c.Overview, whole, "viewer");
     const openGroups = new Map(overview.groups.map((group) => [group.id, group]));
     const cards = cardsOf(overview, format);
-    const plan = planAlerts(known, { overview, cards, openGroups, closedGroups, unread, now });
+    const plan = planAlerts(known, {
+      overview,
+      cards,
+      openGroups,
+      closedGroups,
+      missedGroups: new Map(),
+      unread,
+      now,
+    });
     known = plan.alerts.reduce(withSent, plan.problems);
     return plan.alerts;
   };

@@ -115,6 +115,7 @@ const lostRows = {
   event_type: "order.paid",
   first_at: began,
   last_at: began,
+  ttl: NOW / 1_000 + 31 * 86_400,
 };
 const definitions = {
   reported_at: began,
@@ -275,7 +276,7 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
       undelivered: { stored: 2, queued: 1 },
       groups: [{ ...group, kind: "undelivered", subscriber: "Mail" }],
     }),
-    "2 notifications did not reach Mail",
+    "Mail has not handled 2 notifications",
     "group g",
   ],
   [
@@ -323,13 +324,13 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   [
     "lost_work",
     () => ({ lostWork: [lostRows] }),
-    "The consumer has lost or doubled work for order.paid",
+    "The consumer has lost work for order.paid",
     "warning#lost write_returned_nothing order.paid",
   ],
   [
     "lost_work",
     () => ({ lostWork: [{ ...lostRows, code: "once_repeated", subscriber: "Mail" }] }),
-    "Mail has lost or doubled work for order.paid",
+    "Mail has lost work for order.paid",
     "warning Mail#lost once_repeated order.paid",
   ],
   [

@@ -228,6 +228,19 @@ test("a check without time says so, skips nothing, and keeps the order of a FIFO
   expect(new Set(rows.map((row) => row.message_group_id))).toEqual(new Set(["C-42"]));
 });
 
+test("no event is skipped between two pages, and each has the time of its recording", async () => {
+  await deploy("Mail");
+  // A check that has waited for the queue begins with a page of at most 80 events.
+  const ids = Array.from({ length: 90 }, (_, index) => `E-${index}`);
+  await lose(...ids);
+  const recorded_at = isoTime(world.clock());
+  await settle();
+  expect((await missed()).toSorted()).toEqual(ids.toSorted());
+  expect(await world.list("kind=undelivered&limit=100")).toContainEqual(
+    expect.objectContaining({ event_id: "E-89", recorded_at }),
+  );
+});
+
 test("an idle minute takes two calls, and an event whose counters were lost is still checked", async () => {
   const read = createScheduledOverview(world.context, { probes: false });
   await deploy("Mail");

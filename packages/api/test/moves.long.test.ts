@@ -2,9 +2,10 @@
 // says "over". The queues, the tables, the jobs and the alerts are the real ones.
 import { ChangeMessageVisibilityCommand } from "@aws-sdk/client-sqs";
 import type { Overview } from "@todoke/api/contract";
+import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
 import { order } from "@todoke/testing/domain";
-import { putFailures, undelivered } from "@todoke/testing/fill";
+import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { createAlerter } from "../../functions/src/library/alerts/alerter.ts";
@@ -73,9 +74,10 @@ async function subscribeMail({ hasReceipts = true } = {}) {
 const resend = () => world.job("undelivered.resend", {});
 const discard = () => world.job("dead_letters.discard", { kind: "undelivered" });
 
-const PROBLEM = "[shop] Action needed. 2 notifications did not reach Mail.";
-const OVER = "[shop] This problem is over: 2 notifications did not reach Mail.";
-const UNCONFIRMED = "[shop] Sent again, not confirmed: 2 notifications did not reach Mail.";
+const PROBLEM = "[shop] Action needed. Mail has not handled 2 order.placed notifications.";
+const OVER = "[shop] This problem is over: Mail has not handled 2 order.placed notifications.";
+const UNCONFIRMED =
+  "[shop] Sent again, not confirmed: Mail has not handled 2 order.placed notifications.";
 
 /** Two notifications are undelivered, and have their alert. */
 async function startProblem(options?: Parameters<typeof subscribeMail>[0]) {
@@ -134,7 +136,10 @@ async function startMissed() {
     for (const pause of minutes) {
       world.time.ahead += pause * 60_000;
       const run = { ...world.owner, startedAt: world.clock(), timeLeft: () => 50_000 };
-      await findMissed(await readOverview(), run);
+      const { overview, facts } = await readOverview();
+      // As under traffic. This consumer writes no counters, and an idle check reads only twice an hour.
+      const pipeline = { ...overview.pipeline, last_event_at: isoTime(world.clock()) };
+      await findMissed({ overview: { ...overview, pipeline }, facts }, run);
     }
   }
   async function lose(): Promise<void> {
@@ -145,11 +150,11 @@ async function startMissed() {
   await world.process(order(`${mail.inbox}-1`), order(`${mail.inbox}-2`));
   await lose();
   expect(await sweep(2)).toEqual([PROBLEM]);
-  return { mail, sweep, lose, texts };
+  return { mail, sweep, check, lose, texts };
 }
 
 test("missed notifications are not over while each resend is lost", async () => {
-  const { mail, sweep, lose, texts } = await startMissed();
+  const { mail, sweep, check, lose, texts } = await startMissed();
   await resend();
   await lose();
   expect(await sweep(2)).toEqual([PROBLEM, UNCONFIRMED]);
@@ -157,6 +162,7 @@ test("missed notifications are not over while each resend is lost", async () => 
   await resend();
   expect(await sweep(2)).toEqual([]);
   await mail.work();
+  await check(60);
   expect(await sweep(2)).toEqual([OVER]);
   expect(texts.join()).toMatch(/use Discard.*Found at.*Fix the cause first/);
   expect(texts.join()).not.toMatch(/Began|error|fail/i);
@@ -173,12 +179,51 @@ test("nor if they reopen, and are sent once more before the next alert", async (
 test.each([
   ["handled", resend],
   ["discarded", discard],
-])("missed notifications are over when they are %s", async (_, act) => {
+])(
+  "missed notifications are over when they are %s, and the check has passed their loss",
+  async (_, act) => {
+    const { mail, sweep, check } = await startMissed();
+    await act();
+    await mail.work();
+    expect(await sweep(2)).toEqual([]);
+    await check(60);
+    expect(await sweep(2)).toEqual([OVER]);
+  },
+);
+
+test("their alert does not wait for a subscriber that is no longer checked", async () => {
   const { mail, sweep } = await startMissed();
-  await act();
-  await mail.work();
+  await discard();
+  await mail.storeName({ names_as_of: null });
   expect(await sweep(2)).toEqual([OVER]);
 });
+
+test.each([
+  ["at once", 0, "Mail has not handled 3 "],
+  ["after the next find", 1, "Mail has not handled 3 "],
+  ["never", undefined, undefined],
+])(
+  "later finds of a loss get one more alert, if the first were sent again: %s",
+  async (_, sendsAt, title) => {
+    const { mail, sweep, check } = await startMissed();
+    const message_ids = (await world.list("kind=undelivered")).map((one) => one.message_id);
+    // These were lost in the minutes that the check has not reached yet.
+    const later = [15, 10, 5].map((ago) =>
+      sentRow(`later-${ago}`, "C-1", world.clock() - ago * 60_000),
+    );
+    await putRows(world.direct, "ProcessedEvents", later);
+    for (const find of [0, 1, 2]) {
+      if (find === sendsAt) await world.job("undelivered.resend", { message_ids });
+      await mail.work();
+      await check(find === 0 ? 6 : 2, 2);
+      expect(await sweep(1)).toEqual([]);
+    }
+    await check(5);
+    expect(await sweep(3)).toEqual(
+      title ? [expect.stringContaining(`Action needed. ${title}`)] : [],
+    );
+  },
+);
 
 test("a new message in the undelivered queue is not taken for the copy of a missed one", async () => {
   const { url } = world.messaging.undelivered;

@@ -52,6 +52,11 @@ test("each dashboard names its component, and links to the others", async () => 
   expect(await page.getByRole("link", { name: "Orders" }).getAttribute("href")).toBe(web.url);
 });
 
+test("erasing names the components that it does not search", async () => {
+  const page = await open("/personal-data");
+  await says(page.getByRole("region", { name: "What remains" }), /only one .* Ledger Stock$/);
+});
+
 test("a chain leads to a follow-up in another component, also if this one has the same event", async () => {
   const page = await open("/events/a-1");
   await updatesTo(page.locator(".chain"), /^Sent a-1 .* To Ledger a-1 .* Sent a-2 /);

@@ -135,10 +135,10 @@ test("what a rollback has skipped is found, and one Send again writes each row o
   expect(await textOf(main)).not.toMatch(/fail|error|and is back/i);
 
   await page.goto("/");
-  const card = item("3 notifications did not reach Audit");
+  const card = item("Audit has not handled 3 counted notifications");
   await updatesTo(card, "Audit");
   await unfoldProblems(page);
-  await updatesTo(card, /only guesses.*use Discard.*counted · Found at/);
+  await updatesTo(card, /only guesses.*use Discard.*Found at/);
   await card.getByRole("link", { name: "Review and send again" }).click();
   await page.getByRole("button", { name: "Send again" }).first().click();
   await says(page.getByRole("dialog"), "Audit: gets it (3)");

@@ -25,7 +25,7 @@ test("giving up is not done, and a replay after the fix closes the undelivered n
   const main = page.getByRole("main");
   const ids = Array.from({ length: 8 }, (_, index) => `mailer gives up ${index} after a paid call`);
   await send(ids.map((id) => JSON.stringify({ id, name: "Yamada" })));
-  await updatesTo(verdict(page), /8 notifications did not reach Mailer/);
+  await updatesTo(verdict(page), /Mailer has not handled 8 asked notifications/);
   await updatesTo(main, /Mailer Giving up 0 waiting 0 done\/min \d+ given up\/min/);
   await page.goto("/subscribers");
   await says(main, /Giving up Mailer.*Done 0.*Given up [1-9]/);
@@ -33,10 +33,7 @@ test("giving up is not done, and a replay after the fix closes the undelivered n
   // The second attempt gets the result that the first has stored.
   await act("POST", "/jobs", { action: "undelivered.resend", letters: {}, reason: "another try" });
   await page.goto("/");
-  await updatesTo(
-    main,
-    /8 notifications did not reach.*For at least one notification.*does not call again/,
-  );
+  await updatesTo(main, /has not handled 8.*For at least one notification.*does not call again/);
   const [{ message_id }] = (await act("GET", "/dead-letters/list?kind=undelivered")).items;
   await page.goto(`/dead-letters/${message_id}`);
   await says(main, "from the notification's item in the subscriber's inbox");

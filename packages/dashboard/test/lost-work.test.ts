@@ -1,11 +1,13 @@
 import { createChangingApp } from "@todoke/testing/app/changing";
+import axe from "axe-core";
 import { afterAll, expect, test } from "vitest";
-import { recorded, send, useSystem } from "./system.ts";
+import { act, recorded, send, useSystem } from "./system.ts";
 import { confirm, open, says, textOf, unfoldProblems, updatesTo, useBrowser } from "./visit.ts";
 
 const changing = createChangingApp({
-  events: 'event("paid", { write() {} }), event("created", { aliases: ["joined"] })',
-  Mail: 'on: { joined: counts("Mail"), banned: fails }',
+  events:
+    'event("paid", { write() {} }), event("created", { aliases: ["joined"] }), event("shipped")',
+  Mail: 'on: { joined: counts("Mail"), banned: fails, shipped: async ({ eventId }) => (eventId.startsWith("lost") ? [add(eventId)] : undefined) }',
 });
 afterAll(changing.remove);
 useSystem({ app: changing.appWith({ Mail: {} }), sweepIntervalSeconds: 2 });
@@ -22,12 +24,9 @@ test("lost work and a missed type each have a card, which leads to the next step
     /Mail misses created events.*It wants joined, which is now only an alias/,
   );
   await sendEvent("paid", "payment/1");
-  await updatesTo(problems, "lost or doubled work");
+  await updatesTo(problems, "has lost work");
   await unfoldProblems(page);
-  await updatesTo(
-    problems,
-    /The consumer has lost or doubled work for paid.*write\(\) returned nothing/,
-  );
+  await updatesTo(problems, /The consumer has lost work for paid.*write\(\) returned nothing/);
 
   // Only its type keeps this one out of the list.
   await sendEvent("joined", "member/2");
@@ -51,7 +50,7 @@ test("lost work and a missed type each have a card, which leads to the next step
   await main.getByRole("link", { name: "payment/2" }).click();
   await says(
     main.locator(".step.tone-warn"),
-    /^Recorded Work for this event may be lost or doubled · write_returned_nothing/,
+    /^Recorded Work for this event may be lost · write_returned_nothing/,
   );
   await page.goto("/");
   await problems.getByRole("link", { name: "Open Subscribers" }).click();
@@ -60,7 +59,7 @@ test("lost work and a missed type each have a card, which leads to the next step
 
 test("a mark closes the card, but not for a warning that arrives while its dialog is open", async () => {
   const page = await open("/");
-  const card = page.locator(".problem-card", { hasText: "lost or doubled" });
+  const card = page.locator(".problem-card", { hasText: "has lost work" });
   const lastSeen = async () =>
     Object(await (await page.request.get("/api/v1/overview")).json()).causes.find(
       ({ code }: { code: string }) => code === "lost_work",
@@ -82,9 +81,42 @@ test("a mark closes the card, but not for a warning that arrives while its dialo
   await card.getByRole("button", { name: "Mark as fixed" }).click();
   await confirm(page, "Rows written", "Mark as fixed");
   await updatesTo(card, /^$/);
+  expect(await page.evaluate("document.activeElement.id")).toBe("main");
   await page.goto("/activity");
   await says(
     page.getByRole("main"),
     /Marked lost work as fixed paid write_returned_nothing up to .*Rows written/,
   );
+});
+
+test("a subscriber's card leads to exactly its events, and only lost work can be repeated", async () => {
+  for (const id of ["lost/1", "healthy/1", "lost/2"]) await sendEvent("shipped", id);
+  const page = await open("/", { width: 390 });
+  const main = page.getByRole("main");
+  const card = page.locator(".problem-card", { hasText: "Mail has lost work for shipped" });
+  await updatesTo(card, /2 warnings/);
+  await unfoldProblems(page);
+  await updatesTo(card, /exactly the events/);
+  await card.getByRole("link", { name: "Show the events" }).click();
+  const list = page.getByRole("region", { name: "Mail has lost work" });
+  await says(list.getByRole("list"), /^(lost\/\d ?){2}$/);
+  await page.evaluate(axe.source);
+  expect(await page.evaluate("axe.run().then((all) => all.violations)")).toEqual([]);
+  expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
+  await list.getByLabel("Select all").check();
+  await list.getByRole("button", { name: "Repeat handler …" }).click();
+  await says(page.getByRole("dialog").getByRole("status"), /^Runs again \(2\)$/);
+
+  await page.goto("/events/lost%2F2");
+  await says(main, "This event has a warning of lost work");
+  await page.goto("/events/healthy%2F1");
+  await says(main, "Mail handled it");
+  expect(await textOf(main)).not.toContain("lost");
+
+  const overview = JSON.stringify(await act("GET", "/overview"));
+  const json = JSON.parse(overview.replace("handler_returned_writes", "follow_up_id_changed"));
+  await page.route("**/api/v1/overview?*", (route) => route.fulfill({ json }));
+  await page.goto("/events?event_type=shipped&warning=follow_up_id_changed&subscriber=Mail");
+  await says(main, /Mail has doubled work.*lost\/1/);
+  expect(await textOf(main)).not.toContain("Repeat handler");
 });

@@ -187,7 +187,7 @@ test("undelivered notifications show their subscriber and reason, and are sent a
   await updatesTo(verdict(page), "Action needed. 7 undelivered notifications");
   await system.sweeper.run();
   await page.reload();
-  await updatesTo(verdict(page), "7 notifications did not reach Mailer");
+  await updatesTo(verdict(page), "Mailer has not handled 7 order.placed notifications");
 
   await page.goto("/subscribers");
   await updatesTo(page.getByRole("main"), /Mailer.*Undelivered 7/);

@@ -52,7 +52,7 @@ function joined(id: string): string {
 const rode = (id: string) => JSON.stringify({ type: "rode", data: { id } });
 const pointsOf = async (id: string) =>
   (await rowsBehind(system.clients.dynamodb).get("Orders", { order_id: `Points ${id}` }))?.times;
-const runAgain = (place: Page | Locator) => place.getByRole("button", { name: "Run again …" });
+const runAgain = (place: Page | Locator) => place.getByRole("button", { name: "Repeat handler …" });
 
 const untilHandled = (id: string, subscribers = ["Mail", "Points"]) =>
   vi.waitFor(
@@ -100,15 +100,15 @@ test("five swallowed mails of twenty are run again under traffic, and each membe
   await dialog.getByLabel("Subscriber").selectOption("Points");
   await says(
     dialog.getByRole("status"),
-    "There is nothing to run again. Not run: the handler has called once() (5)",
+    "There is nothing to repeat. Not run: the handler has called once() (5)",
   );
   await dialog.getByRole("button", { name: "Cancel" }).click();
   await runAgain(page).click();
   await dialog.getByLabel("Subscriber").selectOption("Mail");
   await says(dialog.getByRole("status"), /^Runs again \(5\)$/);
   await dialog.getByLabel("Reason").fill("Swallowed mails");
-  expect(await dialog.getByRole("button", { name: "Run 5 again" }).isDisabled()).toBe(true);
-  await dialog.getByLabel("type exactly").fill("run 5");
+  expect(await dialog.getByRole("button", { name: "Repeat 5" }).isDisabled()).toBe(true);
+  await dialog.getByLabel("type exactly").fill("repeat 5");
   await expectAccessible(page);
 
   const live: string[] = [];
@@ -127,11 +127,11 @@ test("five swallowed mails of twenty are run again under traffic, and each membe
       const posted = page.waitForRequest(
         (one) => one.method() === "POST" && one.url().endsWith("/jobs"),
       );
-      await confirm(page, "Swallowed mails", "Run 5 again");
+      await confirm(page, "Swallowed mails", "Repeat 5");
       expect((await posted).postDataJSON().confirmed.event_types).toHaveLength(1);
       await updatesTo(
         page.getByRole("list", { name: "Jobs" }),
-        /Done.*5 queued to run again Run again · To Mail/,
+        /Done.*5 queued to run again Repeat handler · To Mail/,
       );
       for (const id of swallowed) await untilHandled(id);
     } finally {
@@ -147,26 +147,31 @@ test("five swallowed mails of twenty are run again under traffic, and each membe
     expect(await pointsOf(id)).toBe(1);
   }
   await page.goto("/activity");
-  await says(main, /Run again for one subscriber by local “Swallowed mails”/);
+  await says(main, /Repeated a handler by local “Swallowed mails”/);
   expect(await textOf(main)).not.toMatch(/\bsent\b|expired/i);
   expect((await exportCsv(page))[1]).toContain('"subscriber.rerun"');
 
   await page.goto("/subscribers");
-  await runAgain(page).first().click();
+  await ofMail(page).waitFor();
+  expect(await runAgain(page).count()).toBe(0);
+  await ofMail(page).getByRole("button", { name: "Send again …" }).click();
+  await runAgain(dialog).click();
+  await says(dialog.getByRole("status"), /^Choose the types to repeat.$/);
+  await dialog.getByRole("checkbox", { name: "joined" }).check();
   await says(dialog, /An earlier job has already run 5 of the selected events again/);
 });
 
 test("one event is run again from its page, which then claims no failure", async () => {
   const page = await open("/events/member-11");
   const timeline = page.getByRole("region", { name: "Timeline" });
-  await timeline.getByText("Why is Run again not offered for Points?").click();
+  await timeline.getByText("Why is Repeat handler not offered for Points?").click();
   await says(timeline, "Points: the handler has called once()");
   await runAgain(timeline).click();
   await says(page.getByRole("dialog").getByRole("status"), /^Runs again$/);
-  await confirm(page, "The member has deleted it", "Run again");
+  await confirm(page, "The member has deleted it", "Repeat handler");
   await updatesTo(
     timeline,
-    /Run again for one subscriber To Mail.*Mail handled it Started 2 times, including Run again/,
+    /Repeated a handler To Mail.*Mail handled it Started 2 times, including Repeat handler/,
   );
   expect(await textOf(page.getByRole("main"))).not.toMatch(/fail|retry|2 attempts|sent again/i);
   expect(mails().filter((id) => id === "member-11")).toHaveLength(2);
@@ -179,6 +184,17 @@ test("one event is run again from its page, which then claims no failure", async
   expect(await runAgain(page).count()).toBe(0);
 });
 
+test("after a handled event is sent again, the page repeats that no mail will follow", async () => {
+  const page = await open("/events/member-13");
+  const verdict = "No subscriber is expected to handle it.";
+  await page.getByRole("button", { name: "Send again …" }).click();
+  await says(page.getByRole("dialog"), verdict);
+  await page.getByLabel("Publish again what is already sent").check();
+  await says(page.getByRole("dialog"), verdict);
+  await confirm(page, "No mail", "Send again");
+  await says(page.locator(".toast.tone-warn"), verdict);
+});
+
 test("an operator cannot run again, and learns that an admin can", async () => {
   const page = await open("/subscribers");
   const json = { ...(await act("GET", "/me")), role: "operator" };
@@ -186,9 +202,9 @@ test("an operator cannot run again, and learns that an admin can", async () => {
   await page.goto("/events/member-12");
   await says(page.getByRole("main"), "Mail handled it");
   await page.getByRole("button", { name: "Send again …" }).click();
-  await says(page.getByRole("dialog"), /An admin can run it again.*needs the admin role/);
+  await says(page.getByRole("dialog"), /An admin can repeat it.*needs the admin role/);
   expect(await runAgain(page.getByRole("dialog")).isDisabled()).toBe(true);
-  expect(await textOf(page.locator(".columns"))).not.toContain("Run again");
+  expect(await textOf(page.locator(".columns"))).not.toContain("Repeat handler");
 });
 
 const ofMail = (page: Page) => page.locator(".finding").filter({ hasText: "Mail" });
@@ -208,6 +224,7 @@ test("both dialogs warn of a moved handler and of the retention, and so does the
   await expectAccessible(page);
 
   await runAgain(dialog).click();
+  for (const name of ["joined", "rode"]) await dialog.getByRole("checkbox", { name }).check();
   await says(dialog.getByRole("status"), /Not run: not handled by this subscriber \(2\)/);
   await says(dialog.getByRole("alert"), moved);
   await says(dialog, expired);
@@ -217,8 +234,8 @@ test("both dialogs warn of a moved handler and of the retention, and so does the
 
   const count = new Set(mails()).size;
   await dialog.getByLabel("At most").selectOption("200 a second");
-  await dialog.getByLabel("type exactly").fill(`run ${count}`);
-  await confirm(page, "A wrong link in each mail", `Run ${count} again`);
+  await dialog.getByLabel("type exactly").fill(`repeat ${count}`);
+  await confirm(page, "A wrong link in each mail", `Repeat ${count}`);
   await says(page.locator(".toast"), expired);
   const jobs = page.getByRole("list", { name: "Jobs" });
   await updatesTo(jobs, /Done.*2 skipped \(not handled/);
@@ -226,7 +243,7 @@ test("both dialogs warn of a moved handler and of the retention, and so does the
   await jobs.getByRole("link", { name: "Results" }).click();
   await says(
     page.getByRole("main"),
-    /Run again for one subscriber.*may have expired.*ride-1 skipped · not handled/,
+    /Repeated a handler.*may have expired.*ride-1 skipped · not handled/,
   );
 });
 
@@ -247,7 +264,7 @@ test("the warning adds up the pages of a preview, and fits a phone in Japanese",
     const next_cursor = cursor ? undefined : "second";
     await route.fulfill({ json: { ...answer, former_subscribers, next_cursor } });
   });
-  await ofMail(page).getByRole("button", { name: "再実行…" }).click();
+  await ofMail(page).getByRole("button", { name: "再送…" }).click();
   await says(
     page.getByRole("dialog").getByRole("alert"),
     /Points.*rode \(4\) Old（削除済み）.*rode \(1\) Old.*読み取りに失敗.*rode \(1\)/,
@@ -255,9 +272,10 @@ test("the warning adds up the pages of a preview, and fits a phone in Japanese",
   await expectAccessible(page);
 });
 
-test("if Run again did not finish and the event has expired, Send again is not offered", async () => {
+test("if Repeat handler did not finish and the event has expired, Send again is not offered", async () => {
   const missed = {
-    ...undelivered("expired"),
+    ...undelivered("member-15"),
+    eventType: "joined",
     reason: "missed",
     facts: { case: "rerun_expired" },
   } as const;
@@ -265,4 +283,8 @@ test("if Run again did not finish and the event has expired, Send again is not o
   const page = await open(`/dead-letters/${missed.id}`);
   await says(page.getByRole("main"), /Discard 1.*cannot be sent.*by hand, then use Discard/);
   expect(await textOf(page.getByRole("main"))).not.toContain("Send again");
+  await page.getByRole("button", { name: "Discard 1" }).click();
+  await says(page.getByRole("dialog"), "does not undo Repeat handler");
+  await page.goto("/dead-letters?kind=undelivered");
+  await says(page.getByRole("table"), /member-15.*Event recorded at/);
 });

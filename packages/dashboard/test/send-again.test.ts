@@ -60,7 +60,7 @@ test.each([
     button: "Send again …",
     head: /Sent Undelivered to Mailer Expires in 29d/,
   },
-  { language: "ja", width: 390, button: "再送…", head: /送信済み Mailer.*未配信.*29.*期限切れ/ },
+  { language: "ja", width: 390, button: "再送…", head: /送信済み Mailer.*未処理.*29.*期限切れ/ },
 ] as const)(
   "the heading and the dialog fit the screen and are accessible: $language",
   async (looks) => {

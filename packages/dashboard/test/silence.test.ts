@@ -52,7 +52,7 @@ test("the error of a discarded notification does not return with healthy ones", 
   await sell(1);
   // Its second attempt fails too, and the receive after that makes it undelivered.
   expect(headingsOf(await minutes(10, () => work("Mailer")))).toEqual([
-    "Action needed. 1 notification did not reach Mailer.",
+    "Action needed. Mailer has not handled 1 order.placed notification.",
   ]);
   expect((await look()).cards).toContain("RangeError");
 
@@ -64,7 +64,7 @@ test("the error of a discarded notification does not return with healthy ones", 
     reason: "No such address",
   });
   expect(headingsOf(await minutes(3, noTraffic))).toEqual([
-    "This problem is over: 1 notification did not reach Mailer.",
+    "This problem is over: Mailer has not handled 1 order.placed notification.",
   ]);
 
   // The page and the sweeper both see a healthy notification in the queue.

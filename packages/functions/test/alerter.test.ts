@@ -65,3 +65,23 @@ test("an overview that keeps failing has one alert, and ends no other", async ()
     expect.stringMatching(/task “overview” keeps failing.*\nAccessDeniedException\nAWS refuses/s),
   ]);
 });
+
+test("an alert of lost work has none of its ids", async () => {
+  await world.rows.clear("Ops");
+  const sent: object[] = [];
+  const alert = createAlerter({ name: "shop" }, async (one) => void sent.push(one), world.owner);
+  const at = new Date(world.clock()).toISOString();
+  const reading = await readWith({
+    code: "lost_work",
+    severity: "warning",
+    reason: "handler_work_failed",
+    subscriber: "Mail",
+    event_id: "yamada",
+    event_ids: ["yamada", "suzuki"],
+    failed_at: at,
+    deadline: at,
+  });
+  for (const _ of [1, 2]) await alert(reading, () => 50_000);
+  expect(sent).toMatchObject([{ heading: "[shop] Action needed. Mail has lost work." }]);
+  expect(JSON.stringify([sent, await world.rows.all("Ops")])).not.toMatch(/yamada|suzuki/);
+});

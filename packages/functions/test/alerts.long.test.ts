@@ -343,7 +343,7 @@ test("a check that may not read a filter has one alert, and then finds the misse
   allow();
   system.clock.advance(600_000);
   expect(headingsOf(await minutes(4)).toSorted()).toEqual([
-    "[shop production Orders] Action needed. 1 notification did not reach Mailer.",
+    "[shop production Orders] Action needed. Mailer has not handled 1 order.placed notification.",
     endOf("missed notifications"),
   ]);
 });

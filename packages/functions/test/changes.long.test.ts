@@ -124,12 +124,12 @@ test("lost work is an alert without the event's id, and only a mark calls it fix
   await expect.poll(app.rows, PATIENCE).toEqual({ "Mail yamada": 1 });
   await app.sweep(3);
   expect(app.alerts).toEqual([
-    expect.stringMatching(/The consumer has lost or doubled work for paid.\nwrite\(\) returned/),
+    expect.stringMatching(/The consumer has lost work for paid.\nwrite\(\) returned/),
   ]);
-  await app.sweep(1, 24 * 3_600);
+  await app.sweep(1, 30 * 24 * 3_600);
   await app.sweep(2);
   expect(app.alerts).toHaveLength(2);
-  expect(app.alerts[1]).toMatch(/Not seen for a day: .*\nIt was last seen at .* cannot tell/);
+  expect(app.alerts[1]).toMatch(/not marked as fixed: .*\nIt was last seen at .* cannot tell/);
   expect(app.alerts.join()).not.toMatch(/yamada|is over/);
 
   /** @returns the problem, after the sweeper has seen one more loss */

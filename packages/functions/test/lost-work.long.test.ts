@@ -169,10 +169,11 @@ test("a problem that version 0.6 has begun keeps its start, and gets no count th
     kind: "subscriber or consumer warning",
     id: `${prefix} once_repeated order.placed`,
   };
-  await world.rows.put("Ops", { ...key, first_at: at, last_at: at });
+  const ttl = Math.floor((Date.parse(at) + 48 * HOUR) / 1_000);
+  await world.rows.put("Ops", { ...key, first_at: at, last_at: at, ttl });
   await start(callsTwice)("A");
-  const [{ since, count }] = await lostWork();
-  expect([since, count]).toEqual([at, undefined]);
+  const [{ since, count, event_ids }] = await lostWork();
+  expect([since, count, event_ids]).toEqual([at, undefined, undefined]);
 });
 
 const mark = (up_to: string, change = {}, as: "viewer" | "operator" = "operator") => {
@@ -225,7 +226,7 @@ test.each([1, 2, 3])(
       passed.milliseconds += 60_000;
       for (const { reporter, unsaved } of processes.filter(() => random() < 0.2)) {
         passed.milliseconds += 1;
-        const source = { type: "order.placed", eventId: `e${step}` };
+        const source = { type: "order.placed", eventId: String(Date.now()) };
         reporter.beside(undefined)({ code: "once_repeated" }, source);
         unsaved.push(Date.now());
       }
@@ -243,21 +244,58 @@ test.each([1, 2, 3])(
       if (cause === undefined) continue;
       expect(Date.parse(cause.recorded_from)).toBeLessThan(Math.min(...open));
       expect(cause.count).toBeGreaterThanOrEqual(open.length);
+      expect(cause.event_ids).toEqual(expect.arrayContaining(open.map(String)));
       if (random() < 0.6) seenAt = Date.parse(cause.failed_at);
     }
     expect(marks).toBeGreaterThan(1);
   },
 );
 
-test("the problem ends a day after its last warning, and a later one begins anew", async () => {
+test("the problem ends 30 days after its last warning, and a later one begins anew", async () => {
   const deliver = start(callsTwice);
   await deliver("A");
+  passed.milliseconds += 62 * HOUR;
+  await deliver("B");
+  passed.milliseconds += 30 * 24 * HOUR - 1_000;
+  expect(await lostWork()).toMatchObject([{ event_ids: ["A", "B"] }]);
+  passed.milliseconds += 1_000;
+  expect(await lostWork()).toEqual([]);
+  await deliver("C");
+  expect(await lostWork()).toMatchObject([{ event_ids: ["C"] }]);
+});
+
+test("a row with the two days of versions 0.6 and 0.7 ends after one", async () => {
+  const deliver = start(callsTwice);
+  await deliver("A");
+  const row = (await world.rows.all("Ops")).find(({ code }) => code === "once_repeated");
+  await world.rows.put("Ops", { ...row, ttl: Math.floor((Date.now() + 48 * HOUR) / 1_000) });
   passed.milliseconds += 23 * HOUR;
   expect(await lostWork()).toHaveLength(1);
-  passed.milliseconds += HOUR + 1;
+  passed.milliseconds += HOUR;
   expect(await lostWork()).toEqual([]);
   await deliver("B");
-  expect(await lostWork()).toMatchObject([{ event_id: "B" }]);
+  expect(await lostWork()).toMatchObject([{ event_id: "B", count: 1 }]);
+});
+
+test("the problem lists its events only if it has all their ids", async () => {
+  const deliver = start(callsTwice);
+  await deliver("A");
+  expect(await lostWork()).toMatchObject([{ event_ids: ["A"] }]);
+  await deliver("B".repeat(201));
+  expect((await lostWork())[0]).not.toHaveProperty("event_ids");
+});
+
+test("each event whose refusal is removed has its own line in the log, and no problem", async () => {
+  const charge = { Put: { ...write.Put, ConditionExpression: "attribute_exists(yen)" } };
+  const deliver = start((_, { once, remember }) =>
+    once([charge]).catch((error) => remember(() => "declined").then(() => Promise.reject(error))),
+  );
+  for (const id of ["A", "B"]) await deliver(id);
+  const lines = logged.filter((line) => line.includes('"warning_code":"refusal_removed"'));
+  expect(lines.map((line) => JSON.parse(line))).toMatchObject(
+    ["A", "B"].map((event_id) => ({ level: "WARN", message: "warning", event_id })),
+  );
+  expect(await lostWork()).toEqual([]);
 });
 
 test("a failed report fails no event, and a later batch repeats it", async () => {

@@ -161,6 +161,9 @@ export const DeadLetter = z
         "An undelivered notification was resolved by sending it again. It can still fail, and then gets a new row. If it is missed, this row reopens.",
       ),
     corrected: z.boolean(),
+    recorded_at: Instant.optional().describe(
+      "Of an undelivered notification: when its event was recorded.",
+    ),
     sent_at: Instant.describe("The first failure, or when it was found to be `missed`."),
     failed_at: Instant.describe("The latest failure, or when it was last found to be `missed`."),
     closed_at: Instant.optional().describe("When it was resolved or discarded."),

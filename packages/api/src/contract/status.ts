@@ -237,6 +237,12 @@ export const Cause = z
     event_id: PublicText.optional().describe(
       "For `not_yet`, and with `held_groups`: the event that has waited longest. For `lost_work`: the first event.",
     ),
+    event_ids: z
+      .array(PublicText)
+      .optional()
+      .describe(
+        "For `lost_work` of a subscriber: all its events. Absent if some ids are not stored.",
+      ),
     warning: PublicText.optional().describe("For `lost_work`: the warning's text."),
     warning_parts: markPublic(z.record(z.string(), z.string()))
       .optional()

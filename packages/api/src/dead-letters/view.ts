@@ -53,6 +53,9 @@ export async function toDeadLetters(
     const queued = status === "open" && row.job?.outcome === "moved";
     const ttl = bodyTtl(row);
     const needsDecision = kind === "dead_letter" && status === "open" && !queued;
+    // Another component on the topic can have an event with this id.
+    const isOfEvent =
+      kind === "undelivered" && !row.event_id_guessed && event?.event_type === event_type;
     return {
       message_id,
       kind,
@@ -63,6 +66,7 @@ export async function toDeadLetters(
       subscriber,
       queued,
       resent: (kind === "undelivered" && wasSentAgain(row)) || undefined,
+      recorded_at: isOfEvent ? event?.recorded_at : undefined,
       sent_at,
       failed_at,
       closed_at,

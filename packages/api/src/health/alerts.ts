@@ -9,7 +9,13 @@ import { Cause } from "../contract/status.ts";
 import { forRole } from "../contract/visibility.ts";
 import type * as c from "../contract.ts";
 import { readCounters } from "../dead-letters/query.ts";
-import { type ClosedGroup, type Followed, followClosedGroup } from "./closed-groups.ts";
+import { canFindMore, readLastClosed } from "../missed/growth.ts";
+import {
+  type ClosedGroup,
+  earliestPosition,
+  type Followed,
+  followClosedGroup,
+} from "./closed-groups.ts";
 import type { Facts } from "./facts.ts";
 import { describeTasks, failingTasksOf } from "./judge/sweeper.ts";
 
@@ -23,7 +29,15 @@ export interface GroupStates {
   readonly openGroups: ReadonlyMap<string, OpenGroup>;
   /** By id, the groups that have an alert and no open rows. */
   readonly closedGroups: ReadonlyMap<string, Followed>;
+  /** By id, the groups of missed notifications that have an alert. */
+  readonly missedGroups: ReadonlyMap<string, MissedState>;
 }
+
+/**
+ * - `refilled`: since its alert, some rows were closed, and the check has found more.
+ * - `incomplete`: it has no open rows, but the check can still find more.
+ */
+type MissedState = "refilled" | "incomplete" | undefined;
 
 /** The other alerts wait for this. A group that is not checked in time is continued by the next run. */
 const FOLLOW_MILLISECONDS = 4_000;
@@ -43,7 +57,7 @@ function toOpenGroups(kind: OpenGroup["kind"], counters: readonly GroupCounter[]
 /** @param reported the groups that have an alert */
 export async function readGroupStates(
   reported: readonly ClosedGroup[],
-  overview: c.Overview,
+  { overview, facts }: { readonly overview: c.Overview; readonly facts: Facts },
   context: OperationsContext,
 ): Promise<GroupStates> {
   // The overview is a moment older, and a reported group can have opened again since.
@@ -67,8 +81,36 @@ export async function readGroupStates(
     );
     return [group.id, followed ?? unchecked];
   }
+  async function followMissed(group: ClosedGroup): Promise<[string, MissedState]> {
+    const reading = readMissedState(group, openGroups.get(group.id), facts, context);
+    const state = await within(2 * FOLLOW_MILLISECONDS, "DynamoDB", reading).catch((error) => {
+      context.logFallback?.("closed group not checked", error);
+      return "incomplete" as const;
+    });
+    return [group.id, state];
+  }
   const closed = reported.filter(({ id }) => !openGroups.has(id));
-  return { openGroups, closedGroups: new Map(await pMap(closed, follow, { concurrency: 4 })) };
+  const [followed, missed] = await Promise.all([
+    pMap(closed, follow, { concurrency: 4 }),
+    Promise.all(reported.filter(({ isMissed }) => isMissed).map(followMissed)),
+  ]);
+  return { openGroups, closedGroups: new Map(followed), missedGroups: new Map(missed) };
+}
+
+async function readMissedState(
+  group: ClosedGroup,
+  open: OpenGroup | undefined,
+  facts: Facts,
+  context: OperationsContext,
+): Promise<MissedState> {
+  const readClosed = () => readLastClosed(group.id, earliestPosition(group), context);
+  if (open === undefined)
+    return (await canFindMore(await readClosed(), facts, context)) ? "incomplete" : undefined;
+  const isAfterAlert = (time = "") => Date.parse(time) > group.lastAt;
+  if (!isAfterAlert(open.last_at)) return undefined;
+  if (isAfterAlert(open.first_at)) return "refilled";
+  // It may never have been empty: a job leaves out what is found while the operator reads its preview.
+  return (await readClosed()).some((row) => isAfterAlert(row.closed_at)) ? "refilled" : undefined;
 }
 
 /** Whether failures may wait in their queue for the sweeper. They are in no group yet. */

@@ -15,6 +15,8 @@ export interface ClosedGroup {
   /** Its first and its latest failure. */
   readonly since: number;
   readonly lastAt: number;
+  /** Its reason is `missed`. `lastAt` is then the latest find that an alert has counted. */
+  readonly isMissed?: boolean | undefined;
   /** Its rows were sent again and missed. They have kept their positions, which can be of any age. */
   readonly isReopened?: boolean | undefined;
   /** What the last run has found. */
@@ -42,6 +44,10 @@ const ARRIVAL_MILLISECONDS = 2 * 60_000;
 /** A queue that flows without failures has delivered a message after this time. */
 const DELIVERY_MILLISECONDS = 15 * 60_000;
 
+/** @returns the time before which it has no rows, if that is known */
+export const earliestPosition = ({ isReopened, since }: ClosedGroup): string | undefined =>
+  isReopened ? undefined : isoTime(since - MARGIN_MILLISECONDS);
+
 /**
  * @param counters of the open dead letters
  * @param end epoch milliseconds. The next run continues with the rows that are left then.
@@ -54,7 +60,7 @@ export async function followClosedGroup(
   context: OperationsContext,
 ): Promise<Followed> {
   if (await hasMoved(group, counters, context)) return { isOpen: true, hasUnconfirmed: false };
-  const from = group.isReopened ? undefined : isoTime(group.since - MARGIN_MILLISECONDS);
+  const from = earliestPosition(group);
   const filter = { kind: "undelivered", status: "resolved", group: group.id, from } as const;
   let { cursor, hasUnconfirmed = false } = group.followed ?? {};
   do {
@@ -100,10 +106,10 @@ async function hasMoved(
  * group then has no row without a receipt, but is not over.
  */
 async function wasMissedAgain(
-  { id, since, lastAt }: ClosedGroup,
+  { id, since, lastAt, isMissed }: ClosedGroup,
   context: OperationsContext,
 ): Promise<boolean> {
-  const period = { from: isoTime(since), to: isoTime(lastAt) };
+  const period = { from: isoTime(since), to: isMissed ? undefined : isoTime(lastAt) };
   // An operator may already have sent it once more.
   for (const status of ["open", "resolved"] as const) {
     const filter = { kind: "undelivered", status, ...period } as const;

@@ -3,13 +3,13 @@
 import type {
   DefinitionsColumns,
   IgnoredType,
-  LostWorkColumns,
   ProgressColumns,
   Signal,
   SweeperColumns,
   SweepRun,
   WebhooksColumns,
 } from "@todoke/core/ops/columns";
+import type { LostWorkRow } from "@todoke/core/telemetry/lost-work-row";
 import type { OldestMessage } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import type { Retries } from "../retrying/rows.ts";
@@ -63,7 +63,7 @@ export interface Facts extends FirstFacts {
   readonly aroundDeploy: AroundDeploy | undefined;
 }
 
-export interface LostWork extends LostWorkColumns {
+export interface LostWork extends LostWorkRow {
   /** Of the events that it names, as far as they have a receipt. The second round reads them. */
   readonly recordedAt?: Readonly<Record<string, string | undefined>>;
 }

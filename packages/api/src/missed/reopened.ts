@@ -5,7 +5,7 @@ import { limits } from "@todoke/core/base/limits";
 import { findItems } from "@todoke/core/inbox/reads";
 import type { MissedCheckColumns as Check, ReopenedColumns } from "@todoke/core/ops/columns";
 import { kinds } from "@todoke/core/ops/kinds";
-import { deleteOpsRow, queryOpsRows, type Stored } from "@todoke/core/ops/store";
+import { deleteOpsRow, type OpsTable, queryOpsRows, type Stored } from "@todoke/core/ops/store";
 import { inboxOf } from "../base/items.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { countOpen, hasTime, type Run, storeMissed } from "./report.ts";
@@ -17,10 +17,10 @@ type Batch = Stored<ReopenedColumns>;
 const BATCHES_PER_PAGE = 25;
 
 /** @returns the oldest batches of each subscriber that has any. Without any, it makes one call. */
-export async function readReopened(run: Run): Promise<ReadonlyMap<string, Batch[]>> {
+export async function readReopened(table: OpsTable): Promise<ReadonlyMap<string, Batch[]>> {
   const found = new Map<string, Batch[]>();
   for (let cursor: string | undefined; ; ) {
-    const rows = await readPage(cursor, run);
+    const rows = await readPage(cursor, table);
     const subscriber = rows[0]?.subscriber;
     if (subscriber === undefined) return found;
     found.set(subscriber, batchesOf(subscriber, rows));
@@ -29,8 +29,8 @@ export async function readReopened(run: Run): Promise<ReadonlyMap<string, Batch[
   }
 }
 
-const readPage = async (cursor: string | undefined, run: Run): Promise<Batch[]> =>
-  (await queryOpsRows(kinds.reopened, run, { limit: BATCHES_PER_PAGE, cursor })).rows;
+const readPage = async (cursor: string | undefined, table: OpsTable): Promise<Batch[]> =>
+  (await queryOpsRows(kinds.reopened, table, { limit: BATCHES_PER_PAGE, cursor })).rows;
 
 const batchesOf = (name: string, all: readonly Batch[]): Batch[] =>
   all.filter(({ subscriber }) => subscriber === name);

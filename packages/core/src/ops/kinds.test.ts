@@ -16,6 +16,7 @@ const TTL = {
   14: "1801209600",
   15: "1801296000",
   30: "1802592000",
+  31: "1802678400",
   400: "1834560000",
 };
 
@@ -37,7 +38,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
     kinds.lostWork.row("SUBSCRIBER", "CODE", "TYPE"),
     "subscriber or consumer warning",
     "SUBSCRIBER CODE TYPE",
-    2,
+    31,
   ],
   subscriberInbox: [kinds.subscriberInbox.row("TABLE"), "subscriber_inbox", "TABLE"],
   copy: [kinds.copy("MESSAGE"), "copy MESSAGE", "-", 400],

@@ -171,7 +171,8 @@ export const kinds = {
     kind: "subscriber or consumer warning",
     id: (subscriber: string | undefined, code: string, eventType: string) =>
       `${subscriber ?? "-"} ${code} ${eventType}`,
-    days: 2,
+    // The overview shows it for one day less.
+    days: 31,
     columns: columns<LostWorkColumns>(),
   }),
   /** A deploy writes one for each subscriber. */

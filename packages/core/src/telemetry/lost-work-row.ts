@@ -4,6 +4,7 @@ import {
   type UpdateItemOutput as Updated,
 } from "@aws-sdk/client-dynamodb";
 import { errorName } from "../base/errors.ts";
+import { daysToSeconds } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
 import type { LostWorkColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
@@ -11,16 +12,24 @@ import { opsTtl } from "../ops/store.ts";
 import { type ReportTable, updateReport } from "./reporting.ts";
 
 /**
- * No event shows that the code is fixed. Unless an operator marks it as fixed, the problem stays this
- * long after its last warning. A loss at night is then still on the overview in the morning.
+ * No event shows that the code is fixed. Unless an operator marks it as fixed, the problem ends this
+ * long before its row's `ttl`. So a row of an earlier version keeps its shorter time, and does not return.
  */
-export const SHOWN_MILLISECONDS = 24 * 3_600_000;
+const EXPIRY_MARGIN_SECONDS = daysToSeconds(1);
 /** A warning after a longer gap gets a new alert, and fires the alarm again. */
 export const QUIET_MILLISECONDS = 3_600_000;
 
+export interface LostWorkRow extends LostWorkColumns {
+  /** Epoch seconds. */
+  readonly ttl: number;
+}
+
+/** When the problem ends without a mark, in epoch milliseconds. */
+export const endsAt = ({ ttl }: LostWorkRow): number => (ttl - EXPIRY_MARGIN_SECONDS) * 1_000;
+
 /** Whether the overview shows it. @param now epoch milliseconds */
-export const isOpen = ({ last_at, fixed_up_to = "" }: LostWorkColumns, now: number): boolean =>
-  last_at > fixed_up_to && Date.parse(last_at) + SHOWN_MILLISECONDS > now;
+export const isOpen = (row: LostWorkRow, now: number): boolean =>
+  row.last_at > (row.fixed_up_to ?? "") && endsAt(row) > now;
 
 /** Each poll of the overview reads the row, so it must stay small. */
 export const MOST_IDS = 100;
@@ -29,8 +38,7 @@ export const ID_BYTES = 200;
 export type NewWarnings = LostWorkColumns &
   Required<Pick<LostWorkColumns, "count" | "first_sent_at" | "event_ids">>;
 
-const IS_OPEN =
-  "#last_at > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < #last_at)";
+const IS_OPEN = "#ttl > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < #last_at)";
 
 /**
  * An open problem keeps its first event. Otherwise a later warning begins a new one. This usually
@@ -59,7 +67,7 @@ export async function addWarnings(
     ExpressionAttributeNames: Object.fromEntries(all.map(([name]) => [`#${name}`, name])),
     values: {
       ...Object.fromEntries(all.map(([name, value]) => [`:${name}`, value])),
-      ":ended": isoTime(now - SHOWN_MILLISECONDS),
+      ":ended": Math.floor(now / 1_000) + EXPIRY_MARGIN_SECONDS,
     },
   };
   const names = all.map(([name]) => name);

@@ -5,7 +5,7 @@ import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { describeEarlierAttempt, type EarlierAttempt } from "../sentences/earlier-attempt.ts";
 import { type Advised, adviceOf, isMissed, titleOfReason } from "../sentences/reasons.ts";
-import { format, t } from "../text/text.ts";
+import { format, moment, t } from "../text/text.ts";
 import { Guessed } from "./guessed.tsx";
 import { ListTable } from "./list-table.tsx";
 
@@ -163,6 +163,9 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
                 .join(" · ")}
             </strong>
           </p>
+        </Show>
+        <Show when={isMissed(props.letter) && props.letter.recorded_at}>
+          {(at) => <p>{t().missed.recordedAt(moment(at()))}</p>}
         </Show>
         <Show when={!isSaid() && !isMissed(props.letter)}>
           <p class="mono">{props.letter.detail}</p>

@@ -1,6 +1,7 @@
 import type { Cause, DeadLetterGroup, Overview } from "@todoke/api/contract";
 import { expect, test } from "vitest";
 import { words as en } from "../words/en.ts";
+import { words as ja } from "../words/ja.ts";
 import { cardsOf } from "./cards.ts";
 import { createFormat } from "./format.ts";
 import { standingOfGroup } from "./reasons.ts";
@@ -9,7 +10,7 @@ const at = (second: number) => new Date(second * 1_000).toISOString();
 const format = createFormat({ t: () => en, language: () => "en", zone: () => "UTC", now: () => 0 });
 const none = { count: 0, capped: false };
 
-function cardOf(cause: Omit<Cause, "severity">, change: Partial<Overview> = {}) {
+function cardOf(cause: Omit<Cause, "severity">, change: Partial<Overview> = {}, words = format) {
   const overview: Overview = {
     causes: [{ severity: "warning", since: at(0), ...cause }],
     pipeline: {
@@ -24,7 +25,7 @@ function cardOf(cause: Omit<Cause, "severity">, change: Partial<Overview> = {}) 
     sweeper: { state: "on_schedule", missed_runs: 0, interval_seconds: 60, max_attempts: 10 },
     ...change,
   };
-  const [card] = cardsOf(overview, format);
+  const [card] = cardsOf(overview, words);
   return {
     ...card,
     lines: [card?.title, card?.error, card?.effect, card?.errorHint, card?.advice].filter(Boolean),
@@ -69,7 +70,10 @@ test.each([
   ["handler_late", /after the first events.*only guesses.*use Discard/],
   ["handler_back", /took it again.*only guesses.*use Discard/],
   ["missed_again", /still has no receipt.*Fix the cause first/],
-  ["rerun_missed", /Run again has removed the receipt.*use Send again/],
+  [
+    "rerun_missed",
+    /Repeat handler has removed the receipt.*use Send again. Discard does not restore/,
+  ],
   ["rerun_expired", /cannot be sent.*by hand, then use Discard/],
 ] as const)("missed notifications are explained by their case: %s", (error_case, text) => {
   const group = { kind: "undelivered", reason: "missed", error_case, example: "Stored" } as const;
@@ -80,7 +84,7 @@ test.each([
 
 test("the advice for a removed handler allows for a move", () => {
   const reason = "handler_removed";
-  const move = /only if no other subscriber.*If it has moved, replay only/;
+  const move = /^(?=.*its guard).*moved without guards, use Send again/;
   expect(linesOfGroup({ kind: "undelivered", reason }).at(-1)).toMatch(move);
   const lost = { code: "lost_work", failed_at: at(0), deadline: at(60) } as const;
   expect(cardOf({ ...lost, reason }).advice).toMatch(move);
@@ -247,4 +251,53 @@ test.each([
 ])("failures from second 0 to %i, read at %i: %s", (last, read, text) => {
   const group = { first_at: at(0), last_at: at(last) };
   expect(standingOfGroup(group, at(read), format).text).toBe(text);
+});
+
+test.each([en, ja])(
+  "titles differ by subscriber and type, and no line has its count twice: %#",
+  (t) => {
+    const words = { ...format, t: () => t };
+    const cards = ["paid", "shipped"].flatMap((event_type) =>
+      [undefined, "Mail", "Points"].flatMap((subscriber) => {
+        const cause = {
+          subscriber,
+          event_types: [event_type],
+          count: 37,
+          past_half: 37,
+          failed_at: at(0),
+          deadline: at(1),
+        };
+        const group = {
+          id: "g",
+          subscriber,
+          event_type,
+          count: 37,
+          first_at: at(0),
+          last_at: at(0),
+        };
+        const ofGroup = (code: Cause["code"], kind: string, reason: string) =>
+          cardOf({ code }, { groups: [Object({ ...group, kind, reason })] }, words);
+        return [
+          cardOf({ ...cause, code: "lost_work" }, {}, words),
+          cardOf({ ...cause, code: "not_yet" }, {}, words),
+          cardOf(Object({ ...cause, code: "not_yet", severity: "info" }), {}, words),
+          ofGroup("undelivered", "undelivered", "missed"),
+          ...(subscriber ? [] : ["ended_process", "given_up"]).map((reason) =>
+            ofGroup("dead_letters", "dead_letter", reason),
+          ),
+        ];
+      }),
+    );
+    expect(new Set(cards.map(({ title }) => title)).size).toBe(cards.length);
+    for (const { title, count } of cards) expect(`${title} ${count}`.match(/37/g)).toHaveLength(1);
+  },
+);
+
+test.each([
+  ["handler_work_failed", "Mail has lost work"],
+  ["follow_up_id_changed", "Mail has doubled work"],
+  ["of_a_later_version", "Mail has lost or doubled work"],
+])("the title for %s is: %s", (reason, title) => {
+  const times = { failed_at: at(0), deadline: at(1) };
+  expect(cardOf({ code: "lost_work", subscriber: "Mail", reason, ...times }).title).toBe(title);
 });

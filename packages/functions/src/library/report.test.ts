@@ -178,7 +178,7 @@ test("lost work, a failing task and any other need for action each have a metric
   const now = Date.parse("2027-01-15T08:00:00Z");
   const report = (severity: string, row: object) => {
     const overview = { causes: [{ code: "type_missed", severity }] };
-    reportProblems(Object({ overview, facts: { now, lostWork: [row] } }));
+    reportProblems(Object({ overview, facts: { now, lostWork: [{ ...row, ttl: Infinity }] } }));
   };
   const last_at = "2027-01-15T06:00:00.000Z";
   report("info", { last_at });

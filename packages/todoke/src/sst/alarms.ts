@@ -329,7 +329,7 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       ...swept,
       rings: { above: 0 },
       description:
-        "Notifications did not reach a subscriber and are no longer retried. Open Subscribers in the dashboard, fix the cause, then send them again.",
+        "A subscriber has not handled some notifications, and they are no longer retried. Open Subscribers in the dashboard, fix the cause, then send them again.",
       metric: counted("sweeper", metrics.sweeper.newUndelivered),
     },
     OpenUndelivered: {

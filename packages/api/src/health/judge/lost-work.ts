@@ -1,10 +1,6 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import {
-  isOpen,
-  QUIET_MILLISECONDS,
-  SHOWN_MILLISECONDS,
-} from "@todoke/core/telemetry/lost-work-row";
+import { endsAt, isOpen, QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import type * as c from "../../contract.ts";
 import type { Facts, LostWork } from "../facts.ts";
 
@@ -23,14 +19,24 @@ export const describeLostWork = ({ lostWork, now }: Known): c.Cause[] =>
       subscriber: row.subscriber,
       event_types: row.event_type === undefined ? undefined : [row.event_type],
       event_id: row.first_event_id,
-      // If version 0.6 has begun the row, the first warnings are not counted.
-      count: row.first_sent_at && row.first_sent_at <= row.first_at ? row.count : undefined,
+      event_ids: listAllEvents(row),
+      count: countWarnings(row),
       since: row.first_at,
       failed_at: row.last_at,
       recorded_from: recordedFrom(row),
       fixed_up_to: row.fixed_up_to,
-      deadline: isoTime(Date.parse(row.last_at) + SHOWN_MILLISECONDS),
+      deadline: isoTime(endsAt(row)),
     }));
+
+/** If version 0.6 has begun the row, the first warnings are not counted. */
+const countWarnings = ({ first_sent_at, first_at, count }: LostWork): number | undefined =>
+  first_sent_at && first_sent_at <= first_at ? count : undefined;
+
+function listAllEvents(row: LostWork): string[] | undefined {
+  // That warning names the event that happened to come first, and not the affected ones.
+  if (row.code === "subscriber_renamed" || row.event_ids === undefined) return undefined;
+  return row.event_ids.length === countWarnings(row) ? [...new Set(row.event_ids)] : undefined;
+}
 
 /** An event has the time at which its batch began. Its warning and its notification come later. */
 function recordedFrom(row: LostWork): string | undefined {

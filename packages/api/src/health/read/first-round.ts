@@ -1,7 +1,7 @@
 // What every overview reads, all at once.
 import { limits } from "@todoke/core/base/limits";
 import { flags, kinds, type OpsRow } from "@todoke/core/ops/kinds";
-import { opsKey, queryOpsRows, readOpsItem, type Stored } from "@todoke/core/ops/store";
+import { opsKey, readOpsItem, type Stored } from "@todoke/core/ops/store";
 import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
 import { listNewest } from "../../activity/activity.ts";
 import { readDeploys } from "../../activity/deploys.ts";
@@ -25,6 +25,7 @@ import type { FirstFacts, QueueFacts, SweeperFacts } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
 import { type IgnoredReading, readIgnored } from "./ignored.ts";
+import { readLostWork } from "./lost-work.ts";
 import { readQueueContent } from "./queues.ts";
 import { READ_TIMEOUT_MILLISECONDS, required, type Sources } from "./sources.ts";
 import { readTopic } from "./subscribers.ts";
@@ -136,13 +137,13 @@ async function readReports(flagged: Promise<Flags>, context: HealthContext) {
   const [{ points, finishedAt, items: minuteItems }, read, lostWork] = await Promise.all([
     readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
     flagged,
-    queryOpsRows(kinds.lostWork, context, { isConsistent: false }),
+    readLostWork(context),
   ]);
   const progress = read(flags.consumerProgress);
   return {
     report: { ...progress, finished_at: Math.max(finishedAt, progress?.finished_at ?? 0) },
     webhooks: read(flags.webhooks),
-    lostWork: lostWork.rows,
+    lostWork,
     definitions: read(flags.definitions),
     alertError: read(flags.alerts)?.error,
     rolledBackSince: allRolledBackSince(read(flags.rollbacks)),

@@ -1,4 +1,4 @@
-// How Send again and Run again show a preview: the times and types, the forecast, and the warnings.
+// How Send again and Repeat handler show a preview: the times and types, the forecast, and the warnings.
 import { For, type JSX, Show } from "solid-js";
 import { Button } from "../../elements/button.tsx";
 import { ProblemNote } from "../../elements/loaded.tsx";

@@ -1,4 +1,4 @@
-// What Send again and Run again share: a selection of events, and the preview of the job for it.
+// What Send again and Repeat handler share: a selection of events, and the preview of the job for it.
 import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/api/contract";
 import { createMemo, createSignal } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
@@ -29,17 +29,20 @@ const DAY_MILLISECONDS = 86_400_000;
 
 export type Range = ReturnType<typeof createRange>;
 
-/** The times and types that the user chooses in the dialog. */
-export function createRange() {
+/** As they stand in the dialog's fields. */
+export type Times = Readonly<Record<"from" | "to", string>>;
+
+/** The times and types that the user chooses in the dialog. @param ticked the types at the start */
+export function createRange(ticked: "all" | "none", given?: Times) {
   const openedAt = now();
   const yesterday = toField(new Date(openedAt - DAY_MILLISECONDS).toISOString());
-  const [times, setTimes] = createSignal({ from: yesterday, to: "" });
-  const [leftOut, setLeftOut] = createSignal(new Set<string>());
+  const [times, setTimes] = createSignal(given ?? { from: yesterday, to: "" });
+  const [toggled, setToggled] = createSignal(new Set<string>());
   return {
     times,
     setTimes,
-    hasType: (type: string) => !leftOut().has(type),
-    toggleType: (type: string) => setLeftOut(leftOut().symmetricDifference(new Set([type]))),
+    hasType: (type: string) => toggled().has(type) === (ticked === "none"),
+    toggleType: (type: string) => setToggled(toggled().symmetricDifference(new Set([type]))),
     filter() {
       // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
       const end = (Date.parse(fromField(times().to) ?? "") || openedAt) + 59_999;

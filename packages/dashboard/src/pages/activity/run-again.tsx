@@ -1,4 +1,4 @@
-// "Run again": one subscriber's handler runs once more for notifications that it has handled.
+// "Repeat handler": one subscriber's handler runs once more for notifications that it has handled.
 import type { JobPreviewBody } from "@todoke/api/contract";
 import { createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
@@ -14,8 +14,8 @@ import {
   createPreview,
   createRange,
   type Items,
-  type Range,
   type Selection,
+  type Times,
 } from "./preview.ts";
 import { Forecast, RangeFields } from "./preview-view.tsx";
 
@@ -23,14 +23,16 @@ import { Forecast, RangeFields } from "./preview-view.tsx";
 export function RunAgainDialog(
   props: Selection & {
     /** What the user has already chosen in Send again. */
-    range?: Range;
+    times?: Times;
     onSent?: (() => void) | undefined;
     onClose: () => void;
   },
 ): JSX.Element {
   const words = () => t().runAgain;
   // Not reactive: the selection must not change while the admin reads the dialog.
-  const { event, subscriber: given, range = createRange() } = props;
+  const { event, subscriber: given } = props;
+  // With all types, the dialog would open with a whole day of delivered mails.
+  const range = createRange("none", props.times);
   const events = event ? { event_ids: [event.event_id] } : props.events;
   const total = events && props.total;
   const confirmed = confirmedOf(total);
@@ -54,10 +56,12 @@ export function RunAgainDialog(
   });
   const count = () => (preview.isCounted() ? preview.countWith("sent") : undefined);
   const runsMany = () => isMany && !!count();
+  const lacksType = () => preview.types().length > 0 && !preview.types().some(range.hasType);
+  const whyNone = () => (lacksType() ? words().chooseTypes : words().nothing);
   function refusal(): string | undefined {
     if (!subscriber()) return words().choose;
     if (!preview.isCounted()) return words().noPreview;
-    return count() === 0 ? words().nothing : undefined;
+    return count() === 0 ? whyNone() : undefined;
   }
 
   async function run(reason: string, once: Once): Promise<undefined> {
@@ -72,9 +76,10 @@ export function RunAgainDialog(
     <ActionDialog
       title={words().title}
       submit={runsMany() ? words().submit(number(count() ?? 0)) : words().title}
+      look="danger"
       needs="admin"
       refusal={refusal()}
-      phrase={runsMany() ? `run ${count()}` : undefined}
+      phrase={runsMany() ? `repeat ${count()}` : undefined}
       onClose={props.onClose}
       act={run}
     >
@@ -100,7 +105,7 @@ export function RunAgainDialog(
         <Show when={subscriber()}>
           <Forecast
             preview={preview}
-            verdict={count() === 0 && words().nothing}
+            verdict={count() === 0 && whyNone()}
             unknown={words().noPreview}
             lineOf={lineOf}
             hasCounts={isMany}

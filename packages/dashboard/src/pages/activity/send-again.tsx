@@ -35,9 +35,9 @@ const ALL = "";
 /** With these, a handler may run. */
 const MAY_BE_HANDLED = ["gets", "unchecked"] as const;
 
-/** For handled events, an admin can go on to Run again with the same selection. */
+/** For handled events, an admin can go on to Repeat handler with the same selection. */
 export function SendAgainDialog(props: Props): JSX.Element {
-  const range = createRange();
+  const range = createRange("all");
   const [rerun, setRerun] = createSignal<Pick<Selection, "subscriber">>();
   return (
     <Show
@@ -47,7 +47,9 @@ export function SendAgainDialog(props: Props): JSX.Element {
         <Sending {...props} range={range} onRunAgain={(subscriber) => setRerun({ subscriber })} />
       }
     >
-      {({ subscriber }) => <RunAgainDialog {...props} range={range} subscriber={subscriber} />}
+      {({ subscriber }) => (
+        <RunAgainDialog {...props} times={range.times()} subscriber={subscriber} />
+      )}
     </Show>
   );
 }
@@ -123,19 +125,24 @@ function Sending(
   }
 
   async function send(reason: string, once: Once): Promise<Toast | undefined> {
+    // Without the preview's verdict, "Sent" would read as if a mail had gone out.
+    const warning = isCounted() && verdict();
     if (event && isToAll()) {
       const param = { event_id: encodeURIComponent(event.event_id) };
       const json = { reason, force: force() };
       const route = api.events[":event_id"].republish;
       const { outcome, error } = await ask(route.$post({ param, json, ...once }));
-      if (outcome === "sent") return { tone: "good", text: words().done };
-      return { tone: "warn", text: words().stillPending(error ?? "") };
+      if (outcome !== "sent") return { tone: "warn", text: words().stillPending(error ?? "") };
+      return warning
+        ? { tone: "warn", text: `${words().done} ${warning}` }
+        : { tone: "good", text: words().done };
     }
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // After a lost answer, sending to another recipient is no repetition.
     const key = once.header["idempotency-key"] + names().indexOf(recipient());
     await startJob(job, { header: { "idempotency-key": key } });
     props.onSent?.();
+    return warning ? { tone: "warn", text: warning } : undefined;
   }
 
   return (
@@ -203,7 +210,12 @@ function Sending(
         <Show when={!undelivered() && countWith("handled", "already_sent") > 0}>
           <div class="line">
             <p class="quiet small">{t().runAgain.instead}</p>
-            <Button small needs="admin" onPress={() => props.onRunAgain(recipient())}>
+            <Button
+              small
+              look="caution"
+              needs="admin"
+              onPress={() => props.onRunAgain(recipient())}
+            >
               {t().runAgain.open}
             </Button>
           </div>

@@ -83,6 +83,9 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
       <Show when={isDiscard && props.kind === "dead_letter"}>
         <p class="caution">{words.rowsMayBeWritten}</p>
       </Show>
+      <Show when={isDiscard && props.kind === "undelivered"}>
+        <p class="caution">{words.leavesNoReceipt}</p>
+      </Show>
       <Show when={sends(action)}>
         <OrderWarning />
         <Show when={count > 1}>

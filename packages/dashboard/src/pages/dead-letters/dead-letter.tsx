@@ -183,6 +183,11 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
             </Fact>
           )}
         </Show>
+        <Show when={props.of.recorded_at}>
+          <Fact name={t().events.columns.recorded_at}>
+            <Moment at={props.of.recorded_at} />
+          </Fact>
+        </Show>
         <Fields of={props.of} names={["event_type", "subscriber"]} />
       </Facts>
     </Panel>

@@ -65,6 +65,7 @@ const csvColumns = [
   "receive_count",
   "version",
   "event_id_guessed",
+  "recorded_at",
 ] as const;
 
 /** Dead letters or undelivered notifications: their causes, their list, and the actions on them. */

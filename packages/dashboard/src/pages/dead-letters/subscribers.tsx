@@ -12,10 +12,9 @@ import { PageHead } from "../../frame/page-head.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
 import { retryingPath } from "../../sentences/cards.ts";
 import { describeCheck, explainCheck, needsAction } from "../../sentences/missed-check.ts";
-import { followOverview, has, overview } from "../../state/session.ts";
+import { followOverview, overview } from "../../state/session.ts";
 import { format, number, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
-import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 
 const tones = { ...progressTones, unconfirmed: "warn", unmonitored: "idle" } as const;
@@ -46,7 +45,6 @@ export function SubscribersPage(): JSX.Element {
   followOverview();
   const subscribers = createPolled("subscribers", load);
   const [sendingTo, setSendingTo] = createSignal<Subscriber>();
-  const [rerunOf, setRerunOf] = createSignal<string>();
   const words = () => t().subscribers;
   // These are not subscriptions of the topic any more, so the list does not have them.
   const missing = () => overview.data?.causes.filter(({ code }) => code === "subscriber_missing");
@@ -103,11 +101,7 @@ export function SubscribersPage(): JSX.Element {
               </For>
               <For each={known().items.toSorted((a, b) => rankOf(a) - rankOf(b))}>
                 {(one) => (
-                  <SubscriberItem
-                    subscriber={one}
-                    onSendAgain={() => setSendingTo({ ...one })}
-                    onRunAgain={() => setRerunOf(one.name)}
-                  />
+                  <SubscriberItem subscriber={one} onSendAgain={() => setSendingTo({ ...one })} />
                 )}
               </For>
             </ul>
@@ -118,9 +112,6 @@ export function SubscribersPage(): JSX.Element {
           </Show>
         )}
       </Loaded>
-      <Show when={rerunOf()}>
-        <RunAgainDialog subscriber={rerunOf()} onClose={() => setRerunOf(undefined)} />
-      </Show>
       <Show when={sendingTo()} keyed>
         {({ name, progress, undelivered }) => (
           <SendAgainDialog
@@ -135,11 +126,7 @@ export function SubscribersPage(): JSX.Element {
   );
 }
 
-function SubscriberItem(props: {
-  subscriber: Subscriber;
-  onSendAgain: () => void;
-  onRunAgain: () => void;
-}): JSX.Element {
+function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void }): JSX.Element {
   const words = () => t().subscribers;
   const one = () => props.subscriber;
   function advice(): string | undefined {
@@ -169,16 +156,9 @@ function SubscriberItem(props: {
       action={
         // Only those that `subscribe` has made have a progress.
         <Show when={one().progress || one().undelivered > 0}>
-          <div class="line finding-actions">
-            <Button icon="send" needs="operator" onPress={props.onSendAgain}>
-              {t().sendAgain.open}
-            </Button>
-            <Show when={one().progress && has("admin")}>
-              <Button needs="admin" onPress={props.onRunAgain}>
-                {t().runAgain.open}
-              </Button>
-            </Show>
-          </div>
+          <Button icon="send" needs="operator" onPress={props.onSendAgain}>
+            {t().sendAgain.open}
+          </Button>
         </Show>
       }
     >

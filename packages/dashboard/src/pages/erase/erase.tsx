@@ -11,7 +11,7 @@ import { TextField, Tick } from "../../forms/fields.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
-import { refusalFor } from "../../state/session.ts";
+import { me, refusalFor } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { EraseDialog } from "./erase-dialog.tsx";
 
@@ -53,6 +53,12 @@ export function ErasePage(): JSX.Element {
         </Show>
         <Panel title={words().remainsTitle}>
           <p>{words().remains}</p>
+          <p>{words().otherComponents}</p>
+          <p class="line">
+            <For each={me.data?.other_dashboards}>
+              {({ component, url }) => <a href={url}>{component}</a>}
+            </For>
+          </p>
         </Panel>
       </div>
     </>

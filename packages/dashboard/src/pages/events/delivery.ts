@@ -54,7 +54,7 @@ export function describeDelivery(
     const title = words.delivery.reopened(subscriber);
     return { tone: "accent", title, note: words.notSeen.reopened, at, error: undefined };
   }
-  // After Run again, "2 attempts" would suggest that the first one has failed.
+  // After Repeat handler, "2 attempts" would suggest that the first one has failed.
   const wasRerun = attempts !== 1 && steps.some((step) => isRerunOf(delivery, step));
   const countText = wasRerun ? t().runAgain.starts : words.steps.attempts;
   const found = delivery.missed ? t().missed.inTimeline : "";

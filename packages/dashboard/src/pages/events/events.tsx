@@ -30,6 +30,7 @@ import { countText, moment, number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
+import { AffectedEvents } from "./affected-events.tsx";
 import { createChangeReader, type Load } from "./changes.ts";
 import {
   type Filter,
@@ -59,6 +60,15 @@ const marks = () => (subscriberRetries() > 0 ? "undelivered,retrying" : "undeliv
 
 /** The tabs of the events that have an inbox row. */
 export function RecordedTab(): JSX.Element {
+  const route = useLocation();
+  return (
+    <Show when={route.query.warning} fallback={<FilteredEvents />}>
+      <AffectedEvents />
+    </Show>
+  );
+}
+
+function FilteredEvents(): JSX.Element {
   const route = useLocation();
   const navigate = useNavigate();
   // During navigation away, the location is already that of the next page.
@@ -358,7 +368,7 @@ function EventList(props: {
             {t().events.clearSelection}
           </Button>
           <Show when={has("admin") && (props.filter.state ?? "sent") === "sent"}>
-            <Button needs="admin" onPress={() => setRerunning(true)}>
+            <Button look="caution" needs="admin" onPress={() => setRerunning(true)}>
               {t().runAgain.open}
             </Button>
           </Show>

@@ -1,12 +1,17 @@
 // What the pages of events say while a problem of lost work is open.
 import type { Cause, EventDetail } from "@todoke/api/contract";
 import { type JSX, Show } from "solid-js";
-import { affectedPath, hasAffectedEvents } from "../../sentences/cards/lost-work.ts";
+import {
+  affectedPath,
+  findEffect,
+  formatTitle,
+  hasAffectedEvents,
+} from "../../sentences/cards/lost-work.ts";
 import { overview } from "../../state/session.ts";
-import { t } from "../../text/text.ts";
+import { format, t } from "../../text/text.ts";
 import type { Filter } from "./filter.ts";
 
-const openOfType = (type: string | undefined): Cause[] =>
+export const openOfType = (type: string | undefined): Cause[] =>
   (overview.data?.causes ?? []).filter(
     (cause) => hasAffectedEvents(cause) && cause.event_types?.[0] === type,
   );
@@ -25,8 +30,7 @@ export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
       const { from = "", to = "" } = props.filter;
       return since <= to && (to < failed_at || from > recorded_from);
     });
-  const titleOf = ({ subscriber = t().overview.cards.sources.consumer }: Cause) =>
-    t().overview.state.sentence(t().lostWork.title(subscriber, props.filter.event_type ?? ""));
+  const titleOf = (cause: Cause) => t().overview.state.sentence(formatTitle(cause, format));
   return (
     <Show
       when={causes().length > 0}
@@ -59,13 +63,16 @@ export function describeLoss(
 ): { tone: "warn"; note: string; error?: string } | undefined {
   const at = event?.recorded_at ?? "";
   const own = openOfType(event?.event_type).filter((one) => one.subscriber === subscriber);
-  const named = own.find((one) => one.event_id === event_id);
+  const named = own.find((one) => one.event_id === event_id || one.event_ids?.includes(event_id));
   const cause =
     named ??
-    own.find(({ recorded_from = "", failed_at = "" }) => recorded_from <= at && at <= failed_at);
+    own.find(
+      ({ event_ids, recorded_from = "", failed_at = "" }) =>
+        !event_ids && recorded_from <= at && at <= failed_at,
+    );
   if (cause === undefined) return undefined;
   const words = t().lostWork;
   return named
-    ? { tone: "warn", note: words.affected, error: words.warning(cause) }
-    : { tone: "warn", note: `${words.mayBeAffected} · ${cause.reason}` };
+    ? { tone: "warn", note: words.affected(findEffect(cause)), error: words.warning(cause) }
+    : { tone: "warn", note: `${words.mayBeAffected(findEffect(cause))} · ${cause.reason}` };
 }

@@ -22,7 +22,7 @@ test("a replay stands between the subscribers that handled the event before and 
   expect(names).toEqual(["recorded", "sent", "Quick", "Mail", "action", "Audit", "Failing"]);
 });
 
-test("a delivery follows its own Run again, also if it has finished before the job", () => {
+test("a delivery follows its own Repeat handler, also if it has finished before the job", () => {
   const sent = { kind: "sent", at: at(1) } as const;
   const rerun = {
     kind: "action",

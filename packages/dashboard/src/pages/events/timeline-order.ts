@@ -7,7 +7,7 @@ export const isRerunOf = ({ subscriber }: Delivery, entry: Step | Delivery): boo
  * Puts the deliveries among the steps, which keep their order.
  *
  * A subscriber can finish before the row is marked, so no delivery stands before the first `sent`.
- * It can also finish before a job has stored its result, so none stands before its own Run again.
+ * It can also finish before a job has stored its result, so none stands before its own Repeat handler.
  * An unfinished delivery comes last: each attempt changes its time, and would move it.
  */
 export function inTimeOrder(

@@ -57,7 +57,12 @@ export function Timeline(props: {
                 {...(entry.state === "handled" && describeLoss(props.detail, entry.subscriber))}
               >
                 <Show when={mayRunAgain() && entry.used_step === "none"}>
-                  <Button small needs="admin" onPress={() => props.onRunAgain(entry.subscriber)}>
+                  <Button
+                    small
+                    look="caution"
+                    needs="admin"
+                    onPress={() => props.onRunAgain(entry.subscriber)}
+                  >
                     {t().runAgain.open}
                   </Button>
                 </Show>

@@ -8,6 +8,7 @@ import {
   For,
   type JSX,
   on,
+  onCleanup,
   Show,
 } from "solid-js";
 import { now } from "../../api/client.ts";
@@ -132,8 +133,13 @@ function CardItem(props: {
     cause().code === "consumer_paused" && /^paus/.test(overview.data?.consumer?.state ?? "");
   const notes = () => props.card.notes.filter(Boolean).join(" · ");
   const tone = () => severityTones[cause().severity];
+  let item!: HTMLLIElement;
+  // After Mark as fixed, the focus is back on a button that goes away with its card.
+  onCleanup(() => {
+    if (item.contains(document.activeElement)) item.closest("main")?.focus({ preventScroll: true });
+  });
   return (
-    <li class={`problem-card tone-${tone()}`}>
+    <li ref={item} class={`problem-card tone-${tone()}`}>
       <div class="problem-line">
         <Pill tone={tone()}>{standingOf(cause())}</Pill>
         <h2>

@@ -5,7 +5,7 @@ export interface Card {
   readonly cause: Cause;
   /** Short enough for the subject of an alert. */
   readonly title: string;
-  /** With its unit. Absent if it is not known. */
+  /** With its unit. Absent if it is not known, or if the title has it. */
   readonly count?: string | undefined;
   /** It stands for groups that have no card of their own. */
   readonly isRest?: boolean;

@@ -1,9 +1,9 @@
 import type { CardFacts } from "./facts.ts";
 
-/** How much work a cause concerns, with its unit. @returns undefined if that is not known */
+/** How much work a cause concerns, with its unit. @returns undefined if that is not known, or if the title has it */
 export function countOf({ cause, overview, format, its, pending }: CardFacts): string | undefined {
   const { units } = format.t().overview;
-  const { event_queue: queue, backlog } = overview;
+  const { event_queue: queue } = overview;
   const inUnit = (unit: keyof typeof units, count: number | undefined) =>
     count === undefined ? undefined : units[unit](format.number(count));
   switch (cause.code) {
@@ -21,7 +21,6 @@ export function countOf({ cause, overview, format, its, pending }: CardFacts): s
     case "sent_again":
       return inUnit("waiting", its?.waiting);
     case "not_announcing":
-    case "catching_up":
     case "sweeper_late":
     case "sweeper_failing":
     case "sweeper_paused":
@@ -29,15 +28,14 @@ export function countOf({ cause, overview, format, its, pending }: CardFacts): s
     case "load_failing":
     case "no_database":
     case "commit_unknown":
-    case "not_yet":
     case "type_ignored":
       return inUnit("events", cause.count);
     case "webhook_refused":
       return inUnit("requests", cause.count);
     case "lost_work":
       return inUnit("warnings", cause.count);
-    case "parked":
-      return units.events(format.countText(backlog.parked));
+    case "not_yet":
+      return cause.severity === "info" ? inUnit("events", cause.count) : undefined;
     default:
       return undefined;
   }

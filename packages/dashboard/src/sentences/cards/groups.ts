@@ -32,12 +32,11 @@ function describeGroups(
   overview: Overview,
   format: Format,
 ): Wording[] {
-  const { cards, buttons, units } = format.t().overview;
+  const { cards, buttons } = format.t().overview;
   const groups = overview.groups.filter((group) => group.kind === kind);
   const others = total - groups.reduce((sum, { count }) => sum + count, 0);
   const rest = {
     title: cards.count[kind](format.number(others)),
-    count: units[kind](format.number(others)),
     isRest: true,
     advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet[kind],
     button: buttons[kind],
@@ -61,14 +60,14 @@ function describeGroups(
 /** The cause is said once: by the error, or else by the name of the reason. */
 function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { t, number, moment, relative } = format;
-  const { cards, buttons, units } = t().overview;
+  const { cards, buttons } = t().overview;
   const { id, kind, reason, event_type: type, out_of = 0, deployed_at } = group;
   const count = number(group.count);
   const isCrash = reason === "ended_process";
   const titleOf = () => {
     if (kind === "undelivered")
-      return cards.undelivered(count, group.subscriber ?? cards.noSubscriber);
-    if (isCrash) return cards.crashed(count);
+      return cards.undelivered(count, group.subscriber ?? cards.noSubscriber, type ?? "");
+    if (isCrash) return cards.crashed(count, type ?? "");
     if (type === undefined) return cards.messagesFailed(count);
     return out_of > group.count
       ? cards.failedOf(count, number(out_of), type)
@@ -84,7 +83,6 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: titleOf(),
-    count: units[kind === "dead_letter" && type && !isCrash ? "events" : kind](count),
     effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(group, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
@@ -95,7 +93,6 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
     errorHint: isEmpty && !group.example ? cards.errorHint(group.error_function) : undefined,
     notes: [
       kind === "dead_letter" && t().deadLetters.kinds.dead_letter,
-      (kind === "undelivered" || isCrash) && type,
       sinceNote,
       cards.latest(relative(group.last_at, 1)),
       deployed_at && cards.afterDeploy(moment(deployed_at)),
@@ -132,7 +129,7 @@ function describeMissed(group: DeadLetterGroup, format: Format): Partial<Wording
     effect: `${means} `,
     advice: action,
     error: undefined,
-    notes: [group.event_type, sinceNote, t().missed.lastFound(relative(group.last_at, 1))],
+    notes: [sinceNote, t().missed.lastFound(relative(group.last_at, 1))],
     sinceNote,
   };
 }

@@ -1,22 +1,59 @@
 // Warnings that mean lost or doubled work.
 
-import type { Cause } from "@todoke/api/contract";
+import type { Cause, LostWorkCode } from "@todoke/api/contract";
+import type { Effect } from "../../words/en/lost-work.ts";
 import type { Format } from "../format.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
+
+const EFFECTS: Readonly<Record<string, Effect>> = {
+  unstable_id: "doubled",
+  subscriber_renamed: "doubled",
+  follow_up_id_changed: "doubled",
+  write_returned_nothing: "lost",
+  write_misspelled: "lost",
+  handler_removed: "lost",
+  failed_after_once: "lost",
+  once_repeated: "lost",
+  once_after_return: "lost",
+  step_after_once: "lost",
+  step_after_return: "lost",
+  handler_returned_writes: "lost",
+  handler_work_failed: "lost",
+  transaction_awaited: "lost",
+  sql_late_query: "lost",
+  sql_nested_transaction: "lost",
+} satisfies Record<LostWorkCode, Effect>;
+
+export const findEffect = ({ reason = "" }: Cause): Effect => EFFECTS[reason] ?? "unknown";
+
+export function formatTitle(cause: Cause, { t }: Format): string {
+  const { subscriber = t().overview.cards.sources.consumer, event_types } = cause;
+  return t().lostWork.title(subscriber, event_types?.[0] ?? "", findEffect(cause));
+}
 
 /** A renamed subscriber doubles copies of earlier events, and no list has those. */
 export const hasAffectedEvents = ({ code, reason }: Cause): boolean =>
   code === "lost_work" && reason !== "subscriber_renamed";
 
-export function affectedPath({ event_types, recorded_from: from, failed_at: to }: Cause): string {
+/** Exactly its events if all their ids are stored, and otherwise those of its time. */
+export function affectedPath(cause: Cause): string {
+  const {
+    event_types,
+    event_ids,
+    reason: warning,
+    subscriber,
+    recorded_from: from,
+    failed_at: to,
+  } = cause;
+  const selection = event_ids ? { warning, subscriber } : { from, to };
   const query = new URLSearchParams();
-  for (const [name, value] of Object.entries({ event_type: event_types?.[0], from, to }))
+  for (const [name, value] of Object.entries({ event_type: event_types?.[0], ...selection }))
     if (value) query.set(name, value);
   return `/events?${query}`;
 }
 
-function describeMark({ fixed_up_to, since = "" }: Cause, { t, moment }: Format): string {
+export function describeMark({ fixed_up_to, since = "" }: Cause, { t, moment }: Format): string {
   if (fixed_up_to === undefined) return "";
   const words = t().lostWork;
   // Those events must not be repaired twice.
@@ -24,18 +61,19 @@ function describeMark({ fixed_up_to, since = "" }: Cause, { t, moment }: Format)
 }
 
 export const lostWorkCards = {
-  lost_work({ cause, format, cards, buttons, types, lastDeploy, sinceNote }: CardFacts): Wording {
+  lost_work({ cause, format, buttons, lastDeploy, sinceNote }: CardFacts): Wording {
     const { t, moment } = format;
     const { reason, subscriber, event_id, failed_at = "", deadline = "" } = cause;
     const words = t().lostWork;
     const lastSeen = words.lastSeen(moment(failed_at));
     const fix = reason === "handler_removed" ? words.handlerRemoved : words.advice;
+    const list = cause.event_ids ? words.exactList : words.list;
     const next = hasAffectedEvents(cause)
-      ? { advice: fix + words.list, button: buttons.events, href: affectedPath(cause) }
+      ? { advice: fix + list, button: buttons.events, href: affectedPath(cause) }
       : { advice: words.renamed, button: buttons.subscribers, href: "/subscribers" };
     return {
       ...next,
-      title: words.title(subscriber ?? cards.sources.consumer, types),
+      title: formatTitle(cause, format),
       effect: words.warning(cause),
       advice: describeMark(cause, format) + next.advice + lastSeen,
       // A list up to this moment would lack the later losses, and those get no alert.

@@ -21,7 +21,8 @@ export const waitCards = {
   }: CardFacts): Wording {
     const { moment, relative, number } = format;
     const { reason, count = 0, past_half = 0, deadline } = cause;
-    const usual = reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types);
+    const usual =
+      reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types, subscriber);
     return {
       title:
         cause.severity === "info" ? usual : cards.waitEnds(number(past_half), types, subscriber),
@@ -33,7 +34,7 @@ export const waitCards = {
         adviceForWait(cause, format) +
         groupsWait +
         earlierAttempt,
-      notes: [subscriber, sinceNote, latest],
+      notes: [sinceNote, latest],
       sinceNote,
       ...toRetrying({ reason, type: types }),
     };

@@ -166,7 +166,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
     title: "The handler was removed",
     means: "The subscriber was retrying this notification, and a deploy has removed its handler.",
     action:
-      "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only these events to the new subscriber, and then discard them here. If the work is no longer needed, discard the notifications.",
+      "If the handler has not moved, deploy it again, and use Send again. If it has moved with guards, do the same, and keep its guard: the new subscriber skips these events. If it has moved without guards, use Send again on each event's page, and choose the new subscriber. Then discard them here. If the work is no longer needed, discard the notifications.",
   },
   delivery_failed: {
     title: "SNS could not deliver",
@@ -342,6 +342,8 @@ export const words = {
       "This is a FIFO queue. What you send now arrives out of order, after the later events of its message group.",
     rowsMayBeWritten:
       "If an event writes to Postgres, its rows may already be committed: always with “Stored notification missing”, and otherwise after a crash or an outage. A discard leaves those rows, and publishes no notification. Look for the event id in todoke_receipts first.",
+    leavesNoReceipt:
+      "A discard leaves no receipt, and does not undo Repeat handler. If you send these events again later, the handler runs.",
     verdicts: {
       valid: "Valid",
       ignored: "Would be ignored",

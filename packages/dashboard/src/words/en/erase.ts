@@ -21,7 +21,7 @@ export const words = {
       paused: "The search is not complete.",
       done: "Search complete.",
     },
-    nothing: "The value was not found",
+    nothing: "The value was not found in this component",
     hits: "Found",
     kinds: {
       event: "Event",
@@ -54,6 +54,8 @@ export const words = {
     done: (count: string) => `Erased ${of(count, "item")}.`,
     changed: (count: string) => `Not erased: ${count}, changed since the search. Check the list.`,
     erasedAt: (time: string) => `The content was erased (${time}).`,
+    otherComponents:
+      "This search covers only one Todoke component. If your app has others, search in their dashboards too.",
     remainsTitle: "What remains",
     remains:
       "Event ids, hashes, your own tables, Postgres, messages in queues, backups, logs, and what subscribers have received. A resent event is still a duplicate. See docs/personal-data.md.",

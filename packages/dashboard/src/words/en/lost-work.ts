@@ -1,18 +1,27 @@
 import type { Cause } from "@todoke/api/contract";
 
+/** `unknown`: a later version has stored the warning. */
+const effects = { lost: "lost", doubled: "doubled", unknown: "lost or doubled" };
+export type Effect = keyof typeof effects;
+
 /** Labels in Activity, by the action of the audit row. */
 export const actions = { "lost_work.mark_fixed": "Marked lost work as fixed" };
 
 export const words = {
   lostWork: {
-    title: (name: string, type: string) =>
-      `${name} has lost or doubled work${type && ` for ${type}`}`,
+    title: (name: string, type: string, effect: Effect) =>
+      `${name} has ${effects[effect]} work${type && ` for ${type}`}`,
     warning: ({ warning = "" }: Cause): string => warning,
     advice: "Fix the code, correct the affected events, and mark this as fixed. ",
     renamed: "Then mark this as fixed. ",
     handlerRemoved:
-      "Deploy the handler again only if no other subscriber has taken over its work, and then use Send again. If it has moved, replay only the skipped events to the new subscriber. ",
+      "If the handler has moved without guards, use Send again for only the skipped events, and choose the new subscriber. Otherwise deploy the handler again, with its guard if it had one, and use Send again. ",
     list: "The list has the events from the first warning to the last, and may also hold healthy ones. ",
+    exactList: "The list has exactly the events with this warning. ",
+    fixFirst: "Deploy the fix first. Then select the events that are not repaired yet.",
+    selectAll: "Select all",
+    inexact: "Not all of its ids are stored. Show the events of that time.",
+    closed: "This problem is no longer open",
     showAll: "This list lacks some of that time. Show all of it.",
     lastSeen: (at: string) => `It was last seen at ${at}. `,
     stays: (at: string) => `Shown until ${at}`,
@@ -21,8 +30,8 @@ export const words = {
       `The count and the list still include what was marked, up to ${at}. `,
     mayRemain: "Todoke cannot tell whether the code and the rows have been corrected.",
     firstEvent: (id: string) => `First event: ${id}`,
-    affected: "This event has a warning of lost or doubled work",
-    mayBeAffected: "Work for this event may be lost or doubled",
+    affected: (effect: Effect) => `This event has a warning of ${effects[effect]} work`,
+    mayBeAffected: (effect: Effect) => `Work for this event may be ${effects[effect]}`,
     marked: "Marked as fixed: ",
     upTo: (at: string) => `up to ${at}`,
     mark: {

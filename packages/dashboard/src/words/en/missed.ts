@@ -51,18 +51,19 @@ export const words = {
           "Fix the cause first: check that the handler is deployed, and that nothing else empties the queue. Then use Send again.",
       },
       rerun_missed: {
-        title: "Run again did not finish",
-        means: "Run again has removed the receipt, and the subscriber has no new one.",
+        title: "Repeat handler did not finish",
+        means: "Repeat handler has removed the receipt, and the subscriber has no new one.",
         action:
-          "Check that the handler is deployed, and that nothing else empties the queue. Then use Send again.",
+          "Check that the handler is deployed, and that nothing else empties the queue. Then use Send again. Discard does not restore the receipt, so sending the event later repeats the work.",
       },
       rerun_expired: {
-        title: "Run again did not finish, and the event has expired",
+        title: "Repeat handler did not finish, and the event has expired",
         means:
-          "Run again has removed the receipt, and the subscriber has no new one. The event has expired, so it cannot be sent.",
+          "Repeat handler has removed the receipt, and the subscriber has no new one. The event has expired, so it cannot be sent.",
         action: "Do the handler's work by hand, then use Discard.",
       },
     },
+    recordedAt: (at: string) => `Event recorded at ${at}`,
     found: "Found",
     foundAt: (at: string) => `Found at ${at}`,
     lastFound: (when: string) => `Last found: ${when}`,

@@ -1,6 +1,6 @@
 import type { RerunSkip } from "@todoke/api/contract";
 
-export const actions = { "subscriber.rerun": "Run again for one subscriber" };
+export const actions = { "subscriber.rerun": "Repeated a handler" };
 
 const skips: Readonly<Record<RerunSkip | "pending", string>> = {
   used_once: "the handler has called once()",
@@ -18,9 +18,9 @@ const skips: Readonly<Record<RerunSkip | "pending", string>> = {
 
 export const words = {
   runAgain: {
-    open: "Run again …",
-    title: "Run again",
-    submit: (count: string) => `Run ${count} again`,
+    open: "Repeat handler …",
+    title: "Repeat handler",
+    submit: (count: string) => `Repeat ${count}`,
     subscriber: "Subscriber",
     choose: "Choose a subscriber",
     repeats:
@@ -30,15 +30,16 @@ export const words = {
     wrongRows:
       "If the handler has called once() or remember() for an event, it is not run again. Wrong rows need a correcting event. See docs/procedures.md#repair-after-a-bug.",
     noPreview: "It is unknown what would run.",
-    nothing: "There is nothing to run again.",
+    nothing: "There is nothing to repeat.",
+    chooseTypes: "Choose the types to repeat.",
     runs: "Runs again",
     ranBefore: (count: string) =>
       `An earlier job has already run ${count} of the selected events again. This job repeats that work.`,
     notRun: (why: string) => `Not run: ${why}`,
     skips,
     queued: "queued to run again",
-    instead: "Did a handler succeed without doing its work? An admin can run it again.",
-    whyNot: (names: string) => `Why is Run again not offered for ${names}?`,
-    starts: (count: number) => `Started ${count} times, including Run again`,
+    instead: "Did a handler succeed without doing its work? An admin can repeat it.",
+    whyNot: (names: string) => `Why is Repeat handler not offered for ${names}?`,
+    starts: (count: number) => `Started ${count} times, including Repeat handler`,
   },
 };

@@ -57,8 +57,6 @@ export const words = {
       events: (count: string) => of(count, "event"),
       warnings: (count: string) => of(count, "warning"),
       requests: (count: string) => of(count, "request"),
-      dead_letter: (count: string) => of(count, "message"),
-      undelivered: (count: string) => of(count, "notification"),
     },
     severity: { critical: "Critical", warning: "Warning", info: "Recovers by itself" },
     waiting: "Waiting",
@@ -77,7 +75,7 @@ export const words = {
     },
     alerts: {
       over: "This problem is over: ",
-      silent: "Not seen for a day: ",
+      silent: "No longer shown, and not marked as fixed: ",
       unconfirmed: "Sent again, not confirmed: ",
       noReceipts:
         "Todoke has found no receipt for some of them. Check that the subscriber got them.",
@@ -292,7 +290,8 @@ export const words = {
       failedOf: (count: string, all: string, type: string) =>
         `${count} of ${all} ${type} events failed`,
       messagesFailed: (count: string) => `${of(count, "message")} failed`,
-      crashed: (count: string) => `${of(count, "message")} crashed the consumer`,
+      crashed: (count: string, type: string) =>
+        `${of(count, type ? `${type} event` : "message")} crashed the consumer`,
       lastFailed: (name: string, at: string) => `${name} failed at the latest attempt, at ${at}`,
       queued: (count: string) => `${of(count, "message waits", "messages wait")} in the queue. `,
       pending: (count: string) => `${of(count, "notification waits", "notifications wait")}. `,
@@ -306,7 +305,8 @@ export const words = {
       devStopped: "sst dev is not running",
       loadOf: (type: string) => `load() of ${type}`,
       transactionOf: (type: string) => `transaction() of ${type}`,
-      notYet: (type: string) => `Events of type ${type} wait for something that has not arrived`,
+      notYet: (type: string, subscriber: string) =>
+        `Events of type ${type} wait${subscriber && ` in ${subscriber}`} for something that has not arrived`,
       since: (at: string) => `Since ${at}`,
       catchingUp: (count: string, time: string) =>
         `Catching up: ${of(count, "notification")} left, about ${time}`,
@@ -345,9 +345,9 @@ export const words = {
         dead_letter: "They are listed after the sweeper's next run.",
         undelivered: "Their subscriber and reason appear after the sweeper's next run.",
       },
-      undelivered: (count: string, subscriber: string) =>
-        `${of(count, "notification")} did not reach ${subscriber}`,
-      noSubscriber: "a subscriber",
+      undelivered: (count: string, subscriber: string, type: string) =>
+        `${subscriber} has not handled ${of(count, type ? `${type} notification` : "notification")}`,
+      noSubscriber: "A subscriber",
     },
     ttl: {
       kept: "Sent events are kept",

@@ -159,7 +159,7 @@ const undeliveredReasons: ReasonWords<UndeliveredReason> = {
     title: "ハンドラーが削除された",
     means: "この通知の処理が終わる前に、デプロイでハンドラーが削除されました。",
     action:
-      "ほかのサブスクライバーが処理を引き継いでいない場合に限り、ハンドラーをデプロイし直して再送してください。移動済みなら、該当するイベントだけを移動先に再送してから、この通知を破棄してください。処理が不要な場合も破棄してください。",
+      "ハンドラーを移動していない場合は、デプロイし直して再送してください。ガード付きで移動した場合も、移動先ではスキップされるため、元のハンドラーをガード付きのままデプロイし直して再送してください。ガードなしで移動した場合は、各イベントのページから移動先に再送してから、この通知を破棄してください。処理が不要な場合も破棄してください。",
   },
   delivery_failed: {
     title: "SNS が配信できない",
@@ -173,7 +173,7 @@ export const actions = {
   "dead_letters.correct": "デッドレターを修正",
   "dead_letters.discard": "デッドレターを破棄",
   "dead_letters.restore": "デッドレターを復元",
-  "undelivered.resend": "未配信の通知を再送",
+  "undelivered.resend": "未処理の通知を再送",
   "job.stop": "ジョブを停止",
 };
 
@@ -219,14 +219,14 @@ export const words: typeof english = {
     confirmSubscription: "サブスクリプションを承認",
     kinds: {
       dead_letter: "デッドレター",
-      undelivered: "未配信の通知",
+      undelivered: "未処理の通知",
     },
     unlisted: (count) =>
       `${count} 件はまだ一覧にありません。スイーパーの次回の実行でキューから読み込みます。`,
     noneYet: "一覧はまだ空です",
     none: {
       dead_letter: "未解決のデッドレターはありません",
-      undelivered: "未配信の通知はありません",
+      undelivered: "未処理の通知はありません",
     },
     totals: {
       dead_letter: (count) => `${count} 件`,
@@ -315,6 +315,8 @@ export const words: typeof english = {
       "FIFO キューです。今送信すると、同じメッセージグループの後続イベントより後に届き、順序が入れ替わります。",
     rowsMayBeWritten:
       "Postgres に書き込むイベントは、業務データがコミット済みの場合があります。「保存した通知がない」は必ずコミット済みで、ほかの原因でもクラッシュや障害の後には起こり得ます。破棄してもそのデータは残り、通知は送信されません。先に todoke_receipts でイベント ID を確認してください。",
+    leavesNoReceipt:
+      "破棄してもレシートは作られず、強制再実行も取り消されません。後でこのイベントを再送すると、ハンドラーが実行されます。",
     verdicts: {
       valid: "問題なし",
       ignored: "無視されます",

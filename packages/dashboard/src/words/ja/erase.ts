@@ -3,7 +3,7 @@ import type * as english from "../en/erase.ts";
 export const actions: typeof english.actions = {
   "event.erase": "イベントの内容を消去",
   "dead_letters.erase": "デッドレターの内容を消去",
-  "undelivered.erase": "未配信の通知の内容を消去",
+  "undelivered.erase": "未処理の通知の内容を消去",
   "note.erase": "理由・エラー・推定 ID を消去",
   "remembered.erase": "サブスクライバーの保存結果を消去",
   "refusal.erase": "サブスクライバーが保存した書き込み拒否を消去",
@@ -21,12 +21,12 @@ export const words: typeof english.words = {
       paused: "検索は完了していません。",
       done: "検索が完了しました。",
     },
-    nothing: "この値は見つかりませんでした",
+    nothing: "このコンポーネントでは、この値は見つかりませんでした",
     hits: "検索結果",
     kinds: {
       event: "イベント",
       dead_letter: "デッドレター",
-      undelivered: "未配信の通知",
+      undelivered: "未処理の通知",
       note: "理由・エラー・推定 ID",
       remembered: "サブスクライバーの保存結果",
       refusal: "サブスクライバーが保存した書き込み拒否",
@@ -55,6 +55,8 @@ export const words: typeof english.words = {
     changed: (count) =>
       `${count} 件は検索後に変更されたため、消去していません。一覧を確認してください。`,
     erasedAt: (time) => `内容は ${time} に消去されました。`,
+    otherComponents:
+      "検索の対象は、この Todoke コンポーネントだけです。アプリにほかのコンポーネントがある場合は、それぞれのダッシュボードでも検索してください。",
     remainsTitle: "消去されないもの",
     remains:
       "イベント ID、ハッシュ、アプリのテーブル、Postgres、キュー内のメッセージ、バックアップ、ログ、サブスクライバーが受信済みの内容は残ります。同じイベントが再び届いた場合は、引き続き重複としてスキップされます。詳しくは docs/personal-data.md を参照してください。",

@@ -12,7 +12,7 @@ export const words: typeof english = {
     about: "約",
     notRecorded: "未記録",
     atSubscribers: "サブスクライバー側",
-    tabs: { recorded: "記録済み", undelivered: "未配信" },
+    tabs: { recorded: "記録済み", undelivered: "未処理" },
     overlap: "記録済みを含む場合あり",
     redriven: (count) => `うち ${count} 件はデッドレターの再処理`,
   },
@@ -120,7 +120,7 @@ export const words: typeof english = {
     expired: (at) =>
       `は ${at} に記録されました。詳細は有効期限が過ぎたため削除されています。再度届いても重複としてスキップされます。`,
     marked: (at) => `は ${at} に適用済みとして登録されました。届いても重複としてスキップされます。`,
-    deadLetters: "デッドレターと未配信の通知",
+    deadLetters: "デッドレターと未処理の通知",
   },
   event: {
     timeline: "タイムライン",
@@ -154,7 +154,7 @@ export const words: typeof english = {
       handled: (name) => `${name} が処理済み`,
       handling: (name) => `${name} が処理中`,
       failed: (name) => `${name} で処理に失敗`,
-      undelivered: (name) => `${name} に未配信`,
+      undelivered: (name) => `${name} で未処理`,
       not_seen: (name) => `${name} に処理の記録なし`,
       untracked: (name) => `${name}：失敗の報告なし`,
       reopened: (name) => `${name} で再実行待ち`,
@@ -163,7 +163,7 @@ export const words: typeof english = {
     deliveryNote: {
       handled: "",
       handling: "",
-      failed: "SQS が再配信します。失敗が続いた場合や GiveUp の場合は、未配信になります。",
+      failed: "SQS が再配信します。失敗が続いた場合や GiveUp の場合は、未処理になります。",
       undelivered: "自動では再送されません。",
       not_seen:
         "サブスクライバーのキューで処理待ちか、未検出の取りこぼしか、送信時にこの種別が対象外だったか、レシートを残さないサブスクライバーの可能性があります。",
@@ -177,7 +177,7 @@ export const words: typeof english = {
     },
     skipping: (names, why) => `この種別は ${names} の処理対象外です（${why}）。`,
     skipReasons: { no_handler: "ハンドラーなし", not_in_types: "types に含まれていない" },
-    openUndelivered: "未配信の通知を開く",
+    openUndelivered: "未処理の通知を開く",
     noSubscribers: "トピックにサブスクライバーがありません",
     loadRow: "この行を読み込む",
     published: "送信した内容",

@@ -47,15 +47,23 @@ function translate({ reason = "", warning = "", warning_parts: parts }: Cause): 
   return details ? `${text}（${details}）` : text;
 }
 
+const effects = { lost: "欠落", doubled: "重複", unknown: "欠落または重複" };
+
 export const words: typeof english = {
   lostWork: {
-    title: (name, type) => `${name} で${type && ` ${type} の`}処理の欠落または重複が起きました`,
+    title: (name, type, effect) =>
+      `${name} で${type && ` ${type} の`}処理の${effects[effect]}が起きました`,
     warning: translate,
     advice: "コードと、影響を受けたイベントのデータを直してから、対応済みにしてください。",
     renamed: "その後、対応済みにしてください。",
     handlerRemoved:
-      "ほかのサブスクライバーが処理を引き継いでいない場合に限り、ハンドラーをデプロイし直して再送してください。移動済みなら、該当するイベントだけを移動先に再送してください。",
+      "ガードなしでハンドラーを移動した場合は、該当するイベントだけを移動先に再送してください。それ以外の場合は、元のハンドラーを（ガードがあればそのまま）デプロイし直して再送してください。",
     list: "一覧は最初の警告から最後の警告までのイベントで、正常なものも含まれることがあります。",
+    exactList: "一覧には、この警告が出たイベントだけがすべて表示されます。",
+    fixFirst: "先に修正をデプロイしてから、未対応のイベントを選択してください。",
+    selectAll: "すべて選択",
+    inexact: "一部の ID が保存されていません。対象期間のイベントを表示する",
+    closed: "この問題はすでに閉じられています",
     showAll: "この一覧は対象期間の一部です。全期間を表示する",
     lastSeen: (at) => `最後の検出は ${at} です。`,
     stays: (at) => `表示期限：${at}`,
@@ -63,8 +71,8 @@ export const words: typeof english = {
     hasMarked: (at) => `件数と一覧には、${at} までの対応済みの分も含まれます。`,
     mayRemain: "コードと行が修正されたかどうかは、Todoke では判断できません。",
     firstEvent: (id) => `最初のイベント：${id}`,
-    affected: "このイベントには、処理の欠落または重複の警告があります",
-    mayBeAffected: "このイベントの処理は、欠落または重複している可能性があります",
+    affected: (effect) => `このイベントには、処理の${effects[effect]}の警告があります`,
+    mayBeAffected: (effect) => `このイベントの処理は、${effects[effect]}している可能性があります`,
     marked: "対応済みになりました：",
     upTo: (at) => `${at} まで`,
     mark: {

@@ -7,7 +7,7 @@ export const words: typeof english = {
     consumer: "コンシューマー",
     topic: "トピック",
     states: {
-      idle: "待機中",
+      idle: "アイドル",
       flowing: "処理中",
       givingUp: "すべて失敗",
       recovering: "再試行中",
@@ -39,7 +39,7 @@ export const words: typeof english = {
       sweeperLate: "スイーパー未実行",
       sweeperFailing: "スイーパー失敗",
       sweeperPaused: "スイーパー一時停止中",
-      undelivered: "未配信あり",
+      undelivered: "未処理あり",
     },
     folded: (count) => `ほか ${count} 件のサブスクライバー`,
     others: (count) => `監視対象外のサブスクリプション ${count} 件`,

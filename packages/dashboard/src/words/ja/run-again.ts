@@ -1,14 +1,14 @@
 import type * as english from "../en/run-again.ts";
 
 export const actions: typeof english.actions = {
-  "subscriber.rerun": "サブスクライバーを指定して再実行",
+  "subscriber.rerun": "サブスクライバーを指定して強制再実行",
 };
 
 export const words: typeof english.words = {
   runAgain: {
-    open: "再実行…",
-    title: "再実行",
-    submit: (count) => `${count} 件を再実行`,
+    open: "強制再実行…",
+    title: "強制再実行",
+    submit: (count) => `${count} 件を強制再実行`,
     subscriber: "サブスクライバー",
     choose: "サブスクライバーを選択してください",
     repeats:
@@ -18,6 +18,7 @@ export const words: typeof english.words = {
       "ハンドラーが once() や remember() を呼び出したイベントは再実行しません。誤った行は、訂正用のイベントで直してください。手順：docs/procedures.md#repair-after-a-bug",
     noPreview: "再実行の対象を確認できません。",
     nothing: "再実行できるイベントはありません。",
+    chooseTypes: "強制再実行する種別を選択してください。",
     runs: "再実行します",
     ranBefore: (count) =>
       `${count} 件は以前のジョブで再実行済みです。続けると、もう一度実行されます。`,
@@ -35,9 +36,10 @@ export const words: typeof english.words = {
         "関数に複数のサブスクライバーがある、別のインボックスを使っている、または未実行のため、レシートを確認できません",
       pending: "未送信",
     },
-    queued: "再実行を受付",
-    instead: "成功扱いなのに必要な処理が行われなかった場合は、管理者がハンドラーを再実行できます。",
-    whyNot: (names) => `${names} で再実行できない理由`,
-    starts: (count) => `実行 ${count} 回（再実行を含む）`,
+    queued: "強制再実行を受付",
+    instead:
+      "成功扱いなのに必要な処理が行われなかった場合は、管理者がハンドラーを強制再実行できます。",
+    whyNot: (names) => `${names} で強制再実行できない理由`,
+    starts: (count) => `実行 ${count} 回（強制再実行を含む）`,
   },
 };

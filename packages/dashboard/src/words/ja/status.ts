@@ -53,8 +53,6 @@ export const words: typeof english = {
       events: (count) => `${count} 件`,
       warnings: (count) => `警告 ${count} 件`,
       requests: (count) => `${count} 件`,
-      dead_letter: (count) => `${count} 件`,
-      undelivered: (count) => `${count} 件`,
     },
     severity: { critical: "重大", warning: "注意", info: "自動復旧" },
     waiting: "待機中",
@@ -73,7 +71,7 @@ export const words: typeof english = {
     },
     alerts: {
       over: "次の問題は解消しました：",
-      silent: "1 日間検出されていません：",
+      silent: "対応済みにならないまま、表示期限を過ぎました：",
       unconfirmed: "再送済み（処理は未確認）：",
       noReceipts:
         "処理済みの記録を確認できない通知があります。サブスクライバーに届いたか確認してください。",
@@ -140,7 +138,7 @@ export const words: typeof english = {
         commitUnknown:
           "送信元とコンシューマーが同じ `todoke_receipts` テーブルを使うようにしてください。1 時間後にデッドレターになります。",
         subscriberWaits:
-          "サブスクライバーが NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎると未配信になります。",
+          "サブスクライバーが NotYet で待機を指示しました。SQS が再試行し、待機時間を過ぎると未処理になります。",
         hotRow:
           "同じ行に更新が集中しています。加算だけであれば、その書き込みを `mergeable` で囲んでください。それ以外の場合は、更新先の行を分散してください。",
         paused: "再開するまでイベントは記録されません。SQS の保持期間は最長 14 日です。",
@@ -282,7 +280,8 @@ export const words: typeof english = {
       failed: (count, type) => `${type} が ${count} 件失敗しました`,
       failedOf: (count, all, type) => `${type} が ${all} 件中 ${count} 件失敗しました`,
       messagesFailed: (count) => `${count} 件のメッセージを処理できませんでした`,
-      crashed: (count) => `${count} 件のメッセージでコンシューマーがクラッシュしました`,
+      crashed: (count, type) =>
+        `${count} 件の${type ? ` ${type} ` : "メッセージ"}でコンシューマーがクラッシュしました`,
       subscriberWaiting: (count) => `${count} 件の通知が処理待ちです。`,
       lastFailed: (name, at) => `${name}：直近の試行（${at}）は失敗しました`,
       queued: (count) => `キューで ${count} 件が待機中です。`,
@@ -295,7 +294,8 @@ export const words: typeof english = {
       devStopped: "sst dev が起動していません",
       loadOf: (type) => `${type} の load()`,
       transactionOf: (type) => `${type} の transaction()`,
-      notYet: (type) => `${type} のイベントが、必要なデータの到着を待っています`,
+      notYet: (type, subscriber) =>
+        `${subscriber && `${subscriber} で `}${type} のイベントが、必要なデータの到着を待っています`,
       since: (at) => `${at} から`,
       catchingUp: (count, time) => `未送信分を送信中です（残り ${count} 件、約 ${time}）`,
       consumerPaused: (by, at) => `${by} が ${at} にコンシューマーを一時停止しました`,
@@ -315,7 +315,7 @@ export const words: typeof english = {
       afterDeploy: (at) => `${at} のデプロイ後に発生`,
       count: {
         dead_letter: (count) => `デッドレター ${count} 件`,
-        undelivered: (count) => `未配信の通知 ${count} 件`,
+        undelivered: (count) => `未処理の通知 ${count} 件`,
       },
       errorHint: (name) =>
         `${name ? `${name} ` : "コード"}でエラーが発生しました。エラーメッセージは、オペレーターがダッシュボードで確認できます。`,
@@ -332,7 +332,8 @@ export const words: typeof english = {
         dead_letter: "スイーパーの次回実行後に一覧に表示されます。",
         undelivered: "サブスクライバーと理由は、スイーパーの次回実行後に表示されます。",
       },
-      undelivered: (count, subscriber) => `${subscriber} に届かなかった通知が ${count} 件あります`,
+      undelivered: (count, subscriber, type) =>
+        `${subscriber} で${type && ` ${type} の`}通知 ${count} 件が未処理です`,
       noSubscriber: "サブスクライバー",
     },
     ttl: {

@@ -34,7 +34,7 @@ export const words: typeof english = {
         deploys: "デプロイが記録されません。",
         "known types": "古いイベントの種類が一覧に出ないことがあります。",
         receipts: "バージョン 0.1 のイベントに、恒久的な処理済みの記録が作られません。",
-        "dead letters": "新しいデッドレターや未配信の通知が、一覧に出ないことがあります。",
+        "dead letters": "新しいデッドレターや未処理の通知が、一覧に出ないことがあります。",
         "retry rows": "再試行の古い行が削除されません。",
         "dropped events": "ロールバックとして破棄されたイベントが再確認されません。",
         webhooks: "拒否された Webhook を検出できません。",

@@ -53,7 +53,7 @@ export const words: typeof english = {
     title: "サブスクライバー",
     none: "このトピックにはサブスクライバーがありません。",
     states: {
-      undelivered: "未配信",
+      undelivered: "未処理",
       unconfirmed: "承認待ち",
       unmonitored: "監視対象外",
     },

@@ -13,7 +13,7 @@ export const words: typeof english.words = {
       duplicates: "重複",
       dead_letters: "デッドレター",
       retrying: "再試行中",
-      undelivered: "未配信",
+      undelivered: "未処理",
       ignored: "無視",
     },
     notStored: "無視（保存なし）",

@@ -90,9 +90,9 @@ export function createAlerter(
       return planWithoutOverview(known, cards, clock());
     }
     const { overview, facts } = reading;
-    const groups = await readGroupStates(reportedGroups(known), overview, context);
+    const groups = await readGroupStates(reportedGroups(known), reading, context);
     // An alert leaves the AWS account, and an event id can hold personal data.
-    const causes = overview.causes.map(({ event_id: _, ...cause }) => cause);
+    const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
     const cards = cardsOf({ ...overview, causes }, format);
     const unread = unreadOf(facts, context.queues.deadLettersSupplied);
     return planAlerts(known, { overview, cards, ...groups, unread, now: clock() });

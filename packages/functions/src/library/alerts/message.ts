@@ -1,7 +1,6 @@
 // An alert in words. They are those of the overview, as a viewer sees it: without payload.
 import { printable } from "@todoke/core/base/text";
 import type { Clock } from "@todoke/core/base/time";
-import { SHOWN_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import { createFormat, type Format } from "@todoke/dashboard/sentences/format";
 import { words as en } from "@todoke/dashboard/words/en";
 import { words as ja } from "@todoke/dashboard/words/ja";
@@ -31,6 +30,7 @@ export function formatOf(settings: AlertSettings, now: Clock): Format {
   });
 }
 
+const DAY_MILLISECONDS = 86_400_000;
 const LINE_CHARACTERS = 500;
 
 /** A line break in an event type must not start a line of its own. */
@@ -53,8 +53,8 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
     if (followed?.hasUnconfirmed)
       return message(alerts.unconfirmed + state.sentence(title), [alerts.noReceipts, began], href);
     const isFixed = readSubject(alert.subject).endsWith !== "silence";
-    // Only a mark ends lost work before its time. Version 0.6 has stored only its start.
-    const { expiresAt = since + SHOWN_MILLISECONDS } = alert.known;
+    // Only a mark ends lost work before its time. Version 0.6 has stored only its start, and shows it for a day.
+    const { expiresAt = since + DAY_MILLISECONDS } = alert.known;
     if (!isFixed && calmAt < expiresAt)
       return message(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
     return message(

@@ -34,6 +34,7 @@ function createRuns(stored: KnownCauses = {}) {
       cards,
       openGroups,
       closedGroups: new Map(),
+      missedGroups: new Map(),
       unread: { dead_letter: false, undelivered: false },
       now: 0,
     });

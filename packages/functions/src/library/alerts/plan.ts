@@ -4,6 +4,7 @@ import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/con
 import type { CauseRow } from "@todoke/api/contract/causes";
 import type { GroupStates, Unread } from "@todoke/api/health/alerts";
 import type { ClosedGroup, Followed } from "@todoke/api/health/closed-groups";
+import { limits } from "@todoke/core/base/limits";
 import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import type { Card } from "@todoke/dashboard/sentences/cards";
 import { isAboutSame, readSubject, subjectOf } from "./subject.ts";
@@ -18,7 +19,10 @@ export interface Known {
   readonly since: number;
   /** The last run saw it as critical, and it was reported as a warning. Or it has come back. */
   readonly isWorse?: boolean | undefined;
-  /** The latest failure of a group of dead letters, or the latest warning of lost work. */
+  /**
+   * The latest failure of a group of dead letters, or the latest warning of lost work. With `isMissed`,
+   * the latest find that an alert has counted.
+   */
   readonly lastAt?: number | undefined;
   /** Of lost work: the operator's last mark, and when it ends without a new one. */
   readonly fixedUpTo?: string | undefined;
@@ -66,15 +70,19 @@ export interface Seen extends GroupStates {
  */
 const CALM_MILLISECONDS = 15 * 60_000;
 
+/** The check has usually found the rest of a loss by then, so one more alert names all of it. */
+const COLLECT_MILLISECONDS = limits.missedAfterSeconds * 1_000 + 5 * 60_000;
+
 /**
  * Two runs in a row must agree, so that a single wrong figure wakes no one. A problem gets one alert
  * however many events it concerns, and its count is not updated. A second alert follows only if a
- * warning becomes critical, or if the problem returns after a pause or an operator's mark.
+ * warning becomes critical, if the problem returns after a pause or an operator's mark, or if the check
+ * finds more missed notifications.
  */
 export function planAlerts(stored: KnownCauses, seen: Seen): Plan {
   const urgent = urgentCards(seen.cards);
   const before = withContinued(stored, urgent);
-  const current = planProblems(before, urgent, seen.now);
+  const current = planProblems(before, urgent, seen.now, seen.missedGroups);
   const ends = planEnds(before, urgent, seen);
   return {
     problems: { ...current.problems, ...ends.problems },
@@ -92,7 +100,12 @@ export function planWithoutOverview(
   return { problems: { ...stored, ...problems }, alerts };
 }
 
-function planProblems(before: KnownCauses, urgent: ReadonlyMap<string, Card>, now: number): Plan {
+function planProblems(
+  before: KnownCauses,
+  urgent: ReadonlyMap<string, Card>,
+  now: number,
+  missedGroups?: Seen["missedGroups"],
+): Plan {
   const problems: Record<string, Known> = {};
   const alerts: Alert[] = [];
   for (const [subject, card] of urgent) {
@@ -126,8 +139,13 @@ function planProblems(before: KnownCauses, urgent: ReadonlyMap<string, Card>, no
     const isWorse = isBack || (cause.severity === "critical" && known.severity !== "critical");
     // A mark and the next warning can both come between two runs.
     const isAfterMark = (cause.fixed_up_to ?? "") > (known.fixedUpTo ?? "");
+    const hasMoreMissed =
+      missedGroups?.get(group?.id ?? "") === "refilled" &&
+      now - (known.lastAt ?? 0) >= COLLECT_MILLISECONDS;
     const hasReturned =
-      isAfterMark || (lastAt ?? 0) - (known.lastAt ?? Infinity) > QUIET_MILLISECONDS;
+      isAfterMark ||
+      hasMoreMissed ||
+      (lastAt ?? 0) - (known.lastAt ?? Infinity) > QUIET_MILLISECONDS;
     // A webhook that accepts again can stay open for hours. Its next outage needs an alert.
     const severity = cause.accepted_at ? cause.severity : known.severity;
     const calmAt = isBack ? known.calmAt : undefined;
@@ -138,7 +156,7 @@ function planProblems(before: KnownCauses, urgent: ReadonlyMap<string, Card>, no
       problems[subject] = {
         ...known,
         severity,
-        lastAt,
+        lastAt: known.isMissed ? known.lastAt : lastAt,
         expiresAt,
         isWorse,
         calmAt,
@@ -179,8 +197,10 @@ function groupIdOf(subject: string): string | undefined {
 export const reportedGroups = (problems: KnownCauses): ClosedGroup[] =>
   Object.entries(problems).flatMap(([subject, known]) => {
     const id = groupIdOf(subject);
-    const { since, lastAt = since, followed, isReopened } = known;
-    return id !== undefined && isReported(known) ? { id, since, lastAt, followed, isReopened } : [];
+    const { since, lastAt = since, followed, isMissed, isReopened } = known;
+    return id !== undefined && isReported(known)
+      ? { id, since, lastAt, followed, isMissed, isReopened }
+      : [];
   });
 
 /** The most urgent card of each subject that needs action. */
@@ -297,7 +317,11 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
     case "recording":
       return seen.overview.pipeline.recorded_per_minute > 0;
     case "closing":
-      return !isOpen(owner);
+      // "Not confirmed" need not wait for the check, because it does not say that the loss is over.
+      return (
+        !isOpen(owner) &&
+        (known.followed?.hasUnconfirmed || seen.missedGroups.get(owner) !== "incomplete")
+      );
     case "absence":
     case "silence":
       return true;

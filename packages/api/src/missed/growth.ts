@@ -1,0 +1,50 @@
+// The check is 20 minutes behind, so it finds one loss in many steps. An operator can close the first
+// finds before the others come. The alert of their group must then go on.
+import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
+import { kinds } from "@todoke/core/ops/kinds";
+import type { OperationsContext } from "../base/context.ts";
+import { queryRows } from "../dead-letters/query.ts";
+import type { Facts } from "../health/facts.ts";
+import { readReopened } from "./reopened.ts";
+import { hasPassed } from "./rule.ts";
+import { readChecks } from "./status.ts";
+import { toCheckedSubscriber } from "./subscriber.ts";
+
+/**
+ * @param from when the group's first row was found, if that is known
+ * @returns its newest resolved row and its newest discarded row, as far as it has them
+ */
+export async function readLastClosed(
+  group: string,
+  from: string | undefined,
+  context: OperationsContext,
+): Promise<DeadLetterRow[]> {
+  const pages = (["resolved", "discarded"] as const).map((status) =>
+    queryRows({ kind: "undelivered", status, group, from }, { limit: 1 }, context),
+  );
+  return (await Promise.all(pages)).flatMap(({ rows }) => rows);
+}
+
+/**
+ * Whether the check can still find more of the loss that these rows belong to. The loss can have
+ * lasted until their latest find.
+ *
+ * @param rows of one subscriber
+ */
+export async function canFindMore(
+  rows: readonly DeadLetterRow[],
+  { topic, queues }: Pick<Facts, "topic" | "queues">,
+  context: OperationsContext,
+): Promise<boolean> {
+  if (topic === undefined) return true;
+  const subscription = topic.subscriptions.find(({ name }) => name === rows[0]?.subscriber);
+  if (subscription === undefined) return false;
+  const foundAt = Math.max(...rows.map(({ failed_at }) => Date.parse(failed_at)));
+  const [checks, reopened] = await Promise.all([readChecks(context), readReopened(context)]);
+  if (reopened.get(subscription.name)?.some(({ at }) => at <= foundAt)) return true;
+  // A check that no longer covers the subscriber would keep the alert open forever.
+  const subscriber = toCheckedSubscriber(subscription, queues);
+  if (typeof subscriber === "string") return false;
+  const check = checks.get(kinds.missedCheck.row(subscriber.name, subscriber.inbox).id);
+  return check !== undefined && check.hold !== "own_filter" && !hasPassed(check, foundAt);
+}

@@ -1,0 +1,141 @@
+// Exactly the events of one problem of lost work. The overview has their ids, even after they have expired.
+import { useLocation } from "@solidjs/router";
+import type { Cause } from "@todoke/api/contract";
+import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
+import { Button } from "../../elements/button.tsx";
+import { ExportButton } from "../../elements/export.tsx";
+import { Empty, Loaded } from "../../elements/loaded.tsx";
+import { Panel } from "../../elements/panel.tsx";
+import { EventLink } from "../../elements/values.tsx";
+import { Checkbox, Tick } from "../../forms/fields.tsx";
+import {
+  affectedPath,
+  describeMark,
+  findEffect,
+  formatTitle,
+} from "../../sentences/cards/lost-work.ts";
+import { followOverview, overview } from "../../state/session.ts";
+import { format, number, t } from "../../text/text.ts";
+import { JobsUnderWay } from "../activity/jobs.tsx";
+import { RunAgainDialog } from "../activity/run-again.tsx";
+import { SendAgainDialog } from "../activity/send-again.tsx";
+import { openOfType } from "./lost-work.tsx";
+
+export function AffectedEvents(): JSX.Element {
+  followOverview();
+  const { query } = useLocation();
+  const cause = () =>
+    openOfType(query.event_type?.toString()).find(
+      ({ reason, subscriber }) => reason === query.warning && subscriber === query.subscriber,
+    );
+  return (
+    <>
+      <JobsUnderWay about="event" />
+      <Loaded of={overview}>
+        {() => (
+          <Show when={cause()} fallback={<Empty kind="nothing" title={t().lostWork.closed} />}>
+            {(open) => <IdList cause={open()} />}
+          </Show>
+        )}
+      </Loaded>
+    </>
+  );
+}
+
+/** A removed handler has left no receipt. Doubled work must not be done once more. */
+function chooseRepair(cause: Cause): "sendAgain" | "runAgain" | undefined {
+  if (cause.reason === "handler_removed") return "sendAgain";
+  return findEffect(cause) === "lost" ? "runAgain" : undefined;
+}
+
+function IdList(props: { cause: Cause }): JSX.Element {
+  const words = () => t().lostWork;
+  const ids = () => props.cause.event_ids ?? [];
+  const repair = () => chooseRepair(props.cause);
+  const [ticked, setTicked] = createSignal(new Set<string>());
+  const chosen = () => ids().filter((id) => ticked().has(id));
+  const [dialog, setDialog] = createSignal<ReturnType<typeof chooseRepair>>();
+  const selection = () => ({
+    events: { event_ids: chosen() },
+    total: { count: chosen().length },
+    onSent: () => setTicked(new Set<string>()),
+    onClose: () => setDialog(undefined),
+  });
+  return (
+    <>
+      <Show
+        when={props.cause.event_ids}
+        fallback={
+          <p class="caution">
+            <a href={affectedPath(props.cause)}>{words().inexact}</a>
+          </p>
+        }
+      >
+        <Panel
+          title={formatTitle(props.cause, format)}
+          note={t().common.total(number(ids().length))}
+          actions={
+            <ExportButton
+              name="events"
+              columns={["event_id"]}
+              load={async () => ({ items: ids().map((event_id) => ({ event_id })) })}
+            />
+          }
+        >
+          <div class="stack">
+            <p>{words().warning(props.cause)}</p>
+            <p class="caution">
+              {words().exactList}
+              {describeMark(props.cause, format)}
+              {repair() && words().fixFirst}
+            </p>
+            <Show when={repair()}>
+              {(action) => (
+                <div class="line">
+                  <Checkbox
+                    checked={chosen().length === ids().length}
+                    onChange={(isOn) => setTicked(new Set(isOn ? ids() : []))}
+                  >
+                    {words().selectAll}
+                  </Checkbox>
+                  <Button
+                    look={action() === "runAgain" ? "caution" : "main"}
+                    needs={action() === "runAgain" ? "admin" : "operator"}
+                    refusal={chosen().length === 0 ? words().fixFirst : undefined}
+                    onPress={() => setDialog(action())}
+                  >
+                    {t()[action()].open}
+                  </Button>
+                </div>
+              )}
+            </Show>
+            <ul>
+              <For each={ids()}>
+                {(id) => (
+                  <li class="row dead-letter">
+                    <Show when={repair()}>
+                      <Tick
+                        label={t().events.select(id)}
+                        checked={ticked().has(id)}
+                        onChange={() => setTicked(ticked().symmetricDifference(new Set([id])))}
+                      />
+                    </Show>
+                    <EventLink whole id={id} />
+                  </li>
+                )}
+              </For>
+            </ul>
+          </div>
+        </Panel>
+      </Show>
+      <Switch>
+        <Match when={dialog() === "runAgain"}>
+          <RunAgainDialog {...selection()} subscriber={props.cause.subscriber} />
+        </Match>
+        <Match when={dialog() === "sendAgain"}>
+          <SendAgainDialog {...selection()} />
+        </Match>
+      </Switch>
+    </>
+  );
+}
