@@ -291,8 +291,12 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
   }
 
   async function settle(): Promise<void> {
-    for (const one of subscribers)
-      Object.assign(one, { mode: "running", hasCloudWatch: true, leaksUntil: 0 });
+    for (const one of subscribers) {
+      one.mode = "running";
+      one.leaksUntil = 0;
+      // Only its age can clear a queue that is never empty.
+      one.hasCloudWatch ||= one.isFifo;
+    }
     sweeperDownUntil = 0;
     await pass(16);
     // First each subscriber reports its handlers. Then each removed handler skips an event.

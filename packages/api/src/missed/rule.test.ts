@@ -1,6 +1,7 @@
 import type { MissedCheckColumns } from "@todoke/core/ops/columns";
 import { expect, test } from "vitest";
-import { judgeEvents, newCheck, trackHandlers } from "./rule.ts";
+import { queueAt } from "../../test/facts.ts";
+import { judgeEvents, lookAtQueue, newCheck, trackHandlers } from "./rule.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60;
@@ -88,4 +89,13 @@ test("a filter that is removed can still drop an old type for 15 minutes", () =>
   const passed = judgeEvents(filtered, events.slice(0, 1), new Map()).check;
   const check = trackHandlers(passed, all, 200 * MINUTE);
   expect(judgeEvents(check, events, new Map()).unhandled).toMatchObject([{ eventId: "215" }]);
+});
+
+test.each([
+  [true, "flowing", 10 * MINUTE],
+  [true, "stalled", undefined],
+  [false, "flowing", undefined],
+] as const)("the age of a queue with waiting messages counts: FIFO %s, %s", (isFifo, state, to) => {
+  const queue = queueAt(40 * MINUTE, { waiting: 5, noneBefore: 30 * MINUTE }, { isFifo });
+  expect(lookAtQueue(newCheck("Inbox", 0), queue, { state }, 40 * MINUTE).look?.to).toBe(to);
 });

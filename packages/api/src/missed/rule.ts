@@ -234,6 +234,8 @@ function oldestIn(queue: QueueFacts, progress: c.Progress | undefined, now: numb
   if (isEmpty(queue)) return now;
   const { retries, noneBefore, waiting = 0, delayed = 0, in_flight = 0 } = queue.content ?? {};
   if (noneBefore === undefined || !retries || retries.isUnread) return undefined;
+  // A function that cannot start writes no retry rows.
+  if (!progress || ["stalled", "unknown"].includes(progress.state)) return undefined;
   const oldest = retries.rows.reduce(
     (time, { first_at, sent_at = first_at }) => Math.min(time, Date.parse(sent_at)),
     Math.min(now, noneBefore),
@@ -242,10 +244,9 @@ function oldestIn(queue: QueueFacts, progress: c.Progress | undefined, now: numb
   // messages wait behind a retry in normal work, so the conditions below might never hold.
   // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
   if (queue.isFifo) return oldest;
-  if (retries.isCapped) return undefined;
   // CloudWatch leaves a message out of the age from its third receive. Its retry row shows it, but
-  // expires if the next attempt is late, as in a stall or a backlog.
-  if (!progress?.caught_up || ["stalled", "unknown"].includes(progress.state)) return undefined;
+  // expires if the next attempt is late, as in a backlog.
+  if (!progress.caught_up || retries.isCapped) return undefined;
   // A few such messages count as neither. They wait for their turn, or the function cannot start.
   const rate = progress.finished_per_minute ?? 0;
   if (waiting - delayed > rate || (rate === 0 && in_flight > retries.rows.length)) return undefined;
