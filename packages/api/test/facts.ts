@@ -121,6 +121,7 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
     newestRows: [],
     countedUntil: undefined,
     aroundDeploy: undefined,
+    unfinishedChecks: [],
   };
 }
 
@@ -145,6 +146,7 @@ export function createAlerts(stored: KnownCauses = {}) {
       openGroups,
       closedGroups,
       missedGroups: new Map(),
+      marked: [],
       unread,
       now,
     });

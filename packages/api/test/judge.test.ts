@@ -356,6 +356,11 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   ],
   ["type_missed", mailFilters, "Mail misses order.paid events", "handlers Mail#missed order.paid"],
   [
+    "checking_missed",
+    () => ({ unfinishedChecks: ["Mail"] }),
+    "Mail may have missed more notifications",
+  ],
+  [
     "sent_again",
     inMail((now) => queueAt(now, { in_flight: 2 }, { report: { finished_at: 1 }, resentAt: now })),
     "Notifications were sent to Mail again",

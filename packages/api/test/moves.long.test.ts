@@ -183,6 +183,8 @@ test.each([
   "missed notifications are over when they are %s, and the check has passed their loss",
   async (_, act) => {
     const { mail, sweep, check } = await startMissed();
+    // The team needs half an hour to fix the cause.
+    await check(30);
     await act();
     await mail.work();
     expect(await sweep(2)).toEqual([]);
@@ -190,6 +192,15 @@ test.each([
     expect(await sweep(2)).toEqual([OVER]);
   },
 );
+
+test("after Send again, the overview says that the check can find more", async () => {
+  const { mail, check } = await startMissed();
+  await resend();
+  await mail.work();
+  expect(await causes()).toContain("checking_missed");
+  await check(22);
+  expect(await causes()).not.toContain("checking_missed");
+});
 
 test("their alert does not wait for a subscriber that is no longer checked", async () => {
   const { mail, sweep } = await startMissed();

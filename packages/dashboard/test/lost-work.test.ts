@@ -96,7 +96,7 @@ test("a subscriber's card leads to exactly its events, and only lost work can be
   const card = page.locator(".problem-card", { hasText: "Mail has lost work for shipped" });
   await updatesTo(card, /2 warnings/);
   await unfoldProblems(page);
-  await updatesTo(card, /exactly the events/);
+  await updatesTo(card, /only those are listed/);
   await card.getByRole("link", { name: "Show the events" }).click();
   const list = page.getByRole("region", { name: "Mail has lost work" });
   await says(list.getByRole("list"), /^(lost\/\d ?){2}$/);

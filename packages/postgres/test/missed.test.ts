@@ -130,6 +130,7 @@ test("the check makes no call before the sweep has ended", async () => {
     return pass;
   });
   onTestFinished(stop);
-  await sweepAfter(60);
+  // Soon after Send again, the overview reads those rows too.
+  await sweepAfter(3 * 3_600);
   expect(steps.join(" ")).toMatch(/^(sweep )+check( check)*$/);
 });

@@ -277,6 +277,14 @@ const rows = {
     alert: "never",
     isWait: true,
   },
+  checking_missed: {
+    part: "subscriber",
+    mark: "none",
+    rank: 256,
+    page: "/subscribers",
+    alert: "never",
+    isWait: true,
+  },
   webhooks_unknown: {
     part: "none",
     mark: "none",
@@ -366,6 +374,8 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
     "there are open undelivered notifications. `count` of them are only in their queue until the sweeper's next run",
   sent_again:
     "undelivered notifications were sent to `subscriber` again, and it has finished nothing since",
+  checking_missed:
+    "missed notifications were sent to `subscriber` again, and the check can still find more",
   webhooks_unknown: "the sweeper cannot read the webhooks' metrics",
   alerts_failing: "the sweeper cannot send an alert",
   consumer_slow: "some events wait long for the consumer",

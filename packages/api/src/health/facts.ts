@@ -61,6 +61,8 @@ export interface Facts extends FirstFacts {
   readonly countedUntil: number | undefined;
   /** It is read only if all events of the last minutes were ignored. */
   readonly aroundDeploy: AroundDeploy | undefined;
+  /** The subscribers for which the check can find more of a loss, after Send again. */
+  readonly unfinishedChecks: readonly string[];
 }
 
 export interface LostWork extends LostWorkRow {

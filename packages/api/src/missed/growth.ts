@@ -26,8 +26,8 @@ export async function readLastClosed(
 }
 
 /**
- * Whether the check can still find more of the loss that these rows belong to. The loss can have
- * lasted until their latest find.
+ * Whether the check can still find more of the loss that these rows belong to. A team fixes the
+ * cause after the alert, so the loss can have lasted until they were closed.
  *
  * @param rows of one subscriber
  */
@@ -39,12 +39,12 @@ export async function canFindMore(
   if (topic === undefined) return true;
   const subscription = topic.subscriptions.find(({ name }) => name === rows[0]?.subscriber);
   if (subscription === undefined) return false;
-  const foundAt = Math.max(...rows.map(({ failed_at }) => Date.parse(failed_at)));
+  const closedAt = Math.max(...rows.map((row) => Date.parse(row.closed_at ?? row.failed_at)));
   const [checks, reopened] = await Promise.all([readChecks(context), readReopened(context)]);
-  if (reopened.get(subscription.name)?.some(({ at }) => at <= foundAt)) return true;
+  if (reopened.get(subscription.name)?.some(({ at }) => at <= closedAt)) return true;
   // A check that no longer covers the subscriber would keep the alert open forever.
   const subscriber = toCheckedSubscriber(subscription, queues);
   if (typeof subscriber === "string") return false;
   const check = checks.get(kinds.missedCheck.row(subscriber.name, subscriber.inbox).id);
-  return check !== undefined && check.hold !== "own_filter" && !hasPassed(check, foundAt);
+  return check !== undefined && check.hold !== "own_filter" && !hasPassed(check, closedAt);
 }

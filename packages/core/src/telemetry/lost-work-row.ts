@@ -27,9 +27,12 @@ export interface LostWorkRow extends LostWorkColumns {
 /** When the problem ends without a mark, in epoch milliseconds. */
 export const endsAt = ({ ttl }: LostWorkRow): number => (ttl - EXPIRY_MARGIN_SECONDS) * 1_000;
 
+export const isMarked = ({ last_at, fixed_up_to = "" }: LostWorkColumns): boolean =>
+  last_at <= fixed_up_to;
+
 /** Whether the overview shows it. @param now epoch milliseconds */
 export const isOpen = (row: LostWorkRow, now: number): boolean =>
-  row.last_at > (row.fixed_up_to ?? "") && endsAt(row) > now;
+  !isMarked(row) && endsAt(row) > now;
 
 /** Each poll of the overview reads the row, so it must stay small. */
 export const MOST_IDS = 100;

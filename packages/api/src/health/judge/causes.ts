@@ -288,7 +288,7 @@ function leftToSweeper(situation: Situation): c.Cause[] {
   return [{ code: "not_announcing", severity: "info", since, error }];
 }
 
-function subscribing({ topic, subscriberQueues, probed }: Situation): c.Cause[] {
+function subscribing({ topic, subscriberQueues, probed, unfinishedChecks }: Situation): c.Cause[] {
   const lost = (topic ? missingSubscribers(topic) : []).map(
     (subscriber): c.Cause => ({ code: "subscriber_missing", severity: "critical", subscriber }),
   );
@@ -299,7 +299,10 @@ function subscribing({ topic, subscriberQueues, probed }: Situation): c.Cause[] 
     const all = [...causes, ...describeWaits(queue)];
     return (all.length > 0 ? all : sentAgain(queue)).map((cause) => ({ ...cause, subscriber }));
   });
-  return [...lost, ...others];
+  const checking = unfinishedChecks.map(
+    (subscriber): c.Cause => ({ code: "checking_missed", severity: "info", subscriber }),
+  );
+  return [...lost, ...others, ...checking];
 }
 
 /** Their rows are closed, and the subscriber's first attempt has no result yet. */

@@ -1,32 +1,35 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { endsAt, isOpen, QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
+import { endsAt, isMarked, isOpen, QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import type * as c from "../../contract.ts";
 import type { Facts, LostWork } from "../facts.ts";
 
 type Known = Pick<Facts, "lostWork" | "now">;
 
 export const describeLostWork = ({ lostWork, now }: Known): c.Cause[] =>
-  lostWork
-    .filter((row) => isOpen(row, now))
-    .map((row) => ({
-      code: "lost_work",
-      severity: "warning",
-      reason: row.code,
-      warning: row.text,
-      warning_parts: row.parts,
-      error: row.error,
-      subscriber: row.subscriber,
-      event_types: row.event_type === undefined ? undefined : [row.event_type],
-      event_id: row.first_event_id,
-      event_ids: listAllEvents(row),
-      count: countWarnings(row),
-      since: row.first_at,
-      failed_at: row.last_at,
-      recorded_from: recordedFrom(row),
-      fixed_up_to: row.fixed_up_to,
-      deadline: isoTime(endsAt(row)),
-    }));
+  lostWork.filter((row) => isOpen(row, now)).map(toCause);
+
+export const describeMarked = ({ lostWork }: Known): c.Cause[] =>
+  lostWork.filter(isMarked).map(toCause);
+
+const toCause = (row: LostWork): c.Cause => ({
+  code: "lost_work",
+  severity: "warning",
+  reason: row.code,
+  warning: row.text,
+  warning_parts: row.parts,
+  error: row.error,
+  subscriber: row.subscriber,
+  event_types: row.event_type === undefined ? undefined : [row.event_type],
+  event_id: row.first_event_id,
+  event_ids: listAllEvents(row),
+  count: countWarnings(row),
+  since: row.first_at,
+  failed_at: row.last_at,
+  recorded_from: recordedFrom(row),
+  fixed_up_to: row.fixed_up_to,
+  deadline: isoTime(endsAt(row)),
+});
 
 /** If version 0.6 has begun the row, the first warnings are not counted. */
 const countWarnings = ({ first_sent_at, first_at, count }: LostWork): number | undefined =>

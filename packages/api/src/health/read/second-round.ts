@@ -17,6 +17,7 @@ import { readFigures } from "../metrics.ts";
 import { withRecordedTimes } from "./lost-work.ts";
 import { completeQueue } from "./queues.ts";
 import { required, type Sources } from "./sources.ts";
+import { readUnfinishedChecks } from "./unfinished-checks.ts";
 
 export async function readSecondRound(
   first: FirstFacts,
@@ -38,7 +39,7 @@ export async function readSecondRound(
     isHeldUp: progress.state === "stalled" || rows.length > 0,
   });
   const hasPending = backlog.pending.count > 0;
-  const [publishFailure, newestRows, countedUntil, aroundDeploy] = await required(
+  const [publishFailure, newestRows, countedUntil, aroundDeploy, unfinishedChecks] = await required(
     Promise.all([
       hasPending ? getOpsRow(kinds.consumerSignal.row("sns"), context) : undefined,
       hasPending || failuresOf(rows).some(sourceOf) ? readNewestRows(50, context) : [],
@@ -46,6 +47,7 @@ export async function readSecondRound(
       deployedAt && countOnlyIgnored({ ...first, queues }) > 0
         ? readAroundDeploy(deployedAt, sources.cache, context)
         : undefined,
+      readUnfinishedChecks(first, sources.cache, context),
     ]),
   );
   const lostWork = await readingLostWork;
@@ -60,6 +62,7 @@ export async function readSecondRound(
     newestRows,
     countedUntil,
     aroundDeploy,
+    unfinishedChecks,
   };
 }
 

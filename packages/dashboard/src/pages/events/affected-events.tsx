@@ -112,7 +112,7 @@ function IdList(props: { cause: Cause }): JSX.Element {
             <ul>
               <For each={ids()}>
                 {(id) => (
-                  <li class="row dead-letter">
+                  <li class="line">
                     <Show when={repair()}>
                       <Tick
                         label={t().events.select(id)}

@@ -17,8 +17,9 @@ export const words = {
     handlerRemoved:
       "If the handler has moved without guards, use Send again for only the skipped events, and choose the new subscriber. Otherwise deploy the handler again, with its guard if it had one, and use Send again. ",
     list: "The list has the events from the first warning to the last, and may also hold healthy ones. ",
-    exactList: "The list has exactly the events with this warning. ",
-    fixFirst: "Deploy the fix first. Then select the events that are not repaired yet.",
+    exactList: "All events with this warning are known, and only those are listed. ",
+    fixFirst:
+      "Deploy the fix first. Then select the events that are not repaired yet. A repaired event stays in this list, and its page shows the repair.",
     selectAll: "Select all",
     inexact: "Not all of its ids are stored. Show the events of that time.",
     closed: "This problem is no longer open",
@@ -40,7 +41,7 @@ export const words = {
       submit: "Mark as fixed",
       placeholder: "The fix is deployed, and the missing rows are written",
       body: (at: string) =>
-        `This closes the warnings up to ${at}. It changes no rows, so correct them first. A later warning opens the problem again, with a new alert.`,
+        `This closes the warnings up to ${at}. It repairs nothing, and removes the link to the events, so repair them first. A later warning opens the problem again, with a new alert.`,
       done: "It is marked as fixed.",
       stillOpen: "There is a later warning, so the problem stays open.",
     },

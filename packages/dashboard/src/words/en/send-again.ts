@@ -24,7 +24,8 @@ export const words = {
       unreadable: (name: string) =>
         `${name} has no handler now, and its inbox could not be read. It may have handled:`,
     },
-    howToMove: "See docs/procedures.md#move-split-or-merge-handlers.",
+    howToMove:
+      "If that was the same work, leave those events out. See docs/procedures.md#if-a-handler-has-moved-without-these-steps.",
     consent: "Publish again what is already sent",
     consentFirst: "Tick the box to publish it again.",
     noPreview: "It is unknown who will get it.",

@@ -182,6 +182,10 @@ export const words = {
           title: `Notifications were sent to ${subscriber} again`,
           advice: "They wait in its queue. It has not handled them yet.",
         }),
+        checking_missed: ({ subscriber }: Details) => ({
+          title: `${subscriber} may have missed more notifications`,
+          advice: "The check has not reached the latest events yet. Look again in half an hour.",
+        }),
         webhooks_unknown: () => ({
           title: "Refused webhooks cannot be checked",
           advice: "The sweeper cannot read CloudWatch's metrics. Check its access to CloudWatch.",

@@ -26,7 +26,8 @@ export const words: typeof english.words = {
       unreadable: (name) =>
         `${name}（現在はハンドラーなし、インボックスの読み取りに失敗）で処理済みの可能性あり：`,
     },
-    howToMove: "手順：docs/procedures.md#move-split-or-merge-handlers",
+    howToMove:
+      "同じ処理であれば、該当するイベントは対象から外してください。手順：docs/procedures.md#if-a-handler-has-moved-without-these-steps",
     consent: "送信済みでも、もう一度送信する",
     consentFirst: "再送するには、チェックを入れてください。",
     noPreview: "届く宛先を確認できません。",

@@ -182,6 +182,11 @@ export const words: typeof english = {
           title: `${subscriber} に通知を再送しました`,
           advice: "キューで待機中です。まだ処理されていません。",
         }),
+        checking_missed: ({ subscriber }) => ({
+          title: `${subscriber} にほかの取りこぼしがないか確認中です`,
+          advice:
+            "直近のイベントはまだチェックしていません。30 分ほど後にもう一度確認してください。",
+        }),
         webhooks_unknown: () => ({
           title: "Webhook の拒否を確認できません",
           advice:

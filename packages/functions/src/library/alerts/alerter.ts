@@ -3,6 +3,7 @@ import type { OperationsContext } from "@todoke/api/base/context";
 import type { Overview } from "@todoke/api/contract";
 import { readGroupStates, readTaskCauses, unreadOf } from "@todoke/api/health/alerts";
 import type { Facts } from "@todoke/api/health/facts";
+import { describeMarked } from "@todoke/api/health/judge/lost-work";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { flags } from "@todoke/core/ops/kinds";
@@ -95,7 +96,8 @@ export function createAlerter(
     const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
     const cards = cardsOf({ ...overview, causes }, format);
     const unread = unreadOf(facts, context.queues.deadLettersSupplied);
-    return planAlerts(known, { overview, cards, ...groups, unread, now: clock() });
+    const marked = describeMarked(facts);
+    return planAlerts(known, { overview, cards, ...groups, unread, marked, now: clock() });
   }
 
   return async (reading: Reading, timeLeft: TimeLeft): Promise<string | undefined> => {

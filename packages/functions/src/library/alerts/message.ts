@@ -30,7 +30,6 @@ export function formatOf(settings: AlertSettings, now: Clock): Format {
   });
 }
 
-const DAY_MILLISECONDS = 86_400_000;
 const LINE_CHARACTERS = 500;
 
 /** A line break in an event type must not start a line of its own. */
@@ -48,14 +47,12 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
   const startOf = ({ since, isMissed }: Known) =>
     (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
-    const { title, href, afterwards, followed, since, calmAt = 0 } = alert.known;
+    const { title, href, afterwards, followed } = alert.known;
     const began = `${startOf(alert.known)} · ${zone}`;
     if (followed?.hasUnconfirmed)
       return message(alerts.unconfirmed + state.sentence(title), [alerts.noReceipts, began], href);
     const isFixed = readSubject(alert.subject).endsWith !== "silence";
-    // Only a mark ends lost work before its time. Version 0.6 has stored only its start, and shows it for a day.
-    const { expiresAt = since + DAY_MILLISECONDS } = alert.known;
-    if (!isFixed && calmAt < expiresAt)
+    if (alert.isMarked)
       return message(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
     return message(
       (isFixed ? alerts.over : alerts.silent) + state.sentence(title),

@@ -35,6 +35,7 @@ function createRuns(stored: KnownCauses = {}) {
       openGroups,
       closedGroups: new Map(),
       missedGroups: new Map(),
+      marked: [],
       unread: { dead_letter: false, undelivered: false },
       now: 0,
     });

@@ -24,9 +24,8 @@ export interface Known {
    * the latest find that an alert has counted.
    */
   readonly lastAt?: number | undefined;
-  /** Of lost work: the operator's last mark, and when it ends without a new one. */
+  /** Of lost work: the operator's last mark. */
   readonly fixedUpTo?: string | undefined;
-  readonly expiresAt?: number | undefined;
   /** Its group has the reason `missed`, so `since` is when that was found. */
   readonly isMissed?: boolean | undefined;
   /** See {@link ClosedGroup.isReopened}. */
@@ -48,7 +47,7 @@ export type KnownCauses = Readonly<Record<string, Known>>;
 
 export type Alert = { readonly subject: string } & (
   | { readonly kind: "problem"; readonly card: Card; readonly reported: Known }
-  | { readonly kind: "over"; readonly known: Known }
+  | { readonly kind: "over"; readonly known: Known; readonly isMarked?: boolean }
 );
 
 export interface Plan {
@@ -61,6 +60,8 @@ export interface Seen extends GroupStates {
   readonly overview: Overview;
   readonly cards: readonly Card[];
   readonly unread: Unread;
+  /** The lost work that is marked as fixed. */
+  readonly marked: readonly Cause[];
   readonly now: number;
 }
 
@@ -113,7 +114,6 @@ function planProblems(
     const known = before[subject];
     const lost = cause.code === "lost_work" ? cause : undefined;
     const lastAt = group ? Date.parse(group.last_at) : lost && Date.parse(lost.failed_at ?? "");
-    const expiresAt = lost && Date.parse(lost.deadline ?? "");
     const began = Date.parse(group?.first_at ?? cause.since ?? "") || now;
     const since = lost ? began : (known?.since ?? began);
     const current = {
@@ -123,7 +123,6 @@ function planProblems(
       since,
       lastAt,
       fixedUpTo: cause.fixed_up_to,
-      expiresAt,
       afterwards,
       isMissed: group?.reason === "missed" || undefined,
       isReopened: group?.error_case === "missed_again" || undefined,
@@ -157,7 +156,6 @@ function planProblems(
         ...known,
         severity,
         lastAt: known.isMissed ? known.lastAt : lastAt,
-        expiresAt,
         isWorse,
         calmAt,
         afterwards,
@@ -183,7 +181,9 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
     };
     const hasEnded = isOver(subject, calm, hasOthers, seen);
     problems[subject] = { ...calm, isWorse: false, state: hasEnded ? "ending" : "reported" };
-    if (hasEnded && known.state === "ending") alerts.push({ subject, kind: "over", known: calm });
+    const isMarked = seen.marked.some((cause) => subjectOf({ cause }) === subject);
+    if (hasEnded && known.state === "ending")
+      alerts.push({ subject, kind: "over", known: calm, isMarked });
   }
   return { problems, alerts };
 }

@@ -5,7 +5,7 @@ import { type AlertRule, type CauseRow, causeTable } from "@todoke/api/contract/
 import type { Card } from "@todoke/dashboard/sentences/cards";
 
 /** @returns undefined for no alert */
-export function subjectOf({ cause, group }: Card): string | undefined {
+export function subjectOf({ cause, group }: Pick<Card, "cause" | "group">): string | undefined {
   const { alert } = causeTable[cause.code];
   if (alert === "never") return undefined;
   const { about, name, per = [] } = alert;

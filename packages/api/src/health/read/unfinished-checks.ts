@@ -1,0 +1,41 @@
+import { isoTime } from "@todoke/core/base/time";
+import type { Cache } from "../../base/cache.ts";
+import type { HealthContext } from "../../base/context.ts";
+import { queryRows } from "../../dead-letters/query.ts";
+import { canFindMore } from "../../missed/growth.ts";
+import type { FirstFacts } from "../facts.ts";
+
+/** Twice the time that an idle check needs. Without a recent Send again, the overview reads nothing here. */
+const RECENT_MILLISECONDS = 2 * 3_600_000;
+const CACHE_MILLISECONDS = 10_000;
+
+/** @returns the subscribers whose missed notifications were just sent again, if the check can find more */
+export async function readUnfinishedChecks(
+  facts: FirstFacts,
+  cache: Cache,
+  context: HealthContext,
+): Promise<string[]> {
+  async function read(subscriber: string, resentAt: number): Promise<string[]> {
+    const from = isoTime(resentAt - RECENT_MILLISECONDS);
+    const filter = {
+      kind: "undelivered",
+      status: "resolved",
+      reason: "missed",
+      subscriber,
+      from,
+    } as const;
+    const { rows } = await queryRows(filter, { limit: 1 }, context);
+    return (await canFindMore(rows, facts, context)) ? [subscriber] : [];
+  }
+  const names = (facts.topic?.subscriptions ?? []).map(({ name, undelivered }) => {
+    const { resentAt = 0 } = facts.queues.find((one) => one.subscriber?.name === name) ?? {};
+    // Open rows have their own card.
+    if (undelivered > 0 || context.clock() - resentAt > RECENT_MILLISECONDS) return [];
+    return cache(
+      `unfinished check ${name}`,
+      () => read(name, resentAt),
+      () => CACHE_MILLISECONDS,
+    );
+  });
+  return (await Promise.all(names)).flat();
+}
