@@ -210,14 +210,15 @@ test("their alert does not wait for a subscriber that is no longer checked", asy
 });
 
 test.each([
-  ["at once", 0, "Mail has not handled 3 "],
-  ["after the next find", 1, "Mail has not handled 3 "],
-  ["never", undefined, undefined],
+  ["all at once", 0, 2, "Mail has not handled 3 "],
+  ["only one, after the next find", 1, 1, "Mail has not handled 4 "],
+  ["none", undefined, 0, undefined],
 ])(
   "later finds of a loss get one more alert, if the first were sent again: %s",
-  async (_, sendsAt, title) => {
+  async (_, sendsAt, count, title) => {
     const { mail, sweep, check } = await startMissed();
-    const message_ids = (await world.list("kind=undelivered")).map((one) => one.message_id);
+    const first = await world.list("kind=undelivered");
+    const message_ids = first.slice(0, count).map((one) => one.message_id);
     // These were lost in the minutes that the check has not reached yet.
     const later = [15, 10, 5].map((ago) =>
       sentRow(`later-${ago}`, "C-1", world.clock() - ago * 60_000),
