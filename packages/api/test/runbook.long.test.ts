@@ -56,7 +56,13 @@ function drawTitles(): Set<string> {
     const causes = Cause.shape.code.options.flatMap((code) =>
       overview.causes.map((cause) => ({ ...cause, code })),
     );
-    return causes.flatMap((one) => (one.severity === "info" ? [] : describe(one, overview)));
+    // The card looks the warning's code up in a table.
+    const doubled = overview.causes.map(
+      (cause) => ({ ...cause, code: "lost_work", reason: "unstable_id" }) as const,
+    );
+    return [...causes, ...doubled].flatMap((one) =>
+      one.severity === "info" ? [] : describe(one, overview),
+    );
   });
   // An alarm reports that alerts fail, and leads to the same table.
   const reported = cards.filter((card) => subjectOf(card) || card.cause.code === "alerts_failing");
