@@ -13,7 +13,8 @@ import {
 } from "../../functions/src/library/alerts/plan.ts";
 import { forRole } from "../src/contract/visibility.ts";
 import * as c from "../src/contract.ts";
-import { type Facts, NOT_PROBED, type QueueContent, type QueueFacts } from "../src/health/facts.ts";
+import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
+import type { QueueContent, QueueFacts } from "../src/retrying/queue-facts.ts";
 import type { RetryRow } from "../src/retrying/rows.ts";
 
 const zeros = Object.fromEntries(counterNames.map((name) => [name, 0])) as c.Figures;

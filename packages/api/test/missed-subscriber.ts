@@ -3,7 +3,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import type { OldestMessage } from "../src/base/context.ts";
-import type { QueueFacts } from "../src/health/facts.ts";
+import type { QueueFacts } from "../src/retrying/queue-facts.ts";
 import { queueAt } from "./facts.ts";
 import { ARN } from "./missed-aws.ts";
 

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 /** A folder may import only from the folders before it. The linter sees only cycles of files. */
 const orders = {
   core: "base hooks diagnostics values dynamodb messages definition inbox ops upgrades retrying recording publishing telemetry dead-letters consumer sweeper sending webhooks subscriber wiring",
-  api: "contract base activity events retrying dead-letters figures jobs erasing lookup health missed scheduled http",
+  api: "contract base activity events retrying dead-letters figures jobs erasing lookup missed health scheduled http",
   local: "base faults engines lambda system web commands",
   dashboard: "words sentences styles settings api text state elements forms frame rows pages",
 };

@@ -3,24 +3,18 @@
 import type {
   DefinitionsColumns,
   IgnoredType,
-  ProgressColumns,
   Signal,
   SweeperColumns,
   SweepRun,
   WebhooksColumns,
 } from "@todoke/core/ops/columns";
 import type { LostWorkRow } from "@todoke/core/telemetry/lost-work-row";
-import type { OldestMessage } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import type { Retries } from "../retrying/rows.ts";
+import type { MessagingFacts } from "../retrying/queue-facts.ts";
 
 /** The first round of reads. It decides what the second round must read. */
-export interface FirstFacts {
+export interface FirstFacts extends MessagingFacts {
   readonly unanswered: c.Overview["unanswered"];
-  /** The consumer's, and that of each subscriber which `subscribe` has made. */
-  readonly queues: readonly [consumer: QueueFacts, ...subscribers: QueueFacts[]];
-  /** Undefined if SNS did not answer. */
-  readonly topic: TopicFacts | undefined;
   /** Whether Lambda delivers messages to the consumer. */
   readonly consumer: c.Consumer | undefined;
   readonly deployedAt: string | undefined;
@@ -68,53 +62,6 @@ export interface Facts extends FirstFacts {
 export interface LostWork extends LostWorkRow {
   /** Of the events that it names, as far as they have a receipt. The second round reads them. */
   readonly recordedAt?: Readonly<Record<string, string | undefined>>;
-}
-
-/** A queue, and the function that reads it. */
-export interface QueueFacts {
-  /** Undefined for the consumer. */
-  readonly subscriber: { readonly name: string; readonly queueArn: string } | undefined;
-  readonly isFifo: boolean;
-  readonly timeoutSeconds: number;
-  readonly visibilitySeconds: number;
-  /** Undefined for a subscriber that has never run, or is not made with `createSubscriber`. */
-  readonly report: ProgressColumns | undefined;
-  /** When an operator last sent it its undelivered notifications again. */
-  readonly resentAt?: number | undefined;
-  /** Undefined if SQS did not answer. */
-  readonly content: QueueContent | undefined;
-}
-
-export interface QueueContent {
-  /** The queue is judged at this time, because a probe can take longer than a timeout. */
-  readonly readAt: number;
-  readonly waiting: number;
-  /** The part of `waiting` that SQS does not deliver yet. */
-  readonly delayed: number;
-  readonly in_flight: number;
-  readonly oldest: OldestMessage | undefined;
-  /** CloudWatch has found no message that was sent before this time. Unlike `oldest`, it is also set for an age of 0. */
-  readonly noneBefore?: number | undefined;
-  readonly retries: Retries;
-}
-
-export interface TopicFacts {
-  readonly subscriptions: readonly SubscriptionFacts[];
-  /** The inbox tables of all deployed subscribers. */
-  readonly inboxes: readonly string[];
-  /** Another component has a subscriber on it, and so publishes there too. */
-  readonly hasOtherComponent?: boolean;
-}
-
-export interface SubscriptionFacts
-  extends Pick<
-    c.Subscriber,
-    "name" | "protocol" | "types" | "waiting" | "oldest_at" | "undelivered" | "groups"
-  > {
-  readonly isConfirmed: boolean;
-  /** Only if `subscribe` has made it. */
-  readonly queueArn: string | undefined;
-  readonly inbox: string | undefined;
 }
 
 export interface SweeperFacts {

@@ -3,14 +3,14 @@ import { isDeepStrictEqual } from "node:util";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { findRows } from "@todoke/core/inbox/reads";
-import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
+import type { MissedCheckColumns as Check, SweepRun } from "@todoke/core/ops/columns";
 import { kinds } from "@todoke/core/ops/kinds";
 import { deleteOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { within } from "../base/deadline.ts";
 import { inboxOf } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { inRecordedOrder, readTimeline } from "../events/timeline.ts";
-import type { Facts } from "../health/facts.ts";
+import type { MessagingFacts } from "../retrying/queue-facts.ts";
 import { checkReopened, deleteBatch, readReopened } from "./reopened.ts";
 import { hasTime, type Run, reportMissed } from "./report.ts";
 import { checkResent } from "./resent.ts";
@@ -38,7 +38,7 @@ const FILTER_REREAD_MILLISECONDS = 10 * 60_000;
 /** What the overview of this run has read. The queues must be read before the receipts. */
 export interface Reading {
   readonly overview: c.Overview;
-  readonly facts: Pick<Facts, "topic" | "queues" | "sweeper">;
+  readonly facts: MessagingFacts & { readonly sweeper: { readonly runs: readonly SweepRun[] } };
 }
 
 /** One subscriber in one run. */

@@ -4,7 +4,7 @@ import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { kinds } from "@todoke/core/ops/kinds";
 import type { OperationsContext } from "../base/context.ts";
 import { queryRows } from "../dead-letters/query.ts";
-import type { Facts } from "../health/facts.ts";
+import type { MessagingFacts } from "../retrying/queue-facts.ts";
 import { readReopened } from "./reopened.ts";
 import { hasPassed } from "./rule.ts";
 import { readChecks } from "./status.ts";
@@ -33,7 +33,7 @@ export async function readLastClosed(
  */
 export async function canFindMore(
   rows: readonly DeadLetterRow[],
-  { topic, queues }: Pick<Facts, "topic" | "queues">,
+  { topic, queues }: MessagingFacts,
   context: OperationsContext,
 ): Promise<boolean> {
   if (topic === undefined) return true;

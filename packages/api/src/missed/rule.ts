@@ -12,8 +12,8 @@ import type { InboxRow } from "@todoke/core/inbox/row";
 import type { MissedCheckColumns as Check, CheckedType } from "@todoke/core/ops/columns";
 import type { EventName } from "@todoke/core/subscriber/key";
 import type * as c from "../contract.ts";
-import type { QueueFacts } from "../health/facts.ts";
 import { obstacleOf } from "../jobs/replay-selection.ts";
+import type { QueueFacts } from "../retrying/queue-facts.ts";
 
 const MINUTE = 60_000;
 export const SETTLE = limits.missedAfterSeconds * 1_000;

@@ -4,7 +4,7 @@ import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
 import { kinds } from "@todoke/core/ops/kinds";
 import { type OpsTable, queryOpsRows } from "@todoke/core/ops/store";
 import type * as c from "../contract.ts";
-import type { QueueFacts, SubscriptionFacts } from "../health/facts.ts";
+import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import { IDLE_READ, SETTLE } from "./rule.ts";
 import { toCheckedSubscriber } from "./subscriber.ts";
 

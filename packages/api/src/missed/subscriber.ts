@@ -10,7 +10,7 @@ import { isFilterDenial } from "../base/filters.ts";
 import { inboxOf } from "../base/items.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import { queryByEvent } from "../dead-letters/query.ts";
-import type { QueueFacts, SubscriptionFacts } from "../health/facts.ts";
+import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import { type Attempted, isRowOf, type Wanted } from "./rule.ts";
 
 export interface CheckedSubscriber extends Wanted {

@@ -2,7 +2,8 @@
 // in progress.ts both are progress: a function that gives up is running, so it is not stalled. Nor
 // is giving up a cause of its own, because each group of dead letters has its card and its alert.
 import type * as c from "../../contract.ts";
-import type { Facts, QueueFacts } from "../facts.ts";
+import type { QueueFacts } from "../../retrying/queue-facts.ts";
+import type { Facts } from "../facts.ts";
 import { type JudgedQueue, judgeQueue, type Memory } from "./parts.ts";
 import type { PartMemory } from "./progress.ts";
 import { addToTally, type Tally } from "./rates.ts";

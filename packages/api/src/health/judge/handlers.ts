@@ -2,7 +2,8 @@
 import { compareHandlers } from "@todoke/core/subscriber/mismatches";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
 import { isOneSubscriber } from "@todoke/core/telemetry/subscriber-names";
-import type { Facts, QueueFacts } from "../facts.ts";
+import type { QueueFacts } from "../../retrying/queue-facts.ts";
+import type { Facts } from "../facts.ts";
 
 /** By the ARN of a subscriber's queue. */
 export type Compared = ReadonlyMap<

@@ -1,7 +1,8 @@
 import { isoTime } from "@todoke/core/base/time";
 import type * as c from "../../contract.ts";
 import { countedAt } from "../../retrying/counted-at.ts";
-import type { Facts, QueueFacts } from "../facts.ts";
+import type { QueueFacts } from "../../retrying/queue-facts.ts";
+import type { Facts } from "../facts.ts";
 import { causesOf } from "./causes.ts";
 import { judgeConsumerQueue, judgeSubscriberQueue } from "./give-ups.ts";
 import { compareSubscribers } from "./handlers.ts";

@@ -1,8 +1,9 @@
 // Applies the rule of progress.ts to each part of the pipeline: the queues, and the publishing.
 import { limits } from "@todoke/core/base/limits";
 import type * as c from "../../contract.ts";
+import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
-import type { Facts, QueueFacts } from "../facts.ts";
+import type { Facts } from "../facts.ts";
 import type { Outages } from "./outages.ts";
 import {
   type Limits,

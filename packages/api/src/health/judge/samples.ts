@@ -3,8 +3,8 @@ import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { hasAskedForPause } from "@todoke/core/retrying/rows";
+import type { QueueContent } from "../../retrying/queue-facts.ts";
 import type { Retries, RetryRow } from "../../retrying/rows.ts";
-import type { QueueContent } from "../facts.ts";
 import { type Limits, limitOf, type Sample } from "./progress.ts";
 import {
   countMessagesOf,

@@ -1,5 +1,5 @@
 import type * as c from "../../contract.ts";
-import type { SubscriptionFacts, TopicFacts } from "../facts.ts";
+import type { SubscriptionFacts, TopicFacts } from "../../retrying/queue-facts.ts";
 import { errorsOf } from "./explain.ts";
 import type { Compared } from "./handlers.ts";
 import type { JudgedQueue } from "./parts.ts";

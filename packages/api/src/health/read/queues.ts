@@ -1,8 +1,8 @@
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { HealthContext } from "../../base/context.ts";
 import { countMessages } from "../../base/queues.ts";
+import type { QueueContent, QueueFacts } from "../../retrying/queue-facts.ts";
 import { NO_RETRIES, readAllRetries } from "../../retrying/rows.ts";
-import type { QueueContent, QueueFacts } from "../facts.ts";
 import { judgeQueue, type Memory } from "../judge/parts.ts";
 import { required, type Sources } from "./sources.ts";
 

@@ -6,7 +6,7 @@ import type { HealthContext } from "../../base/context.ts";
 import { listSubscriptions, type Subscription } from "../../base/subscriptions.ts";
 import type { Groups } from "../../dead-letters/groups.ts";
 import { sumOf } from "../../dead-letters/query.ts";
-import type { QueueFacts, SubscriptionFacts, TopicFacts } from "../facts.ts";
+import type { QueueFacts, SubscriptionFacts, TopicFacts } from "../../retrying/queue-facts.ts";
 import { readQueueContent } from "./queues.ts";
 import type { Sources } from "./sources.ts";
 

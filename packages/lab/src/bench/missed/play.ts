@@ -1,8 +1,9 @@
 // Runs the real check once a minute, on a virtual clock.
-import type { QueueFacts, SubscriptionFacts } from "@todoke/api/health/facts";
+
 import { findMissed, type Reading } from "@todoke/api/missed/check";
 import type { Run } from "@todoke/api/missed/report";
 import { readChecks } from "@todoke/api/missed/status";
+import type { QueueFacts, SubscriptionFacts } from "@todoke/api/retrying/queue-facts";
 import { NO_RETRIES } from "@todoke/api/retrying/rows";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
