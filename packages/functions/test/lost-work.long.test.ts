@@ -258,7 +258,9 @@ test("the problem ends 30 days after its last warning, and a later one begins an
   await deliver("B");
   passed.milliseconds += 30 * 24 * HOUR - 1_000;
   expect(await lostWork()).toMatchObject([{ event_ids: ["A", "B"] }]);
+  const [{ shown_until }] = await lostWork();
   passed.milliseconds += 1_000;
+  expect(shown_until).toBe(isoTime(Date.now() - (Date.now() % 1_000)));
   expect(await lostWork()).toEqual([]);
   await deliver("C");
   expect(await lostWork()).toMatchObject([{ event_ids: ["C"] }]);

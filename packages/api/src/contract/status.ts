@@ -231,8 +231,9 @@ export const Cause = z
     webhook: PublicText.optional().describe("For `webhook_refused`, if its name is known."),
     accepted_at: Instant.optional().describe("`webhook` has accepted a request after `failed_at`."),
     deadline: Instant.optional().describe(
-      "For `not_yet`: about when the first wait ends. For `lost_work`, and with `accepted_at`: when the problem ends.",
+      "For `not_yet`: about when the first wait ends. With `accepted_at`: when the problem ends. For `lost_work`: a day after `failed_at`, for older callers.",
     ),
+    shown_until: Instant.optional().describe("For `lost_work`: when it ends without a mark."),
     past_half: Whole.optional().describe("For `not_yet`: how many have used half of their time."),
     event_id: PublicText.optional().describe(
       "For `not_yet`, and with `held_groups`: the event that has waited longest. For `lost_work`: the first event.",

@@ -4,6 +4,8 @@ import { endsAt, isMarked, isOpen, QUIET_MILLISECONDS } from "@todoke/core/telem
 import type * as c from "../../contract.ts";
 import type { Facts, LostWork } from "../facts.ts";
 
+const DAY_MILLISECONDS = 86_400_000;
+
 type Known = Pick<Facts, "lostWork" | "now">;
 
 export const describeLostWork = ({ lostWork, now }: Known): c.Cause[] =>
@@ -28,7 +30,8 @@ const toCause = (row: LostWork): c.Cause => ({
   failed_at: row.last_at,
   recorded_from: recordedFrom(row),
   fixed_up_to: row.fixed_up_to,
-  deadline: isoTime(endsAt(row)),
+  deadline: isoTime(Date.parse(row.last_at) + DAY_MILLISECONDS),
+  shown_until: isoTime(endsAt(row)),
 });
 
 /** If version 0.6 has begun the row, the first warnings are not counted. */

@@ -63,7 +63,7 @@ export function describeMark({ fixed_up_to, since = "" }: Cause, { t, moment }: 
 export const lostWorkCards = {
   lost_work({ cause, format, buttons, lastDeploy, sinceNote }: CardFacts): Wording {
     const { t, moment } = format;
-    const { reason, subscriber, event_id, failed_at = "", deadline = "" } = cause;
+    const { reason, subscriber, event_id, failed_at = "", shown_until } = cause;
     const words = t().lostWork;
     const lastSeen = words.lastSeen(moment(failed_at));
     const fix = reason === "handler_removed" ? words.handlerRemoved : words.advice;
@@ -85,7 +85,7 @@ export const lostWorkCards = {
         reason,
         event_id && words.firstEvent(event_id),
         sinceNote,
-        words.stays(moment(deadline)),
+        shown_until && words.stays(moment(shown_until)),
         // Only the consumer's deploys are known.
         !subscriber && lastDeploy,
       ],
