@@ -1,6 +1,6 @@
-import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { ApiProblem } from "@todoke/api/base/problem";
 import { createApi } from "@todoke/api/http/app";
+import type { ApiContext, LogLine } from "@todoke/api/http/context";
 import { createHost } from "@todoke/api/http/host";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";

@@ -1,8 +1,8 @@
 import { DeleteMessageCommand, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
-import type { ApiContext, LogLine } from "@todoke/api/base/context";
 import { type Role, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
+import type { ApiContext, LogLine } from "@todoke/api/http/context";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Tables } from "@todoke/core/dynamodb/tables";

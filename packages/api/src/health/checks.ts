@@ -3,7 +3,7 @@ import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
 import { asObject } from "@todoke/core/base/object";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
-import type { ApiContext, ScheduleContext } from "../base/context.ts";
+import type { SandboxContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
 import { listRows } from "../events/events.ts";
@@ -46,9 +46,7 @@ export async function countSubscriptions({
 }
 
 /** A new stage has no subscribers, so only an unconfirmed subscription is a warning. */
-async function subscriptions(
-  context: ScheduleContext & Pick<ApiContext, "sandbox">,
-): Promise<Result> {
+async function subscriptions(context: ScheduleContext & SandboxContext): Promise<Result> {
   const { confirmed: all, awaiting_confirmation } = await countSubscriptions(context);
   // The local system counts notifications with a subscription of its own.
   const confirmed = context.sandbox ? all - 1 : all;

@@ -7,7 +7,7 @@ import { NO_END_TIME, type SweepRun } from "@todoke/core/sweeper/runs";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
-import type { ApiContext, OperationsContext } from "../base/context.ts";
+import type { OperationsContext } from "../base/context.ts";
 import { setColumns } from "../base/items.ts";
 
 /**
@@ -48,7 +48,7 @@ export async function setPause(
 export async function sweepNow(
   by: Actor | undefined,
   timeLeft: TimeLeft,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<SweepRun> {
   if (by)
     await commit({ entry: entryOf("sweeper.run", by, context), key: by.key }, timeLeft, context);

@@ -2,8 +2,8 @@ import { createServer, type RequestListener } from "node:http";
 import type { AddressInfo } from "node:net";
 import { exportJWK, exportSPKI, generateKeyPair, type JWTHeaderParameters, SignJWT } from "jose";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
-import type { Access } from "../base/context.ts";
 import { createAccess, createToken } from "./access.ts";
+import type { Access } from "./context.ts";
 
 const now = Date.parse("2026-05-20T00:00:00.000Z");
 const ask = (access: Access, headers: Record<string, string>) =>

@@ -2,10 +2,10 @@ import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import type { Clock } from "@todoke/core/base/time";
 import { createRemoteJWKSet, errors, type JWTPayload, jwtVerify } from "jose";
 import { z } from "zod";
-import type { Access } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { roles } from "../contract/caller.ts";
 import { Role } from "../contract.ts";
+import type { Access } from "./context.ts";
 
 /** A deployment's authentication settings. */
 export interface AccessSettings {

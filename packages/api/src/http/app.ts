@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { createCache } from "../base/cache.ts";
-import type { ApiContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
+import type { ApiContext } from "./context.ts";
 import { type Env, middleware, onError, problem } from "./middleware.ts";
 import { activityRoutes } from "./routes/activity.ts";
 import { chainRoutes } from "./routes/chain.ts";

@@ -1,5 +1,5 @@
 import { Hono } from "hono";
-import type { ApiContext } from "../base/context.ts";
+import type { ApiContext } from "./context.ts";
 import { type Env, logRequests, onError, throwOnlyErrors } from "./middleware.ts";
 
 /**

@@ -9,11 +9,11 @@ import { matchedRoutes } from "hono/route";
 import { secureHeaders } from "hono/secure-headers";
 import { timeout } from "hono/timeout";
 import { lambdaBytes, MAX_ANSWER_BYTES } from "../base/answer-size.ts";
-import type { Access, ApiContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type { Caller } from "../contract/caller.ts";
 import { forRole } from "../contract/visibility.ts";
 import { Problem, type ProblemCode, problemCodes } from "../contract.ts";
+import type { Access, ApiContext } from "./context.ts";
 import { isCrossSite } from "./local-origin.ts";
 
 /** Values that handlers read from Hono's context. */

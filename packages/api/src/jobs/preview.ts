@@ -5,7 +5,7 @@ import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
 import * as z from "zod";
-import type { ApiContext } from "../base/context.ts";
+import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
@@ -63,7 +63,7 @@ export async function previewJob(
   request: c.JobPreviewBody,
   caller: Caller,
   timeLeft: TimeLeft,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<c.JobPreview> {
   const isFirst = request.cursor === undefined;
   const start = readCursor(request.cursor, Position) ?? {
@@ -119,7 +119,7 @@ async function readRecipients(
   forecasts: readonly Forecast[],
   subscriptions: readonly Subscription[],
   caller: Caller,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<Pick<c.JobPreview, "recipients" | "only_undelivered_to">> {
   const ids = idsOf(request) ?? [];
   const undelivered = await readUndelivered(ids, caller, context);
@@ -144,7 +144,7 @@ async function readRecipients(
 async function readUndelivered(
   ids: readonly string[],
   caller: Caller,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<c.DeadLetter[]> {
   if (ids.length === 0 || ids.length > PAGE_SIZE) return [];
   if ((await readCounters("undelivered", context)).length === 0) return [];
@@ -165,7 +165,7 @@ function sliceOf(ids: readonly string[], { at, offset = 0 }: Position) {
 
 // Events, to all subscribers or to one
 
-async function readEvents(request: EventsRequest, position: Position, context: ApiContext) {
+async function readEvents(request: EventsRequest, position: Position, context: OperationsContext) {
   const ids = idsOf(request);
   if (ids) {
     const { some, next } = sliceOf(ids, position);
@@ -199,7 +199,7 @@ async function previewEvents(
   position: Position,
   target: Target | undefined,
   subscriptions: readonly Subscription[],
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<Page> {
   const { rows, missing, next } = await readEvents(request, position, context);
   const isRerun = request.action === "subscriber.rerun";
@@ -239,7 +239,7 @@ async function throughTopic(
   rows: readonly InboxRow[],
   force: boolean,
   subscriptions: readonly Subscription[],
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<Forecast[]> {
   const jobOf = (row: InboxRow): c.JobForecast => {
     const obstacle = obstacleOf(row);
@@ -274,7 +274,7 @@ async function toOneQueue(
   rows: readonly InboxRow[],
   subscriber: string,
   subscriptions: readonly Subscription[],
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<Forecast[]> {
   const target = subscriptions.find(({ own, name }) => own && name === subscriber);
   if (target === undefined) throw new ApiProblem("not_found");
@@ -290,7 +290,7 @@ async function runningAgain(
   rows: readonly InboxRow[],
   handledBy: number,
   target: Target,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<Forecast[]> {
   const verdictOf = await readRerunnable(rows, { handledBy }, target, context);
   return rows.map((row) => {
@@ -314,7 +314,7 @@ function ofOneSubscriber(
 
 // Undelivered notifications, each to its own subscriber
 
-async function readLetters(request: ResendRequest, position: Position, context: ApiContext) {
+async function readLetters(request: ResendRequest, position: Position, context: OperationsContext) {
   const { letters } = request;
   if ("message_ids" in letters) {
     const { some, next } = sliceOf([...new Set(letters.message_ids)], position);
@@ -341,7 +341,7 @@ async function previewUndelivered(
   request: ResendRequest,
   position: Position,
   subscriptions: readonly Subscription[],
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<Page> {
   const { rows, closed, next } = await readLetters(request, position, context);
   const queues = queuesByName(subscriptions);
@@ -385,7 +385,7 @@ async function previewUndelivered(
 }
 
 /** Each event once. Its time is from its receipt, which an event of another component lacks. */
-async function readRecordedEvents(rows: readonly DeadLetterRow[], context: ApiContext) {
+async function readRecordedEvents(rows: readonly DeadLetterRow[], context: OperationsContext) {
   const receipts = await readReceipts(
     rows.flatMap((row) => row.event_id ?? []),
     context,

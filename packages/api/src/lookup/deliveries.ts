@@ -4,7 +4,7 @@ import { findItems } from "@todoke/core/inbox/reads";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { waitsForRerun } from "@todoke/core/subscriber/reopen";
 import { usedStepOf } from "@todoke/core/subscriber/used-step";
-import type { ApiContext } from "../base/context.ts";
+import type { OperationsContext } from "../base/context.ts";
 import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
@@ -21,7 +21,7 @@ import { hasHandled, isUndelivered } from "./undelivered.ts";
 export async function readDeliveries(
   eventId: string,
   caller: Caller,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<c.Delivery[]> {
   const keys = [eventId, receiptKey(eventId)];
   const columns = ["event_id", "event_type", "no_notification", "status", "recorded_at", "sent_at"];
@@ -82,7 +82,7 @@ async function readInbox(
   subscription: Subscription,
   eventId: string,
   eventType: string | undefined,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<Evidence> {
   const read = await openSubscriberInbox(subscription, context);
   if (read === undefined) return UNTRACKED;

@@ -11,7 +11,7 @@ import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row"
 import pMap from "p-map";
 import { type AuditRow, entriesOfEvent } from "../activity/activity.ts";
 import { answerBytes } from "../base/answer-size.ts";
-import type { ApiContext, HealthContext } from "../base/context.ts";
+import type { HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -28,7 +28,7 @@ export async function viewEvent(
   eventId: string,
   { include }: { readonly include?: "receipt" | undefined },
   caller: Caller,
-  context: ApiContext,
+  context: HealthContext,
 ): Promise<c.EventDetail> {
   const [item, entries, dead_letters] = await Promise.all([
     getRow(eventId, context),
@@ -66,7 +66,11 @@ const PAYLOAD_BYTES = 5_000_000;
 /** Indenting can multiply the size of nested JSON. Above this length it is not indented. */
 const MAX_INDENTED_LENGTH = 500_000;
 
-async function payloadOf(row: InboxRow, item: Item, context: ApiContext): Promise<c.EventPayload> {
+async function payloadOf(
+  row: InboxRow,
+  item: Item,
+  context: HealthContext,
+): Promise<c.EventPayload> {
   const { event_id: eventId, event_type: eventType = "", notification } = row;
   const indented = showJson(notification?.body ?? "");
   const payload = {
@@ -93,7 +97,7 @@ async function payloadOf(row: InboxRow, item: Item, context: ApiContext): Promis
 export async function viewBusinessRow(
   eventId: string,
   index: number,
-  context: ApiContext,
+  context: HealthContext,
 ): Promise<c.BusinessRow> {
   const item = await getRow(eventId, context);
   const written = item && readRow(item).wrote[index];
@@ -112,7 +116,7 @@ export function keyText({ key }: WrittenRow): string {
 
 async function readBusinessRow(
   written: WrittenRow,
-  { dynamodb }: ApiContext,
+  { dynamodb }: HealthContext,
 ): Promise<c.BusinessRow> {
   const { table, key } = written;
   try {

@@ -4,7 +4,7 @@ import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
-import type { ApiContext } from "../base/context.ts";
+import type { OperationsContext } from "../base/context.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { reportsNoHandler } from "../jobs/replay-handlers.ts";
@@ -21,7 +21,7 @@ export interface PublishedEvent {
 export async function whyNotSeen(
   event: PublishedEvent,
   subscription: Subscription,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<c.Delivery["reason"]> {
   if (subscription.types?.includes(event.type) === false) return "not_in_types";
   const [hasNoHandler, createdAt] = await Promise.all([
@@ -36,7 +36,7 @@ export async function whyNotSeen(
 async function lacksHandler(
   { type, recordedAt }: PublishedEvent,
   { endpoint }: Subscription,
-  context: ApiContext,
+  context: OperationsContext,
 ): Promise<boolean> {
   const report = await getOpsRow(kinds.subscriberProgress.row(endpoint), context);
   const { handlers_at = 0 } = report ?? {};
@@ -47,7 +47,7 @@ async function lacksHandler(
 }
 
 /** @returns epoch milliseconds, or NaN if SQS does not answer. The other evidence is still useful. */
-const readCreationTime = ({ queueUrl: QueueUrl }: Subscription, { sqs }: ApiContext) =>
+const readCreationTime = ({ queueUrl: QueueUrl }: Subscription, { sqs }: OperationsContext) =>
   sqs.send(new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ["CreatedTimestamp"] })).then(
     ({ Attributes }) => Number(Attributes?.CreatedTimestamp) * 1_000,
     () => Number.NaN,

@@ -3,7 +3,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import pMap from "p-map";
-import type { ApiContext, OperationsContext } from "../base/context.ts";
+import type { OperationsContext, SandboxContext } from "../base/context.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
@@ -15,7 +15,7 @@ const ROWS_PER_EVENT = 50;
 /** A notification fails after its event was recorded, but SQS's clock gives that time. */
 const CLOCK_MARGIN_MILLISECONDS = 3_600_000;
 
-type Context = OperationsContext & Pick<ApiContext, "sandbox">;
+type Context = OperationsContext & SandboxContext;
 
 /**
  * Whether a row says that a subscriber has missed an event. A discarded row still does. Only

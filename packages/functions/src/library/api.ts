@@ -1,7 +1,7 @@
 import { join } from "node:path";
-import type { LogLine } from "@todoke/api/base/context";
 import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
+import type { LogLine } from "@todoke/api/http/context";
 import { createHost } from "@todoke/api/http/host";
 import { limits } from "@todoke/core/base/limits";
 import { readProbe } from "@todoke/core/telemetry/probe";

@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import type { ApiContext } from "@todoke/api/base/context";
+import type { ApiContext } from "@todoke/api/http/context";
 import { createHost } from "@todoke/api/http/host";
 import { createPage } from "@todoke/functions/page";
 import { messageOf } from "../base/usage-error.ts";

@@ -1,8 +1,9 @@
 import { setTimeout as wait } from "node:timers/promises";
-import type { OperationsContext, Sandbox } from "@todoke/api/base/context";
+import type { OperationsContext } from "@todoke/api/base/context";
 import { ApiProblem } from "@todoke/api/base/problem";
 import type { SandboxSettings } from "@todoke/api/contract";
 import { toEvent } from "@todoke/api/events/view";
+import type { Sandbox } from "@todoke/api/http/context";
 import { PROBE_EVENT_ID } from "@todoke/core/telemetry/probe";
 import type { Rule } from "../faults/faults.ts";
 import type { Call } from "../faults/wire.ts";

@@ -1,10 +1,11 @@
 import type { Server } from "node:http";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { createAdaptorServer } from "@hono/node-server";
-import type { LogLine, OperationsContext } from "@todoke/api/base/context";
+import type { OperationsContext } from "@todoke/api/base/context";
 import { type Me, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
+import type { LogLine } from "@todoke/api/http/context";
 import { createHost } from "@todoke/api/http/host";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { sleep } from "@todoke/core/base/time";

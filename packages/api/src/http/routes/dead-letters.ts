@@ -1,12 +1,12 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import { type Cache, createCache } from "../../base/cache.ts";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { peek } from "../../dead-letters/bodies.ts";
 import { countDeadLetters, pageOfGroups } from "../../dead-letters/groups.ts";
 import { listDeadLetters, viewDeadLetter, viewOriginal } from "../../dead-letters/view.ts";
 import { checkBody, correct } from "../../jobs/correct.ts";
 import { getJob } from "../../jobs/view.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 import { jobRoutes } from "./jobs.ts";

@@ -1,8 +1,8 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { erase } from "../../erasing/erase.ts";
 import { searchContent } from "../../erasing/search.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 

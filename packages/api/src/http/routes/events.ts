@@ -1,6 +1,5 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Cache } from "../../base/cache.ts";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { republish, unpark } from "../../events/actions.ts";
 import { countStep, listRows } from "../../events/events.ts";
@@ -11,6 +10,7 @@ import { readDeliveries } from "../../lookup/deliveries.ts";
 import { viewBusinessRow, viewEvent } from "../../lookup/event-detail.ts";
 import { withRetries } from "../../lookup/retried.ts";
 import { withUndelivered } from "../../lookup/undelivered.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 

@@ -1,10 +1,10 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { createJob, stopJob } from "../../jobs/jobs.ts";
 import { previewJob } from "../../jobs/preview.ts";
 import { countReplay } from "../../jobs/replay-selection.ts";
 import { listJobs, listResults } from "../../jobs/view.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 

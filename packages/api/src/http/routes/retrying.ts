@@ -1,10 +1,10 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Cache } from "../../base/cache.ts";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { searchTerms } from "../../lookup/search-terms.ts";
 import { listRetrying } from "../../retrying/list.ts";
 import { retriesOfEvent } from "../../retrying/of-event.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 

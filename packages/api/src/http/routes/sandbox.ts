@@ -1,7 +1,7 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import type { ApiContext } from "../../base/context.ts";
 import { ApiProblem } from "../../base/problem.ts";
 import * as c from "../../contract.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 

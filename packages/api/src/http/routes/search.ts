@@ -1,9 +1,9 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { searchDeadLetters } from "../../dead-letters/search.ts";
 import { lookUp, searchEvents } from "../../lookup/search.ts";
 import { searchTerms } from "../../lookup/search-terms.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 

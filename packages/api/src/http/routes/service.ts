@@ -1,8 +1,8 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 

@@ -2,7 +2,6 @@ import { OpenAPIHono } from "@hono/zod-openapi";
 import { version } from "@todoke/core/base/version";
 import { listDeploys } from "../../activity/deploys.ts";
 import type { Cache } from "../../base/cache.ts";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { runChecks } from "../../health/checks.ts";
 import { readConsumer, setConsumerPaused } from "../../health/consumer.ts";
@@ -14,6 +13,7 @@ import { createProber } from "../../health/read/prober.ts";
 import type { Sources } from "../../health/read/sources.ts";
 import { readChecks, statusOf } from "../../missed/status.ts";
 import { readRecentRetries } from "../../retrying/recent.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 

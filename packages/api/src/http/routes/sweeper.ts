@@ -1,10 +1,10 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { kinds } from "@todoke/core/ops/kinds";
 import { countRows, listNewest } from "../../activity/activity.ts";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { readSweeper } from "../../health/overview.ts";
 import { setPause, sweepNow } from "../../health/sweeper.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
 

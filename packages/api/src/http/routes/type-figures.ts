@@ -1,8 +1,8 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import type { Cache } from "../../base/cache.ts";
-import type { ApiContext } from "../../base/context.ts";
 import * as c from "../../contract.ts";
 import { readTypeFigures } from "../../figures/by-type.ts";
+import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 
