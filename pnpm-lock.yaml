@@ -268,21 +268,15 @@ importers:
       '@aws-sdk/client-dynamodb':
         specifier: 'catalog:'
         version: 3.1189.0
-      '@aws-sdk/client-lambda':
-        specifier: 'catalog:'
-        version: 3.1184.0
-      '@aws-sdk/client-sns':
-        specifier: 'catalog:'
-        version: 3.1183.0
-      '@aws-sdk/client-sqs':
-        specifier: 'catalog:'
-        version: 3.1183.0
       '@hono/zod-openapi':
         specifier: 'catalog:'
         version: 1.6.3(hono@4.13.27)(zod@4.6.7)
       '@todoke/core':
         specifier: workspace:*
         version: link:../core
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
       hono:
         specifier: 'catalog:'
         version: 4.13.27
@@ -296,6 +290,15 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@aws-sdk/client-lambda':
+        specifier: 'catalog:'
+        version: 3.1184.0
+      '@aws-sdk/client-sns':
+        specifier: 'catalog:'
+        version: 3.1183.0
+      '@aws-sdk/client-sqs':
+        specifier: 'catalog:'
+        version: 3.1183.0
       fast-check:
         specifier: 'catalog:'
         version: 4.11.0
@@ -357,6 +360,9 @@ importers:
       '@solidjs/router':
         specifier: 'catalog:'
         version: 1.0.3(solid-js@1.9.21)
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
       diff:
         specifier: 'catalog:'
         version: 10.0.1
@@ -421,6 +427,9 @@ importers:
       '@todoke/domain':
         specifier: workspace:*
         version: link:../orders
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
@@ -497,6 +506,9 @@ importers:
       '@todoke/local':
         specifier: workspace:*
         version: link:../local
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
@@ -558,6 +570,9 @@ importers:
       '@todoke/functions':
         specifier: workspace:*
         version: link:../functions
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -587,6 +602,40 @@ importers:
       '@dynoxide/linux-x64':
         specifier: 'catalog:'
         version: 1.2.1
+
+  packages/operations:
+    dependencies:
+      '@aws-sdk/client-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1189.0
+      '@aws-sdk/client-lambda':
+        specifier: 'catalog:'
+        version: 3.1184.0
+      '@aws-sdk/client-sns':
+        specifier: 'catalog:'
+        version: 3.1183.0
+      '@aws-sdk/client-sqs':
+        specifier: 'catalog:'
+        version: 3.1183.0
+      '@hono/zod-openapi':
+        specifier: 'catalog:'
+        version: 1.6.3(hono@4.13.27)(zod@4.6.7)
+      '@todoke/core':
+        specifier: workspace:*
+        version: link:../core
+      hono:
+        specifier: 'catalog:'
+        version: 4.13.27
+      p-map:
+        specifier: 'catalog:'
+        version: 7.1.2
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
 
   packages/orders:
     dependencies:
@@ -731,6 +780,9 @@ importers:
       '@todoke/local':
         specifier: workspace:*
         version: link:../local
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
@@ -785,6 +837,9 @@ importers:
       '@todoke/local':
         specifier: workspace:*
         version: link:../local
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres

@@ -1,10 +1,10 @@
 import { toAttributes } from "@todoke/core/sending/outgoing-event";
 import { sendMessages } from "@todoke/local/system/producer";
+import type { Chain } from "@todoke/operations/contract";
 import { storyApp } from "@todoke/testing/app/app";
 import { awsPauses, startWhole } from "@todoke/testing/app/whole";
 import { rowsBehind } from "@todoke/testing/world";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { Chain } from "../src/contract.ts";
 
 const PATIENT = { timeout: 60_000, interval: 200 };
 const TRACEPARENT = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";

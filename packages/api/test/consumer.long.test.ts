@@ -1,10 +1,10 @@
 import { LambdaClient, UpdateEventSourceMappingCommand } from "@aws-sdk/client-lambda";
-import { readConsumer, setConsumerPaused } from "@todoke/api/health/consumer";
 import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import { clientConfig } from "@todoke/local/base/clients";
 import { consumerLink } from "@todoke/local/lambda/lambda-api";
 import { createOperationsContext } from "@todoke/local/web/web";
+import { readConsumer, setConsumerPaused } from "@todoke/operations/health/consumer";
 import { startWhole } from "@todoke/testing/app/whole";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";

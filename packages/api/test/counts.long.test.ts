@@ -1,11 +1,11 @@
 import { DeleteTableCommand } from "@aws-sdk/client-dynamodb";
-import type { Event } from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { stoppedPartition } from "@todoke/core/inbox/row";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
+import type { Event } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";

@@ -1,6 +1,6 @@
-import type { DeadLetterGroup } from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
+import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { failure, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";

@@ -4,16 +4,16 @@ import {
   type Message,
   PurgeQueueCommand,
 } from "@aws-sdk/client-sqs";
-import type { OperationsContext } from "@todoke/api/base/context";
-import { countDeadLetters } from "@todoke/api/dead-letters/groups";
-import { createJob } from "@todoke/api/jobs/jobs";
-import { getJob } from "@todoke/api/jobs/view";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import { messagesIn } from "@todoke/local/commands/once";
 import type { Call } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import { createOperationsContext } from "@todoke/local/web/web";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { countDeadLetters } from "@todoke/operations/dead-letters/groups";
+import { createJob } from "@todoke/operations/jobs/jobs";
+import { getJob } from "@todoke/operations/jobs/view";
 import { startWhole } from "@todoke/testing/app/whole";
 import { counting } from "@todoke/testing/domain";
 import { beforeAll, expect, test } from "vitest";

@@ -1,5 +1,5 @@
-import type { DeadLetterGroup } from "@todoke/api/contract";
 import { dryRun } from "@todoke/core/consumer/dry-run";
+import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { order } from "@todoke/testing/domain";
 import { queueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";

@@ -1,13 +1,13 @@
 import { gunzipSync } from "node:zlib";
 import { SubscribeCommand } from "@aws-sdk/client-sns";
 import { CreateQueueCommand } from "@aws-sdk/client-sqs";
-import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
-import type { ContentHit, EraseItem } from "@todoke/api/contract";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type SubscriberContext } from "@todoke/core/subscriber/subscriber";
 import { createTables } from "@todoke/local/engines/tables";
+import { INBOX_TAG, SUBSCRIBER_TAG } from "@todoke/operations/base/subscriptions";
+import type { ContentHit, EraseItem } from "@todoke/operations/contract";
 import { expect } from "vitest";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 

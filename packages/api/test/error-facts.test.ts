@@ -1,10 +1,10 @@
 import type { Message } from "@aws-sdk/client-sqs";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
+import { readUndeliveredMessages } from "@todoke/operations/dead-letters/received";
 import { order, probing } from "@todoke/testing/domain";
 import { failure, putRetries, putRows, retry } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
-import { readUndeliveredMessages } from "../src/dead-letters/received.ts";
 import { startErasingWorld } from "./erasing-world.ts";
 
 // A failure without `facts` is stored as version 0.6 stores it.

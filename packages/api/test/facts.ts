@@ -3,6 +3,11 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { counterNames } from "@todoke/core/telemetry/counters";
+import * as c from "@todoke/operations/contract";
+import { forRole } from "@todoke/operations/contract/visibility";
+import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
+import type { QueueContent, QueueFacts } from "@todoke/operations/retrying/queue-facts";
+import type { RetryRow } from "@todoke/operations/retrying/rows";
 import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
 import {
@@ -11,11 +16,6 @@ import {
   type Seen,
   withSent,
 } from "../../functions/src/library/alerts/plan.ts";
-import { forRole } from "../src/contract/visibility.ts";
-import * as c from "../src/contract.ts";
-import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
-import type { QueueContent, QueueFacts } from "../src/retrying/queue-facts.ts";
-import type { RetryRow } from "../src/retrying/rows.ts";
 
 const zeros = Object.fromEntries(counterNames.map((name) => [name, 0])) as c.Figures;
 

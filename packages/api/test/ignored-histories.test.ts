@@ -14,13 +14,13 @@ import {
   ignoredChanges,
 } from "@todoke/core/telemetry/ignored-columns";
 import { readProbe } from "@todoke/core/telemetry/probe";
+import { noCache } from "@todoke/operations/base/cache";
+import { readIgnored } from "@todoke/operations/health/read/ignored";
+import { newlyIgnored } from "@todoke/operations/health/rules/ignored";
+import { periodOf } from "@todoke/operations/stats/counter-rows";
+import { trackIgnored } from "@todoke/operations/stats/ignored-types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { noCache } from "../src/base/cache.ts";
-import { periodOf } from "../src/figures/counter-rows.ts";
-import { trackIgnored } from "../src/figures/ignored-types.ts";
-import { newlyIgnored } from "../src/health/judge/ignored.ts";
-import { readIgnored } from "../src/health/read/ignored.ts";
 import { trackIgnoredTypes } from "../src/scheduled/ignored-types.ts";
 
 const MINUTE = 60_000;

@@ -1,8 +1,8 @@
-import type { JobPreview } from "@todoke/api/contract";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, readNotification } from "@todoke/core/subscriber/subscriber";
+import type { JobPreview } from "@todoke/operations/contract";
 import { order } from "@todoke/testing/domain";
 import {
   putFailures,

@@ -1,10 +1,10 @@
 import { isoTime } from "@todoke/core/base/time";
 import { storeFailures } from "@todoke/core/dead-letters/store";
+import type { Overview } from "@todoke/operations/contract";
 import { order } from "@todoke/testing/domain";
 import { failure, putRows, sentRow } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import type { Overview } from "../src/contract.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 const world = useWorld(startDeadLetterWorld);

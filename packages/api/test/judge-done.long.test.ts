@@ -1,8 +1,11 @@
 // The overview, and the pages behind it, never call a failure done.
 
-import type * as c from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
 import type { FailedMessage } from "@todoke/core/dead-letters/store";
+import type * as c from "@todoke/operations/contract";
+import type { Facts } from "@todoke/operations/health/facts";
+import { judge } from "@todoke/operations/health/rules/judge";
+import type { Memory } from "@todoke/operations/health/rules/parts";
 import {
   putFailures,
   putRetries,
@@ -13,9 +16,6 @@ import {
 } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, describe, expect, test } from "vitest";
-import type { Facts } from "../src/health/facts.ts";
-import { judge } from "../src/health/judge/judge.ts";
-import type { Memory } from "../src/health/judge/parts.ts";
 import { importQueues } from "../src/scheduled/import.ts";
 import { createScheduledOverview } from "../src/scheduled/overview.ts";
 import { startErasingWorld } from "./erasing-world.ts";

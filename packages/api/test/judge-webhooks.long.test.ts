@@ -1,11 +1,11 @@
 // From CloudWatch's sums by minute, which come late, to the overview and its alerts.
 import type { WebhooksColumns } from "@todoke/core/ops/columns";
+import type * as c from "@todoke/operations/contract";
+import type { Facts } from "@todoke/operations/health/facts";
+import { judge } from "@todoke/operations/health/rules/judge";
+import type { Memory } from "@todoke/operations/health/rules/parts";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import type * as c from "../src/contract.ts";
-import type { Facts } from "../src/health/facts.ts";
-import { judge } from "../src/health/judge/judge.ts";
-import type { Memory } from "../src/health/judge/parts.ts";
 import { type RequestPoint, readRefusals, type WebhookCounts } from "../src/scheduled/webhooks.ts";
 import { createAlerts, factsAt, minuteAt, queueAt, waitAt } from "./facts.ts";
 

@@ -2,22 +2,22 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { Overview } from "@todoke/api/contract";
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
+import { Overview } from "@todoke/operations/contract";
+import { type CauseCode, causeTable } from "@todoke/operations/contract/causes";
+import { forRole } from "@todoke/operations/contract/visibility";
+import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
+import { judge } from "@todoke/operations/health/rules/judge";
+import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
+import type { Memory } from "@todoke/operations/health/rules/parts";
+import type { RetryRow } from "@todoke/operations/retrying/rows";
 import { describe, expect, test } from "vitest";
 import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { headingOf } from "../../dashboard/src/sentences/heading.ts";
 import { firesActionNeeded } from "../../functions/src/library/alarmed-causes.ts";
 import { formatOf, messageOf } from "../../functions/src/library/alerts/message.ts";
-import { type CauseCode, causeTable } from "../src/contract/causes.ts";
-import { forRole } from "../src/contract/visibility.ts";
-import { type Facts, NOT_PROBED } from "../src/health/facts.ts";
-import { judge } from "../src/health/judge/judge.ts";
-import { hasRecentLoss } from "../src/health/judge/lost-work.ts";
-import type { Memory } from "../src/health/judge/parts.ts";
-import type { RetryRow } from "../src/retrying/rows.ts";
 import { createAlerts, factsAt, minuteAt, queueAt, runAt, waitAt } from "./facts.ts";
 
 const MINUTE = 60_000;

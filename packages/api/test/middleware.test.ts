@@ -1,9 +1,9 @@
 import { readFileSync } from "node:fs";
-import { type Role, roles } from "@todoke/api/contract";
 import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
+import { type Role, roles } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";

@@ -7,7 +7,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
-import { reopenAll } from "../src/jobs/rerun.ts";
+import { reopenAll } from "@todoke/operations/jobs/rerun";
 import { type Event, keyOf, type Subscriber, type Surroundings } from "./missed-subscriber.ts";
 
 /** @returns one try of the job. That resolves to false if it has crashed. */

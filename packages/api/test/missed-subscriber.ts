@@ -2,8 +2,8 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import type { OldestMessage } from "../src/base/context.ts";
-import type { QueueFacts } from "../src/retrying/queue-facts.ts";
+import type { OldestMessage } from "@todoke/operations/base/context";
+import type { QueueFacts } from "@todoke/operations/retrying/queue-facts";
 import { queueAt } from "./facts.ts";
 import { ARN } from "./missed-aws.ts";
 

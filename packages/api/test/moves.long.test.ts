@@ -1,16 +1,16 @@
 // Work that moves between a queue and a table is still open: the overview has a cause, and no alert
 // says "over". The queues, the tables, the jobs and the alerts are the real ones.
 import { ChangeMessageVisibilityCommand } from "@aws-sdk/client-sqs";
-import type { Overview } from "@todoke/api/contract";
 import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
+import type { Overview } from "@todoke/operations/contract";
+import { findMissed } from "@todoke/operations/missed/check";
 import { order } from "@todoke/testing/domain";
 import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { createAlerter } from "../../functions/src/library/alerts/alerter.ts";
 import { seededRandom } from "../../lab/src/explore/random.ts";
-import { findMissed } from "../src/missed/check.ts";
 import { importQueues } from "../src/scheduled/import.ts";
 import { createScheduledOverview } from "../src/scheduled/overview.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";

@@ -8,7 +8,6 @@ import {
   SendMessageCommand,
   TagQueueCommand,
 } from "@aws-sdk/client-sqs";
-import { SUBSCRIBER_TAG } from "@todoke/api/base/subscriptions";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { withStamp } from "@todoke/core/messages/stamp";
@@ -18,6 +17,7 @@ import { kinds } from "@todoke/core/ops/kinds";
 import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
 import type { Counts } from "@todoke/core/telemetry/counters";
+import { SUBSCRIBER_TAG } from "@todoke/operations/base/subscriptions";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { counting, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";

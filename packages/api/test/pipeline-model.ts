@@ -4,14 +4,14 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
+import type { DeadLetterGroup } from "@todoke/operations/contract";
+import { unreadOf } from "@todoke/operations/health/alerts";
+import type { Facts } from "@todoke/operations/health/facts";
+import { judge } from "@todoke/operations/health/rules/judge";
+import type { Memory } from "@todoke/operations/health/rules/parts";
+import type { RetryRow } from "@todoke/operations/retrying/rows";
 import { activityOf } from "../../dashboard/src/sentences/heading.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
-import type { DeadLetterGroup } from "../src/contract.ts";
-import { unreadOf } from "../src/health/alerts.ts";
-import type { Facts } from "../src/health/facts.ts";
-import { judge } from "../src/health/judge/judge.ts";
-import type { Memory } from "../src/health/judge/parts.ts";
-import type { RetryRow } from "../src/retrying/rows.ts";
 import { createAlerts, factsAt, minuteAt, queueAt } from "./facts.ts";
 
 const START = 1_800_000_000;

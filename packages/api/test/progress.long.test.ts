@@ -1,8 +1,8 @@
 import { knownReasons, undeliveredReasons } from "@todoke/core/base/reasons";
+import { observe, progressOf } from "@todoke/operations/health/rules/progress";
+import { queueLimits, queueSample } from "@todoke/operations/health/rules/samples";
 import { describe, expect, test, vi } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
-import { observe, progressOf } from "../src/health/judge/progress.ts";
-import { queueLimits, queueSample } from "../src/health/judge/samples.ts";
 import { queueAt, waitAt } from "./facts.ts";
 import { createModel, FAULTS, type Mode, type Options, RETRY, TIMEOUT } from "./pipeline-model.ts";
 

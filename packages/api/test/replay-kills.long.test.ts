@@ -1,11 +1,11 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
-import { createJob } from "@todoke/api/jobs/jobs";
-import { getJob } from "@todoke/api/jobs/view";
 import { isoTime } from "@todoke/core/base/time";
 import { messagesIn } from "@todoke/local/commands/once";
 import { pass } from "@todoke/local/faults/gateway";
 import type { Call } from "@todoke/local/faults/wire";
 import { createOperationsContext } from "@todoke/local/web/web";
+import { createJob } from "@todoke/operations/jobs/jobs";
+import { getJob } from "@todoke/operations/jobs/view";
 import { app, appFile } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";

@@ -1,8 +1,5 @@
 import { hash } from "node:crypto";
 import { gunzipSync } from "node:zlib";
-import { createCache, noCache } from "@todoke/api/base/cache";
-import { readRecentRetries } from "@todoke/api/retrying/recent";
-import { readAllRetries } from "@todoke/api/retrying/rows";
 import { createScheduledOverview } from "@todoke/api/scheduled/overview";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import { flags, kinds } from "@todoke/core/ops/kinds";
@@ -10,12 +7,15 @@ import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { createRetryRows, type RetryUpdate, retryKinds } from "@todoke/core/retrying/rows";
 import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { createCache, noCache } from "@todoke/operations/base/cache";
+import { judge } from "@todoke/operations/health/rules/judge";
+import { readRecentRetries } from "@todoke/operations/retrying/recent";
+import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { putManyRetries, putRetries, retry } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, expect, test } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
-import { judge } from "../src/health/judge/judge.ts";
 import { startErasingWorld } from "./erasing-world.ts";
 import { factsAt, queueAt } from "./facts.ts";
 

@@ -2,13 +2,13 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { Cause, Overview } from "@todoke/operations/contract/status";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import * as z from "zod";
 import { type Card, cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
 import { subjectOf } from "../../functions/src/library/alerts/subject.ts";
-import { Cause, Overview } from "../src/contract/status.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const TIMES = ["2026-05-20T09:10:00.000Z", "2026-05-20T09:00:00.000Z"] as const;

@@ -1,4 +1,4 @@
-import type { Role } from "@todoke/api/contract";
+import type { Role } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { putRows, rowWithoutNotification } from "@todoke/testing/fill";
 import { storyTables, tellOrderStory } from "@todoke/testing/order-story";

@@ -1,4 +1,4 @@
-import type { Role } from "@todoke/api/contract";
+import type { Role } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { order, probing } from "@todoke/testing/domain";
 import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";

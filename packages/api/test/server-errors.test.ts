@@ -1,7 +1,7 @@
-import { ApiProblem } from "@todoke/api/base/problem";
 import { createApi } from "@todoke/api/http/app";
 import type { ApiContext, LogLine } from "@todoke/api/http/context";
 import { createHost } from "@todoke/api/http/host";
+import { ApiProblem } from "@todoke/operations/base/problem";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";

@@ -1,8 +1,8 @@
-import { createProber } from "@todoke/api/health/read/prober";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createOperationsContext } from "@todoke/local/web/web";
+import { createProber } from "@todoke/operations/health/read/prober";
 import { app, appFile, giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { order } from "@todoke/testing/domain";

@@ -1,4 +1,4 @@
-import type { Figures, Metrics } from "@todoke/api/contract";
+import type { Figures, Metrics } from "@todoke/operations/contract";
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
 import { order, recorded, send, useSystem } from "./system.ts";

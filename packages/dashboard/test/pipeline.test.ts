@@ -1,4 +1,4 @@
-import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
+import type { Cause, Overview, Progress, Subscriber } from "@todoke/operations/contract";
 import axe from "axe-core";
 import type { Locator, Page } from "playwright-core";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";

@@ -1,6 +1,6 @@
-import type { Overview } from "@todoke/api/contract";
 import { saveTaskResults } from "@todoke/api/scheduled/failed-tasks";
 import { createScheduledOverview } from "@todoke/api/scheduled/overview";
+import type { Overview } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";

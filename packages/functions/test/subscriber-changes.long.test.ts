@@ -1,7 +1,7 @@
 // The manual's steps for changing a subscriber and repairing its bugs, with the manual's own code.
 import { once } from "node:events";
 import { createServer } from "node:http";
-import type { JobPreview } from "@todoke/api/contract";
+import type { JobPreview } from "@todoke/operations/contract";
 import type { Code } from "@todoke/testing/app/changing";
 import { block } from "@todoke/testing/manual";
 import { expect, onTestFinished, test } from "vitest";

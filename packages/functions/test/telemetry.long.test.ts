@@ -1,7 +1,4 @@
 import { join } from "node:path";
-import { noCache } from "@todoke/api/base/cache";
-import { readTypeFigures } from "@todoke/api/figures/by-type";
-import { readFigures } from "@todoke/api/health/metrics";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsKey, opsTableOf, putOpsItem } from "@todoke/core/ops/store";
@@ -11,6 +8,9 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
+import { noCache } from "@todoke/operations/base/cache";
+import { readFigures } from "@todoke/operations/health/metrics";
+import { readTypeFigures } from "@todoke/operations/stats/by-type";
 import { app, giftsApp } from "@todoke/testing/app/app";
 import { cachedBundler } from "@todoke/testing/app/bundles";
 import { message, order } from "@todoke/testing/domain";

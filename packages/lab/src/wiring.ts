@@ -1,7 +1,6 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
-import type { OperationsContext } from "@todoke/api/base/context";
 import type { Clock, Random, Sleep, TimeLeft } from "@todoke/core/base/time";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { Crashes } from "@todoke/core/consumer/crashes";
@@ -19,6 +18,7 @@ import { sendEvents } from "@todoke/core/sending/send";
 import type { Subscriber } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
+import type { OperationsContext } from "@todoke/operations/base/context";
 
 /** Which `todoke_receipts` a producer writes to. The consumer reads only the shared one. */
 export type StampTable = "shared" | "other";

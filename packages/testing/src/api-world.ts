@@ -1,5 +1,4 @@
 import { DeleteMessageCommand, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
-import { type Role, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import type { ApiContext, LogLine } from "@todoke/api/http/context";
@@ -12,6 +11,7 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { createFunctionClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
+import { type Role, roles } from "@todoke/operations/contract";
 import { expect } from "vitest";
 import { freezeDate, tick } from "./clock.ts";
 import { startWorld } from "./world.ts";

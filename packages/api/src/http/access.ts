@@ -1,10 +1,10 @@
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import type { Clock } from "@todoke/core/base/time";
+import { ApiProblem } from "@todoke/operations/base/problem";
+import { Role } from "@todoke/operations/contract";
+import { roles } from "@todoke/operations/contract/caller";
 import { createRemoteJWKSet, errors, type JWTPayload, jwtVerify } from "jose";
 import { z } from "zod";
-import { ApiProblem } from "../base/problem.ts";
-import { roles } from "../contract/caller.ts";
-import { Role } from "../contract.ts";
 import type { Access } from "./context.ts";
 
 /** A deployment's authentication settings. */

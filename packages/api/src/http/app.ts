@@ -1,6 +1,6 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import { createCache } from "../base/cache.ts";
-import { ApiProblem } from "../base/problem.ts";
+import { createCache } from "@todoke/operations/base/cache";
+import { ApiProblem } from "@todoke/operations/base/problem";
 import type { ApiContext } from "./context.ts";
 import { type Env, middleware, onError, problem } from "./middleware.ts";
 import { activityRoutes } from "./routes/activity.ts";

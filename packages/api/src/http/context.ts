@@ -1,6 +1,6 @@
-import type { HealthContext } from "../base/context.ts";
-import type { Caller } from "../contract/caller.ts";
-import type * as c from "../contract.ts";
+import type { HealthContext } from "@todoke/operations/base/context";
+import type * as c from "@todoke/operations/contract";
+import type { Caller } from "@todoke/operations/contract/caller";
 
 /** The dependencies of the API. Lambda and the local system each pass their own. */
 export interface ApiContext extends HealthContext {

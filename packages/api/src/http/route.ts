@@ -1,10 +1,10 @@
 import { createRoute, type RouteConfig, z } from "@hono/zod-openapi";
+import type { Actor } from "@todoke/operations/activity/activity";
+import { ApiProblem } from "@todoke/operations/base/problem";
+import * as c from "@todoke/operations/contract";
+import { may } from "@todoke/operations/contract/caller";
+import { forRole } from "@todoke/operations/contract/visibility";
 import type { Context, MiddlewareHandler } from "hono";
-import type { Actor } from "../activity/activity.ts";
-import { ApiProblem } from "../base/problem.ts";
-import { may } from "../contract/caller.ts";
-import { forRole } from "../contract/visibility.ts";
-import * as c from "../contract.ts";
 import type { Env } from "./middleware.ts";
 
 type Method = "get" | "post" | "put";

@@ -9,9 +9,9 @@ import { bodyTtl, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { endRecheck } from "@todoke/core/telemetry/rollbacks";
-import type { OperationsContext } from "../base/context.ts";
-import { queryRows } from "../dead-letters/query.ts";
-import { createJob } from "../jobs/jobs.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { queryRows } from "@todoke/operations/dead-letters/query";
+import { createJob } from "@todoke/operations/jobs/jobs";
 
 const SWEEPER = { name: "sweeper", role: "operator" } as const;
 const REASON = "The consumer finds commits again, so dropped events are checked once more";

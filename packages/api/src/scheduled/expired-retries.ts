@@ -6,11 +6,11 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { OpsKind } from "@todoke/core/ops/kinds";
 import { opsKey, opsQuery } from "@todoke/core/ops/store";
 import { retryKinds } from "@todoke/core/retrying/rows";
+import type { HealthContext } from "@todoke/operations/base/context";
+import { countMessages } from "@todoke/operations/base/queues";
+import { countQueued } from "@todoke/operations/dead-letters/unread";
+import { consumerOf, listSubscribers, type Reader } from "@todoke/operations/retrying/readers";
 import pMap from "p-map";
-import type { HealthContext } from "../base/context.ts";
-import { countMessages } from "../base/queues.ts";
-import { countQueued } from "../dead-letters/unread.ts";
-import { consumerOf, listSubscribers, type Reader } from "../retrying/readers.ts";
 
 // No attempt removes the retry rows of a purged queue. They would stay until their TTL, and the list
 // and the overview would read them again and again.

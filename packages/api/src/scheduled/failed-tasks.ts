@@ -6,8 +6,8 @@ import { isoTime } from "@todoke/core/base/time";
 import type { FailedTask } from "@todoke/core/ops/columns";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsKey } from "@todoke/core/ops/store";
-import type { OperationsContext } from "../base/context.ts";
-import { setColumns } from "../base/items.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { setColumns } from "@todoke/operations/base/items";
 
 export type TaskResult =
   { readonly kind: "done" | "not-run" } | { readonly kind: "failed"; readonly error: string };

@@ -7,10 +7,10 @@ import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { type Decide, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
-import type { OperationsContext } from "../base/context.ts";
-import type { ReadReceipts } from "../base/subscriber-receipts.ts";
-import { queryRows } from "../dead-letters/query.ts";
-import { openInboxes, pickHandled } from "../dead-letters/receipts.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import type { ReadReceipts } from "@todoke/operations/base/subscriber-receipts";
+import { queryRows } from "@todoke/operations/dead-letters/query";
+import { openInboxes, pickHandled } from "@todoke/operations/dead-letters/receipts";
 
 const OPEN = { kind: "undelivered", status: "open" } as const;
 const ROWS_PER_PAGE = 250;

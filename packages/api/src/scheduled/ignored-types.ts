@@ -10,27 +10,27 @@ import { flags } from "@todoke/core/ops/kinds";
 import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { shortHash } from "@todoke/core/telemetry/ignored-columns";
 import { needsRecord } from "@todoke/core/telemetry/probe";
-import { noCache } from "../base/cache.ts";
-import type { OperationsContext } from "../base/context.ts";
-import { sendProbe } from "../base/invoke.ts";
-import { type CounterRow, periodOf, readCounterRows } from "../figures/counter-rows.ts";
+import { noCache } from "@todoke/operations/base/cache";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { sendProbe } from "@todoke/operations/base/invoke";
+import {
+  type IgnoredReading,
+  MOST_PAGES,
+  mergeRows,
+  readUnsettledMinutes,
+} from "@todoke/operations/health/read/ignored";
+import { required } from "@todoke/operations/health/read/sources";
+import { ROLLOUT_MILLISECONDS } from "@todoke/operations/health/rules/traffic";
+import { type CounterRow, periodOf, readCounterRows } from "@todoke/operations/stats/counter-rows";
 import {
   forgetBefore,
   isStillIgnored,
   stateOf,
   trackIgnored,
   wildcardTypesIn,
-} from "../figures/ignored-types.ts";
-import { readKnownTypes } from "../figures/known-types.ts";
-import { countStoredRows } from "../figures/stored-rows.ts";
-import { ROLLOUT_MILLISECONDS } from "../health/judge/traffic.ts";
-import {
-  type IgnoredReading,
-  MOST_PAGES,
-  mergeRows,
-  readUnsettledMinutes,
-} from "../health/read/ignored.ts";
-import { required } from "../health/read/sources.ts";
+} from "@todoke/operations/stats/ignored-types";
+import { readKnownTypes } from "@todoke/operations/stats/known-types";
+import { countStoredRows } from "@todoke/operations/stats/stored-rows";
 
 const MINUTE = 60_000;
 /** So often that an overview's recent minutes always reach back to `read_at`. */

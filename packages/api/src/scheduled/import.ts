@@ -6,12 +6,12 @@ import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { LastImport } from "@todoke/core/ops/columns";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsItem, putOpsItem } from "@todoke/core/ops/store";
-import type { OperationsContext } from "../base/context.ts";
-import { within } from "../base/deadline.ts";
-import { countMessages } from "../base/queues.ts";
-import { readCounters, sumOf } from "../dead-letters/query.ts";
-import { mayReceive, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
-import { readLastImport } from "../dead-letters/unread.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { within } from "@todoke/operations/base/deadline";
+import { countMessages } from "@todoke/operations/base/queues";
+import { readCounters, sumOf } from "@todoke/operations/dead-letters/query";
+import { mayReceive, queueUrlOf, readQueue } from "@todoke/operations/dead-letters/queue";
+import { readLastImport } from "@todoke/operations/dead-letters/unread";
 import { closeHandled } from "./handled-notifications.ts";
 import { resolveTaken } from "./taken-copies.ts";
 

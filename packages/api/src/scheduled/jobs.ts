@@ -1,8 +1,8 @@
 import type { TimeLeft } from "@todoke/core/base/time";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
-import type { OperationsContext } from "../base/context.ts";
-import { runJob } from "../jobs/jobs.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { runJob } from "@todoke/operations/jobs/jobs";
 
 /**
  * Continues all unfinished jobs, each for its share of the time. Two calls at once are harmless.

@@ -1,5 +1,5 @@
-import type { OperationsContext } from "../base/context.ts";
-import { extendKnownTypes } from "../figures/known-types.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { extendKnownTypes } from "@todoke/operations/stats/known-types";
 
 /** The counters get a new hour less often than this. */
 const PAUSE_MILLISECONDS = 15 * 60_000;

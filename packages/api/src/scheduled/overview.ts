@@ -1,15 +1,15 @@
 import type { QueueReader } from "@todoke/core/ops/kinds";
-import { createCache, noCache } from "../base/cache.ts";
-import type { HealthContext } from "../base/context.ts";
-import { Overview } from "../contract/status.ts";
-import { forRole } from "../contract/visibility.ts";
-import { NOT_PROBED } from "../health/facts.ts";
-import { createMemoryStore } from "../health/memory.ts";
-import { readOverview } from "../health/overview.ts";
-import { createProber, type Prober } from "../health/read/prober.ts";
-import { saveWaiting } from "../health/waiting.ts";
-import { readAllRetries } from "../retrying/rows.ts";
-import { saveSnapshot } from "../retrying/snapshot.ts";
+import { createCache, noCache } from "@todoke/operations/base/cache";
+import type { HealthContext } from "@todoke/operations/base/context";
+import { Overview } from "@todoke/operations/contract/status";
+import { forRole } from "@todoke/operations/contract/visibility";
+import { NOT_PROBED } from "@todoke/operations/health/facts";
+import { createMemoryStore } from "@todoke/operations/health/memory";
+import { readOverview } from "@todoke/operations/health/overview";
+import { createProber, type Prober } from "@todoke/operations/health/read/prober";
+import { saveWaiting } from "@todoke/operations/health/waiting";
+import { readAllRetries } from "@todoke/operations/retrying/rows";
+import { saveSnapshot } from "@todoke/operations/retrying/snapshot";
 
 /**
  * The overview for each run of the sweeper. Its samples let the rule find a stall while no page is open.

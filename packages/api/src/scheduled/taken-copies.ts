@@ -6,12 +6,12 @@ import { resolveDeadLetters } from "@todoke/core/dead-letters/resolve";
 import { currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { needsRecord } from "@todoke/core/telemetry/probe";
+import { answerBytes } from "@todoke/operations/base/answer-size";
+import type { ConsumerFunction, OperationsContext } from "@todoke/operations/base/context";
+import { sendProbe } from "@todoke/operations/base/invoke";
+import { BODY_BATCH } from "@todoke/operations/dead-letters/bodies";
+import { queryRows } from "@todoke/operations/dead-letters/query";
 import * as z from "zod";
-import { answerBytes } from "../base/answer-size.ts";
-import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
-import { sendProbe } from "../base/invoke.ts";
-import { BODY_BATCH } from "../dead-letters/bodies.ts";
-import { queryRows } from "../dead-letters/query.ts";
 
 // An app can redrive with SQS. If the message has no label, the consumer cannot tell that it was a
 // dead letter: SQS moved it to the queue, or the app has sent only its body.

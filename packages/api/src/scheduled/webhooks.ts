@@ -7,8 +7,8 @@ import type { WebhookRefusals, WebhooksColumns } from "@todoke/core/ops/columns"
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
-import type { OperationsContext } from "../base/context.ts";
-import { isOpen } from "../health/judge/webhooks.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { isOpen } from "@todoke/operations/health/rules/webhooks";
 
 /** The sum of the minute that begins at `at`. */
 interface Point {

@@ -1,5 +1,5 @@
-import type * as c from "@todoke/api/contract";
 import type { Api } from "@todoke/api/http/app";
+import type * as c from "@todoke/operations/contract";
 import { type ClientResponse, hc } from "hono/client";
 import { createRoot, createSignal, onCleanup } from "solid-js";
 

@@ -1,4 +1,4 @@
-import type { Role } from "@todoke/api/contract";
+import type { Role } from "@todoke/operations/contract";
 import { createUniqueId, type JSX, Show } from "solid-js";
 import { refusalFor } from "../state/session.ts";
 import { t } from "../text/text.ts";

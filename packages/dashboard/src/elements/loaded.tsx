@@ -1,4 +1,4 @@
-import type { Role } from "@todoke/api/contract";
+import type { Role } from "@todoke/operations/contract";
 import {
   createSignal,
   createUniqueId,

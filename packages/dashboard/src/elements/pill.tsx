@@ -1,4 +1,4 @@
-import type { EventState, Progress } from "@todoke/api/contract";
+import type { EventState, Progress } from "@todoke/operations/contract";
 import type { JSX } from "solid-js";
 import { t } from "../text/text.ts";
 

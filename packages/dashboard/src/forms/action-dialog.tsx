@@ -1,5 +1,5 @@
 import { useBeforeLeave } from "@solidjs/router";
-import type { Role } from "@todoke/api/contract";
+import type { Role } from "@todoke/operations/contract";
 import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { Refused } from "../api/client.ts";
 import { boost } from "../api/live.ts";

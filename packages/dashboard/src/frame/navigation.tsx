@@ -1,5 +1,5 @@
 import { useLocation, useNavigate } from "@solidjs/router";
-import { causeTable } from "@todoke/api/contract/causes";
+import { causeTable } from "@todoke/operations/contract/causes";
 import { type JSX, Show } from "solid-js";
 import { Icon, type IconName } from "../elements/icon.tsx";
 import { me, overview } from "../state/session.ts";

@@ -1,6 +1,6 @@
 // The tree of an event's causes and follow-ups. An event that has neither shows nothing.
 import { Navigate, useLocation } from "@solidjs/router";
-import type { Chain, ChainEvent } from "@todoke/api/contract";
+import type { Chain, ChainEvent } from "@todoke/operations/contract";
 import { For, Index, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
 import { createPolled, type Polled } from "../api/live.ts";

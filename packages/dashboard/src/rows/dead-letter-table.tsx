@@ -1,4 +1,4 @@
-import type { DeadLetter, DeadLetterGroup } from "@todoke/api/contract";
+import type { DeadLetter, DeadLetterGroup } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";

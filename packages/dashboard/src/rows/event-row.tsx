@@ -1,4 +1,4 @@
-import type { Event, EventState } from "@todoke/api/contract";
+import type { Event, EventState } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, StatePill } from "../elements/pill.tsx";
 import { EventLink, Moment } from "../elements/values.tsx";

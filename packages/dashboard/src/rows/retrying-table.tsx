@@ -1,4 +1,4 @@
-import type { RetryingEvent, RetryReason } from "@todoke/api/contract";
+import type { RetryingEvent, RetryReason } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { now } from "../api/client.ts";
 import { Pill } from "../elements/pill.tsx";

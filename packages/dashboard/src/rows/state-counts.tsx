@@ -1,4 +1,4 @@
-import type { Count, EventSummary, Overview } from "@todoke/api/contract";
+import type { Count, EventSummary, Overview } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";

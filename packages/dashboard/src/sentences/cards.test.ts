@@ -1,4 +1,4 @@
-import type { Cause, DeadLetterGroup, Overview } from "@todoke/api/contract";
+import type { Cause, DeadLetterGroup, Overview } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { words as en } from "../words/en.ts";
 import { words as ja } from "../words/ja.ts";

@@ -1,7 +1,7 @@
 // The overview's problems in words. The page shows them, and the sweeper function sends them as alerts.
 
-import type { Cause, Overview } from "@todoke/api/contract";
-import { causeTable } from "@todoke/api/contract/causes";
+import type { Cause, Overview } from "@todoke/operations/contract";
+import { causeTable } from "@todoke/operations/contract/causes";
 import type { Card, Wording } from "./cards/card.ts";
 import { consumerCards } from "./cards/consumer.ts";
 import { countOf } from "./cards/count.ts";

@@ -1,5 +1,5 @@
 // What a subscriber's attempt has got from an earlier one, and how to go on. Code is marked with backticks.
-import type { RetryingEvent } from "@todoke/api/contract";
+import type { RetryingEvent } from "@todoke/operations/contract";
 import type { Format } from "./format.ts";
 
 export type EarlierAttempt = Pick<RetryingEvent, "stored_refusal" | "stored_result">;

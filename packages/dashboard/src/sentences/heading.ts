@@ -1,4 +1,4 @@
-import type { Overview } from "@todoke/api/contract";
+import type { Overview } from "@todoke/operations/contract";
 import type { Card } from "./cards.ts";
 import type { Format } from "./format.ts";
 

@@ -1,4 +1,4 @@
-import type { Cause, Progress } from "@todoke/api/contract";
+import type { Cause, Progress } from "@todoke/operations/contract";
 import type { Format } from "./format.ts";
 
 /**

@@ -1,5 +1,5 @@
-import { MissedCheck } from "@todoke/api/contract";
 import { limits } from "@todoke/core/base/limits";
+import { MissedCheck } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { words as en } from "../words/en.ts";
 import { createFormat } from "./format.ts";

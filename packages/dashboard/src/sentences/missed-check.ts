@@ -1,5 +1,5 @@
 // How far a subscriber is checked for missed notifications, in words.
-import type { MissedCheck } from "@todoke/api/contract";
+import type { MissedCheck } from "@todoke/operations/contract";
 import type { Format } from "./format.ts";
 
 type States = readonly MissedCheck["state"][];

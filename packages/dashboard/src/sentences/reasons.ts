@@ -1,4 +1,4 @@
-import type { DeadLetterGroup, OwnTextReason } from "@todoke/api/contract";
+import type { DeadLetterGroup, OwnTextReason } from "@todoke/operations/contract";
 import type { ReasonWords } from "../words/en/dead-letters.ts";
 import { describeEarlierAttemptOfAny, type EarlierAttempt } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";

@@ -1,4 +1,4 @@
-import type { Role } from "@todoke/api/contract";
+import type { Role } from "@todoke/operations/contract";
 import { createEffect, createMemo, createRoot, createSignal, on, onCleanup } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
 import { createPolled, POLL_SECONDS } from "../api/live.ts";

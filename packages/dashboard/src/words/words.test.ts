@@ -1,6 +1,6 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { problemCodes } from "@todoke/api/contract";
+import { problemCodes } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { words as en } from "./en.ts";
 import { words as ja } from "./ja.ts";

@@ -1,5 +1,5 @@
 // A team with only `onCall` must hear of each problem that needs action.
-import type { Cause } from "@todoke/api/contract";
+import type { Cause } from "@todoke/operations/contract";
 
 /** Any other cause fires `ActionNeeded`, so a new one cannot be forgotten. */
 const HAVE_OWN_ALARM: ReadonlySet<Cause["code"]> = new Set([

@@ -1,5 +1,5 @@
 import { LambdaClient } from "@aws-sdk/client-lambda";
-import type { ConsumerFunction } from "@todoke/api/base/context";
+import type { ConsumerFunction } from "@todoke/operations/base/context";
 import { Resource } from "sst";
 
 /** For the API and the sweeper. Not in wiring.ts, so that the consumer loads no Lambda client. */

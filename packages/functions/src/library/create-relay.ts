@@ -1,7 +1,7 @@
 import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
-import { isStubAnswer } from "@todoke/api/base/dev-stub";
 import { asObject } from "@todoke/core/base/object";
 import type { Clock } from "@todoke/core/base/time";
+import { isStubAnswer } from "@todoke/operations/base/dev-stub";
 import type { SQSEvent } from "aws-lambda";
 
 /**

@@ -1,5 +1,5 @@
-import type { OperationsContext } from "@todoke/api/base/context";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
+import type { OperationsContext } from "@todoke/operations/base/context";
 import { Resource } from "sst";
 import { consumer } from "./consumer-function.ts";
 import { sqs } from "./sqs.ts";

@@ -1,5 +1,5 @@
 import { CloudWatchClient, GetMetricStatisticsCommand } from "@aws-sdk/client-cloudwatch";
-import type { OldestMessage } from "@todoke/api/base/context";
+import type { OldestMessage } from "@todoke/operations/base/context";
 
 /** CloudWatch gets one value per queue and minute, a few minutes late, and charges for each call. */
 const CACHE_MILLISECONDS = 60_000;

@@ -1,10 +1,10 @@
-import type { Overview } from "@todoke/api/contract";
-import type { Facts } from "@todoke/api/health/facts";
-import { hasRecentLoss } from "@todoke/api/health/judge/lost-work";
 import { countOutcomes, WAITS } from "@todoke/core/consumer/counting";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import { areMetricsOff, metrics } from "@todoke/core/telemetry/metrics";
+import type { Overview } from "@todoke/operations/contract";
+import type { Facts } from "@todoke/operations/health/facts";
+import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
 import { firesActionNeeded } from "./alarmed-causes.ts";
 import { detailFields, log, logLine, passingFields } from "./log.ts";
 import { links } from "./wiring.ts";

@@ -1,10 +1,5 @@
 // Everything that the sweeper function does beside the sweep.
 import { setTimeout as wait } from "node:timers/promises";
-import { recordDeploy } from "@todoke/api/activity/deploys";
-import type { TaskName } from "@todoke/api/contract";
-import { applyWaitingRequest } from "@todoke/api/health/consumer";
-import type { Facts } from "@todoke/api/health/facts";
-import { findMissed } from "@todoke/api/missed/check";
 import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
 import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { trackIgnoredTypes } from "@todoke/api/scheduled/ignored-types";
@@ -15,6 +10,11 @@ import { watchWebhooks } from "@todoke/api/scheduled/webhooks";
 import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
+import { recordDeploy } from "@todoke/operations/activity/deploys";
+import type { TaskName } from "@todoke/operations/contract";
+import { applyWaitingRequest } from "@todoke/operations/health/consumer";
+import type { Facts } from "@todoke/operations/health/facts";
+import { findMissed } from "@todoke/operations/missed/check";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { reportDeadLetters, reportProblems, reportSubscribers } from "./report.ts";

@@ -1,11 +1,11 @@
-import { runChecks } from "@todoke/api/health/checks";
-import { keepsFailing } from "@todoke/api/health/judge/sweeper";
 import { saveTaskResults } from "@todoke/api/scheduled/failed-tasks";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { readProbe } from "@todoke/core/telemetry/probe";
+import { runChecks } from "@todoke/operations/health/checks";
+import { keepsFailing } from "@todoke/operations/health/rules/sweeper";
 import type { Handler } from "aws-lambda";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";

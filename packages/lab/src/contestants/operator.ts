@@ -1,6 +1,6 @@
-import type { JobBody } from "@todoke/api/contract";
-import { createJob } from "@todoke/api/jobs/jobs";
 import { operations } from "@todoke/functions/operations";
+import type { JobBody } from "@todoke/operations/contract";
+import { createJob } from "@todoke/operations/jobs/jobs";
 import type { Context } from "./contestant.ts";
 
 /** Starts a job as the API does, without HTTP and authentication. */

@@ -359,8 +359,8 @@ async function redriveEnded(system: System, progress: Progress): Promise<void> {
   const reason = "ended_process";
   const deadLetters = await readDeadLetters(system);
   if (!deadLetters.some((one) => one.isOpen && one.reason === reason)) return;
-  const { createJob } = await import("@todoke/api/jobs/jobs");
-  const { getJob } = await import("@todoke/api/jobs/view");
+  const { createJob } = await import("@todoke/operations/jobs/jobs");
+  const { getJob } = await import("@todoke/operations/jobs/view");
   const { createOperationsContext } = await import("../web/web.ts");
   const redrive = {
     action: "dead_letters.redrive",

@@ -1,8 +1,8 @@
 import type { Server } from "node:http";
 import { isDeepStrictEqual } from "node:util";
 import { createAdaptorServer } from "@hono/node-server";
-import type { OldestMessage } from "@todoke/api/base/context";
 import { isCrossSite } from "@todoke/api/http/local-origin";
+import type { OldestMessage } from "@todoke/operations/base/context";
 import { Hono } from "hono";
 import type { MovedClock } from "../base/clock.ts";
 import { close, listen } from "../base/server.ts";

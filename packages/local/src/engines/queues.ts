@@ -17,6 +17,9 @@ import {
   TagQueueCommand,
   UntagQueueCommand,
 } from "@aws-sdk/client-sqs";
+import { daysToSeconds, limits } from "@todoke/core/base/limits";
+import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
+import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
 import {
   INBOX_TAG,
   NAME_TAG,
@@ -24,10 +27,7 @@ import {
   SUBSCRIBER_TAG,
   TIMEOUT_TAG,
   TYPES_TAG,
-} from "@todoke/api/base/subscriptions";
-import { daysToSeconds, limits } from "@todoke/core/base/limits";
-import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
-import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
+} from "@todoke/operations/base/subscriptions";
 import type { AppFunction } from "../base/app.ts";
 import type { Clients } from "../base/clients.ts";
 import { messagingNames, PLAIN_PREFIX, subscriberQueueName } from "../base/names.ts";

@@ -1,12 +1,12 @@
 // One component of the running system: its consumer, its subscribers and its sweeper.
 import { TagQueueCommand } from "@aws-sdk/client-sqs";
-import { HIDDEN_TAG } from "@todoke/api/base/subscriptions";
 import { limits } from "@todoke/core/base/limits";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { deleteOpsRow, opsKey, opsTableOf, putOpsItem, queryOpsRows } from "@todoke/core/ops/store";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { HIDDEN_TAG } from "@todoke/operations/base/subscriptions";
 import { type AppFunction, type Component, nameOf } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
 import type { LocalNames } from "../base/names.ts";

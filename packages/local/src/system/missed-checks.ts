@@ -1,11 +1,11 @@
 // A subscriber that a run leaves out gets none of its notifications. That is meant, so the sweeper
 // must not report them as missed in a later run.
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
-import { NAME_TAG } from "@todoke/api/base/subscriptions";
-import { newCheck } from "@todoke/api/missed/rule";
 import type { Clock } from "@todoke/core/base/time";
 import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, opsTableOf, putOpsItem } from "@todoke/core/ops/store";
+import { NAME_TAG } from "@todoke/operations/base/subscriptions";
+import { newCheck } from "@todoke/operations/missed/rule";
 import { type LocalNames, subscriberQueueName } from "../base/names.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import { inboxOf } from "../lambda/environment.ts";

@@ -2,10 +2,10 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { setTimeout as wait } from "node:timers/promises";
 import { SendMessageBatchCommand, type SQSClient } from "@aws-sdk/client-sqs";
-import type { SendBody, SentEvents } from "@todoke/api/contract";
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { messageBytes, toSdkAttributes } from "@todoke/core/messages/attributes";
+import type { SendBody, SentEvents } from "@todoke/operations/contract";
 import type { Message } from "../base/app.ts";
 import type { System } from "./system.ts";
 

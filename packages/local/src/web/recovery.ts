@@ -1,13 +1,13 @@
 // The overview's recovery demo: SNS refuses one notification, and the real sweeper sends it.
 import { unescape as percentDecode } from "node:querystring";
 import { setTimeout as wait } from "node:timers/promises";
-import type { Actor } from "@todoke/api/activity/activity";
-import type { OperationsContext } from "@todoke/api/base/context";
-import { ApiProblem } from "@todoke/api/base/problem";
-import { republish } from "@todoke/api/events/actions";
-import { getRow, listRows } from "@todoke/api/events/events";
 import { limits } from "@todoke/core/base/limits";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
+import type { Actor } from "@todoke/operations/activity/activity";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { ApiProblem } from "@todoke/operations/base/problem";
+import { republish } from "@todoke/operations/events/actions";
+import { getRow, listRows } from "@todoke/operations/events/events";
 import type { BatchEntry } from "../faults/wire.ts";
 import type { EventOutcome } from "../lambda/function-log.ts";
 import { isConsumer } from "../lambda/functions.ts";

@@ -1,10 +1,10 @@
 import { setTimeout as wait } from "node:timers/promises";
-import type { OperationsContext } from "@todoke/api/base/context";
-import { ApiProblem } from "@todoke/api/base/problem";
-import type { SandboxSettings } from "@todoke/api/contract";
-import { toEvent } from "@todoke/api/events/view";
 import type { Sandbox } from "@todoke/api/http/context";
 import { PROBE_EVENT_ID } from "@todoke/core/telemetry/probe";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { ApiProblem } from "@todoke/operations/base/problem";
+import type { SandboxSettings } from "@todoke/operations/contract";
+import { toEvent } from "@todoke/operations/events/view";
 import type { Rule } from "../faults/faults.ts";
 import type { Call } from "../faults/wire.ts";
 import { isConsumer } from "../lambda/functions.ts";

@@ -1,8 +1,6 @@
 import type { Server } from "node:http";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { createAdaptorServer } from "@hono/node-server";
-import type { OperationsContext } from "@todoke/api/base/context";
-import { type Me, roles } from "@todoke/api/contract";
 import { createAccess, createToken } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import type { LogLine } from "@todoke/api/http/context";
@@ -10,6 +8,8 @@ import { createHost } from "@todoke/api/http/host";
 import { isCrossSite } from "@todoke/api/http/local-origin";
 import { sleep } from "@todoke/core/base/time";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { type Me, roles } from "@todoke/operations/contract";
 import { compress } from "hono/compress";
 import { type Component, defaultIdentity, nameOf } from "../base/app.ts";
 import { clientConfig, createFunctionClients } from "../base/clients.ts";

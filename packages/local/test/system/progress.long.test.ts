@@ -1,5 +1,5 @@
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
-import type { Overview } from "@todoke/api/contract";
+import type { Overview } from "@todoke/operations/contract";
 import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";

@@ -1,7 +1,7 @@
-import type { Check } from "@todoke/api/contract";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { printable } from "@todoke/core/base/text";
+import type { Check } from "@todoke/operations/contract";
 
 /** The results of the System page. `unknown`: it could not be checked, so the stage may be fine. */
 export type Result = Check["result"];

@@ -1,5 +1,5 @@
-import type { Subscription } from "@todoke/api/base/subscriptions";
 import type { TopicUse } from "@todoke/core/telemetry/probe";
+import type { Subscription } from "@todoke/operations/base/subscriptions";
 import { expect, test } from "vitest";
 import { type Answers, compareWithPublished } from "./handlers.ts";
 

@@ -1,8 +1,9 @@
 // Compares each subscriber's handlers with what the components on its topic publish.
-import type { Subscription } from "@todoke/api/base/subscriptions";
+
 import type { DefinedType } from "@todoke/core/ops/columns";
 import { compareHandlers, describeMissed, describeNote } from "@todoke/core/subscriber/mismatches";
 import type { ProbeAnswer } from "@todoke/core/telemetry/probe";
+import type { Subscription } from "@todoke/operations/base/subscriptions";
 import { type Checked, check, note, ok, warning } from "./finding.ts";
 
 /** What the functions of one component have answered. */

@@ -1,8 +1,8 @@
 import { setTimeout as wait } from "node:timers/promises";
 import type { SNSClient } from "@aws-sdk/client-sns";
-import { countSubscriptions } from "@todoke/api/health/checks";
 import { errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
+import { countSubscriptions } from "@todoke/operations/health/checks";
 import { type Findings, failure, note, ok, sentence, warning } from "./finding.ts";
 
 // What tells people about the stage: its alarms and its dashboard.

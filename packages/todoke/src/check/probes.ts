@@ -1,7 +1,4 @@
 import type { LambdaClient } from "@aws-sdk/client-lambda";
-import { isStubAnswer } from "@todoke/api/base/dev-stub";
-import { cannotRun, type Invoked, sendProbe } from "@todoke/api/base/invoke";
-import type { Check } from "@todoke/api/contract";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import {
@@ -10,6 +7,9 @@ import {
   type ProbeAnswer,
   type Reach,
 } from "@todoke/core/telemetry/probe";
+import { isStubAnswer } from "@todoke/operations/base/dev-stub";
+import { cannotRun, type Invoked, sendProbe } from "@todoke/operations/base/invoke";
+import type { Check } from "@todoke/operations/contract";
 import { type Finding, type Findings, failure, ok, sentence, unknown, warning } from "./finding.ts";
 
 /** A start may take ten seconds, and SST's stub waits sixteen for `sst dev`. */

@@ -1,9 +1,9 @@
 import { GetSubscriptionAttributesCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
-import { listSubscriptions, type Subscription } from "@todoke/api/base/subscriptions";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
 import { isFilterOf } from "@todoke/core/subscriber/filter";
+import { listSubscriptions, type Subscription } from "@todoke/operations/base/subscriptions";
 import type { Clients } from "./clients.ts";
 import {
   type Finding,

@@ -1,4 +1,4 @@
-import type { Check } from "@todoke/api/contract";
+import type { Check } from "@todoke/operations/contract";
 import { type Finding, failure, note, ok, unknown, warning } from "./finding.ts";
 
 /** The first run can be a minute after the deploy, and the scheduler may add another. */

@@ -1,7 +1,6 @@
 import { userInfo } from "node:os";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
-import { entryOf } from "@todoke/api/activity/activity";
 import { isoTime, sleep } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import {
@@ -11,6 +10,7 @@ import {
   markIds,
 } from "@todoke/core/recording/mark-applied";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
+import { entryOf } from "@todoke/operations/activity/activity";
 import { createClients } from "../check/clients.ts";
 import { type DeployedComponent, findStage } from "../check/stage.ts";
 import { readText } from "./file.ts";

@@ -1,8 +1,8 @@
 import { parseArgs } from "node:util";
-import { Role, roles } from "@todoke/api/contract";
 import { createToken, type HashedToken, parseTokens } from "@todoke/api/http/access";
 import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
+import { Role, roles } from "@todoke/operations/contract";
 import { runSst } from "./sst-cli.ts";
 
 const usage = `Manage the tokens for a stage's dashboard and API. The stage stores only their hashes.

@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import { listActivity } from "../../activity/activity.ts";
-import * as c from "../../contract.ts";
-import { readJobs } from "../../jobs/view.ts";
+import { listActivity } from "@todoke/operations/activity/activity";
+import * as c from "@todoke/operations/contract";
+import { readJobs } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";

@@ -1,6 +1,6 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import * as c from "../../contract.ts";
-import { readChain, readChainOfDeadLetter } from "../../lookup/chain.ts";
+import * as c from "@todoke/operations/contract";
+import { readChain, readChainOfDeadLetter } from "@todoke/operations/lookup/chain";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";

@@ -1,11 +1,15 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import { type Cache, createCache } from "../../base/cache.ts";
-import * as c from "../../contract.ts";
-import { peek } from "../../dead-letters/bodies.ts";
-import { countDeadLetters, pageOfGroups } from "../../dead-letters/groups.ts";
-import { listDeadLetters, viewDeadLetter, viewOriginal } from "../../dead-letters/view.ts";
-import { checkBody, correct } from "../../jobs/correct.ts";
-import { getJob } from "../../jobs/view.ts";
+import { type Cache, createCache } from "@todoke/operations/base/cache";
+import * as c from "@todoke/operations/contract";
+import { peek } from "@todoke/operations/dead-letters/bodies";
+import { countDeadLetters, pageOfGroups } from "@todoke/operations/dead-letters/groups";
+import {
+  listDeadLetters,
+  viewDeadLetter,
+  viewOriginal,
+} from "@todoke/operations/dead-letters/view";
+import { checkBody, correct } from "@todoke/operations/jobs/correct";
+import { getJob } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";

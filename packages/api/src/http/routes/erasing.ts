@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import * as c from "../../contract.ts";
-import { erase } from "../../erasing/erase.ts";
-import { searchContent } from "../../erasing/search.ts";
+import * as c from "@todoke/operations/contract";
+import { erase } from "@todoke/operations/erasing/erase";
+import { searchContent } from "@todoke/operations/erasing/search";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";

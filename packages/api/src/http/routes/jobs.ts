@@ -1,9 +1,9 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import * as c from "../../contract.ts";
-import { createJob, stopJob } from "../../jobs/jobs.ts";
-import { previewJob } from "../../jobs/preview.ts";
-import { countReplay } from "../../jobs/replay-selection.ts";
-import { listJobs, listResults } from "../../jobs/view.ts";
+import * as c from "@todoke/operations/contract";
+import { createJob, stopJob } from "@todoke/operations/jobs/jobs";
+import { previewJob } from "@todoke/operations/jobs/preview";
+import { countReplay } from "@todoke/operations/jobs/replay-selection";
+import { listJobs, listResults } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";

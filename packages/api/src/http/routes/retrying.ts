@@ -1,9 +1,9 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import type { Cache } from "../../base/cache.ts";
-import * as c from "../../contract.ts";
-import { searchTerms } from "../../lookup/search-terms.ts";
-import { listRetrying } from "../../retrying/list.ts";
-import { retriesOfEvent } from "../../retrying/of-event.ts";
+import type { Cache } from "@todoke/operations/base/cache";
+import * as c from "@todoke/operations/contract";
+import { searchTerms } from "@todoke/operations/lookup/search-terms";
+import { listRetrying } from "@todoke/operations/retrying/list";
+import { retriesOfEvent } from "@todoke/operations/retrying/of-event";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";

@@ -1,6 +1,6 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import { ApiProblem } from "../../base/problem.ts";
-import * as c from "../../contract.ts";
+import { ApiProblem } from "@todoke/operations/base/problem";
+import * as c from "@todoke/operations/contract";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";

@@ -1,8 +1,8 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import * as c from "../../contract.ts";
-import { searchDeadLetters } from "../../dead-letters/search.ts";
-import { lookUp, searchEvents } from "../../lookup/search.ts";
-import { searchTerms } from "../../lookup/search-terms.ts";
+import * as c from "@todoke/operations/contract";
+import { searchDeadLetters } from "@todoke/operations/dead-letters/search";
+import { lookUp, searchEvents } from "@todoke/operations/lookup/search";
+import { searchTerms } from "@todoke/operations/lookup/search-terms";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";

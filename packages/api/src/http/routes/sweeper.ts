@@ -1,9 +1,9 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { kinds } from "@todoke/core/ops/kinds";
-import { countRows, listNewest } from "../../activity/activity.ts";
-import * as c from "../../contract.ts";
-import { readSweeper } from "../../health/overview.ts";
-import { setPause, sweepNow } from "../../health/sweeper.ts";
+import { countRows, listNewest } from "@todoke/operations/activity/activity";
+import * as c from "@todoke/operations/contract";
+import { readSweeper } from "@todoke/operations/health/overview";
+import { setPause, sweepNow } from "@todoke/operations/health/sweeper";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";

@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import type { Cache } from "../../base/cache.ts";
-import * as c from "../../contract.ts";
-import { readTypeFigures } from "../../figures/by-type.ts";
+import type { Cache } from "@todoke/operations/base/cache";
+import * as c from "@todoke/operations/contract";
+import { readTypeFigures } from "@todoke/operations/stats/by-type";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";

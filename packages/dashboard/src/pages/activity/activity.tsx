@@ -1,4 +1,4 @@
-import type { AuditEntry } from "@todoke/api/contract";
+import type { AuditEntry } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createList, secondsForCounting } from "../../api/live.ts";

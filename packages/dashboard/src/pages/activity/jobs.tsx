@@ -1,5 +1,5 @@
 import { useParams } from "@solidjs/router";
-import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/api/contract";
+import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
 import { api, ask, Refused, until } from "../../api/client.ts";
 import { boost, createPolled, secondsForCounting } from "../../api/live.ts";

@@ -1,5 +1,5 @@
 // What Send again and Repeat handler share: a selection of events, and the preview of the job for it.
-import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/api/contract";
+import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";

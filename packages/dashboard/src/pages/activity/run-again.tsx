@@ -1,5 +1,5 @@
 // "Repeat handler": one subscriber's handler runs once more for notifications that it has handled.
-import type { JobPreviewBody } from "@todoke/api/contract";
+import type { JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";

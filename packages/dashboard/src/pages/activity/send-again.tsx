@@ -1,4 +1,4 @@
-import type { JobBody, JobPreview, JobPreviewBody } from "@todoke/api/contract";
+import type { JobBody, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { Button } from "../../elements/button.tsx";

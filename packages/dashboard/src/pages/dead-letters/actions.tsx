@@ -1,4 +1,4 @@
-import type { JobBody } from "@todoke/api/contract";
+import type { JobBody } from "@todoke/operations/contract";
 import { createSignal, type JSX, Show } from "solid-js";
 import { Button, type ButtonProps } from "../../elements/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";

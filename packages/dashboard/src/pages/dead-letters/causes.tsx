@@ -1,4 +1,4 @@
-import type { DeadLetterGroup } from "@todoke/api/contract";
+import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { Panel } from "../../elements/panel.tsx";
 import { Pill } from "../../elements/pill.tsx";

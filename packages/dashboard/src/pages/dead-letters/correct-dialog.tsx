@@ -1,4 +1,4 @@
-import type { BodyCheck, DeadLetterDetail } from "@todoke/api/contract";
+import type { BodyCheck, DeadLetterDetail } from "@todoke/operations/contract";
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { Button } from "../../elements/button.tsx";

@@ -1,5 +1,5 @@
 import { useParams } from "@solidjs/router";
-import type { DeadLetterDetail } from "@todoke/api/contract";
+import type { DeadLetterDetail } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";

@@ -1,5 +1,5 @@
 import { Navigate, useLocation, useSearchParams } from "@solidjs/router";
-import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/api/contract";
+import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
 import { createHold, createList, createPolled, secondsForCounting } from "../../api/live.ts";

@@ -1,4 +1,4 @@
-import type { Subscriber } from "@todoke/api/contract";
+import type { Subscriber } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";

@@ -1,4 +1,4 @@
-import type { ContentHit } from "@todoke/api/contract";
+import type { ContentHit } from "@todoke/operations/contract";
 import { createSignal, type JSX, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";

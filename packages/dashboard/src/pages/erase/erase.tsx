@@ -1,4 +1,4 @@
-import type { ContentHit } from "@todoke/api/contract";
+import type { ContentHit } from "@todoke/operations/contract";
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";

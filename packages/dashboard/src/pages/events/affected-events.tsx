@@ -1,6 +1,6 @@
 // Exactly the events of one problem of lost work. The overview has their ids, even after they have expired.
 import { useLocation } from "@solidjs/router";
-import type { Cause } from "@todoke/api/contract";
+import type { Cause } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { Button } from "../../elements/button.tsx";
 import { ExportButton } from "../../elements/export.tsx";

@@ -1,4 +1,4 @@
-import type { Event } from "@todoke/api/contract";
+import type { Event } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { createChangeReader } from "./changes.ts";
 

@@ -1,6 +1,6 @@
 // A finished event seldom changes, and each row costs a read unit. So a poll asks only for the
 // events that are new or unfinished, and the whole page is read once a minute.
-import type { EventPage } from "@todoke/api/contract";
+import type { EventPage } from "@todoke/operations/contract";
 import { isFinal } from "./filter.ts";
 
 const WHOLE_PAGE_MILLISECONDS = 60_000;

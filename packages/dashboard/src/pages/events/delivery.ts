@@ -1,5 +1,5 @@
 // What the timeline says about an event at one subscriber.
-import type { Delivery, RetryingEvent, Step } from "@todoke/api/contract";
+import type { Delivery, RetryingEvent, Step } from "@todoke/operations/contract";
 import { hasFailed, retryReasonText } from "../../rows/retrying-table.tsx";
 import { t } from "../../text/text.ts";
 import { isRerunOf } from "./timeline-order.ts";

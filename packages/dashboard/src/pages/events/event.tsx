@@ -6,7 +6,7 @@ import type {
   EventPayload,
   EventState,
   RetryingEvent,
-} from "@todoke/api/contract";
+} from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, now, Refused, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";

@@ -1,5 +1,5 @@
 import { useLocation, useNavigate } from "@solidjs/router";
-import type { Event, EventFilter, EventPage } from "@todoke/api/contract";
+import type { Event, EventFilter, EventPage } from "@todoke/operations/contract";
 import {
   createEffect,
   createMemo,

@@ -1,4 +1,4 @@
-import type { Event, EventFilter, EventListFilter, EventState } from "@todoke/api/contract";
+import type { Event, EventFilter, EventListFilter, EventState } from "@todoke/operations/contract";
 import { type ListFilter, readListFilter, toSearch } from "../../rows/list-filter.ts";
 
 /** The filter of a list of recorded events, as it is in the URL. */

@@ -1,5 +1,5 @@
 // What the pages of events say while a problem of lost work is open.
-import type { Cause, EventDetail } from "@todoke/api/contract";
+import type { Cause, EventDetail } from "@todoke/operations/contract";
 import { type JSX, Show } from "solid-js";
 import {
   affectedPath,

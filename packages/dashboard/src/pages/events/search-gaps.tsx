@@ -1,4 +1,4 @@
-import type { EventHits, Found, RetryingPage } from "@todoke/api/contract";
+import type { EventHits, Found, RetryingPage } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { has } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";

@@ -1,5 +1,5 @@
 import { useLocation, useNavigate } from "@solidjs/router";
-import type { Found, Receipt } from "@todoke/api/contract";
+import type { Found, Receipt } from "@todoke/operations/contract";
 import {
   createEffect,
   createMemo,

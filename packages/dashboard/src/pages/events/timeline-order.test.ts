@@ -1,4 +1,4 @@
-import type { Delivery, Step } from "@todoke/api/contract";
+import type { Delivery, Step } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { inTimeOrder } from "./timeline-order.ts";
 

@@ -1,4 +1,4 @@
-import type { Delivery, Step } from "@todoke/api/contract";
+import type { Delivery, Step } from "@todoke/operations/contract";
 
 export const isRerunOf = ({ subscriber }: Delivery, entry: Step | Delivery): boolean =>
   "action" in entry && entry.action === "subscriber.rerun" && entry.subscriber === subscriber;

@@ -1,4 +1,4 @@
-import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/api/contract";
+import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/operations/contract";
 import { createMemo, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";

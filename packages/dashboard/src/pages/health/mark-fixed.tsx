@@ -1,4 +1,4 @@
-import type { Cause } from "@todoke/api/contract";
+import type { Cause } from "@todoke/operations/contract";
 import type { JSX } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";

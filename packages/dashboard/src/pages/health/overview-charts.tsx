@@ -1,4 +1,4 @@
-import type { Metrics } from "@todoke/api/contract";
+import type { Metrics } from "@todoke/operations/contract";
 import { createMemo, type JSX, Show } from "solid-js";
 import { Chart, COUNTS, MILLISECONDS } from "../../elements/chart.tsx";
 import { Loaded } from "../../elements/loaded.tsx";

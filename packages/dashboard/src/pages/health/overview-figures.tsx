@@ -1,4 +1,4 @@
-import type { EventSummary, Sweeper } from "@todoke/api/contract";
+import type { EventSummary, Sweeper } from "@todoke/operations/contract";
 import { type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";

@@ -1,5 +1,5 @@
-import type { Cause, Overview, Progress, Subscriber } from "@todoke/api/contract";
-import { type CauseRow, causeTable } from "@todoke/api/contract/causes";
+import type { Cause, Overview, Progress, Subscriber } from "@todoke/operations/contract";
+import { type CauseRow, causeTable } from "@todoke/operations/contract/causes";
 import type { IconName } from "../../elements/icon.tsx";
 import { type ShownState, shownState } from "../../elements/pill.tsx";
 import { retryingPath, unsentPath } from "../../sentences/cards.ts";

@@ -1,4 +1,4 @@
-import type { Overview } from "@todoke/api/contract";
+import type { Overview } from "@todoke/operations/contract";
 import { createMemo, Index, type JSX, Show } from "solid-js";
 import { Icon } from "../../elements/icon.tsx";
 import { ProgressPill, progressTones } from "../../elements/pill.tsx";

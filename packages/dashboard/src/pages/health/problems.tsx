@@ -1,4 +1,4 @@
-import { causeTable } from "@todoke/api/contract/causes";
+import { causeTable } from "@todoke/operations/contract/causes";
 import {
   createComputed,
   createEffect,

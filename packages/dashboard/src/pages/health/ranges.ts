@@ -1,5 +1,5 @@
 // The time range of the overview's charts.
-import type { Metrics } from "@todoke/api/contract";
+import type { Metrics } from "@todoke/operations/contract";
 import { createEffect, createSignal, on } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";

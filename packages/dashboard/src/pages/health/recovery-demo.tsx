@@ -1,4 +1,4 @@
-import type { Event, RecoveryStep, Sandbox } from "@todoke/api/contract";
+import type { Event, RecoveryStep, Sandbox } from "@todoke/operations/contract";
 import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { boost } from "../../api/live.ts";

@@ -1,4 +1,4 @@
-import type { Pause, Sweeper, SweepRun } from "@todoke/api/contract";
+import type { Pause, Sweeper, SweepRun } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createList } from "../../api/live.ts";

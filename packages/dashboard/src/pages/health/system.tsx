@@ -1,4 +1,4 @@
-import type { Check, Deploy } from "@todoke/api/contract";
+import type { Check, Deploy } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";

@@ -1,4 +1,4 @@
-import type { Overview, RetryingPage, RetryingQueue } from "@todoke/api/contract";
+import type { Overview, RetryingPage, RetryingQueue } from "@todoke/operations/contract";
 import { For, type JSX, Match, Show, Switch } from "solid-js";
 import { Empty } from "../../elements/loaded.tsx";
 import { NoMatch } from "../../rows/list-table.tsx";

@@ -1,5 +1,9 @@
 import { useLocation, useNavigate } from "@solidjs/router";
-import type { RetryingPage as Answer, RetryingEvent, RetryReason } from "@todoke/api/contract";
+import type {
+  RetryingPage as Answer,
+  RetryingEvent,
+  RetryReason,
+} from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createList, secondsForCounting } from "../../api/live.ts";

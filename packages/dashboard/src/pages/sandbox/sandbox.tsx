@@ -1,4 +1,4 @@
-import type { Sandbox, SandboxChange } from "@todoke/api/contract";
+import type { Sandbox, SandboxChange } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { boost, createPolled, POLL_SECONDS } from "../../api/live.ts";

@@ -1,4 +1,4 @@
-import type { FiguresOfType } from "@todoke/api/contract";
+import type { FiguresOfType } from "@todoke/operations/contract";
 import { type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../../elements/pill.tsx";
 import { Id, Moment } from "../../elements/values.tsx";

@@ -1,5 +1,5 @@
 import { useSearchParams } from "@solidjs/router";
-import type { FiguresOfType, TypeFigures } from "@todoke/api/contract";
+import type { FiguresOfType, TypeFigures } from "@todoke/operations/contract";
 import { createMemo, For, type JSX, on, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled, secondsForCounting } from "../../api/live.ts";

@@ -1,4 +1,4 @@
-import type { Cause, DeadLetterGroup } from "@todoke/api/contract";
+import type { Cause, DeadLetterGroup } from "@todoke/operations/contract";
 
 /** One problem in words: its cause, its effect and what to do. */
 export interface Card {

@@ -1,6 +1,6 @@
 // The consumer fails, is behind, or does not run.
 
-import type { Overview } from "@todoke/api/contract";
+import type { Overview } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
 import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";

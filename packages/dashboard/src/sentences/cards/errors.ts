@@ -1,5 +1,5 @@
-import type { Cause } from "@todoke/api/contract";
-import { shortError } from "@todoke/api/contract/causes";
+import type { Cause } from "@todoke/operations/contract";
+import { shortError } from "@todoke/operations/contract/causes";
 
 /** The message can quote a payload. Without it, viewers and alerts may get only "write() failed: Error". */
 export function saysNothing(

@@ -1,4 +1,4 @@
-import type { Cause, Overview } from "@todoke/api/contract";
+import type { Cause, Overview } from "@todoke/operations/contract";
 import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
 import type { Format } from "../format.ts";
 import { describeHeldGroups } from "../held-groups.ts";

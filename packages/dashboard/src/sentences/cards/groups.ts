@@ -1,6 +1,6 @@
 // Dead letters and undelivered notifications. Each group has its own card.
 
-import type { DeadLetterGroup, Overview } from "@todoke/api/contract";
+import type { DeadLetterGroup, Overview } from "@todoke/operations/contract";
 import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
 import type { Format } from "../format.ts";
 import {

@@ -1,6 +1,6 @@
 // Warnings that mean lost or doubled work.
 
-import type { Cause, LostWorkCode } from "@todoke/api/contract";
+import type { Cause, LostWorkCode } from "@todoke/operations/contract";
 import type { Effect } from "../../words/en/lost-work.ts";
 import type { Format } from "../format.ts";
 import type { Wording } from "./card.ts";

@@ -1,7 +1,7 @@
 // The likely cause of an outage. It goes by AWS's name for the error, or by Postgres's SQLSTATE,
 // because viewers and alerts get only those. The runbook has the rarer causes.
 
-import type { Cause, Source } from "@todoke/api/contract";
+import type { Cause, Source } from "@todoke/operations/contract";
 import type { Words } from "../format.ts";
 
 type Advice = keyof Words["overview"]["cards"]["advice"];

@@ -1,6 +1,6 @@
 // The sweeper's tasks that keep failing.
 
-import type { Cause } from "@todoke/api/contract";
+import type { Cause } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
 import type { Card } from "./card.ts";
 import type { CardFacts } from "./facts.ts";

@@ -1,6 +1,6 @@
 // Events that wait on purpose, in the consumer or in a subscriber.
 
-import type { Cause } from "@todoke/api/contract";
+import type { Cause } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";

@@ -1,4 +1,4 @@
-import type { KnownReason, UndeliveredReason } from "@todoke/api/contract";
+import type { KnownReason, UndeliveredReason } from "@todoke/operations/contract";
 import { of } from "./plural.ts";
 
 export type ReasonWords<Reason extends string> = Readonly<

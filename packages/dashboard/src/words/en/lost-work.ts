@@ -1,4 +1,4 @@
-import type { Cause } from "@todoke/api/contract";
+import type { Cause } from "@todoke/operations/contract";
 
 /** `unknown`: a later version has stored the warning. */
 const effects = { lost: "lost", doubled: "doubled", unknown: "lost or doubled" };

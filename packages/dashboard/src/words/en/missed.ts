@@ -1,4 +1,4 @@
-import type { MissedCheck } from "@todoke/api/contract";
+import type { MissedCheck } from "@todoke/operations/contract";
 
 /** The limits of the check, as text. */
 type Limits = Readonly<Record<"delay" | "most", string>>;

@@ -1,4 +1,4 @@
-import type { RetryReason } from "@todoke/api/contract";
+import type { RetryReason } from "@todoke/operations/contract";
 import { of } from "./plural.ts";
 
 const reasons: Readonly<Record<RetryReason, string>> = {

@@ -1,4 +1,4 @@
-import type { RerunSkip } from "@todoke/api/contract";
+import type { RerunSkip } from "@todoke/operations/contract";
 
 export const actions = { "subscriber.rerun": "Repeated a handler" };
 

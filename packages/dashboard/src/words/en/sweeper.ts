@@ -1,4 +1,4 @@
-import type { TaskName } from "@todoke/api/contract";
+import type { TaskName } from "@todoke/operations/contract";
 import { of } from "./plural.ts";
 
 /** Labels in Activity, by the action of the audit row. */

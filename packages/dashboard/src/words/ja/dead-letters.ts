@@ -1,4 +1,4 @@
-import type { KnownReason, UndeliveredReason } from "@todoke/api/contract";
+import type { KnownReason, UndeliveredReason } from "@todoke/operations/contract";
 import type { words as english, ReasonWords } from "../en/dead-letters.ts";
 
 const reasons: ReasonWords<Exclude<KnownReason, UndeliveredReason>> = {

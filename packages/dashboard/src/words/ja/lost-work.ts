@@ -1,4 +1,4 @@
-import type { Cause, LostWorkCode } from "@todoke/api/contract";
+import type { Cause, LostWorkCode } from "@todoke/operations/contract";
 import type { words as english } from "../en/lost-work.ts";
 
 export const actions = { "lost_work.mark_fixed": "処理の欠落を対応済みに変更" };

@@ -1,5 +1,5 @@
-import type { Overview } from "@todoke/api/contract";
 import { cardsOf } from "@todoke/dashboard/sentences/cards";
+import type { Overview } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { formatOf } from "./message.ts";
 import { type KnownCauses, planAlerts, withSent } from "./plan.ts";

@@ -1,12 +1,12 @@
 // Decides which alerts to send: one when a problem needs action, and one when it is over.
 
-import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/api/contract";
-import type { CauseRow } from "@todoke/api/contract/causes";
-import type { GroupStates, Unread } from "@todoke/api/health/alerts";
-import type { ClosedGroup, Followed } from "@todoke/api/health/closed-groups";
 import { limits } from "@todoke/core/base/limits";
 import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import type { Card } from "@todoke/dashboard/sentences/cards";
+import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/operations/contract";
+import type { CauseRow } from "@todoke/operations/contract/causes";
+import type { GroupStates, Unread } from "@todoke/operations/health/alerts";
+import type { ClosedGroup, Followed } from "@todoke/operations/health/closed-groups";
 import { isAboutSame, readSubject, subjectOf } from "./subject.ts";
 
 /** A problem as earlier runs have seen it. Times are epoch milliseconds. */

@@ -1,8 +1,9 @@
 // The subject under which an open alert is stored: `ABOUT[ OWNER][#NAME][ VALUE]`, from its cause's
 // row. Examples are `consumer#load order.placed` and `subscriber Mail#behind`. Version 0.3 stored
 // only what is before the `#`.
-import { type AlertRule, type CauseRow, causeTable } from "@todoke/api/contract/causes";
+
 import type { Card } from "@todoke/dashboard/sentences/cards";
+import { type AlertRule, type CauseRow, causeTable } from "@todoke/operations/contract/causes";
 
 /** @returns undefined for no alert */
 export function subjectOf({ cause, group }: Pick<Card, "cause" | "group">): string | undefined {

@@ -1,14 +1,14 @@
 // Runs the real check once a minute, on a virtual clock.
 
-import { findMissed, type Reading } from "@todoke/api/missed/check";
-import type { Run } from "@todoke/api/missed/report";
-import { readChecks } from "@todoke/api/missed/status";
-import type { QueueFacts, SubscriptionFacts } from "@todoke/api/retrying/queue-facts";
-import { NO_RETRIES } from "@todoke/api/retrying/rows";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { toNameSet } from "@todoke/core/telemetry/subscriber-names";
+import { findMissed, type Reading } from "@todoke/operations/missed/check";
+import type { Run } from "@todoke/operations/missed/report";
+import { readChecks } from "@todoke/operations/missed/status";
+import type { QueueFacts, SubscriptionFacts } from "@todoke/operations/retrying/queue-facts";
+import { NO_RETRIES } from "@todoke/operations/retrying/rows";
 import { createVirtualClock } from "../busy-row/clock.ts";
 import { cpuMilliseconds, createModelledDynamoDb, EVENT_TYPE } from "./dynamodb.ts";
 

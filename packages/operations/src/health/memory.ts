@@ -1,8 +1,8 @@
 import { flags } from "@todoke/core/ops/kinds";
 import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
-import type { Memory } from "./judge/parts.ts";
-import type { PartMemory } from "./judge/progress.ts";
+import type { Memory } from "./rules/parts.ts";
+import type { PartMemory } from "./rules/progress.ts";
 
 /** An older memory could have missed some progress. */
 const MEMORY_MILLISECONDS = 5 * 60_000;

@@ -17,7 +17,7 @@ import {
   followClosedGroup,
 } from "./closed-groups.ts";
 import type { Facts } from "./facts.ts";
-import { describeTasks, failingTasksOf } from "./judge/sweeper.ts";
+import { describeTasks, failingTasksOf } from "./rules/sweeper.ts";
 
 export type OpenGroup = Pick<
   c.DeadLetterGroup,

@@ -3,7 +3,7 @@ import type { HealthContext } from "../../base/context.ts";
 import { countMessages } from "../../base/queues.ts";
 import type { QueueContent, QueueFacts } from "../../retrying/queue-facts.ts";
 import { NO_RETRIES, readAllRetries } from "../../retrying/rows.ts";
-import { judgeQueue, type Memory } from "../judge/parts.ts";
+import { judgeQueue, type Memory } from "../rules/parts.ts";
 import { required, type Sources } from "./sources.ts";
 
 /**

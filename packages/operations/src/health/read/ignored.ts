@@ -9,8 +9,8 @@ import {
   periodOf,
   readCounterRows,
   toCounterRow,
-} from "../../figures/counter-rows.ts";
-import { NOTHING_TRACKED } from "../../figures/ignored-types.ts";
+} from "../../stats/counter-rows.ts";
+import { NOTHING_TRACKED } from "../../stats/ignored-types.ts";
 import { required } from "./sources.ts";
 
 const MINUTE = 60_000;

@@ -18,9 +18,9 @@ import {
 } from "../../dead-letters/groups.ts";
 import { sumOf } from "../../dead-letters/query.ts";
 import { countQueued, NONE_QUEUED } from "../../dead-letters/unread.ts";
-import { trackIgnored } from "../../figures/ignored-types.ts";
 import { logUrl } from "../../lookup/event-detail.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
+import { trackIgnored } from "../../stats/ignored-types.ts";
 import { readConsumerAfter } from "../consumer.ts";
 import type { FirstFacts, SweeperFacts } from "../facts.ts";
 import { readFigures } from "../metrics.ts";

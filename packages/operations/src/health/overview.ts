@@ -8,18 +8,18 @@ import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import type { Facts } from "./facts.ts";
-import { judgeSubscriberQueue } from "./judge/give-ups.ts";
-import { compareSubscribers } from "./judge/handlers.ts";
-import { judge } from "./judge/judge.ts";
-import { nextMemory } from "./judge/parts.ts";
-import { judgeSubscriber } from "./judge/subscribers.ts";
-import { judgeSweeper } from "./judge/sweeper.ts";
 import { readFirstRound, readFlags, readSweeperFacts } from "./read/first-round.ts";
 import type { IgnoredReading } from "./read/ignored.ts";
 import { completeQueue } from "./read/queues.ts";
 import { readSecondRound } from "./read/second-round.ts";
 import { required, type Sources } from "./read/sources.ts";
 import { readTopic } from "./read/subscribers.ts";
+import { judgeSubscriberQueue } from "./rules/give-ups.ts";
+import { compareSubscribers } from "./rules/handlers.ts";
+import { judge } from "./rules/judge.ts";
+import { nextMemory } from "./rules/parts.ts";
+import { judgeSubscriber } from "./rules/subscribers.ts";
+import { judgeSweeper } from "./rules/sweeper.ts";
 
 /**
  * Finds the current causes on the whole path of an event, from the queue to the subscribers.
