@@ -360,6 +360,9 @@ importers:
       '@solidjs/router':
         specifier: 'catalog:'
         version: 1.0.3(solid-js@1.9.21)
+      '@todoke/i18n':
+        specifier: workspace:*
+        version: link:../i18n
       '@todoke/operations':
         specifier: workspace:*
         version: link:../operations
@@ -421,12 +424,12 @@ importers:
       '@todoke/core':
         specifier: workspace:*
         version: link:../core
-      '@todoke/dashboard':
-        specifier: workspace:*
-        version: link:../dashboard
       '@todoke/domain':
         specifier: workspace:*
         version: link:../orders
+      '@todoke/i18n':
+        specifier: workspace:*
+        version: link:../i18n
       '@todoke/operations':
         specifier: workspace:*
         version: link:../operations
@@ -470,6 +473,16 @@ importers:
       stripe:
         specifier: 'catalog:'
         version: 23.4.0(@types/node@24.19.5)
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
+
+  packages/i18n:
+    dependencies:
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
+    devDependencies:
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))

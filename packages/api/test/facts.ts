@@ -3,12 +3,12 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/sweeper/runs";
 import { counterNames } from "@todoke/core/telemetry/counters";
+import { cardsOf } from "@todoke/i18n/format/cards";
 import * as c from "@todoke/operations/contract";
 import { forRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import type { QueueContent, QueueFacts } from "@todoke/operations/retrying/queue-facts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
-import { cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
 import {
   type KnownCauses,

@@ -4,13 +4,13 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
+import { activityOf } from "@todoke/i18n/format/heading";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { unreadOf } from "@todoke/operations/health/alerts";
 import type { Facts } from "@todoke/operations/health/facts";
 import { judge } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
-import { activityOf } from "../../dashboard/src/sentences/heading.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
 import { createAlerts, factsAt, minuteAt, queueAt } from "./facts.ts";
 

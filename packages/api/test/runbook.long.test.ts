@@ -2,11 +2,11 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
+import { type Card, cardsOf } from "@todoke/i18n/format/cards";
 import { Cause, Overview } from "@todoke/operations/contract/status";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import * as z from "zod";
-import { type Card, cardsOf } from "../../dashboard/src/sentences/cards.ts";
 import { formatOf } from "../../functions/src/library/alerts/message.ts";
 import { subjectOf } from "../../functions/src/library/alerts/subject.ts";
 
@@ -14,7 +14,7 @@ const root = join(import.meta.dirname, "../../..");
 const TIMES = ["2026-05-20T09:10:00.000Z", "2026-05-20T09:00:00.000Z"] as const;
 const format = formatOf({ name: "" }, () => Date.parse(TIMES[0]));
 
-const cardSource = globSync(join(root, "packages/dashboard/src/sentences/cards/*.ts"))
+const cardSource = globSync(join(root, "packages/i18n/src/format/cards/*.ts"))
   .map((file) => readFileSync(file, "utf8"))
   .join("\n");
 

@@ -420,8 +420,8 @@ test("an empty batch is ignored, and a batch without events is a dead letter", a
 
 test.each([
   "docs/recipes/identity.md",
-  "packages/dashboard/src/words/en/dead-letters.ts",
-  "packages/dashboard/src/words/ja/dead-letters.ts",
+  "packages/i18n/src/locales/en/dead-letters.ts",
+  "packages/i18n/src/locales/ja/dead-letters.ts",
 ])("the identity that %s suggests leaves out only the counter", async (path) => {
   const text = readFileSync(new URL(`../../../${path}`, import.meta.url), "utf8");
   const [, code = ""] = /`identity: ([^`]+)`/.exec(text) ?? [];

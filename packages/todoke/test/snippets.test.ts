@@ -66,7 +66,7 @@ test("every snippet of the docs, docstrings, messages and dashboard compiles", (
       "README.ja.md",
       "docs/events.md",
       "packages/todoke/src/sst/args.ts",
-      "packages/dashboard/src/words/ja/dead-letters.ts",
+      "packages/i18n/src/locales/ja/dead-letters.ts",
     ]),
   );
   const failed = snippets.filter((one) => errors.has(one));

@@ -1,10 +1,10 @@
+import { describeEarlierAttempt, type EarlierAttempt } from "@todoke/i18n/format/earlier-attempt";
+import { type Advised, adviceOf, isMissed, titleOfReason } from "@todoke/i18n/format/reasons";
 import type { DeadLetter, DeadLetterGroup } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../elements/pill.tsx";
 import { Id, Moment } from "../elements/values.tsx";
 import { Tick } from "../forms/fields.tsx";
-import { describeEarlierAttempt, type EarlierAttempt } from "../sentences/earlier-attempt.ts";
-import { type Advised, adviceOf, isMissed, titleOfReason } from "../sentences/reasons.ts";
 import { format, moment, t } from "../text/text.ts";
 import { Guessed } from "./guessed.tsx";
 import { ListTable } from "./list-table.tsx";

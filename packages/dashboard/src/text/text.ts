@@ -1,6 +1,6 @@
+import { createFormat, type Words } from "@todoke/i18n/format/format";
 import { createSignal } from "solid-js";
 import { now } from "../api/client.ts";
-import { createFormat, type Words } from "../sentences/format.ts";
 import { type Language, settings } from "../settings/settings.ts";
 
 // Texts, numbers and times in the chosen language and time zone. All functions are reactive.
@@ -8,8 +8,8 @@ import { type Language, settings } from "../settings/settings.ts";
 export type { Words };
 
 const files: Readonly<Record<Language, () => Promise<{ readonly words: Words }>>> = {
-  en: () => import("../words/en.ts"),
-  ja: () => import("../words/ja.ts"),
+  en: () => import("@todoke/i18n/locales/en"),
+  ja: () => import("@todoke/i18n/locales/ja"),
 };
 
 const [shown, setShown] = createSignal<{ readonly language: Language; readonly words: Words }>();

@@ -1,3 +1,4 @@
+import { isMissed, lacksNotification, standingOfGroup } from "@todoke/i18n/format/reasons";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { Panel } from "../../elements/panel.tsx";
@@ -5,7 +6,6 @@ import { Pill } from "../../elements/pill.tsx";
 import { More } from "../../elements/table.tsx";
 import { Advice, adviceText, deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { type ListFilter, toSearch } from "../../rows/list-filter.ts";
-import { isMissed, lacksNotification, standingOfGroup } from "../../sentences/reasons.ts";
 import { format, moment, number, t } from "../../text/text.ts";
 import { ResendButton } from "./actions.tsx";
 

@@ -1,4 +1,5 @@
 import { useParams } from "@solidjs/router";
+import { isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
 import type { DeadLetterDetail } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
@@ -16,7 +17,6 @@ import {
   reasonTitle,
 } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
-import { isMissed, lacksNotification } from "../../sentences/reasons.ts";
 import { has } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";
 import { splitSnsEnvelope } from "../../text/message-body.ts";

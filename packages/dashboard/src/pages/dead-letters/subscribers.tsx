@@ -1,3 +1,5 @@
+import { retryingPath } from "@todoke/i18n/format/cards";
+import { describeCheck, explainCheck, needsAction } from "@todoke/i18n/format/missed-check";
 import type { Subscriber } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
@@ -10,8 +12,6 @@ import { Pill, progressTones, shownState } from "../../elements/pill.tsx";
 import { Moment } from "../../elements/values.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
-import { retryingPath } from "../../sentences/cards.ts";
-import { describeCheck, explainCheck, needsAction } from "../../sentences/missed-check.ts";
 import { followOverview, overview } from "../../state/session.ts";
 import { format, number, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";

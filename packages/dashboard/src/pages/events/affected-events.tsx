@@ -1,5 +1,11 @@
 // Exactly the events of one problem of lost work. The overview has their ids, even after they have expired.
 import { useLocation } from "@solidjs/router";
+import {
+  affectedPath,
+  describeMark,
+  findEffect,
+  formatTitle,
+} from "@todoke/i18n/format/cards/lost-work";
 import type { Cause } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
 import { Button } from "../../elements/button.tsx";
@@ -8,12 +14,6 @@ import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { Panel } from "../../elements/panel.tsx";
 import { EventLink } from "../../elements/values.tsx";
 import { Checkbox, Tick } from "../../forms/fields.tsx";
-import {
-  affectedPath,
-  describeMark,
-  findEffect,
-  formatTitle,
-} from "../../sentences/cards/lost-work.ts";
 import { followOverview, overview } from "../../state/session.ts";
 import { format, number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";

@@ -1,12 +1,13 @@
 // What the pages of events say while a problem of lost work is open.
-import type { Cause, EventDetail } from "@todoke/operations/contract";
-import { type JSX, Show } from "solid-js";
+
 import {
   affectedPath,
   findEffect,
   formatTitle,
   hasAffectedEvents,
-} from "../../sentences/cards/lost-work.ts";
+} from "@todoke/i18n/format/cards/lost-work";
+import type { Cause, EventDetail } from "@todoke/operations/contract";
+import { type JSX, Show } from "solid-js";
 import { overview } from "../../state/session.ts";
 import { format, t } from "../../text/text.ts";
 import type { Filter } from "./filter.ts";

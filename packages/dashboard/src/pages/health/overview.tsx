@@ -1,3 +1,5 @@
+import { type Card, cardsOf } from "@todoke/i18n/format/cards";
+import { activityOf, type Heading, headingOf } from "@todoke/i18n/format/heading";
 import { createMemo, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, now, Refused, reach } from "../../api/client.ts";
 import { paused } from "../../api/live.ts";
@@ -6,8 +8,6 @@ import { Icon } from "../../elements/icon.tsx";
 import { Empty, Loaded } from "../../elements/loaded.tsx";
 import { PageHead } from "../../frame/page-head.tsx";
 import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
-import { type Card, cardsOf } from "../../sentences/cards.ts";
-import { activityOf, type Heading, headingOf } from "../../sentences/heading.ts";
 import { followOverview, me, overview } from "../../state/session.ts";
 import { countText, format, moment, t } from "../../text/text.ts";
 import { OverviewCharts } from "./overview-charts.tsx";

@@ -1,3 +1,4 @@
+import type { Card } from "@todoke/i18n/format/cards";
 import { causeTable } from "@todoke/operations/contract/causes";
 import {
   createComputed,
@@ -16,7 +17,6 @@ import { Button } from "../../elements/button.tsx";
 import { Icon } from "../../elements/icon.tsx";
 import { Pill } from "../../elements/pill.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
-import type { Card } from "../../sentences/cards.ts";
 import { overview } from "../../state/session.ts";
 import { duration, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";

@@ -1,3 +1,4 @@
+import type { Card } from "@todoke/i18n/format/cards";
 import type { Event, RecoveryStep, Sandbox } from "@todoke/operations/contract";
 import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
@@ -6,7 +7,6 @@ import { Button } from "../../elements/button.tsx";
 import { ProblemNote } from "../../elements/loaded.tsx";
 import { StatePill } from "../../elements/pill.tsx";
 import { EventLink } from "../../elements/values.tsx";
-import type { Card } from "../../sentences/cards.ts";
 import { has, me, overview } from "../../state/session.ts";
 import { moment, t } from "../../text/text.ts";
 

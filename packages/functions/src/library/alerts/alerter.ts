@@ -3,7 +3,7 @@ import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem } from "@todoke/core/ops/store";
-import { cardsOf, taskCard } from "@todoke/dashboard/sentences/cards";
+import { cardsOf, taskCard } from "@todoke/i18n/format/cards";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { Overview } from "@todoke/operations/contract";
 import { readGroupStates, readTaskCauses, unreadOf } from "@todoke/operations/health/alerts";

@@ -1,9 +1,9 @@
 // An alert in words. They are those of the overview, as a viewer sees it: without payload.
 import { printable } from "@todoke/core/base/text";
 import type { Clock } from "@todoke/core/base/time";
-import { createFormat, type Format } from "@todoke/dashboard/sentences/format";
-import { words as en } from "@todoke/dashboard/words/en";
-import { words as ja } from "@todoke/dashboard/words/ja";
+import { createFormat, type Format } from "@todoke/i18n/format/format";
+import { words as en } from "@todoke/i18n/locales/en";
+import { words as ja } from "@todoke/i18n/locales/ja";
 import type { Alert, Known } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
 import { readSubject } from "./subject.ts";

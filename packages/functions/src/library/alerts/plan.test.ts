@@ -1,4 +1,4 @@
-import { cardsOf } from "@todoke/dashboard/sentences/cards";
+import { cardsOf } from "@todoke/i18n/format/cards";
 import type { Overview } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { formatOf } from "./message.ts";

@@ -2,7 +2,7 @@
 
 import { limits } from "@todoke/core/base/limits";
 import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
-import type { Card } from "@todoke/dashboard/sentences/cards";
+import type { Card } from "@todoke/i18n/format/cards";
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/operations/contract";
 import type { CauseRow } from "@todoke/operations/contract/causes";
 import type { GroupStates, Unread } from "@todoke/operations/health/alerts";

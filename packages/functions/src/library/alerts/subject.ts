@@ -2,7 +2,7 @@
 // row. Examples are `consumer#load order.placed` and `subscriber Mail#behind`. Version 0.3 stored
 // only what is before the `#`.
 
-import type { Card } from "@todoke/dashboard/sentences/cards";
+import type { Card } from "@todoke/i18n/format/cards";
 import { type AlertRule, type CauseRow, causeTable } from "@todoke/operations/contract/causes";
 
 /** @returns undefined for no alert */

@@ -1,5 +1,5 @@
 import type { DeadLetterGroup, OwnTextReason } from "@todoke/operations/contract";
-import type { ReasonWords } from "../words/en/dead-letters.ts";
+import type { ReasonWords } from "../locales/en/dead-letters.ts";
 import { describeEarlierAttemptOfAny, type EarlierAttempt } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";
 

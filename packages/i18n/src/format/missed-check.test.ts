@@ -1,7 +1,7 @@
 import { limits } from "@todoke/core/base/limits";
 import { MissedCheck } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
-import { words as en } from "../words/en.ts";
+import { words as en } from "../locales/en.ts";
 import { createFormat } from "./format.ts";
 import { describeCheck } from "./missed-check.ts";
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
-import { words as en } from "../words/en.ts";
-import { words as ja } from "../words/ja.ts";
+import { words as en } from "../locales/en.ts";
+import { words as ja } from "../locales/ja.ts";
 import { createFormat } from "./format.ts";
 import { type Advised, adviceOf } from "./reasons.ts";
 

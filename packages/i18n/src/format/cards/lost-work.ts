@@ -1,7 +1,7 @@
 // Warnings that mean lost or doubled work.
 
 import type { Cause, LostWorkCode } from "@todoke/operations/contract";
-import type { Effect } from "../../words/en/lost-work.ts";
+import type { Effect } from "../../locales/en/lost-work.ts";
 import type { Format } from "../format.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";

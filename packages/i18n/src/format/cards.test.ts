@@ -1,7 +1,7 @@
 import type { Cause, DeadLetterGroup, Overview } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
-import { words as en } from "../words/en.ts";
-import { words as ja } from "../words/ja.ts";
+import { words as en } from "../locales/en.ts";
+import { words as ja } from "../locales/ja.ts";
 import { cardsOf } from "./cards.ts";
 import { createFormat } from "./format.ts";
 import { standingOfGroup } from "./reasons.ts";

@@ -1,4 +1,4 @@
-import type { words as english } from "../words/en.ts";
+import type { words as english } from "../locales/en.ts";
 
 /** English defines the keys. The compiler checks that Japanese has all of them. */
 export type Words = typeof english;
