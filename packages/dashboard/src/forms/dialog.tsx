@@ -1,6 +1,6 @@
 import { createSignal, createUniqueId, type JSX, onCleanup, onMount, Show } from "solid-js";
 import { createHold } from "../api/live.ts";
-import { Button } from "../elements/button.tsx";
+import { Button } from "../components/button.tsx";
 import { t } from "../text/text.ts";
 
 /** Calls `leave` at once, or after the user has agreed to lose the dialog's unsent input. */

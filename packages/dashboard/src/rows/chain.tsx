@@ -4,10 +4,10 @@ import type { Chain, ChainEvent } from "@todoke/operations/contract";
 import { For, Index, type JSX, Match, Show, Switch } from "solid-js";
 import { api, ask, until } from "../api/client.ts";
 import { createPolled, type Polled } from "../api/live.ts";
-import { ProblemNote } from "../elements/loaded.tsx";
-import { Panel } from "../elements/panel.tsx";
-import { Pill, StatePill } from "../elements/pill.tsx";
-import { EventLink, Id, Moment } from "../elements/values.tsx";
+import { ProblemNote } from "../components/loaded.tsx";
+import { Panel } from "../components/panel.tsx";
+import { Pill, StatePill } from "../components/pill.tsx";
+import { EventLink, Id, Moment } from "../components/values.tsx";
 import { me } from "../state/session.ts";
 import { number, t } from "../text/text.ts";
 

@@ -2,8 +2,8 @@ import { describeEarlierAttempt, type EarlierAttempt } from "@todoke/i18n/format
 import { type Advised, adviceOf, isMissed, titleOfReason } from "@todoke/i18n/format/reasons";
 import type { DeadLetter, DeadLetterGroup } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
-import { Pill, type Tone } from "../elements/pill.tsx";
-import { Id, Moment } from "../elements/values.tsx";
+import { Pill, type Tone } from "../components/pill.tsx";
+import { Id, Moment } from "../components/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { format, moment, t } from "../text/text.ts";
 import { Guessed } from "./guessed.tsx";

@@ -1,7 +1,7 @@
 import type { Event, EventState } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
-import { Pill, StatePill } from "../elements/pill.tsx";
-import { EventLink, Moment } from "../elements/values.tsx";
+import { Pill, StatePill } from "../components/pill.tsx";
+import { EventLink, Moment } from "../components/values.tsx";
 import { Tick } from "../forms/fields.tsx";
 import { number, t } from "../text/text.ts";
 import { ListTable } from "./list-table.tsx";

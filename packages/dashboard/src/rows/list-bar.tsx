@@ -1,7 +1,7 @@
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
-import { Button } from "../elements/button.tsx";
+import { Button } from "../components/button.tsx";
 import { Select, TextField } from "../forms/fields.tsx";
 import { fromField, moment, t, toField, zoneName } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";

@@ -1,5 +1,5 @@
 import { For, type JSX } from "solid-js";
-import { Empty } from "../elements/loaded.tsx";
+import { Empty } from "../components/loaded.tsx";
 import { t } from "../text/text.ts";
 
 /** The table of each list of events, retrying events and dead letters. On a phone, its rows are cards. */

@@ -1,8 +1,8 @@
 import type { RetryingEvent, RetryReason } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { now } from "../api/client.ts";
-import { Pill } from "../elements/pill.tsx";
-import { EventLink, Id, Moment } from "../elements/values.tsx";
+import { Pill } from "../components/pill.tsx";
+import { EventLink, Id, Moment } from "../components/values.tsx";
 import { number, t } from "../text/text.ts";
 import { EarlierAttemptAdvice } from "./dead-letter-table.tsx";
 import { ListTable } from "./list-table.tsx";

@@ -1,7 +1,7 @@
 // How Send again and Repeat handler show a preview: the times and types, the forecast, and the warnings.
 import { For, type JSX, Show } from "solid-js";
-import { Button } from "../../elements/button.tsx";
-import { ProblemNote } from "../../elements/loaded.tsx";
+import { Button } from "../../components/button.tsx";
+import { ProblemNote } from "../../components/loaded.tsx";
 import { Checkbox, TextField } from "../../forms/fields.tsx";
 import { me } from "../../state/session.ts";
 import { number, t, zoneName } from "../../text/text.ts";

@@ -1,8 +1,8 @@
 import type { JobBody, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
-import { Button } from "../../elements/button.tsx";
-import { Id } from "../../elements/values.tsx";
+import { Button } from "../../components/button.tsx";
+import { Id } from "../../components/values.tsx";
 import { ActionDialog, type Once } from "../../forms/action-dialog.tsx";
 import { Checkbox, Select } from "../../forms/fields.tsx";
 import type { Toast } from "../../state/toasts.ts";

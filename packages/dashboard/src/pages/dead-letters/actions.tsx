@@ -1,6 +1,6 @@
 import type { JobBody } from "@todoke/operations/contract";
 import { createSignal, type JSX, Show } from "solid-js";
-import { Button, type ButtonProps } from "../../elements/button.tsx";
+import { Button, type ButtonProps } from "../../components/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "../activity/jobs.tsx";

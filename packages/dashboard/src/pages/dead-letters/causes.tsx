@@ -1,9 +1,9 @@
 import { isMissed, lacksNotification, standingOfGroup } from "@todoke/i18n/format/reasons";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
-import { Panel } from "../../elements/panel.tsx";
-import { Pill } from "../../elements/pill.tsx";
-import { More } from "../../elements/table.tsx";
+import { Panel } from "../../components/panel.tsx";
+import { Pill } from "../../components/pill.tsx";
+import { More } from "../../components/table.tsx";
 import { Advice, adviceText, deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { type ListFilter, toSearch } from "../../rows/list-filter.ts";
 import { format, moment, number, t } from "../../text/text.ts";

@@ -1,9 +1,9 @@
 import type { BodyCheck, DeadLetterDetail } from "@todoke/operations/contract";
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
-import { Button } from "../../elements/button.tsx";
-import { ProblemNote } from "../../elements/loaded.tsx";
-import { Pill } from "../../elements/pill.tsx";
+import { Button } from "../../components/button.tsx";
+import { ProblemNote } from "../../components/loaded.tsx";
+import { Pill } from "../../components/pill.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox, TextArea } from "../../forms/fields.tsx";
 import { reasonTitle } from "../../rows/dead-letter-table.tsx";

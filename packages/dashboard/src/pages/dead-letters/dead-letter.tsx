@@ -4,11 +4,11 @@ import type { DeadLetterDetail } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
-import { Button } from "../../elements/button.tsx";
-import { Loaded } from "../../elements/loaded.tsx";
-import { Fact, Facts, Panel } from "../../elements/panel.tsx";
-import { CodeBlock, EventLink, Id, Moment } from "../../elements/values.tsx";
-import { PageHead } from "../../frame/page-head.tsx";
+import { Button } from "../../components/button.tsx";
+import { Loaded } from "../../components/loaded.tsx";
+import { Fact, Facts, Panel } from "../../components/panel.tsx";
+import { CodeBlock, EventLink, Id, Moment } from "../../components/values.tsx";
+import { PageHead } from "../../layout/page-head.tsx";
 import { DeadLetterChain } from "../../rows/chain.tsx";
 import {
   Advice,

@@ -3,11 +3,11 @@ import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/operat
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
 import { createHold, createList, createPolled, secondsForCounting } from "../../api/live.ts";
-import { Button } from "../../elements/button.tsx";
-import { ExportButton } from "../../elements/export.tsx";
-import { Empty, Loaded, ProblemNote, Skeleton } from "../../elements/loaded.tsx";
-import { Panel } from "../../elements/panel.tsx";
-import { More } from "../../elements/table.tsx";
+import { Button } from "../../components/button.tsx";
+import { ExportButton } from "../../components/export.tsx";
+import { Empty, Loaded, ProblemNote, Skeleton } from "../../components/loaded.tsx";
+import { Panel } from "../../components/panel.tsx";
+import { More } from "../../components/table.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { DeadLetterTable, reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";

@@ -8,11 +8,11 @@ import {
 } from "@todoke/i18n/format/cards/lost-work";
 import type { Cause } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
-import { Button } from "../../elements/button.tsx";
-import { ExportButton } from "../../elements/export.tsx";
-import { Empty, Loaded } from "../../elements/loaded.tsx";
-import { Panel } from "../../elements/panel.tsx";
-import { EventLink } from "../../elements/values.tsx";
+import { Button } from "../../components/button.tsx";
+import { ExportButton } from "../../components/export.tsx";
+import { Empty, Loaded } from "../../components/loaded.tsx";
+import { Panel } from "../../components/panel.tsx";
+import { EventLink } from "../../components/values.tsx";
 import { Checkbox, Tick } from "../../forms/fields.tsx";
 import { followOverview, overview } from "../../state/session.ts";
 import { format, number, t } from "../../text/text.ts";

@@ -16,9 +16,9 @@ import {
 import { api, ask, askCount, now, until } from "../../api/client.ts";
 import { createHold, createList, onRefresh, POLL_SECONDS } from "../../api/live.ts";
 import { STEPS_WITHOUT_ASKING } from "../../api/steps.ts";
-import { Button } from "../../elements/button.tsx";
-import { ExportButton } from "../../elements/export.tsx";
-import { ListError, Skeleton } from "../../elements/loaded.tsx";
+import { Button } from "../../components/button.tsx";
+import { ExportButton } from "../../components/export.tsx";
+import { ListError, Skeleton } from "../../components/loaded.tsx";
 import { Select, Tick } from "../../forms/fields.tsx";
 import { csvColumns, EventRow, EventTable } from "../../rows/event-row.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";

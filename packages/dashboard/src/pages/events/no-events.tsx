@@ -1,5 +1,5 @@
 import { type JSX, Match, Switch } from "solid-js";
-import { Empty } from "../../elements/loaded.tsx";
+import { Empty } from "../../components/loaded.tsx";
 import { NoMatch } from "../../rows/list-table.tsx";
 import { tabPath } from "../../rows/tabs.ts";
 import { overview } from "../../state/session.ts";

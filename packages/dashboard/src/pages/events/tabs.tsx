@@ -1,6 +1,6 @@
 import { useLocation } from "@solidjs/router";
 import type { JSX } from "solid-js";
-import { PageHead } from "../../frame/page-head.tsx";
+import { PageHead } from "../../layout/page-head.tsx";
 import { readListFilter } from "../../rows/list-filter.ts";
 import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
 import { type Tab, tabName } from "../../rows/tabs.ts";

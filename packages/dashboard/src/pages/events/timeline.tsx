@@ -2,10 +2,10 @@ import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/operati
 import { createMemo, For, type JSX, on, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
-import { Button } from "../../elements/button.tsx";
-import { Icon, type IconName } from "../../elements/icon.tsx";
-import { ProblemNote } from "../../elements/loaded.tsx";
-import { Moment } from "../../elements/values.tsx";
+import { Button } from "../../components/button.tsx";
+import { Icon, type IconName } from "../../components/icon.tsx";
+import { ProblemNote } from "../../components/loaded.tsx";
+import { Moment } from "../../components/values.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
 import { has } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";

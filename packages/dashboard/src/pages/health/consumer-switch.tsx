@@ -1,6 +1,6 @@
 import { createSignal, type JSX, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
-import { Button } from "../../elements/button.tsx";
+import { Button } from "../../components/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { t } from "../../text/text.ts";
 

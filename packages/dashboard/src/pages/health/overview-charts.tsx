@@ -1,7 +1,7 @@
 import type { Metrics } from "@todoke/operations/contract";
 import { createMemo, type JSX, Show } from "solid-js";
-import { Chart, COUNTS, MILLISECONDS } from "../../elements/chart.tsx";
-import { Loaded } from "../../elements/loaded.tsx";
+import { Chart, COUNTS, MILLISECONDS } from "../../components/chart.tsx";
+import { Loaded } from "../../components/loaded.tsx";
 import { Segments } from "../../forms/fields.tsx";
 import { milliseconds, moment, number, t } from "../../text/text.ts";
 import { type createMetrics, PERIOD_MILLISECONDS, RANGES } from "./ranges.ts";

@@ -2,10 +2,10 @@ import type { EventSummary, Sweeper } from "@todoke/operations/contract";
 import { type JSX, Show } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
-import { Loaded } from "../../elements/loaded.tsx";
-import { Figure, Panel } from "../../elements/panel.tsx";
-import { Pill, type Tone } from "../../elements/pill.tsx";
-import { EventLink, Moment } from "../../elements/values.tsx";
+import { Loaded } from "../../components/loaded.tsx";
+import { Figure, Panel } from "../../components/panel.tsx";
+import { Pill, type Tone } from "../../components/pill.tsx";
+import { EventLink, Moment } from "../../components/values.tsx";
 import { countText, number, t } from "../../text/text.ts";
 
 const HOUR_MILLISECONDS = 3_600_000;

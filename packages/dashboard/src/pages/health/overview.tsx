@@ -3,10 +3,10 @@ import { activityOf, type Heading, headingOf } from "@todoke/i18n/format/heading
 import { createMemo, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, now, Refused, reach } from "../../api/client.ts";
 import { paused } from "../../api/live.ts";
-import { CountedAt } from "../../elements/counted-at.tsx";
-import { Icon } from "../../elements/icon.tsx";
-import { Empty, Loaded } from "../../elements/loaded.tsx";
-import { PageHead } from "../../frame/page-head.tsx";
+import { CountedAt } from "../../components/counted-at.tsx";
+import { Icon } from "../../components/icon.tsx";
+import { Empty, Loaded } from "../../components/loaded.tsx";
+import { PageHead } from "../../layout/page-head.tsx";
 import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
 import { followOverview, me, overview } from "../../state/session.ts";
 import { countText, format, moment, t } from "../../text/text.ts";

@@ -1,8 +1,8 @@
 import { retryingPath, unsentPath } from "@todoke/i18n/format/cards";
 import type { Cause, Overview, Progress, Subscriber } from "@todoke/operations/contract";
 import { type CauseRow, causeTable } from "@todoke/operations/contract/causes";
-import type { IconName } from "../../elements/icon.tsx";
-import { type ShownState, shownState } from "../../elements/pill.tsx";
+import type { IconName } from "../../components/icon.tsx";
+import { type ShownState, shownState } from "../../components/pill.tsx";
 import { countText, number, t } from "../../text/text.ts";
 
 /** One box of the pipeline picture. */

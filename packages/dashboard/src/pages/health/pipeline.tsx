@@ -1,7 +1,7 @@
 import type { Overview } from "@todoke/operations/contract";
 import { createMemo, Index, type JSX, Show } from "solid-js";
-import { Icon } from "../../elements/icon.tsx";
-import { ProgressPill, progressTones } from "../../elements/pill.tsx";
+import { Icon } from "../../components/icon.tsx";
+import { ProgressPill, progressTones } from "../../components/pill.tsx";
 import { number, t } from "../../text/text.ts";
 import { asUnknown, hasProblem, type Mark, type Part, partsOf } from "./pipeline-parts.ts";
 

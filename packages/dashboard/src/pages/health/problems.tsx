@@ -13,9 +13,9 @@ import {
   Show,
 } from "solid-js";
 import { now } from "../../api/client.ts";
-import { Button } from "../../elements/button.tsx";
-import { Icon } from "../../elements/icon.tsx";
-import { Pill } from "../../elements/pill.tsx";
+import { Button } from "../../components/button.tsx";
+import { Icon } from "../../components/icon.tsx";
+import { Pill } from "../../components/pill.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
 import { overview } from "../../state/session.ts";
 import { duration, t } from "../../text/text.ts";

@@ -3,10 +3,10 @@ import type { Event, RecoveryStep, Sandbox } from "@todoke/operations/contract";
 import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { api, ask } from "../../api/client.ts";
 import { boost } from "../../api/live.ts";
-import { Button } from "../../elements/button.tsx";
-import { ProblemNote } from "../../elements/loaded.tsx";
-import { StatePill } from "../../elements/pill.tsx";
-import { EventLink } from "../../elements/values.tsx";
+import { Button } from "../../components/button.tsx";
+import { ProblemNote } from "../../components/loaded.tsx";
+import { StatePill } from "../../components/pill.tsx";
+import { EventLink } from "../../components/values.tsx";
 import { has, me, overview } from "../../state/session.ts";
 import { moment, t } from "../../text/text.ts";
 

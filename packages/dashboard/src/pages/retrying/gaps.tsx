@@ -1,6 +1,6 @@
 import type { Overview, RetryingPage, RetryingQueue } from "@todoke/operations/contract";
 import { For, type JSX, Match, Show, Switch } from "solid-js";
-import { Empty } from "../../elements/loaded.tsx";
+import { Empty } from "../../components/loaded.tsx";
 import { NoMatch } from "../../rows/list-table.tsx";
 import { readerName } from "../../rows/retrying-table.tsx";
 import { overview } from "../../state/session.ts";

@@ -7,11 +7,11 @@ import type {
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, ask, until } from "../../api/client.ts";
 import { createList, secondsForCounting } from "../../api/live.ts";
-import { Button } from "../../elements/button.tsx";
-import { CountedAt } from "../../elements/counted-at.tsx";
-import { ExportButton } from "../../elements/export.tsx";
-import { ListError, Skeleton } from "../../elements/loaded.tsx";
-import { More } from "../../elements/table.tsx";
+import { Button } from "../../components/button.tsx";
+import { CountedAt } from "../../components/counted-at.tsx";
+import { ExportButton } from "../../components/export.tsx";
+import { ListError, Skeleton } from "../../components/loaded.tsx";
+import { More } from "../../components/table.tsx";
 import { Select, TextField } from "../../forms/fields.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
 import { readListFilter, toSearch } from "../../rows/list-filter.ts";

@@ -1,7 +1,7 @@
 import type { FiguresOfType } from "@todoke/operations/contract";
 import { type JSX, Show } from "solid-js";
-import { Pill, type Tone } from "../../elements/pill.tsx";
-import { Id, Moment } from "../../elements/values.tsx";
+import { Pill, type Tone } from "../../components/pill.tsx";
+import { Id, Moment } from "../../components/values.tsx";
 import { number, t } from "../../text/text.ts";
 
 /** The time of a last event is at most this much too early. */

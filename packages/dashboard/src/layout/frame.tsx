@@ -10,9 +10,9 @@ import {
   Show,
 } from "solid-js";
 import { refresh } from "../api/live.ts";
-import { Button } from "../elements/button.tsx";
-import { Icon } from "../elements/icon.tsx";
-import { Empty } from "../elements/loaded.tsx";
+import { Button } from "../components/button.tsx";
+import { Icon } from "../components/icon.tsx";
+import { Empty } from "../components/loaded.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { createShortcuts } from "../state/keyboard.ts";
 import { me } from "../state/session.ts";

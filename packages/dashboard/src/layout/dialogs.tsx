@@ -1,6 +1,6 @@
 import { For, type JSX, Show } from "solid-js";
 import { keepToken, readToken } from "../api/client.ts";
-import { Button } from "../elements/button.tsx";
+import { Button } from "../components/button.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { Checkbox, Segments } from "../forms/fields.tsx";
 import { choices, choose, settings } from "../settings/settings.ts";

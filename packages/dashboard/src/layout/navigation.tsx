@@ -1,7 +1,7 @@
 import { useLocation, useNavigate } from "@solidjs/router";
 import { causeTable } from "@todoke/operations/contract/causes";
 import { type JSX, Show } from "solid-js";
-import { Icon, type IconName } from "../elements/icon.tsx";
+import { Icon, type IconName } from "../components/icon.tsx";
 import { me, overview } from "../state/session.ts";
 import { t } from "../text/text.ts";
 

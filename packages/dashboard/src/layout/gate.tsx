@@ -1,8 +1,8 @@
 import { createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
 import { keepToken, reach, type SignedOut, signedOut } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
-import { Button } from "../elements/button.tsx";
-import { Empty } from "../elements/loaded.tsx";
+import { Button } from "../components/button.tsx";
+import { Empty } from "../components/loaded.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { TextField } from "../forms/fields.tsx";
 import { me } from "../state/session.ts";

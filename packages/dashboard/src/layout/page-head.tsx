@@ -1,7 +1,7 @@
 import { createEffect, type JSX, onMount, Show } from "solid-js";
 import { reach } from "../api/client.ts";
 import { paused, refresh } from "../api/live.ts";
-import { Button } from "../elements/button.tsx";
+import { Button } from "../components/button.tsx";
 import { choose, settings } from "../settings/settings.ts";
 import { me, overview } from "../state/session.ts";
 import { clock, t } from "../text/text.ts";
