@@ -3,13 +3,16 @@ import { createCache, noCache } from "@todoke/operations/base/cache";
 import type { HealthContext } from "@todoke/operations/base/context";
 import { Overview } from "@todoke/operations/contract/status";
 import { forRole } from "@todoke/operations/contract/visibility";
-import { NOT_PROBED } from "@todoke/operations/health/facts";
+import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import { createMemoryStore } from "@todoke/operations/health/memory";
 import { readOverview } from "@todoke/operations/health/overview";
 import { createProber, type Prober } from "@todoke/operations/health/read/prober";
 import { saveWaiting } from "@todoke/operations/health/waiting";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { saveSnapshot } from "@todoke/operations/retrying/snapshot";
+
+/** The overview, with the facts that later tasks of the same run use. */
+export type OverviewReading = Awaited<ReturnType<typeof readOverview>>;
 
 /**
  * The overview for each run of the sweeper. Its samples let the rule find a stall while no page is open.
@@ -22,7 +25,7 @@ import { saveSnapshot } from "@todoke/operations/retrying/snapshot";
 export function createScheduledOverview(
   context: HealthContext,
   { probes }: { readonly probes: boolean },
-): () => ReturnType<typeof readOverview> {
+): () => Promise<OverviewReading> {
   const prober = createProber(context);
   // Under `sst dev`, a probe waits long for a machine that may be off.
   const mayProbe = probes && !context.consumer?.live;
@@ -44,4 +47,18 @@ export function createScheduledOverview(
     // Alerts leave the AWS account, so they get what a viewer sees.
     return { overview: forRole(Overview, overview, "viewer"), ...forTasks };
   };
+}
+
+/** The overview goes on without these reads, and would then miss a stall. The task "deploys" reports Lambda. */
+export function describeUnread({ unanswered, queues }: Facts): string | undefined {
+  const unread = [
+    unanswered.includes("SQS") && "the component's queues",
+    unanswered.includes("SNS") && "the subscriptions and their queues' tags",
+    ...queues.map(
+      ({ subscriber, content }) => subscriber && !content && `the queue of ${subscriber.name}`,
+    ),
+  ].filter(Boolean);
+  return unread.length > 0
+    ? `It cannot read ${unread.join(", ")}. Its log has the error`
+    : undefined;
 }

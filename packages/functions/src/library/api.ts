@@ -3,11 +3,12 @@ import { createAccess } from "@todoke/api/http/access";
 import { createApi } from "@todoke/api/http/app";
 import type { LogLine } from "@todoke/api/http/context";
 import { createHost } from "@todoke/api/http/host";
+import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { readProbe } from "@todoke/core/telemetry/probe";
 import { handle } from "hono/aws-lambda";
 import { Resource } from "sst";
-import { log, logFallbacks } from "./log.ts";
+import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createPage } from "./page.ts";
 import { createQueueAge } from "./queue-age.ts";
@@ -42,7 +43,7 @@ const api = createApi({
   },
   oldestMessage: createQueueAge(),
   log: logRequest,
-  logFallback: logFallbacks("api"),
+  logFallback: (message, error) => void log("api", "WARN", message, { error: errorText(error) }),
 });
 
 const serve = handle(

@@ -1,4 +1,3 @@
-import { errorText } from "@todoke/core/base/errors";
 import { version } from "@todoke/core/base/version";
 import {
   createWarnings,
@@ -56,12 +55,6 @@ export function log(...line: Parameters<typeof logLine>): void {
 export function logStart(service: string, fields: () => object): void {
   if (TODOKE_LOG_LEVEL) setImmediate(() => log(service, "DEBUG", "started", fields()));
 }
-
-/** For `logFallback` of the API and the sweeper. */
-export const logFallbacks =
-  (service: string) =>
-  (message: string, error: unknown): undefined =>
-    void log(service, "WARN", message, { error: errorText(error) });
 
 const warningFields = ({ code, text }: ReportedWarning) => ({ warning: text, warning_code: code });
 

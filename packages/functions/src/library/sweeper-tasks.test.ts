@@ -1,7 +1,8 @@
 import { setImmediate } from "node:timers/promises";
 import { expect, test } from "vitest";
-import { sweeperTasks } from "./sweeper-tasks.ts";
+import { createTasks } from "./sweeper-tasks.ts";
 import { runTasks } from "./tasks.ts";
+import { sweeperOptions } from "./watching.ts";
 
 test.each([
   ["dead letters", ["retry rows", "dropped events", "missed notifications"]],
@@ -9,7 +10,7 @@ test.each([
   ["overview", ["alerts", "ignored types", "missed notifications"]],
   ["alerts", ["ignored types", "missed notifications"]],
 ])("while the task %s runs, %j wait", async (slow, expected) => {
-  const tasks = sweeperTasks(() => 50_000, Promise.resolve());
+  const tasks = createTasks(sweeperOptions)(() => 50_000, Promise.resolve());
   const waiting = new Set<string>(tasks.map(({ name }) => name));
   const end = Promise.withResolvers<void>();
   async function run(name: string): Promise<void> {
@@ -19,6 +20,7 @@ test.each([
   const running = runTasks(
     tasks.map((task) => ({ ...task, run: () => run(task.name) })),
     () => 50_000,
+    sweeperOptions.log,
   );
   await setImmediate();
   expect([...waiting]).toEqual(expected);

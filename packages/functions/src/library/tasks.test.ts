@@ -1,5 +1,8 @@
 import { expect, onTestFinished, test, vi } from "vitest";
-import { NOT_RUN, runTasks, type Task } from "./tasks.ts";
+import { log } from "./log.ts";
+import { type Log, NOT_RUN, runTasks, type Task } from "./tasks.ts";
+
+const logAsSweeper: Log = (...line) => log("sweeper", ...line);
 
 // @ts-expect-error The compiler refuses an `after` that is not the name of a task.
 ({ name: "alerts", after: "alert", run: async () => {} }) satisfies Task<"alerts">;
@@ -28,6 +31,7 @@ test("a task waits only for the one that it names, and each error is logged", as
       task("independent", independent.resolve),
     ],
     () => 50_000,
+    logAsSweeper,
   );
   expect(ended).toEqual(["independent", "slow", "follower"]);
   expect(write.mock.calls.map(([line]) => JSON.parse(String(line)))).toMatchObject([
@@ -51,6 +55,7 @@ test("each task ends at its limit, and one that gets no turn has not failed", as
       { name: "not due", run: async () => NOT_RUN },
     ],
     () => end - Date.now(),
+    logAsSweeper,
   );
   await vi.advanceTimersByTimeAsync(48_000);
   expect(Object.fromEntries(await running)).toEqual({

@@ -1,7 +1,9 @@
 import type { TaskResult } from "@todoke/api/scheduled/failed-tasks";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
-import { log } from "./log.ts";
+
+/** Writes one line to the function's log. */
+export type Log = (level: "INFO" | "WARN", message: string, fields: object) => void;
 
 /** A task returns this if it was not due, or lacked its input. That shows neither a fault nor its end. */
 export const NOT_RUN = Symbol("not run");
@@ -31,23 +33,24 @@ const LEAST_MILLISECONDS = 3_000;
 export async function runTasks(
   tasks: readonly Task[],
   timeLeft: TimeLeft,
+  log: Log,
 ): Promise<ReadonlyMap<string, TaskResult>> {
   const running = new Map<string | undefined, Promise<unknown>>();
   const results = new Map<string, TaskResult>();
   for (const task of tasks) {
     const earlier = Promise.all([task.after].flat().map((name) => running.get(name)));
-    const run = async () => results.set(task.name, await runTask(task, timeLeft));
+    const run = async () => results.set(task.name, await runTask(task, timeLeft, log));
     running.set(task.name, earlier.then(run));
   }
   await Promise.all(running.values());
   return results;
 }
 
-async function runTask(task: Task, timeLeft: TimeLeft): Promise<TaskResult> {
+async function runTask(task: Task, timeLeft: TimeLeft, log: Log): Promise<TaskResult> {
   if (timeLeft() < LEAST_MILLISECONDS) return { kind: "not-run" };
   const { name, logsAs = name, limitSeconds = Number.POSITIVE_INFINITY } = task;
   function fail(error: string): TaskResult {
-    log("sweeper", "WARN", logsAs, { task: name, error });
+    log("WARN", logsAs, { task: name, error });
     return { kind: "failed", error };
   }
   const milliseconds = Math.min(timeLeft(), limitSeconds * 1_000);

@@ -1,15 +1,21 @@
-// What the sweeper function uses to watch the pipeline and to send alerts.
+// Connects the sweeper to Lambda's variables, its log and CloudWatch.
 import { SNSClient } from "@aws-sdk/client-sns";
-import { createScheduledOverview } from "@todoke/api/scheduled/overview";
-import { limits } from "@todoke/core/base/limits";
 import { Resource } from "sst";
-import { createAlerter } from "./alerts/alerter.ts";
-import { type Deliver, toSlack, toTopic } from "./alerts/deliver.ts";
+import type { Deliver } from "./alerts/alerter.ts";
+import { toSlack, toTopic } from "./alerts/deliver.ts";
 import type { AlertSettings } from "./alerts/settings.ts";
-import { log, logFallbacks } from "./log.ts";
+import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createQueueAge } from "./queue-age.ts";
 import { inRegionOf } from "./region.ts";
+import {
+  reportDeadLetters,
+  reportProblems,
+  reportSubscribers,
+  reportSweep,
+  reportTasks,
+} from "./report.ts";
+import type { SweeperOptions } from "./sweeper-options.ts";
 import { createWebhookCounts } from "./webhook-counts.ts";
 
 const { TODOKE_ALERTS } = process.env;
@@ -25,14 +31,17 @@ const deliver: Deliver = async (message, link) => {
   log("sweeper", "WARN", "alert", { alert: message });
 };
 
-export const readOverview = createScheduledOverview(
-  {
-    ...operations,
-    settings: { sweepIntervalSeconds: limits.sweepIntervalSeconds },
-    oldestMessage: createQueueAge(),
-    logFallback: logFallbacks("sweeper"),
+export const sweeperOptions: SweeperOptions = {
+  operations,
+  log: (...line) => log("sweeper", ...line),
+  report: {
+    sweep: reportSweep,
+    deadLetters: reportDeadLetters,
+    subscribers: reportSubscribers,
+    problems: reportProblems,
+    tasks: reportTasks,
   },
-  { probes: settings !== undefined },
-);
-export const webhookCounts = createWebhookCounts(operations.tables.ProcessedEvents);
-export const alert = settings && createAlerter(settings, deliver, operations);
+  oldestMessage: createQueueAge(),
+  webhookCounts: createWebhookCounts(operations.tables.ProcessedEvents),
+  alerts: settings && { settings, deliver },
+};

@@ -9,9 +9,7 @@ import type { Overview } from "@todoke/operations/contract";
 import { readGroupStates, readTaskCauses, unreadOf } from "@todoke/operations/health/alerts";
 import type { Facts } from "@todoke/operations/health/facts";
 import { describeMarked } from "@todoke/operations/health/rules/lost-work";
-import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
-import type { Deliver } from "./deliver.ts";
-import { formatOf, messageOf } from "./message.ts";
+import { type AlertMessage, formatOf, messageOf } from "./message.ts";
 import {
   type KnownCauses,
   type Plan,
@@ -21,6 +19,12 @@ import {
   withSent,
 } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
+
+/** @throws Error if the message may not have arrived. Its text holds no secret. */
+export type Deliver = (message: AlertMessage, link: string | undefined) => Promise<void>;
+
+/** A delivery must end within this time, so that the run can still record it. */
+export const DELIVER_MILLISECONDS = 5_000;
 
 /** The flag `alerts` in Ops, with its problems parsed. */
 interface AlertState {
@@ -115,7 +119,7 @@ export function createAlerter(
     if (version === undefined) return undefined;
     let error: string | undefined;
     for (const alert of alerts.slice(0, ALERTS_PER_RUN)) {
-      if (timeLeft() < SLACK_TIMEOUT_MILLISECONDS + 2 * TIMEOUT_MILLISECONDS) break;
+      if (timeLeft() < DELIVER_MILLISECONDS + 2 * TIMEOUT_MILLISECONDS) break;
       const message = messageOf(alert, settings, format);
       const link = settings.url && new URL(message.path, settings.url).href;
       error = await deliver(message, link).then(() => undefined, errorText);

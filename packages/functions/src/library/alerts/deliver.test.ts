@@ -1,5 +1,7 @@
 import { SNSClient } from "@aws-sdk/client-sns";
 import { expect, test } from "vitest";
+import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
+import { DELIVER_MILLISECONDS } from "./alerter.ts";
 import { toTopic } from "./deliver.ts";
 
 /** @returns what SNS would give a subscriber with this protocol */
@@ -39,4 +41,8 @@ test("Amazon Q gets a custom notification", async () => {
 test("an operator's reason mentions no one in Amazon Q", async () => {
   const { content } = JSON.parse(await receivedBy("https", ["Reason: @here <!channel>"]));
   expect(content.description).toContain("Reason: @\u200bhere <\u200b!channel>");
+});
+
+test("a post to Slack ends in the time that the sweeper keeps for a delivery", () => {
+  expect(SLACK_TIMEOUT_MILLISECONDS).toBeLessThanOrEqual(DELIVER_MILLISECONDS);
 });

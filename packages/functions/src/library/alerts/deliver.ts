@@ -1,9 +1,6 @@
 import { PublishCommand, type SNSClient } from "@aws-sdk/client-sns";
-import { escapeForSlack, postToWebhook, SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
-import type { AlertMessage } from "./message.ts";
-
-/** @throws Error if the message may not have arrived. Its text holds no secret. */
-export type Deliver = (message: AlertMessage, link: string | undefined) => Promise<void>;
+import { escapeForSlack, postToWebhook } from "../slack-webhook.ts";
+import { DELIVER_MILLISECONDS, type Deliver } from "./alerter.ts";
 
 /** @see https://docs.slack.dev/reference/block-kit/composition-objects/text-object */
 export const toSlack =
@@ -42,7 +39,7 @@ export const toTopic =
       https: forAmazonQ(text, link),
     });
     await sns.send(new PublishCommand({ TopicArn, Subject, Message, MessageStructure: "json" }), {
-      abortSignal: AbortSignal.timeout(SLACK_TIMEOUT_MILLISECONDS),
+      abortSignal: AbortSignal.timeout(DELIVER_MILLISECONDS),
     });
   };
 
