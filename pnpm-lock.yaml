@@ -265,9 +265,6 @@ importers:
 
   packages/api:
     dependencies:
-      '@aws-sdk/client-dynamodb':
-        specifier: 'catalog:'
-        version: 3.1189.0
       '@hono/zod-openapi':
         specifier: 'catalog:'
         version: 1.6.3(hono@4.13.27)(zod@4.6.7)
@@ -283,13 +280,13 @@ importers:
       jose:
         specifier: 'catalog:'
         version: 6.3.1
-      p-map:
-        specifier: 'catalog:'
-        version: 7.1.2
       zod:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@aws-sdk/client-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1189.0
       '@aws-sdk/client-lambda':
         specifier: 'catalog:'
         version: 3.1184.0
@@ -427,15 +424,15 @@ importers:
       '@todoke/domain':
         specifier: workspace:*
         version: link:../orders
-      '@todoke/i18n':
-        specifier: workspace:*
-        version: link:../i18n
       '@todoke/operations':
         specifier: workspace:*
         version: link:../operations
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
+      '@todoke/sweeper':
+        specifier: workspace:*
+        version: link:../sweeper
       hono:
         specifier: 'catalog:'
         version: 4.13.27
@@ -507,9 +504,6 @@ importers:
       '@aws-sdk/lib-dynamodb':
         specifier: 'catalog:'
         version: 3.1186.0(@aws-sdk/client-dynamodb@3.1189.0)
-      '@todoke/api':
-        specifier: workspace:*
-        version: link:../api
       '@todoke/core':
         specifier: workspace:*
         version: link:../core
@@ -525,6 +519,9 @@ importers:
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
+      '@todoke/sweeper':
+        specifier: workspace:*
+        version: link:../sweeper
       '@types/pg':
         specifier: 'catalog:'
         version: 8.23.1
@@ -586,6 +583,9 @@ importers:
       '@todoke/operations':
         specifier: workspace:*
         version: link:../operations
+      '@todoke/sweeper':
+        specifier: workspace:*
+        version: link:../sweeper
       esbuild:
         specifier: 'catalog:'
         version: 0.28.2
@@ -764,6 +764,31 @@ importers:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
 
+  packages/sweeper:
+    dependencies:
+      '@aws-sdk/client-dynamodb':
+        specifier: 'catalog:'
+        version: 3.1189.0
+      '@todoke/core':
+        specifier: workspace:*
+        version: link:../core
+      '@todoke/i18n':
+        specifier: workspace:*
+        version: link:../i18n
+      '@todoke/operations':
+        specifier: workspace:*
+        version: link:../operations
+      p-map:
+        specifier: 'catalog:'
+        version: 7.1.2
+      zod:
+        specifier: 'catalog:'
+        version: 4.6.7
+    devDependencies:
+      vitest:
+        specifier: 'catalog:'
+        version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
+
   packages/testing:
     devDependencies:
       '@aws-sdk/client-dynamodb':
@@ -856,6 +881,9 @@ importers:
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
+      '@todoke/sweeper':
+        specifier: workspace:*
+        version: link:../sweeper
       csv-parse:
         specifier: 'catalog:'
         version: 7.0.3

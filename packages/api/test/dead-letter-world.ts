@@ -6,13 +6,13 @@ import {
   ReceiveMessageCommand,
   SendMessageCommand,
 } from "@aws-sdk/client-sqs";
-import { importQueues } from "@todoke/api/scheduled/import";
-import { runJobs } from "@todoke/api/scheduled/jobs";
 import { dryRun } from "@todoke/core/consumer/dry-run";
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { deleteExpired } from "@todoke/local/engines/tables";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { DeadLetter } from "@todoke/operations/contract";
+import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
+import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { type ApiWorldOptions, startApiWorld } from "@todoke/testing/api-world";
 import { tick } from "@todoke/testing/clock";
 import { order } from "@todoke/testing/domain";

@@ -9,13 +9,8 @@ import { forRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import type { QueueContent, QueueFacts } from "@todoke/operations/retrying/queue-facts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
-import { formatOf } from "../../functions/src/library/alerts/message.ts";
-import {
-  type KnownCauses,
-  planAlerts,
-  type Seen,
-  withSent,
-} from "../../functions/src/library/alerts/plan.ts";
+import { formatOf } from "@todoke/sweeper/alerts/message";
+import { type KnownCauses, planAlerts, type Seen, withSent } from "@todoke/sweeper/alerts/plan";
 
 const zeros = Object.fromEntries(counterNames.map((name) => [name, 0])) as c.Figures;
 

@@ -19,9 +19,9 @@ import { readIgnored } from "@todoke/operations/health/read/ignored";
 import { newlyIgnored } from "@todoke/operations/health/rules/ignored";
 import { periodOf } from "@todoke/operations/stats/counter-rows";
 import { trackIgnored } from "@todoke/operations/stats/ignored-types";
+import { trackIgnoredTypes } from "@todoke/sweeper/tasks/ignored-types";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { trackIgnoredTypes } from "../src/scheduled/ignored-types.ts";
 
 const MINUTE = 60_000;
 const TYPES = ["a", "b"] as const;

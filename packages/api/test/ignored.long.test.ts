@@ -18,11 +18,11 @@ import { readFirstRound, readFlags } from "@todoke/operations/health/read/first-
 import type { Sources } from "@todoke/operations/health/read/sources";
 import { newlyIgnored } from "@todoke/operations/health/rules/ignored";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
+import { trackIgnoredTypes } from "@todoke/sweeper/tasks/ignored-types";
 import { putCounters, putRows, sentRow } from "@todoke/testing/fill";
 import { queueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, expect, test } from "vitest";
-import { trackIgnoredTypes } from "../src/scheduled/ignored-types.ts";
 import { startErasingWorld } from "./erasing-world.ts";
 
 const [MINUTE, HOUR, DAY] = [60_000, 3_600_000, 86_400_000];

@@ -6,6 +6,8 @@ import type * as c from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
 import { judge } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
+import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
+import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import {
   putFailures,
   putRetries,
@@ -16,8 +18,6 @@ import {
 } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, describe, expect, test } from "vitest";
-import { importQueues } from "../src/scheduled/import.ts";
-import { createScheduledOverview } from "../src/scheduled/overview.ts";
 import { startErasingWorld } from "./erasing-world.ts";
 import { createAlerts, factsAt, minuteAt, queueAt } from "./facts.ts";
 

@@ -4,9 +4,13 @@ import type * as c from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
 import { judge } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
+import {
+  type RequestPoint,
+  readRefusals,
+  type WebhookCounts,
+} from "@todoke/sweeper/tasks/webhooks";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { type RequestPoint, readRefusals, type WebhookCounts } from "../src/scheduled/webhooks.ts";
 import { createAlerts, factsAt, minuteAt, queueAt, waitAt } from "./facts.ts";
 
 const MINUTE = 60_000;

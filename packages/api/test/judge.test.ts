@@ -15,9 +15,9 @@ import { judge } from "@todoke/operations/health/rules/judge";
 import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
+import { formatOf, messageOf } from "@todoke/sweeper/alerts/message";
 import { describe, expect, test } from "vitest";
 import { firesActionNeeded } from "../../functions/src/library/alarmed-causes.ts";
-import { formatOf, messageOf } from "../../functions/src/library/alerts/message.ts";
 import { createAlerts, factsAt, minuteAt, queueAt, runAt, waitAt } from "./facts.ts";
 
 const MINUTE = 60_000;

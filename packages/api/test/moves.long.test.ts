@@ -5,14 +5,14 @@ import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
 import type { Overview } from "@todoke/operations/contract";
 import { findMissed } from "@todoke/operations/missed/check";
+import { createAlerter } from "@todoke/sweeper/alerts/alerter";
+import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
+import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { order } from "@todoke/testing/domain";
 import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
-import { createAlerter } from "../../functions/src/library/alerts/alerter.ts";
 import { seededRandom } from "../../lab/src/explore/random.ts";
-import { importQueues } from "../src/scheduled/import.ts";
-import { createScheduledOverview } from "../src/scheduled/overview.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 import { subscribe } from "./subscriber-queue.ts";
 

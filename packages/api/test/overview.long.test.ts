@@ -18,11 +18,11 @@ import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { SUBSCRIBER_TAG } from "@todoke/operations/base/subscriptions";
+import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { counting, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { createScheduledOverview } from "../src/scheduled/overview.ts";
 
 const world = useWorld(startApiWorld);
 

@@ -6,12 +6,12 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { activityOf } from "@todoke/i18n/format/heading";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
-import { unreadOf } from "@todoke/operations/health/alerts";
 import type { Facts } from "@todoke/operations/health/facts";
 import { judge } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
-import { formatOf } from "../../functions/src/library/alerts/message.ts";
+import { formatOf } from "@todoke/sweeper/alerts/message";
+import { unreadOf } from "@todoke/sweeper/alerts/read";
 import { createAlerts, factsAt, minuteAt, queueAt } from "./facts.ts";
 
 const START = 1_800_000_000;

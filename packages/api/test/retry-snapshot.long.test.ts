@@ -1,6 +1,5 @@
 import { hash } from "node:crypto";
 import { gunzipSync } from "node:zlib";
-import { createScheduledOverview } from "@todoke/api/scheduled/overview";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import { flags, kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
@@ -11,6 +10,7 @@ import { createCache, noCache } from "@todoke/operations/base/cache";
 import { judge } from "@todoke/operations/health/rules/judge";
 import { readRecentRetries } from "@todoke/operations/retrying/recent";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
+import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { putManyRetries, putRetries, retry } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import { useWorld } from "@todoke/testing/use-world";

@@ -1,9 +1,9 @@
 import { PurgeQueueCommand } from "@aws-sdk/client-sqs";
-import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
 import { isoTime } from "@todoke/core/base/time";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { RetryUpdate } from "@todoke/core/retrying/rows";
 import type { Event, RetryingEvent } from "@todoke/operations/contract";
+import { createRetryCleaner } from "@todoke/sweeper/tasks/retry-rows";
 import { order } from "@todoke/testing/domain";
 import {
   putFailures,

@@ -3,10 +3,10 @@ import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import type { TransactionState } from "@todoke/core/consumer/result";
 import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { createRollbackCounter } from "@todoke/core/telemetry/rollbacks";
+import { recheckDroppedEvents } from "@todoke/sweeper/tasks/dropped-events";
 import { order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
-import { recheckDroppedEvents } from "../src/scheduled/dropped-events.ts";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 /** The consumer's database. It has no row for other stamps. */

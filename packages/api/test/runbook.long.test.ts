@@ -4,11 +4,11 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Card, cardsOf } from "@todoke/i18n/format/cards";
 import { Cause, Overview } from "@todoke/operations/contract/status";
+import { formatOf } from "@todoke/sweeper/alerts/message";
+import { subjectOf } from "@todoke/sweeper/alerts/subject";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import * as z from "zod";
-import { formatOf } from "../../functions/src/library/alerts/message.ts";
-import { subjectOf } from "../../functions/src/library/alerts/subject.ts";
 
 const root = join(import.meta.dirname, "../../..");
 const TIMES = ["2026-05-20T09:10:00.000Z", "2026-05-20T09:00:00.000Z"] as const;

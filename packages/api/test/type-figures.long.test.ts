@@ -1,7 +1,7 @@
-import { createTypeSummary } from "@todoke/api/scheduled/known-types";
 import { isoTime } from "@todoke/core/base/time";
 import { createCounters, type TypedEvent } from "@todoke/core/telemetry/counters";
 import { readKnownTypes } from "@todoke/operations/stats/known-types";
+import { createTypeSummary } from "@todoke/sweeper/tasks/known-types";
 import {
   failure,
   putCounters,

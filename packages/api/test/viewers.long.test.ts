@@ -1,11 +1,11 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import { route } from "@todoke/api/http/route";
-import { createScheduledOverview } from "@todoke/api/scheduled/overview";
-import { createAlerter } from "@todoke/functions/alerts/alerter";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
 import { Health, type Role } from "@todoke/operations/contract";
 import { definitionOf, markOf } from "@todoke/operations/contract/visibility";
+import { createAlerter } from "@todoke/sweeper/alerts/alerter";
+import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";

@@ -1,10 +1,10 @@
-import { saveTaskResults } from "@todoke/api/scheduled/failed-tasks";
-import { createScheduledOverview } from "@todoke/api/scheduled/overview";
 import type { Overview } from "@todoke/operations/contract";
+import { createAlerter } from "@todoke/sweeper/alerts/alerter";
+import { saveTaskResults } from "@todoke/sweeper/runner/failed-tasks";
+import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
-import { createAlerter } from "../src/library/alerts/alerter.ts";
 
 const world = useWorld(startApiWorld);
 

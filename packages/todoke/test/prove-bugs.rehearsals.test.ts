@@ -26,7 +26,7 @@ const overtaking = {
   wrong: "if (false)",
 };
 const failingTask = {
-  file: "functions/src/library/sweeper-tasks.ts",
+  file: "sweeper/src/run.ts",
   right: "run: summariseTypes",
   wrong: 'run: () => Promise.reject(new Error("planted in a task"))',
 };

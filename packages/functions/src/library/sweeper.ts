@@ -1,11 +1,11 @@
 import { limits } from "@todoke/core/base/limits";
 import { readProbe } from "@todoke/core/telemetry/probe";
 import { runChecks } from "@todoke/operations/health/checks";
+import { createSweeper } from "@todoke/sweeper/run";
 import type { Handler } from "aws-lambda";
 import { operations } from "./operations.ts";
 import { reachAsOperator } from "./reach-component.ts";
-import { createSweeper } from "./sweeper-tasks.ts";
-import { sweeperOptions } from "./watching.ts";
+import { sweeperOptions } from "./sweeper-wiring.ts";
 
 // Once for each process, because tasks keep state between runs.
 const runSweeper = createSweeper(sweeperOptions);

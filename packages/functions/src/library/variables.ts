@@ -4,7 +4,7 @@ import type { TableKeys } from "@todoke/core/dynamodb/tables";
 import { formatRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
 import { typesVariableOf } from "@todoke/core/subscriber/filter";
 import type { TopicUse } from "@todoke/core/telemetry/probe";
-import type { AlertSettings } from "./alerts/settings.ts";
+import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 
 export type Variables = Record<string, string>;
 

@@ -4,8 +4,8 @@ import {
   GetMetricDataCommand,
   GetMetricStatisticsCommand,
 } from "@aws-sdk/client-cloudwatch";
-import type { WebhookCounts } from "@todoke/api/scheduled/webhooks";
 import { metrics } from "@todoke/core/telemetry/metrics";
+import type { WebhookCounts } from "@todoke/sweeper/tasks/webhooks";
 
 const TIMEOUT_MILLISECONDS = 4_000;
 

@@ -1,11 +1,11 @@
-import { importQueues } from "@todoke/api/scheduled/import";
-import { runJobs } from "@todoke/api/scheduled/jobs";
 import { createRegistry, type EventType } from "@todoke/core/definition/event";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { operations } from "@todoke/functions/operations";
 import type { JobBody } from "@todoke/operations/contract";
+import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
+import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { bugs } from "../mutants/bugs.ts";
 import { type System, subscriberOf, wire } from "../wiring.ts";
 import { type Batch, type BatchAnswer, type Context, idOf, oneByOne } from "./contestant.ts";

@@ -1,5 +1,3 @@
-import { importQueues } from "@todoke/api/scheduled/import";
-import { runJobs } from "@todoke/api/scheduled/jobs";
 import { isJsonObject } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import type { EventResult } from "@todoke/core/consumer/result";
@@ -19,6 +17,8 @@ import { republish, unpark } from "@todoke/operations/events/actions";
 import { setPause } from "@todoke/operations/health/sweeper";
 import { createJob } from "@todoke/operations/jobs/jobs";
 import { sqlWrite } from "@todoke/postgres/write";
+import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
+import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { withoutReceipts, withSubscriberTtl } from "../decorators.ts";
 import { createLabRegistry, stampOf, thingCreated } from "../domain.ts";
 import { Thing } from "../things.ts";

@@ -2,7 +2,7 @@ import type { Random } from "@todoke/core/base/time";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import type { TopicUse } from "@todoke/core/telemetry/probe";
-import type { AlertWording } from "@todoke/functions/alerts/settings";
+import type { AlertWording } from "@todoke/sweeper/alerts/settings";
 import type { BuildOptions, Loader } from "esbuild";
 import { localRegion } from "./clients.ts";
 import type { WithLateValues } from "./late-values.ts";

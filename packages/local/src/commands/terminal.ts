@@ -1,5 +1,5 @@
 import { stripVTControlCharacters } from "node:util";
-import type { AlertMessage } from "@todoke/functions/alerts/message";
+import type { AlertMessage } from "@todoke/sweeper/alerts/message";
 import type { EventOutcome, LoggedWarning, Output } from "../lambda/function-log.ts";
 import { appNameOf, isConsumer, isSubscriber } from "../lambda/functions.ts";
 import { InitFailed } from "../lambda/lambda.ts";

@@ -2,7 +2,7 @@ import { createWriteStream } from "node:fs";
 import { isJsonObject, parseJson } from "@todoke/core/base/json";
 import { version } from "@todoke/core/base/version";
 import type { ProbeAnswer } from "@todoke/core/telemetry/probe";
-import type { AlertMessage } from "@todoke/functions/alerts/message";
+import type { AlertMessage } from "@todoke/sweeper/alerts/message";
 
 /** What happened to one event of a message: a log line of the consumer or of a subscriber. */
 export interface EventOutcome {

@@ -1,12 +1,12 @@
 // Each function gets only what a deploy gives it, so a missing link fails here too.
 import type { TableNames, Tables } from "@todoke/core/dynamodb/tables";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
-import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import {
   consumerVariables,
   subscriberVariables,
   sweeperVariables,
 } from "@todoke/functions/variables";
+import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import { type Component, defaultIdentity } from "../base/app.ts";
 import type { Variables } from "../base/state.ts";
 import type { Messaging } from "../engines/queues.ts";

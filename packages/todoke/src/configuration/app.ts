@@ -3,7 +3,6 @@ import { createRequire } from "node:module";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
 import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
-import { alertsFault } from "@todoke/functions/alerts/settings";
 import { inboxOf, OWN_LINKS } from "@todoke/functions/variables";
 import {
   type App,
@@ -12,6 +11,7 @@ import {
   type Component as LocalComponent,
 } from "@todoke/local/base/app";
 import { OtherComponentFailed, UsageError } from "@todoke/local/base/usage-error";
+import { alertsFault } from "@todoke/sweeper/alerts/settings";
 import { isPlain } from "../args/function-args.ts";
 import { type Choice, chooseComponents } from "./choose.ts";
 import { filesOf } from "./code.ts";

@@ -5,7 +5,7 @@ import { limits } from "@todoke/core/base/limits";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { type DeliveryOptions, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
-import { alertsFault } from "@todoke/functions/alerts/settings";
+import { alertsFault } from "@todoke/sweeper/alerts/settings";
 import { findHandler } from "../args/handler.ts";
 import {
   componentFault,

@@ -5,7 +5,6 @@ import { kinds } from "@todoke/core/ops/kinds";
 import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
 import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
 import type { TopicUse } from "@todoke/core/telemetry/probe";
-import type { AlertSettings } from "@todoke/functions/alerts/settings";
 import {
   apiVariables,
   consumerVariables,
@@ -13,6 +12,7 @@ import {
   subscriberVariables,
   sweeperVariables,
 } from "@todoke/functions/variables";
+import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import { functionsOf } from "../args/function-names.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
 import { API_TIMEOUT_SECONDS } from "../args/settings.ts";

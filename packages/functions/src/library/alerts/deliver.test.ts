@@ -1,7 +1,7 @@
 import { SNSClient } from "@aws-sdk/client-sns";
+import { DELIVER_MILLISECONDS } from "@todoke/sweeper/alerts/alerter";
 import { expect, test } from "vitest";
 import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
-import { DELIVER_MILLISECONDS } from "./alerter.ts";
 import { toTopic } from "./deliver.ts";
 
 /** @returns what SNS would give a subscriber with this protocol */

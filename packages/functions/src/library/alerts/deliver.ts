@@ -1,6 +1,6 @@
 import { PublishCommand, type SNSClient } from "@aws-sdk/client-sns";
+import { DELIVER_MILLISECONDS, type Deliver } from "@todoke/sweeper/alerts/alerter";
 import { escapeForSlack, postToWebhook } from "../slack-webhook.ts";
-import { DELIVER_MILLISECONDS, type Deliver } from "./alerter.ts";
 
 /** @see https://docs.slack.dev/reference/block-kit/composition-objects/text-object */
 export const toSlack =

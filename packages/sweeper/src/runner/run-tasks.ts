@@ -1,6 +1,6 @@
-import type { TaskResult } from "@todoke/api/scheduled/failed-tasks";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
+import type { TaskResult } from "./failed-tasks.ts";
 
 /** Writes one line to the function's log. */
 export type Log = (level: "INFO" | "WARN", message: string, fields: object) => void;

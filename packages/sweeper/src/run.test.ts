@@ -1,8 +1,8 @@
 import { setImmediate } from "node:timers/promises";
+import { sweeperOptions } from "@todoke/functions/sweeper-wiring";
 import { expect, test } from "vitest";
-import { createTasks } from "./sweeper-tasks.ts";
-import { runTasks } from "./tasks.ts";
-import { sweeperOptions } from "./watching.ts";
+import { createTasks } from "./run.ts";
+import { runTasks } from "./runner/run-tasks.ts";
 
 test.each([
   ["dead letters", ["retry rows", "dropped events", "missed notifications"]],

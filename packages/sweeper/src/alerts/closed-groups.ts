@@ -3,11 +3,16 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
-import type { OperationsContext } from "../base/context.ts";
-import { InboxDenied } from "../base/subscriber-receipts.ts";
-import type * as c from "../contract.ts";
-import { countByGroup, type Filter, queryByEvent, queryRows } from "../dead-letters/query.ts";
-import { openInboxes, pickHandled, wasSentAgain } from "../dead-letters/receipts.ts";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { InboxDenied } from "@todoke/operations/base/subscriber-receipts";
+import type * as c from "@todoke/operations/contract";
+import {
+  countByGroup,
+  type Filter,
+  queryByEvent,
+  queryRows,
+} from "@todoke/operations/dead-letters/query";
+import { openInboxes, pickHandled, wasSentAgain } from "@todoke/operations/dead-letters/receipts";
 
 /** A group with an alert, and without open rows. Times are epoch milliseconds. */
 export interface ClosedGroup {

@@ -1,9 +1,9 @@
 import { setTimeout as wait } from "node:timers/promises";
-import type { OverviewReading } from "@todoke/api/scheduled/overview";
 import { limits } from "@todoke/core/base/limits";
 import { findMissed } from "@todoke/operations/missed/check";
 import type { Run } from "@todoke/operations/missed/report";
-import { NOT_RUN } from "./tasks.ts";
+import { NOT_RUN } from "../runner/run-tasks.ts";
+import type { OverviewReading } from "./overview.ts";
 
 /** A sweep of a backlog uses all its time. The check then waits for a later run, and has not failed. */
 const LEAST_MILLISECONDS = 6_000;

@@ -6,7 +6,6 @@ import { getOpsRow, opsItem } from "@todoke/core/ops/store";
 import { cardsOf, taskCard } from "@todoke/i18n/format/cards";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { Overview } from "@todoke/operations/contract";
-import { readGroupStates, readTaskCauses, unreadOf } from "@todoke/operations/health/alerts";
 import type { Facts } from "@todoke/operations/health/facts";
 import { describeMarked } from "@todoke/operations/health/rules/lost-work";
 import { type AlertMessage, formatOf, messageOf } from "./message.ts";
@@ -18,6 +17,7 @@ import {
   reportedGroups,
   withSent,
 } from "./plan.ts";
+import { readGroupStates, readTaskCauses, unreadOf } from "./read.ts";
 import type { AlertSettings } from "./settings.ts";
 
 /** @throws Error if the message may not have arrived. Its text holds no secret. */

@@ -1,13 +1,14 @@
 // What the sweeper gets from its Lambda function. It reads no variable, and creates no client.
-import type { importQueues } from "@todoke/api/scheduled/import";
-import type { OverviewReading } from "@todoke/api/scheduled/overview";
-import type { WebhookCounts } from "@todoke/api/scheduled/webhooks";
+
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
 import type { HealthContext, OperationsContext } from "@todoke/operations/base/context";
 import type { Overview } from "@todoke/operations/contract";
 import type { Deliver } from "./alerts/alerter.ts";
 import type { AlertSettings } from "./alerts/settings.ts";
-import type { Log } from "./tasks.ts";
+import type { Log } from "./runner/run-tasks.ts";
+import type { importQueues } from "./tasks/dead-letters/import.ts";
+import type { OverviewReading } from "./tasks/overview.ts";
+import type { WebhookCounts } from "./tasks/webhooks.ts";
 
 export interface SweeperOptions {
   /** The clients, the names of tables and queues, and the clock. */

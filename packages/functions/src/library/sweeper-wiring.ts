@@ -1,9 +1,10 @@
 // Connects the sweeper to Lambda's variables, its log and CloudWatch.
 import { SNSClient } from "@aws-sdk/client-sns";
+import type { Deliver } from "@todoke/sweeper/alerts/alerter";
+import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
+import type { SweeperOptions } from "@todoke/sweeper/options";
 import { Resource } from "sst";
-import type { Deliver } from "./alerts/alerter.ts";
 import { toSlack, toTopic } from "./alerts/deliver.ts";
-import type { AlertSettings } from "./alerts/settings.ts";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createQueueAge } from "./queue-age.ts";
@@ -15,7 +16,6 @@ import {
   reportSweep,
   reportTasks,
 } from "./report.ts";
-import type { SweeperOptions } from "./sweeper-options.ts";
 import { createWebhookCounts } from "./webhook-counts.ts";
 
 const { TODOKE_ALERTS } = process.env;

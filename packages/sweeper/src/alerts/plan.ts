@@ -5,8 +5,8 @@ import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
 import type { Card } from "@todoke/i18n/format/cards";
 import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/operations/contract";
 import type { CauseRow } from "@todoke/operations/contract/causes";
-import type { GroupStates, Unread } from "@todoke/operations/health/alerts";
-import type { ClosedGroup, Followed } from "@todoke/operations/health/closed-groups";
+import type { ClosedGroup, Followed } from "./closed-groups.ts";
+import type { GroupStates, Unread } from "./read.ts";
 import { isAboutSame, readSubject, subjectOf } from "./subject.ts";
 
 /** A problem as earlier runs have seen it. Times are epoch milliseconds. */

@@ -1,17 +1,5 @@
 // One scheduled run, from start to end: the sweep, and the list of all other tasks.
-import { recheckDroppedEvents } from "@todoke/api/scheduled/dropped-events";
-import { createRetryCleaner } from "@todoke/api/scheduled/expired-retries";
-import { saveTaskResults } from "@todoke/api/scheduled/failed-tasks";
-import { trackIgnoredTypes } from "@todoke/api/scheduled/ignored-types";
-import { importQueues } from "@todoke/api/scheduled/import";
-import { runJobs } from "@todoke/api/scheduled/jobs";
-import { createTypeSummary } from "@todoke/api/scheduled/known-types";
-import {
-  createScheduledOverview,
-  describeUnread,
-  type OverviewReading,
-} from "@todoke/api/scheduled/overview";
-import { watchWebhooks } from "@todoke/api/scheduled/webhooks";
+
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
@@ -22,9 +10,18 @@ import type { TaskName } from "@todoke/operations/contract";
 import { applyWaitingRequest } from "@todoke/operations/health/consumer";
 import { keepsFailing } from "@todoke/operations/health/rules/sweeper";
 import { createAlerter } from "./alerts/alerter.ts";
-import { findMissedAfterSweep } from "./missed-notifications.ts";
-import type { SweeperOptions } from "./sweeper-options.ts";
-import { NOT_RUN, runTasks, type Task } from "./tasks.ts";
+import type { SweeperOptions } from "./options.ts";
+import { saveTaskResults } from "./runner/failed-tasks.ts";
+import { NOT_RUN, runTasks, type Task } from "./runner/run-tasks.ts";
+import { importQueues } from "./tasks/dead-letters/import.ts";
+import { recheckDroppedEvents } from "./tasks/dropped-events.ts";
+import { trackIgnoredTypes } from "./tasks/ignored-types.ts";
+import { runJobs } from "./tasks/jobs.ts";
+import { createTypeSummary } from "./tasks/known-types.ts";
+import { findMissedAfterSweep } from "./tasks/missed-notifications.ts";
+import { createScheduledOverview, describeUnread, type OverviewReading } from "./tasks/overview.ts";
+import { createRetryCleaner } from "./tasks/retry-rows.ts";
+import { watchWebhooks } from "./tasks/webhooks.ts";
 
 /** The tasks end this long before the function does, so that a timeout can still be saved. */
 const RESERVE_MILLISECONDS = 2_000;

@@ -2,22 +2,22 @@
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
+import type { OperationsContext } from "@todoke/operations/base/context";
+import { within } from "@todoke/operations/base/deadline";
+import type * as c from "@todoke/operations/contract";
+import { Cause } from "@todoke/operations/contract/status";
+import { forRole } from "@todoke/operations/contract/visibility";
+import { readCounters } from "@todoke/operations/dead-letters/query";
+import type { Facts } from "@todoke/operations/health/facts";
+import { describeTasks, failingTasksOf } from "@todoke/operations/health/rules/sweeper";
+import { canFindMore, readLastClosed } from "@todoke/operations/missed/growth";
 import pMap from "p-map";
-import type { OperationsContext } from "../base/context.ts";
-import { within } from "../base/deadline.ts";
-import { Cause } from "../contract/status.ts";
-import { forRole } from "../contract/visibility.ts";
-import type * as c from "../contract.ts";
-import { readCounters } from "../dead-letters/query.ts";
-import { canFindMore, readLastClosed } from "../missed/growth.ts";
 import {
   type ClosedGroup,
   earliestPosition,
   type Followed,
   followClosedGroup,
 } from "./closed-groups.ts";
-import type { Facts } from "./facts.ts";
-import { describeTasks, failingTasksOf } from "./rules/sweeper.ts";
 
 export type OpenGroup = Pick<
   c.DeadLetterGroup,

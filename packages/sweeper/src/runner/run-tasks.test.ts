@@ -1,6 +1,6 @@
+import { log } from "@todoke/functions/log";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { log } from "./log.ts";
-import { type Log, NOT_RUN, runTasks, type Task } from "./tasks.ts";
+import { type Log, NOT_RUN, runTasks, type Task } from "./run-tasks.ts";
 
 const logAsSweeper: Log = (...line) => log("sweeper", ...line);
 
