@@ -1,6 +1,6 @@
 import { LambdaClient, UpdateEventSourceMappingCommand } from "@aws-sdk/client-lambda";
-import { createAccess } from "@todoke/api/http/access";
-import { createApi } from "@todoke/api/http/app";
+import { createAccess } from "@todoke/api/access";
+import { createApi } from "@todoke/api/app";
 import { clientConfig } from "@todoke/local/base/clients";
 import { consumerLink } from "@todoke/local/lambda/lambda-api";
 import { createOperationsContext } from "@todoke/local/web/web";

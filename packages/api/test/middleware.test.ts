@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
-import { createAccess } from "@todoke/api/http/access";
-import { createApi } from "@todoke/api/http/app";
+import { createAccess } from "@todoke/api/access";
+import { createApi } from "@todoke/api/app";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
 import { type Role, roles } from "@todoke/operations/contract";

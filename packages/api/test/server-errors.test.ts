@@ -1,6 +1,6 @@
-import { createApi } from "@todoke/api/http/app";
-import type { ApiContext, LogLine } from "@todoke/api/http/context";
-import { createHost } from "@todoke/api/http/host";
+import { createApi } from "@todoke/api/app";
+import type { ApiContext, LogLine } from "@todoke/api/context";
+import { createHost } from "@todoke/api/host";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";

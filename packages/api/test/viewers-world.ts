@@ -1,5 +1,5 @@
 import { InvokeCommand, LambdaClient } from "@aws-sdk/client-lambda";
-import { createApi } from "@todoke/api/http/app";
+import { createApi } from "@todoke/api/app";
 import { isoTime } from "@todoke/core/base/time";
 import { flags, kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";

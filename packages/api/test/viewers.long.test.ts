@@ -1,5 +1,5 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
-import { route } from "@todoke/api/http/route";
+import { route } from "@todoke/api/route";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
 import { Health, type Role } from "@todoke/operations/contract";

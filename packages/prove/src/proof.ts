@@ -2,7 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { createToken } from "@todoke/api/http/access";
+import { createToken } from "@todoke/api/access";
 import { errorText } from "@todoke/core/base/errors";
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";

@@ -1,7 +1,7 @@
 import { DeleteMessageCommand, ReceiveMessageCommand } from "@aws-sdk/client-sqs";
-import { createAccess, createToken } from "@todoke/api/http/access";
-import { createApi } from "@todoke/api/http/app";
-import type { ApiContext, LogLine } from "@todoke/api/http/context";
+import { createAccess, createToken } from "@todoke/api/access";
+import { createApi } from "@todoke/api/app";
+import type { ApiContext, LogLine } from "@todoke/api/context";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Tables } from "@todoke/core/dynamodb/tables";

@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { createToken } from "@todoke/api/http/access";
+import { createToken } from "@todoke/api/access";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { readEnvironment } from "@todoke/local/base/state";
 import { bundleHandler } from "@todoke/local/lambda/bundle";

@@ -7,7 +7,7 @@ import { json } from "node:stream/consumers";
 import { promisify } from "node:util";
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { ReceiveMessageCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
-import { createToken } from "@todoke/api/http/access";
+import { createToken } from "@todoke/api/access";
 import { createClients } from "@todoke/local/base/clients";
 import { close, listen } from "@todoke/local/base/server";
 import { createIam } from "@todoke/testing/iam/iam";

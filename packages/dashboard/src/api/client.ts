@@ -1,4 +1,4 @@
-import type { Api } from "@todoke/api/http/app";
+import type { Api } from "@todoke/api/app";
 import type * as c from "@todoke/operations/contract";
 import { type ClientResponse, hc } from "hono/client";
 import { createRoot, createSignal, onCleanup } from "solid-js";

@@ -1,4 +1,4 @@
-import { createToken } from "@todoke/api/http/access";
+import { createToken } from "@todoke/api/access";
 import type { LambdaEvent } from "hono/aws-lambda";
 import { Resource } from "sst";
 import { expect, onTestFinished, test, vi } from "vitest";

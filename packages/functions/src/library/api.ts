@@ -1,8 +1,8 @@
 import { join } from "node:path";
-import { createAccess } from "@todoke/api/http/access";
-import { createApi } from "@todoke/api/http/app";
-import type { LogLine } from "@todoke/api/http/context";
-import { createHost } from "@todoke/api/http/host";
+import { createAccess } from "@todoke/api/access";
+import { createApi } from "@todoke/api/app";
+import type { LogLine } from "@todoke/api/context";
+import { createHost } from "@todoke/api/host";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { readProbe } from "@todoke/core/telemetry/probe";

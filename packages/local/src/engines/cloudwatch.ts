@@ -1,7 +1,7 @@
 import type { Server } from "node:http";
 import { isDeepStrictEqual } from "node:util";
 import { createAdaptorServer } from "@hono/node-server";
-import { isCrossSite } from "@todoke/api/http/local-origin";
+import { isCrossSite } from "@todoke/api/local-origin";
 import type { OldestMessage } from "@todoke/operations/base/context";
 import { Hono } from "hono";
 import type { MovedClock } from "../base/clock.ts";

@@ -1,5 +1,5 @@
 import type { ReceiveMessageRequest, ReceiveMessageResult } from "@aws-sdk/client-sqs";
-import { isCrossSite } from "@todoke/api/http/local-origin";
+import { isCrossSite } from "@todoke/api/local-origin";
 import { buildApp } from "fauxqs";
 import { createClients, localRegion } from "../base/clients.ts";
 import { addSystemAttributes, openStores, requestTrace, withSentMessages } from "./fauxqs.ts";

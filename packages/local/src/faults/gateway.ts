@@ -8,7 +8,7 @@ import {
 } from "node:http";
 import { finished } from "node:stream/promises";
 import { setTimeout as wait } from "node:timers/promises";
-import { isCrossSite } from "@todoke/api/http/local-origin";
+import { isCrossSite } from "@todoke/api/local-origin";
 import { close, listen } from "../base/server.ts";
 import { type Ask, asStrictAsAws, type PartiqlDialect } from "./strict.ts";
 import {

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import type { Server } from "node:http";
 import { createAdaptorServer } from "@hono/node-server";
-import { isCrossSite } from "@todoke/api/http/local-origin";
+import { isCrossSite } from "@todoke/api/local-origin";
 import { asObject } from "@todoke/core/base/object";
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import { type Context, Hono } from "hono";

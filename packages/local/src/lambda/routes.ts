@@ -3,7 +3,7 @@
 import { statSync } from "node:fs";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import { buffer } from "node:stream/consumers";
-import { isLoopback } from "@todoke/api/http/local-origin";
+import { isLoopback } from "@todoke/api/local-origin";
 import type { Route } from "../base/app.ts";
 import { close, listen } from "../base/server.ts";
 import { messageOf } from "../base/usage-error.ts";

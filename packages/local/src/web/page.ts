@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
-import type { ApiContext } from "@todoke/api/http/context";
-import { createHost } from "@todoke/api/http/host";
+import type { ApiContext } from "@todoke/api/context";
+import { createHost } from "@todoke/api/host";
 import { createPage } from "@todoke/functions/page";
 import { messageOf } from "../base/usage-error.ts";
 import { escapeXml } from "../faults/wire.ts";

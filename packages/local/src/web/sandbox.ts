@@ -1,5 +1,5 @@
 import { setTimeout as wait } from "node:timers/promises";
-import type { Sandbox } from "@todoke/api/http/context";
+import type { Sandbox } from "@todoke/api/context";
 import { PROBE_EVENT_ID } from "@todoke/core/telemetry/probe";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { ApiProblem } from "@todoke/operations/base/problem";

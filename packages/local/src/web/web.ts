@@ -1,11 +1,11 @@
 import type { Server } from "node:http";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { createAdaptorServer } from "@hono/node-server";
-import { createAccess, createToken } from "@todoke/api/http/access";
-import { createApi } from "@todoke/api/http/app";
-import type { LogLine } from "@todoke/api/http/context";
-import { createHost } from "@todoke/api/http/host";
-import { isCrossSite } from "@todoke/api/http/local-origin";
+import { createAccess, createToken } from "@todoke/api/access";
+import { createApi } from "@todoke/api/app";
+import type { LogLine } from "@todoke/api/context";
+import { createHost } from "@todoke/api/host";
+import { isCrossSite } from "@todoke/api/local-origin";
 import { sleep } from "@todoke/core/base/time";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import type { OperationsContext } from "@todoke/operations/base/context";

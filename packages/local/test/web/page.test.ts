@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { LogLine } from "@todoke/api/http/context";
+import type { LogLine } from "@todoke/api/context";
 import { expect, test } from "vitest";
 import { servePage } from "../../src/web/page.ts";
 import { testDirectory } from "../system/command.ts";

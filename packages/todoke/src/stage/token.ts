@@ -1,5 +1,5 @@
 import { parseArgs } from "node:util";
-import { createToken, type HashedToken, parseTokens } from "@todoke/api/http/access";
+import { createToken, type HashedToken, parseTokens } from "@todoke/api/access";
 import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { Role, roles } from "@todoke/operations/contract";
