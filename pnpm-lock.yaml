@@ -284,21 +284,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
-      '@aws-sdk/client-dynamodb':
-        specifier: 'catalog:'
-        version: 3.1189.0
       '@aws-sdk/client-lambda':
         specifier: 'catalog:'
         version: 3.1184.0
-      '@aws-sdk/client-sns':
-        specifier: 'catalog:'
-        version: 3.1183.0
-      '@aws-sdk/client-sqs':
-        specifier: 'catalog:'
-        version: 3.1183.0
-      fast-check:
-        specifier: 'catalog:'
-        version: 4.11.0
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
@@ -646,6 +634,9 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.11.0
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
@@ -785,6 +776,18 @@ importers:
         specifier: 'catalog:'
         version: 4.6.7
     devDependencies:
+      '@aws-sdk/client-lambda':
+        specifier: 'catalog:'
+        version: 3.1184.0
+      '@aws-sdk/client-sns':
+        specifier: 'catalog:'
+        version: 3.1183.0
+      '@aws-sdk/client-sqs':
+        specifier: 'catalog:'
+        version: 3.1183.0
+      fast-check:
+        specifier: 'catalog:'
+        version: 4.11.0
       vitest:
         specifier: 'catalog:'
         version: 5.1.2(@opentelemetry/api@1.10.0)(@types/node@24.19.5)(jsdom@31.0.1)(vite@8.4.4(@types/node@24.19.5)(esbuild@0.28.2)(yaml@2.9.1))
@@ -794,6 +797,12 @@ importers:
       '@aws-sdk/client-dynamodb':
         specifier: 'catalog:'
         version: 3.1189.0
+      '@aws-sdk/client-lambda':
+        specifier: 'catalog:'
+        version: 3.1184.0
+      '@aws-sdk/client-sns':
+        specifier: 'catalog:'
+        version: 3.1183.0
       '@aws-sdk/client-sqs':
         specifier: 'catalog:'
         version: 3.1183.0
@@ -815,6 +824,9 @@ importers:
       '@todoke/functions':
         specifier: workspace:*
         version: link:../functions
+      '@todoke/i18n':
+        specifier: workspace:*
+        version: link:../i18n
       '@todoke/local':
         specifier: workspace:*
         version: link:../local
@@ -824,6 +836,9 @@ importers:
       '@todoke/postgres':
         specifier: workspace:*
         version: link:../postgres
+      '@todoke/sweeper':
+        specifier: workspace:*
+        version: link:../sweeper
       '@todoke/tools':
         specifier: workspace:*
         version: link:../tools

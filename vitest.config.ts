@@ -33,7 +33,7 @@ class LongFirst extends BaseSequencer {
       /todoke\/test\/(install-|live-|clone-|prove|start|released\/.*programs)|postgres\/test\/clients|bench\.test/,
       /todoke\/test\/(wiring|procedures|upgrade|settings|oldest-sst|postgres|components|sst-dev|subscribers)/,
       /dashboard\/test\/(dead-letters|page|pipeline|polling|send-again|waiting)/,
-      /merg(ing|ed-total)\.|subscriber-model|system\/progress|functions\/test\/(alerts|changes)/,
+      /merg(ing|ed-total)\.|subscriber-model|system\/progress|sweeper\/test\/alerts|functions\/test\/changes/,
       /dashboard\/test\//,
       // These wait for SST's components, which are installed meanwhile.
       /todoke\/test\//,

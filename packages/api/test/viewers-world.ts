@@ -4,6 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { flags, kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { order, probing } from "@todoke/testing/domain";
+import { startErasingWorld } from "@todoke/testing/erasing-world";
 import {
   failure,
   putCounters,
@@ -14,7 +15,6 @@ import {
   sentRow,
   undelivered,
 } from "@todoke/testing/fill";
-import { startErasingWorld } from "./erasing-world.ts";
 
 // Each secret is `hush` and the place where it is planted. They have no digits, because the error
 // of a group of dead letters leaves out words with digits.

@@ -1,6 +1,6 @@
 import type { MissedCheckColumns } from "@todoke/core/ops/columns";
+import { queueAt } from "@todoke/testing/facts";
 import { expect, test } from "vitest";
-import { queueAt } from "../../../api/test/facts.ts";
 import { judgeEvents, lookAtQueue, newCheck, trackHandlers } from "./rule.ts";
 
 const MINUTE = 60_000;

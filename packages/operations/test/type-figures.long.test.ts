@@ -1,0 +1,236 @@
+import { isoTime } from "@todoke/core/base/time";
+import { createCounters, type TypedEvent } from "@todoke/core/telemetry/counters";
+import { readKnownTypes } from "@todoke/operations/stats/known-types";
+import { createTypeSummary } from "@todoke/sweeper/tasks/known-types";
+import { startErasingWorld } from "@todoke/testing/erasing-world";
+import {
+  failure,
+  putCounters,
+  putFailures,
+  putRetries,
+  putRows,
+  retry,
+  sentRow,
+  undelivered,
+} from "@todoke/testing/fill";
+import { useWorld } from "@todoke/testing/use-world";
+import { beforeEach, expect, onTestFinished, test } from "vitest";
+
+const MINUTE = 60_000;
+const HOUR = 60 * MINUTE;
+const DAY = 24 * HOUR;
+const NONE = {
+  recorded: 0,
+  duplicates: 0,
+  dead_letters: 0,
+  retrying: 0,
+  undelivered: 0,
+  ignored: 0,
+  ignored_by_wildcard: 0,
+};
+
+const world = useWorld(startErasingWorld);
+/** Half past an hour, so that no test meets the end of one. */
+const now = Date.parse("2026-05-20T01:30:00Z");
+beforeEach(async () => {
+  await world.reset();
+  world.time.ahead += now - world.clock();
+});
+
+const figures = (range = "day") => world.get(`/type-figures?range=${range}`, "viewer");
+const hourOf = (time: number) => isoTime(time).slice(0, 13);
+const many = <T>(length: number, make: (index: number) => T) =>
+  Array.from({ length }, (_, index) => make(index));
+
+/** One save of events that publish nothing. */
+async function count(at: number, as: TypedEvent["as"], eventTypes: readonly string[]) {
+  const counters = createCounters({ dynamodb: world.direct, tableName: "Ops", clock: () => at });
+  const typed = eventTypes.map((eventType) => ({ eventType, as }));
+  counters.add({ [as]: typed.length }, { isProgress: true, typed });
+  expect(await counters.flushIfDue(() => 10_000)).toBeUndefined();
+}
+
+/** Four of them fill a page of a query. */
+const largeHour = (time: number, type: string) => ({
+  kind: "hour",
+  id: `${hourOf(time)}#${type}`,
+  [`r#${type}`]: 1,
+  [`t#${type}`]: time,
+  filler: "x".repeat(340_000),
+});
+
+test("each range counts its own events, and a quiet type keeps its time", async () => {
+  await putCounters(world.direct, now - 5 * MINUTE, ["order.placed", "注文#確定"], 2);
+  await count(now - 4 * MINUTE, "recorded", ["stock.counted"]);
+  await count(now - MINUTE, "duplicates", ["order.placed", "stock.counted", "stock.counted"]);
+  await putCounters(world.direct, now - 3 * HOUR, ["order.placed"], 10);
+  await count(now - 3 * DAY, "recorded", ["order.placed", "invoice.monthly"]);
+  await count(now - 89 * DAY, "recorded", ["invoice.yearly"]);
+  await count(now - 91 * DAY, "recorded", ["removed"]);
+
+  const last = (ago: number) => ({ ...NONE, last_recorded_at: isoTime(now - ago) });
+  expect(await figures()).toMatchObject({ from: isoTime(now - 24.5 * HOUR), gaps: [] });
+  expect((await figures()).items).toEqual([
+    { ...last(3 * DAY), event_type: "invoice.monthly" },
+    { ...last(89 * DAY), event_type: "invoice.yearly" },
+    { ...last(5 * MINUTE), event_type: "order.placed", recorded: 12, duplicates: 1 },
+    { ...last(4 * MINUTE), event_type: "stock.counted", recorded: 1, duplicates: 2 },
+    { ...last(5 * MINUTE), event_type: "注文#確定", recorded: 2 },
+  ]);
+  const recorded = async (range: string) =>
+    (await figures(range)).items.map((one: typeof NONE) => one.recorded);
+  expect(await recorded("hour")).toEqual([0, 0, 2, 1, 2]);
+  expect(await recorded("week")).toEqual([1, 0, 13, 1, 2]);
+  expect((await world.get("/metrics")).total).toMatchObject({ recorded: 5, duplicates: 3 });
+});
+
+test("dead letters and retrying events are the totals of their lists, however old", async () => {
+  const long = "長".repeat(300);
+  const cut = `${"長".repeat(199)}…`;
+  await count(now, "recorded", [long]);
+  await putFailures(world.direct, [
+    { ...failure("A"), at: now - 20 * DAY },
+    { ...failure("B"), detail: "Another cause" },
+    { ...failure("C"), eventType: undefined, reason: "unknown_type" },
+    { ...failure("D"), eventType: long },
+    undelivered("E"),
+  ]);
+  const mailer = { queueArn: world.messaging.events.arn.replace(/[^:]+$/, "mailer") };
+  await putRetries(world.direct, [
+    retry("F", { event_type: "only.retrying" }, { at: now }),
+    retry("G", { event_type: "only.retrying" }, { at: now, reader: mailer }),
+    retry("H", { event_type: undefined }, { at: now }),
+    retry("expired", {}, { at: now - HOUR }),
+  ]);
+  expect((await figures("hour")).items).toEqual([
+    { ...NONE, event_type: "only.retrying", retrying: 2 },
+    { ...NONE, event_type: "order.placed", dead_letters: 2, undelivered: 1 },
+    { ...NONE, event_type: cut, recorded: 1, dead_letters: 1, last_recorded_at: isoTime(now) },
+    { ...NONE, dead_letters: 1, retrying: 1 },
+  ]);
+  expect((await world.get("/dead-letters/list?event_type=order.placed")).total).toBe(2);
+  expect((await world.get("/retrying?type=only.retrying")).total).toBe(2);
+});
+
+test("counters of older versions give a rough time, and their counts go to no type", async () => {
+  await putRows(world.direct, "Ops", [
+    { kind: "hour", id: hourOf(now - 5 * HOUR), recorded: 5, l1: 5 },
+    // The totals of all types are in the row of one.
+    { kind: "hour", id: `${hourOf(now)}#order.placed`, recorded: 7, duplicates: 2, r3: 4 },
+    { kind: "hour", id: `${hourOf(now - 2 * DAY)}#order.paid`, recorded: 1, r3: 1 },
+  ]);
+  await putCounters(world.direct, now, ["order.placed"]);
+  expect((await figures()).items).toEqual([
+    {
+      ...NONE,
+      event_type: "order.paid",
+      last_recorded_at: isoTime(now - 48.5 * HOUR),
+      last_is_rough: true,
+    },
+    { ...NONE, event_type: "order.placed", recorded: 1, last_recorded_at: isoTime(now) },
+    { ...NONE, recorded: 12, duplicates: 2 },
+  ]);
+});
+
+test("a notification that is sent late does not move its type's time", async () => {
+  await count(now - 5 * HOUR, "recorded", ["order.placed"]);
+  await putRows(world.direct, "Ops", [
+    { kind: "hour", id: `${hourOf(now)}#order.placed`, sent_sweeper: 1, r500: 1 },
+  ]);
+  expect((await figures()).items).toMatchObject([{ last_recorded_at: isoTime(now - 5 * HOUR) }]);
+});
+
+test("types that have no room in an update are counted without their type", async () => {
+  await count(
+    now,
+    "recorded",
+    many(300, (index) => `${"種".repeat(150)}.${index}`),
+  );
+  const { items } = await figures();
+  expect(items).toHaveLength(84);
+  expect(items.at(-1)).toEqual({ ...NONE, recorded: 217 });
+});
+
+test("the sweeper sums up old hours, so that a request need not read them", async () => {
+  await count(now - 60 * DAY, "recorded", ["quiet"]);
+  await putRows(
+    world.direct,
+    "Ops",
+    many(20, (index) => largeHour(now - (30 + index) * HOUR, "busy")),
+  );
+  await count(now - HOUR, "recorded", ["recent"]);
+  expect(await figures()).toMatchObject({
+    items: [{ event_type: "busy" }, { event_type: "recent" }],
+    gaps: ["last_recorded"],
+  });
+
+  const step = createTypeSummary(world.context);
+  for (let run = 0; run < 12; run++) expect(await step()).toBeUndefined();
+  expect(await figures()).toMatchObject({
+    items: [
+      { event_type: "busy", last_recorded_at: isoTime(now - 30 * HOUR) },
+      { event_type: "quiet", last_recorded_at: isoTime(now - 60 * DAY) },
+      { event_type: "recent", recorded: 1 },
+    ],
+    gaps: [],
+    scanned: 2,
+  });
+
+  // An hour that can still get counts is left for later.
+  const summarised = async () => (await readKnownTypes(world.context)).types.length;
+  expect(await summarised()).toBe(2);
+  world.time.ahead += HOUR;
+  await step();
+  expect(await summarised()).toBe(3);
+});
+
+test("a range with too many counters begins later, and says so", async () => {
+  await putRows(
+    world.direct,
+    "Ops",
+    many(20, (index) => largeHour(now - index * HOUR, "busy")),
+  );
+  const { from, items, gaps } = await figures();
+  expect(gaps).toEqual(["range"]);
+  expect(items[0].recorded).toBeLessThan(20);
+  expect(from).toBe(isoTime(now - (items[0].recorded - 0.5) * HOUR));
+});
+
+test("without SNS, the retrying events of subscribers are said to be missing", async () => {
+  const fault = world.faults.add({
+    operation: "ListSubscriptionsByTopic",
+    fault: { kind: "refuse" },
+  });
+  onTestFinished(() => fault.remove());
+  expect((await figures()).gaps).toEqual(["retrying"]);
+});
+
+test("with little traffic, events that the counters lack are counted from their inbox rows", async () => {
+  const ofType = (event_type: string, length: number) =>
+    many(length, (index) => ({
+      ...sentRow(`${event_type}-${index}`, "C-1", now - MINUTE),
+      event_type,
+    }));
+  await putRows(world.direct, "ProcessedEvents", [
+    ...ofType("crashed", 5),
+    ...ofType("unsaved", 1),
+    ...ofType("expired", 1),
+  ]);
+  await count(now - 5 * MINUTE, "recorded", [
+    "crashed",
+    "crashed",
+    "expired",
+    "expired",
+    "expired",
+  ]);
+  const last = { ...NONE, last_recorded_at: isoTime(now - MINUTE) };
+  expect((await figures()).items).toEqual([
+    { ...last, event_type: "crashed", recorded: 5 },
+    { ...last, event_type: "expired", recorded: 3 },
+    { ...last, event_type: "unsaved", recorded: 1 },
+  ]);
+
+  await putRows(world.direct, "ProcessedEvents", ofType("crashed", 1_400));
+  world.time.ahead += MINUTE;
+  expect((await figures()).items.map((one: typeof NONE) => one.recorded)).toEqual([2, 3]);
+});
