@@ -872,7 +872,7 @@ describe("the heading and the picture say the same", () => {
   });
 });
 
-test("no file of judge/ waits, reads a clock or has a client", () => {
+test("no file of rules/ waits, reads a clock or has a client", () => {
   const files = globSync(join(import.meta.dirname, "../src/health/rules/*.ts"));
   expect(files.length).toBeGreaterThan(5);
   const impure =

@@ -6,9 +6,12 @@ import { expect, test } from "vitest";
 /** A folder may import only from the folders before it. The linter sees only cycles of files. */
 const orders = {
   core: "base hooks diagnostics values dynamodb messages definition inbox ops upgrades retrying recording publishing telemetry dead-letters consumer sweeper sending webhooks subscriber wiring",
-  api: "contract base activity events retrying dead-letters figures jobs erasing lookup missed health scheduled http",
+  i18n: "locales format",
+  operations:
+    "contract base activity events retrying dead-letters stats jobs erasing lookup missed health",
+  sweeper: "runner alerts tasks",
   local: "base faults engines lambda system web commands",
-  dashboard: "words sentences styles settings api text state elements forms frame rows pages",
+  dashboard: "styles settings api text state components forms layout rows pages",
 };
 
 test.each(Object.entries(orders))("imports in %s point one way", (name, order) => {

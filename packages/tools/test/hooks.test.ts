@@ -7,7 +7,8 @@ const HOOK =
   /new AsyncLocalStorage|node:(async_hooks|diagnostics_channel|domain|inspector|v8)\b|\bsubscribe\("[a-z]+\.[\w.]+"|Atomics\.wait|process\.(emit\b|on\b|once\b|(add|prepend\w*)Listener|setUncaught)/g;
 
 /** The other packages are programs with their own process, such as the local system and the lab. */
-const IN_AN_APPS_PROCESS = "{api,core,functions,postgres,todoke}/src/**/*.ts";
+const IN_AN_APPS_PROCESS =
+  "{api,core,functions,i18n,operations,postgres,sweeper,todoke}/src/**/*.ts";
 
 // A hook acts on the app's whole process. If you must add one, add it to docs/adr/0022-hooks-into-node.md.
 test("only the files of core's hooks folder hook into Node", () => {

@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { problemCodes } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
@@ -37,15 +37,12 @@ test("every problem code has a text", () => {
 });
 
 test("every text is used by a page or an alert", () => {
-  const source = join(import.meta.dirname, "..");
-  const files = readdirSync(source, { recursive: true, encoding: "utf8" });
-  // Activity looks up its labels by the API's actions.
-  const others = [
-    "../../functions/src/library/alerts/message.ts",
-    "../../api/src/activity/activity.ts",
-  ];
+  const source = join(import.meta.dirname, "../../..");
+  const files = globSync("{dashboard/src,i18n/src/format}/**/*.{ts,tsx}", { cwd: source });
+  // Activity looks up its labels by the actions of the audit entries.
+  const others = ["sweeper/src/alerts/message.ts", "operations/src/activity/activity.ts"];
   const code = [...files, ...others]
-    .filter((file) => /\.tsx?$/.test(file) && !/words|\.test/.test(file))
+    .filter((file) => !file.includes(".test."))
     .map((file) => readFileSync(join(source, file), "utf8"))
     .join("\n");
   const unused = flatten(en)

@@ -1,4 +1,4 @@
-// What read/ gives to judge/. All of it is plain data, which a test can write by hand.
+// What read/ gives to rules/. All of it is plain data, which a test can write by hand.
 // A number that is a time has epoch milliseconds, and a text is ISO 8601.
 import type {
   DefinitionsColumns,

@@ -1,4 +1,4 @@
-// What the overview and the alerts need from each other. The sweeper function sends the alerts.
+// Reads what plan.ts needs beside the overview: the groups of dead letters, and the failing tasks.
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
