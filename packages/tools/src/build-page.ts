@@ -16,12 +16,21 @@ import { spawnOwn } from "@todoke/local/base/own-process";
 const root = resolve(import.meta.dirname, "../../..");
 const dashboard = join(root, "packages/dashboard");
 
-/** Every file that affects the built page. */
-const sources = [
+const SOURCES = [
   "packages/dashboard/{index.html,package.json,vite.config.ts}",
   "packages/dashboard/{src,public}/**/*",
+  "packages/i18n/{package.json,src/**/*}",
+  "packages/operations/src/contract/causes.ts",
   "pnpm-lock.yaml",
 ];
+
+/** @returns the absolute path of every file that affects the built page */
+export function listPageSources(): string[] {
+  return SOURCES.flatMap((pattern) => globSync(pattern, { cwd: root, withFileTypes: true }))
+    .filter((entry) => entry.isFile() && !/\.test\.tsx?$/.test(entry.name))
+    .map((entry) => join(entry.parentPath, entry.name))
+    .sort();
+}
 
 /**
  * Builds the page with Vite, unless a build of the same sources is cached. Vite runs at low
@@ -33,9 +42,7 @@ const sources = [
  */
 export async function buildPage(cache: string): Promise<string> {
   const hash = createHash("sha256");
-  const entries = sources.flatMap((cwd) => globSync(cwd, { cwd: root, withFileTypes: true }));
-  const files = entries.filter((entry) => entry.isFile() && !/\.test\.tsx?$/.test(entry.name));
-  for (const file of files.map((entry) => join(entry.parentPath, entry.name)).sort()) {
+  for (const file of listPageSources()) {
     hash.update(`\n${relative(root, file)}\n`).update(readFileSync(file));
   }
   const built = join(cache, hash.digest("hex").slice(0, 16));
