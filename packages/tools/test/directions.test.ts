@@ -1,0 +1,87 @@
+// Runs the linter with this repository's rules, on files that each have one import.
+import { spawnSync } from "node:child_process";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { root } from "@todoke/testing/root";
+import { expect, onTestFinished, test } from "vitest";
+
+/** What each package may import, as ARCHITECTURE.md draws it. */
+const directions = {
+  core: [],
+  operations: ["core"],
+  i18n: ["operations"],
+  api: ["core", "operations"],
+  sweeper: ["core", "operations", "i18n"],
+  dashboard: ["operations", "i18n", "api"],
+  functions: ["core", "operations", "i18n", "api", "sweeper"],
+};
+const names = Object.keys(directions);
+
+type Import = readonly [inPackage: string, path: string, kind?: "type"];
+
+function findAccepted(imports: readonly Import[]): Import[] {
+  const folder = mkdtempSync(join(tmpdir(), "todoke-lint-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  for (const path of ["biome.json", ".gitignore", "packages/tools/lint"])
+    cpSync(join(root, path), join(folder, path), { recursive: true });
+  for (const [index, [name, path, kind]] of imports.entries()) {
+    const file = join(folder, "packages", name, `src/case-${index}.ts`);
+    mkdirSync(dirname(file), { recursive: true });
+    const code = `import ${kind ?? ""} { A } from "${path}";\nexport ${kind ?? "const"} B = A;\n`;
+    writeFileSync(file, code);
+  }
+  const biome = join(root, "node_modules/@biomejs/biome/bin/biome");
+  const args = [biome, "lint", "--reporter=github", "--diagnostic-level=error"];
+  const { stdout } = spawnSync(process.execPath, args, { cwd: folder, encoding: "utf8" });
+  return imports.filter((_, index) => !stdout.includes(`case-${index}.ts`));
+}
+
+test("the linter accepts an import between packages only in the direction of the design", () => {
+  const toImport = (name: string, other: string): Import => [
+    name,
+    `@todoke/${other}/contract`,
+    "type",
+  ];
+  const everyPair = names.flatMap((name) =>
+    names.filter((other) => other !== name).map((other) => toImport(name, other)),
+  );
+  const allowed = Object.entries(directions).flatMap(([name, others]) =>
+    others.map((other) => toImport(name, other)),
+  );
+  expect(findAccepted(everyPair)).toEqual(allowed);
+});
+
+test("no deployed code can import the dashboard, also not by a relative path", () => {
+  const deployed = [...names, "orders", "postgres", "prove", "todoke"].filter(
+    (name) => name !== "dashboard",
+  );
+  const imports = deployed.flatMap((name): Import[] => [
+    [name, "@todoke/dashboard/text/csv"],
+    [name, "../../dashboard/src/text/csv.ts"],
+  ]);
+  expect(findAccepted(imports)).toEqual([]);
+});
+
+test("the page gets no server code, and each library stays in its package", () => {
+  const allowed: Import[] = [
+    ["dashboard", "@todoke/operations/contract/causes"],
+    ["i18n", "@todoke/operations/contract/causes"],
+    ["operations", "@hono/zod-openapi"],
+  ];
+  const refused: Import[] = [
+    ["dashboard", "@todoke/api/app"],
+    ["dashboard", "@todoke/operations/contract"],
+    ["dashboard", "../../operations/src/contract.ts"],
+    ["i18n", "@todoke/operations/contract"],
+    ["i18n", "@todoke/operations/jobs/jobs", "type"],
+    ["i18n", "node:fs"],
+    ["i18n", "solid-js"],
+    ["operations", "hono"],
+    ["operations", "sst"],
+    ["api", "@aws-sdk/client-dynamodb"],
+    ["sweeper", "aws-lambda", "type"],
+    ["sweeper", "sst"],
+  ];
+  expect(findAccepted([...allowed, ...refused])).toEqual(allowed);
+});
