@@ -60,7 +60,10 @@ test("no deployed code can import the dashboard, also not by a relative path", (
     [name, "@todoke/dashboard/text/csv"],
     [name, "../../dashboard/src/text/csv.ts"],
   ]);
-  expect(findAccepted(imports)).toEqual([]);
+  imports.push(["functions", "../../../dashboard/src/text/csv.ts"]);
+  // A user's clone can have its own folder of that name.
+  const usersOwn: Import = ["orders", "../../../apps/dashboard/src/schema.ts"];
+  expect(findAccepted([...imports, usersOwn])).toEqual([usersOwn]);
 });
 
 test("the page gets no server code, and each library stays in its package", () => {
@@ -79,6 +82,8 @@ test("the page gets no server code, and each library stays in its package", () =
     ["i18n", "solid-js"],
     ["operations", "hono"],
     ["operations", "sst"],
+    ["core", "todoke"],
+    ["sweeper", "@hono/zod-openapi"],
     ["api", "@aws-sdk/client-dynamodb"],
     ["sweeper", "aws-lambda", "type"],
     ["sweeper", "sst"],
