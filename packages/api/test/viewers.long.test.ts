@@ -53,7 +53,7 @@ function faultsOf(
     case "literal":
       return [];
     default:
-      return mark ? [] : [`${path} needs a mark of contract/visibility.ts`];
+      return mark ? [] : [`${path} needs a mark of operations/src/contract/visibility.ts`];
   }
 }
 

@@ -5,7 +5,7 @@ import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
 import { heading, type Looks, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
 
-// The API's tests show when a part has which state. Most tests here give the page its answer.
+// The tests of operations show when a part has which state. Most tests here give the page its answer.
 
 useSystem({ app: appWithMailer });
 useBrowser();

@@ -1,5 +1,5 @@
 // Random histories against a reference. The table is in memory, so that thousands of sweeps fit in
-// a second. ignored.long.test.ts has the real consumer and table.
+// a second. packages/operations/test/ignored.long.test.ts has the real consumer and table.
 import { PutItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { InvokeCommand } from "@aws-sdk/client-lambda";
 import { isoTime } from "@todoke/core/base/time";

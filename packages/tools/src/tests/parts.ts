@@ -31,7 +31,8 @@ export const parts = {
   },
   // A file belongs here if it downloads something, or if `npm test` has no time for it.
   long: {
-    content: "slow API tests, large inputs, many kills, `npm start`, and each client on PGlite",
+    content:
+      "slow tests of operations and the sweeper, large inputs, many kills, `npm start`, and each client on PGlite",
     usesPglite: true,
   },
   lab: {
