@@ -5,6 +5,7 @@ import {
 } from "@aws-sdk/client-sns";
 import { CreateQueueCommand } from "@aws-sdk/client-sqs";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
+import { kinds } from "@todoke/core/ops/kinds";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { createTables } from "@todoke/local/engines/tables";
 import { onTestFinished } from "vitest";
@@ -51,7 +52,7 @@ export async function subscribe(world: World, name: string, more = {}, Attribute
     /** As its function does before its first batch. */
     storeName: (report = {}) =>
       world.rows.put("Ops", {
-        kind: "subscriber progress",
+        kind: kinds.subscriberProgress.kind,
         id: Endpoint,
         names: new Set([`${inbox}/mail`]),
         names_as_of: 0,
