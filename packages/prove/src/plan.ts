@@ -170,6 +170,10 @@ export const plan = {
   mismatches: first.map((one) => ({ ...one, text: "other", refusal: "payload_mismatch" })),
   /** An operator sends them again within the five minutes in which a FIFO topic drops copies. */
   resent: onBoth((component) => event(component, "resent")),
+  /** They fail when the queues are empty. An earlier retry also waits behind the other messages. */
+  retriedWhenIdle: onBoth((component) =>
+    (["throw", "subscriber-throws"] as const).map((fault) => event(component, fault, { fault })),
+  ),
 };
 
 /** Each id once, in the order of sending. A series has a judge of its own, and is not here. */
@@ -181,6 +185,7 @@ export const planned: readonly PlannedEvent[] = [
   ...many,
   plan.webhook,
   ...plan.resent,
+  ...plan.retriedWhenIdle,
 ];
 
 /** Those that must be recorded without an operator. */

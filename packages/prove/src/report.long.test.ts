@@ -502,6 +502,17 @@ test.for<[string, string, string, (run: Open) => unknown]>([
   expect(lineOf(name, run)).toEqual({ name, result, detail: expect.stringContaining(detail) });
 });
 
+test("a retry behind a backlog is not late, if one on the idle stage is early", () => {
+  const run = struckRun();
+  const delay = (ids: string[]) => {
+    for (const retry of startedAt(run, 4_000))
+      if (ids.includes(retry.deliveries[0].eventId)) retry.startedAt = 150_000;
+    return lineOf("quick retries come early", run)?.result;
+  };
+  expect(delay(["standard-11", "standard-23", "standard-44"])).toBe("held");
+  expect(delay(["standard-throw"])).toBe("failed");
+});
+
 test("the experiment with a backslash holds with either spelling, and names it", () => {
   const name = "a filter passes a type with a backslash";
   const run = calmRun();

@@ -192,7 +192,8 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     say(
       `Waiting for the sweeper. A killed batch is delivered again after ${waits.visibilitySeconds} seconds`,
     );
-    const sent = valid.filter((event) => !plan.resent.includes(event));
+    const last = [...plan.resent, ...plan.retriedWhenIdle];
+    const sent = valid.filter((event) => !last.includes(event));
     const refused = [
       ...planned.filter(({ refusal }) => refusal),
       ...plan.mismatches,
@@ -212,11 +213,11 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     );
     // If something is stuck, each further wait would take its whole time.
     const seconds = hasSettled ? waits.mostSeconds / 2 : waits.faultSeconds;
-    await stage.send(plan.resent);
+    await stage.send(last);
     await until(seconds, (now) => {
-      sayNowAndThen("Waiting for two more events");
-      const isSent = plan.resent.every(({ id }) => now.inbox.get(id)?.status === "sent");
-      return isSent && areHandled(plan.resent)(now);
+      sayNowAndThen("Waiting for the last events");
+      const isSent = last.every(({ id }) => now.inbox.get(id)?.status === "sent");
+      return isSent && areHandled(last)(now);
     });
     return { hasSettled, seconds, webhook: { signed, forged } };
   }
