@@ -2,6 +2,7 @@ import { randomUUID } from "node:crypto";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { KeysUnread } from "@todoke/core/dynamodb/get-items";
 import { lambdaBytes, MAX_ANSWER_BYTES } from "@todoke/operations/base/answer-size";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { Problem, type ProblemCode, problemCodes } from "@todoke/operations/contract";
@@ -195,6 +196,7 @@ const honoCodes: Readonly<Record<number, ProblemCode>> = {
 function isTransient(error: unknown): boolean {
   const { code, $fault } = asObject(error);
   return (
+    error instanceof KeysUnread ||
     $fault === "server" ||
     /^E[A-Z]+$/.test(String(code)) ||
     /Throttl|ThroughputExceeded|RequestLimit|ResourceNotFound|QueueDoesNotExist/.test(

@@ -1,7 +1,10 @@
 import { InvokeCommand, LambdaClient } from "@aws-sdk/client-lambda";
 import { createApi } from "@todoke/api/app";
 import { isoTime } from "@todoke/core/base/time";
-import { flags, kinds } from "@todoke/core/ops/kinds";
+import { transact } from "@todoke/core/dynamodb/transaction";
+import { saveAlerts } from "@todoke/core/ops/alerts";
+import { requestConsumerPause } from "@todoke/core/ops/consumer-pause";
+import { kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import { order, probing } from "@todoke/testing/domain";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
@@ -83,9 +86,9 @@ export async function startWorldWithSecrets() {
   // Lambda has refused a pause, Slack has refused an alert, and the consumer cannot start.
   const pause = { audit_id: "a", paused: true, by: "hanako", at: isoTime(clock()), reason: "test" };
   const refused = { ...pause, applied: false, error: "AccessDeniedException: hushlambda" };
-  await putOpsItem(opsItem(flags.consumerPause, refused, clock()), owner);
+  await transact(direct, [requestConsumerPause("Ops", refused)], () => 10_000);
   const alerts = { version: 1, problems: "{}", busy_until: 0, error: "Error: hushslack" };
-  await putOpsItem(opsItem(flags.alerts, alerts, clock()), owner);
+  await saveAlerts(alerts, owner);
   const crash = JSON.stringify({ errorType: "hushstart", errorMessage: "hushstart" });
   const lambda = Object.assign(new LambdaClient(), {
     send: async (command: unknown) =>

@@ -1,7 +1,8 @@
 import { join } from "node:path";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsKey, opsTableOf, putOpsItem } from "@todoke/core/ops/store";
+import { getOpsRow, opsKey, putOpsItem } from "@todoke/core/ops/store";
+import { opsTableOf } from "@todoke/core/ops/table";
 import { createDefinitionsReporter } from "@todoke/core/telemetry/definitions";
 import { probeEvent } from "@todoke/core/telemetry/probe";
 import { wirePublishing } from "@todoke/core/wiring/publishing";

@@ -6,6 +6,7 @@ import { countingPublisher } from "@todoke/core/consumer/counting";
 import { onlyWildcardIgnores } from "@todoke/core/consumer/wildcard";
 import { createRegistry, defineEvent, type RegistryOptions } from "@todoke/core/definition/event";
 import { createWarnings } from "@todoke/core/diagnostics/warnings";
+import { readOverviewFlags } from "@todoke/core/ops/overview-flags";
 import { readProbe } from "@todoke/core/telemetry/probe";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
@@ -14,7 +15,7 @@ import type * as c from "@todoke/operations/contract";
 import { NOT_PROBED } from "@todoke/operations/health/facts";
 import { createMemoryStore } from "@todoke/operations/health/memory";
 import { readFigures } from "@todoke/operations/health/metrics";
-import { readFirstRound, readFlags } from "@todoke/operations/health/read/first-round";
+import { readFirstRound } from "@todoke/operations/health/read/first-round";
 import type { Sources } from "@todoke/operations/health/read/sources";
 import { newlyIgnored } from "@todoke/operations/health/rules/ignored";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
@@ -89,7 +90,12 @@ async function read(isSweeper: boolean, dynamodb = world.context.dynamodb) {
     openMemory: createMemoryStore(context),
     readRetries: (reader) => readAllRetries(reader, noCache, context),
   };
-  const facts = await readFirstRound({ counts: "cached" }, readFlags(context), sources, context);
+  const facts = await readFirstRound(
+    { counts: "cached" },
+    readOverviewFlags(context),
+    sources,
+    context,
+  );
   if (isSweeper) taskError = await trackIgnoredTypes(facts.ignored, facts.deployedAt, context);
   return newlyIgnored(facts);
 }

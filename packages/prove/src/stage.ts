@@ -14,7 +14,9 @@ import { asObject } from "@todoke/core/base/object";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsTableOf } from "@todoke/core/ops/store";
+import { getOpsRow } from "@todoke/core/ops/store";
+import { readSweeperState } from "@todoke/core/ops/sweeper-state";
+import { opsTableOf } from "@todoke/core/ops/table";
 import * as z from "zod";
 import { type Component, type PlannedEvent, payloadOf } from "./plan.ts";
 import type { Session } from "./session.ts";
@@ -172,7 +174,7 @@ export function openStage(
 
     async readTaskFailures(component: Component): Promise<TaskFailure[]> {
       const table = opsTableOf(dynamodb, outputs[component].ops);
-      const { failed_tasks = {} } = (await getOpsRow(flags.sweeper, table, limited())) ?? {};
+      const { failed_tasks = {} } = (await readSweeperState(table, limited())) ?? {};
       // This task keeps an error of CloudWatch in its own row, until a run succeeds.
       const { failure } = (await getOpsRow(flags.webhooks, table, limited())) ?? {};
       const webhooks = failure && {

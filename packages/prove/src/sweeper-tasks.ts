@@ -1,5 +1,6 @@
 // A task of the sweeper can fail in every run, although every event of the proof finishes.
-import type { FailedTask } from "@todoke/core/ops/columns";
+
+import type { FailedTask } from "@todoke/core/ops/sweeper-state";
 import type { Component } from "./plan.ts";
 import type { Waits } from "./waits.ts";
 

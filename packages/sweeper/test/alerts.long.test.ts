@@ -4,8 +4,7 @@ import {
   ListSubscriptionsByTopicCommand,
   SetSubscriptionAttributesCommand,
 } from "@aws-sdk/client-sns";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import { close, listen } from "@todoke/local/base/server";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Call, jsonAnswer, xmlAnswer } from "@todoke/local/faults/wire";
@@ -279,7 +278,7 @@ test("while SQS hangs, each run ends in time, a job goes on, and the team is tol
   await sendMessages(system.clients.sqs, system.messaging.undelivered.url, [toMessage("{}")]);
   hang(({ operation }) => operation === "ListQueueTags");
   expect(await minutes(1)).toEqual([]);
-  const flag = await getOpsRow(flags.sweeper, createOperationsContext(system));
+  const flag = await readSweeperState(createOperationsContext(system));
   expect(flag?.failed_tasks?.["dead letters"]?.error).toMatch("The task did not end within");
   expect(await ask(`/jobs/${job.id}`)).toMatchObject({ state: "done" });
 

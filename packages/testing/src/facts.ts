@@ -1,7 +1,7 @@
 // Facts for `judge`, and what the page and the alerts make of them.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import type { SweepRun } from "@todoke/core/sweeper/runs";
+import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { counterNames } from "@todoke/core/telemetry/counters";
 import { cardsOf } from "@todoke/i18n/format/cards";
 import * as c from "@todoke/operations/contract";

@@ -1,6 +1,5 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import * as c from "@todoke/operations/contract";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
@@ -14,7 +13,7 @@ export const serviceRoutes = (context: ApiContext) =>
     .openapi(
       route("get", "/readyz", "public", "Check that DynamoDB answers", c.Health),
       async (http) => {
-        await getOpsRow(flags.sweeper, context, { isConsistent: false });
+        await readSweeperState(context, { isConsistent: false });
         return http.json({ status: "ok" } as const, 200);
       },
     )

@@ -1,6 +1,5 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
-import { kinds } from "@todoke/core/ops/kinds";
-import { countRows, listNewest } from "@todoke/operations/activity/activity";
+import { countRuns, listRuns } from "@todoke/core/ops/sweeper-runs";
 import * as c from "@todoke/operations/contract";
 import { readSweeper } from "@todoke/operations/health/overview";
 import { setPause, sweepNow } from "@todoke/operations/health/sweeper";
@@ -12,7 +11,7 @@ export const sweeperRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
     .openapi(
       route("get", "/sweeper/run-count", "viewer", "Count sweeper runs", c.Count),
-      async (http) => http.json({ count: await countRows(kinds.run, context), capped: false }, 200),
+      async (http) => http.json({ count: await countRuns(context), capped: false }, 200),
     )
     .openapi(
       route("get", "/sweeper", "viewer", "Get the sweeper's status", c.Sweeper),
@@ -24,7 +23,7 @@ export const sweeperRoutes = (context: ApiContext) =>
       }),
       async (http) => {
         const page = http.req.valid("query");
-        const { rows, next_cursor } = await listNewest(kinds.run, page, context);
+        const { rows, next_cursor } = await listRuns(page, context);
         const items = rows.map(({ error, ...run }) => ({ ...run, ...(error && { error }) }));
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
       },

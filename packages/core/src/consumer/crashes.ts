@@ -6,14 +6,8 @@ import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import { kinds } from "../ops/kinds.ts";
-import {
-  deleteOpsRow,
-  opsItem,
-  opsKey,
-  opsTableOf,
-  putOpsItem,
-  readOpsItem,
-} from "../ops/store.ts";
+import { deleteOpsRow, opsItem, opsKey, putOpsItem, readOpsItem } from "../ops/store.ts";
+import { opsTableOf } from "../ops/table.ts";
 
 /**
  * Processes a batch so that a message which crashes the process cannot block the others.

@@ -3,7 +3,8 @@ import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
 import { shareReads } from "../dynamodb/read-row.ts";
 import { kinds } from "../ops/kinds.ts";
-import { opsItem, opsKey, opsTableOf, putOpsItem } from "../ops/store.ts";
+import { opsItem, opsKey, putOpsItem } from "../ops/store.ts";
+import { opsTableOf } from "../ops/table.ts";
 
 /**
  * A note in the Ops table for each event with `load` that is about to commit a stored notification

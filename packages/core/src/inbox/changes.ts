@@ -2,9 +2,9 @@
 // commits them, usually in one transaction with an audit row. Times are ISO 8601.
 import type { TransactWriteItem, WriteRequest } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import { toInput, toPut } from "../dynamodb/requests.ts";
 import { Inbox, Receipts } from "./entity.ts";
 import { markedReceipt, receiptKey, receiptOf } from "./receipt.ts";
-import { toInput, toReceiptPut } from "./requests.ts";
 import { type InboxRow, readRow, shardOf } from "./row.ts";
 
 /** Makes a row pending until `due_at`, also a sent one. It fails if the row has changed since it was read. */
@@ -80,13 +80,13 @@ export function markApplied(table: string, event_id: string, at: string): Transa
   const hasNoRow = Inbox.delete({ event_id }).where((is, { notExists }) => notExists(is.shard));
   return [
     { ConditionCheck: toInput(hasNoRow, table) },
-    { Put: toReceiptPut(Receipts.create(markedReceipt(event_id, at)), table) },
+    { Put: toPut(Receipts.create(markedReceipt(event_id, at)), table) },
   ];
 }
 
 /** Gives a row its receipt, as one entry of a BatchWriteItem. */
 export const addReceipt = (table: string, row: InboxRow): WriteRequest => ({
-  PutRequest: { Item: toReceiptPut(Receipts.put(receiptOf(row)), table).Item },
+  PutRequest: { Item: toPut(Receipts.put(receiptOf(row)), table).Item },
 });
 
 /**

@@ -1,7 +1,7 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
+import { type NamedTable, toInput } from "../dynamodb/requests.ts";
 import { Inbox } from "./entity.ts";
 import type { IndexEntry } from "./indexes.ts";
-import { type InboxTable, toInput } from "./requests.ts";
 import { allShards } from "./row.ts";
 
 /**
@@ -12,7 +12,7 @@ import { allShards } from "./row.ts";
  *   scan. Any other error shows in the queries.
  */
 export async function readFewRecorded(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: NamedTable,
   most: number,
 ): Promise<readonly IndexEntry[] | "many" | undefined> {
   const { index, pk, sk } = Inbox.schema.indexes.timeline;

@@ -1,7 +1,7 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
+import { type NamedTable, toInput } from "../dynamodb/requests.ts";
 import { Inbox } from "./entity.ts";
 import type { IndexEntry } from "./indexes.ts";
-import { type InboxTable, toInput } from "./requests.ts";
 import { allShards, stoppedPartition } from "./row.ts";
 
 /**
@@ -12,7 +12,7 @@ import { allShards, stoppedPartition } from "./row.ts";
  *   An app's own role may lack the permission to scan. Any other error shows in the queries.
  */
 export async function readFewUnsent(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: NamedTable,
   limit: number,
 ): Promise<Record<"pending" | "parked", IndexEntry[]> | undefined> {
   const { index, pk, sk } = Inbox.schema.indexes.pending;

@@ -1,8 +1,8 @@
 // Queries of the inbox's two indexes. They hold only keys, and are eventually consistent.
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import { type CallOptions, type NamedTable, toInput } from "../dynamodb/requests.ts";
 import { Inbox } from "./entity.ts";
-import { type CallOptions, type InboxTable, toInput } from "./requests.ts";
 
 /** ISO 8601. Both ends are included, and a missing end is open. */
 export interface Period {
@@ -59,7 +59,7 @@ export interface IndexPage {
 
 /** Reads one page with one call. @throws the error of DynamoDB */
 export async function queryIndex(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: NamedTable,
   range: IndexRange,
   { startKey, limit, isNewestFirst, isCount, idTerms }: PageOptions = {},
   options: CallOptions = {},
@@ -107,7 +107,7 @@ function queryOf(range: IndexRange) {
 const later = (a: string, b: string): string => (a > b ? a : b);
 
 /** Reads all pages, oldest first. @throws the error of DynamoDB */
-export async function queryWholeRange(inbox: InboxTable, range: IndexRange): Promise<IndexEntry[]> {
+export async function queryWholeRange(inbox: NamedTable, range: IndexRange): Promise<IndexEntry[]> {
   const pages: IndexPage[] = [];
   do pages.push(await queryIndex(inbox, range, { startKey: pages.at(-1)?.lastKey }));
   while (pages.at(-1)?.lastKey);

@@ -1,14 +1,14 @@
 // Reads of inbox rows and receipts, by default strongly consistent. Each throws the error of DynamoDB,
 // and a batch also `KeysUnread`.
 
-import { GetItemCommand, paginateScan } from "@aws-sdk/client-dynamodb";
+import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { createConversions } from "electrodb";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import { batchGet, type ReadOptions, type TableClient } from "../dynamodb/get-items.ts";
+import { type NamedTable, toInput } from "../dynamodb/requests.ts";
 import { Inbox } from "./entity.ts";
 import { isReceiptKey, type Receipt, readReceipt, receiptKey } from "./receipt.ts";
-import { type InboxTable, toInput } from "./requests.ts";
 import { type InboxRow, readRow } from "./row.ts";
 
 /** `Inbox.get([…])` gives the same keys, but would add up to a third to the sweeper's CPU time. */
@@ -62,16 +62,10 @@ export async function findReceipts(
 
 /** One row as it is stored, also with columns that Todoke does not know. */
 export async function findStoredRow(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: NamedTable,
   eventId: string,
 ): Promise<Item | undefined> {
   if (isReceiptKey(eventId)) return undefined;
   const get = toInput(Inbox.get({ event_id: eventId }), tableName);
   return (await dynamodb.send(new GetItemCommand({ ...get, ConsistentRead: true }))).Item;
-}
-
-/** All items of a consumer's or a subscriber's inbox, page by page. */
-export async function* scanItems({ dynamodb, tableName }: InboxTable): AsyncGenerator<Item[]> {
-  const scan = { ...toInput(Inbox.scan, tableName), ConsistentRead: true };
-  for await (const { Items = [] } of paginateScan({ client: dynamodb }, scan)) yield Items;
 }

@@ -11,13 +11,18 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { errorName } from "../base/errors.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
+import {
+  type CallOptions,
+  type NamedTable,
+  type Operation,
+  toInput,
+} from "../dynamodb/requests.ts";
 import { SubscriberItems } from "./entity.ts";
-import { type CallOptions, type InboxTable, type Operation, toInput } from "./requests.ts";
 
 const KEYS_ONLY = { ProjectionExpression: "event_id" };
 
 async function scanPage(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: NamedTable,
   scan: Operation,
   page: Partial<ScanCommandInput>,
   options: CallOptions = {},
@@ -28,11 +33,11 @@ async function scanPage(
 }
 
 /** The keys of any few items. */
-export const sampleKeys = async (inbox: InboxTable, Limit: number): Promise<string[]> =>
+export const sampleKeys = async (inbox: NamedTable, Limit: number): Promise<string[]> =>
   (await scanPage(inbox, SubscriberItems.scan, { ...KEYS_ONLY, Limit })).keys;
 
 /** Reads one megabyte, strongly consistent. @returns the items that have a result of `remember` or refusals */
-export function scanContent(inbox: InboxTable, afterKey: string | undefined) {
+export function scanContent(inbox: NamedTable, afterKey: string | undefined) {
   const scan = SubscriberItems.scan.where(
     (is, { exists }) => `${exists(is.remembered)} OR ${exists(is.refusals)}`,
   );
@@ -99,7 +104,7 @@ export function forgetHandled(table: string, key: string, doneAt: number): Trans
 }
 
 /** Reads 1,000 items. @returns the keys of the receipts that have a TTL */
-export function scanExpiring(inbox: InboxTable, startKey: Item | undefined, options: CallOptions) {
+export function scanExpiring(inbox: NamedTable, startKey: Item | undefined, options: CallOptions) {
   const scan = SubscriberItems.scan.where(
     (is, { exists }) => `${exists(is.done_at)} AND ${exists(is.ttl)}`,
   );
@@ -113,7 +118,7 @@ export function scanExpiring(inbox: InboxTable, startKey: Item | undefined, opti
 
 /** Removes the TTL of a receipt. @returns false if the item is not a receipt with a TTL */
 export async function makePermanent(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: NamedTable,
   key: string,
   options: CallOptions,
 ): Promise<boolean> {

@@ -293,66 +293,6 @@ export interface RedriveResultColumns {
   readonly event_id?: string | undefined;
 }
 
-/** One run of the sweeper. All counts are numbers of rows. */
-export interface SweepRun {
-  /** The start in ISO 8601 and a random suffix, so ids sort by time. */
-  readonly id: string;
-  readonly trigger: "schedule" | "operator";
-  /** `running` with an old `started_at`: the run was killed, and these are its counts so far. */
-  readonly status: "running" | SweepEnd;
-  readonly started_at: string;
-  readonly duration_ms: number;
-  /** Due rows that were read. */
-  readonly scanned: number;
-  readonly claimed: number;
-  readonly sent: number;
-  /** The first few of `sent`. Missing if it sent none, and in the runs of older versions. */
-  readonly sent_ids?: string[];
-  /** Attempts that failed. These rows are retried. */
-  readonly failed: number;
-  /** Rows that this run stopped. */
-  readonly parked: number;
-  /** Due rows that are left. It is a lower bound if there was no time to count them. */
-  readonly remaining: number;
-  /** Age in seconds of the oldest row that this run leaves pending; 0 when it leaves none. */
-  readonly oldest_pending_seconds: number;
-  /** All rows that are stopped at the end of the run. Missing if they were not counted. */
-  readonly parked_now?: number;
-  /** Why the run ended early, or the last error of a row. */
-  readonly error?: string;
-}
-
-/**
- * - `done`: every due row was tried.
- * - `out_of_time`: the next run continues.
- * - `topic_fault`: nothing can be published.
- * - `paused`: an operator paused the sweeper.
- * - `failed`: a table did not answer.
- */
-export type SweepEnd = "done" | "out_of_time" | "topic_fault" | "paused" | "failed";
-
-/** An operator writes the pause, and the sweeper writes the rest. */
-export interface SweeperColumns {
-  readonly paused?: boolean;
-  readonly paused_by?: string;
-  readonly paused_at?: string;
-  readonly paused_reason?: string | undefined;
-  readonly paused_until?: string;
-  /** A row was stopped after the last count that found none. */
-  readonly may_have_parked?: boolean;
-  /** When `may_have_parked` was last set. */
-  readonly parked_noted_at?: string;
-  /** By name, the tasks that have failed when they last ran. */
-  readonly failed_tasks?: Readonly<Record<string, FailedTask>>;
-}
-
-/** Each run of a task has failed from `since` to `failed_at`. */
-export interface FailedTask {
-  readonly since: string;
-  readonly failed_at: string;
-  readonly error: string;
-}
-
 /** A queue of dead letters, as the sweeper has last left it. */
 export interface LastImport {
   /** Its messages. */
@@ -369,17 +309,6 @@ export interface LastImport {
   readonly next_at?: number;
   /** When another program has last taken messages out, in epoch milliseconds. */
   readonly taken_at?: number;
-}
-
-export interface AlertsColumns {
-  /** Each write adds one. */
-  readonly version: number;
-  /** The reported problems, as JSON. */
-  readonly problems: string;
-  /** A run is sending until then, in epoch milliseconds. */
-  readonly busy_until: number;
-  /** Why an alert is still waiting. */
-  readonly error?: string;
 }
 
 /** What the sweeper has read of the webhooks' metrics. Times are epoch milliseconds. */
@@ -412,19 +341,6 @@ export interface WebhookRefusals {
   readonly returns: number;
   /** What `count` has of the minutes that will be read again. */
   readonly minutes: readonly { readonly at: number; readonly count: number }[];
-}
-
-/** The last request to pause or resume the consumer. */
-export interface ConsumerPause {
-  readonly audit_id: string;
-  readonly paused: boolean;
-  readonly by: string;
-  readonly at: string;
-  readonly reason: string;
-  /** Lambda accepted it. From then on the mapping's state counts, even if it is changed by hand. */
-  readonly applied: boolean;
-  /** Why Lambda refused it last. */
-  readonly error?: string;
 }
 
 /** A manual action. */

@@ -5,9 +5,7 @@
 // on the keys, so never change one.
 import { limits } from "../base/limits.ts";
 import type {
-  AlertsColumns,
   AuditColumns,
-  ConsumerPause,
   CounterColumns,
   DefinitionsColumns,
   IgnoredColumns,
@@ -24,8 +22,6 @@ import type {
   RetrySnapshotColumns,
   RollbackColumns,
   Signal,
-  SweeperColumns,
-  SweepRun,
   WebhooksColumns,
 } from "./columns.ts";
 
@@ -208,12 +204,6 @@ export const kinds = {
 
   // The sweeper
 
-  run: many({
-    kind: "run",
-    id: (timeId: string) => timeId,
-    days: limits.sweepRunTtlDays,
-    columns: columns<SweepRun>(),
-  }),
   /**
    * How far the migration of receipts has come in an inbox. A restored inbox has another name, and so
    * gets a first pass of its own. `started_at` is epoch milliseconds, and `cursors` is JSON.
@@ -320,8 +310,6 @@ const flag = <Columns>(id: string): OpsRow<Columns> => ({ kind: "flag", id, colu
 
 /** Single rows that never expire. */
 export const flags = {
-  sweeper: flag<SweeperColumns>("sweeper"),
-  consumerPause: flag<ConsumerPause>("consumer"),
   /** Only for batches with retries. The counters have the time of the last ordinary batch. */
   consumerProgress: flag<ProgressColumns>("consumer progress"),
   /** Whether the consumer's wrapper rejects a probe without a record. */
@@ -337,7 +325,6 @@ export const flags = {
   /** The latest sample of each part of the pipeline, as JSON. `stages` does not mean SST's stages. */
   watch: flag<{ stages: string }>("watch"),
   webhooks: flag<WebhooksColumns>("webhooks"),
-  alerts: flag<AlertsColumns>("alerts"),
   /** The position of the undelivered notification that was last compared with the receipts. */
   handledCheck: flag<{ cursor?: string | undefined }>("handled check"),
   lastImport: (queue: "dead_letter" | "undelivered") => flag<LastImport>(`import ${queue}`),

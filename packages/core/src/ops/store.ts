@@ -1,45 +1,34 @@
-// Reads and writes the rows that kinds.ts declares. A caller with a condition or an update builds
-// its own command, and takes the key and the TTL from here.
+// Reads and writes the rows that kinds.ts declares. Only core uses this. A subject with a condition
+// builds its own command, and takes the key and the TTL from here.
 import {
   DeleteItemCommand,
-  type DynamoDBClient,
   GetItemCommand,
   PutItemCommand,
   QueryCommand,
 } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds } from "../base/limits.ts";
 import { type Item, toItem, toPlain } from "../dynamodb/attribute-value.ts";
+import { batchGet, type ReadOptions } from "../dynamodb/get-items.ts";
+import { queryAll } from "../dynamodb/pages.ts";
+import type { CallOptions } from "../dynamodb/requests.ts";
 import type { OpsKind, OpsRow } from "./kinds.ts";
-
-export interface OpsTable {
-  readonly dynamodb: DynamoDBClient;
-  /** The deployed name. */
-  readonly tables: { readonly Ops: string };
-}
-
-export const opsTableOf = (dynamodb: DynamoDBClient, name: string): OpsTable => ({
-  dynamodb,
-  tables: { Ops: name },
-});
-
-/** A row as it is read: its columns and its sort key. */
-export type Stored<Columns> = Columns & { readonly id: string };
-
-interface CallOptions {
-  readonly abortSignal?: AbortSignal;
-}
+import type { GetOptions, OpsClient, OpsTable, Page, Paging, Stored } from "./table.ts";
 
 export const opsKey = ({ kind, id }: Pick<OpsRow, "kind" | "id">): Item => ({
   kind: { S: kind },
   id: { S: id },
 });
 
+/** @param now epoch milliseconds @returns epoch seconds */
+export const ttlAfter = (days: number, now: number): number =>
+  Math.floor(now / 1_000) + daysToSeconds(days);
+
 /**
  * @param now epoch milliseconds, from which the lifetime counts
  * @returns epoch seconds, or undefined for a kind that never expires
  */
 export const opsTtl = ({ days }: OpsKind, now: number): number | undefined =>
-  days === undefined ? undefined : Math.floor(now / 1_000) + daysToSeconds(days);
+  days === undefined ? undefined : ttlAfter(days, now);
 
 /** A whole row with its key and TTL. Undefined columns are left out. @param now see {@link opsTtl} */
 export const opsItem = <Columns extends object>(
@@ -87,7 +76,7 @@ export const opsFailingQuery = ({ kind }: OpsKind, since: string, { tables }: Op
 export async function getOpsRow<Columns>(
   row: OpsRow<Columns>,
   { dynamodb, tables }: OpsTable,
-  { isConsistent = true, ...options }: CallOptions & { readonly isConsistent?: boolean } = {},
+  { isConsistent = true, ...options }: GetOptions = {},
 ): Promise<Stored<Columns> | undefined> {
   const get = { TableName: tables.Ops, Key: opsKey(row), ConsistentRead: isConsistent };
   const { Item } = await dynamodb.send(new GetItemCommand(get), options);
@@ -102,14 +91,8 @@ export const putOpsItem = (Item: Item, { dynamodb, tables }: OpsTable, options?:
 export const deleteOpsRow = (row: OpsRow, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
   dynamodb.send(new DeleteItemCommand({ TableName: tables.Ops, Key: opsKey(row) }), options);
 
-interface PageOptions extends CallOptions {
-  /** @default as many as one query returns */
-  readonly limit?: number | undefined;
-  /** The id after which the page begins. */
-  readonly cursor?: string | undefined;
+interface PageOptions extends Paging, GetOptions {
   readonly isDescending?: boolean;
-  /** @default true */
-  readonly isConsistent?: boolean;
 }
 
 /** Query: one page of a kind's rows, in the order of their ids. */
@@ -117,7 +100,7 @@ export async function queryOpsRows<Columns>(
   kind: OpsKind<Columns>,
   table: OpsTable,
   { limit, cursor, isDescending = false, isConsistent = true, ...options }: PageOptions = {},
-): Promise<{ readonly rows: Stored<Columns>[]; readonly next_cursor: string | undefined }> {
+): Promise<Page<Stored<Columns>>> {
   const query = new QueryCommand({
     ...opsQuery(kind, table),
     ConsistentRead: isConsistent,
@@ -128,4 +111,40 @@ export async function queryOpsRows<Columns>(
   const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query, options);
   const rows = Items.map((item) => readOpsItem(kind, item));
   return { rows, next_cursor: LastEvaluatedKey?.id?.S };
+}
+
+// These can make several calls.
+
+/** All rows of a kind, in the order of their ids. */
+export async function queryAllOpsRows<Columns>(
+  kind: OpsKind<Columns>,
+  table: OpsTable,
+): Promise<Stored<Columns>[]> {
+  const { items } = await queryAll(opsQuery(kind, table), table.dynamodb);
+  return items.map((item) => readOpsItem(kind, item));
+}
+
+/** {@link batchGet} for Ops. */
+export const findOpsItems = (
+  keys: readonly Item[],
+  table: OpsClient,
+  options?: ReadOptions,
+): Promise<Item[]> => batchGet({ ...table, tableName: table.tables.Ops }, keys, options);
+
+/** @returns a function that gives each of these rows, if it exists */
+export async function findOpsRows<Columns>(
+  rows: readonly OpsRow<Columns>[],
+  table: OpsClient,
+): Promise<(row: OpsRow<Columns>) => Stored<Columns> | undefined> {
+  const items = await findOpsItems(rows.map(opsKey), table);
+  return (row) => pickOpsRow(row, items);
+}
+
+/** One row among the items of a batch read. */
+export function pickOpsRow<Columns>(
+  row: OpsRow<Columns>,
+  items: readonly Item[],
+): Stored<Columns> | undefined {
+  const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
+  return item && readOpsItem(row, item);
 }

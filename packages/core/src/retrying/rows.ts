@@ -11,7 +11,8 @@ import { toItem } from "../dynamodb/attribute-value.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type OpsRow, type QueueReader } from "../ops/kinds.ts";
-import { deleteOpsRow, opsKey, opsTableOf, opsTtl } from "../ops/store.ts";
+import { deleteOpsRow, opsKey, opsTtl } from "../ops/store.ts";
+import { opsTableOf } from "../ops/table.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { toStoredFacts } from "../upgrades/stored-errors.ts";
 

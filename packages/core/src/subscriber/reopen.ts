@@ -2,7 +2,7 @@
 // subscriber handles such a notification, with the same key.
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
-import type { CallOptions, InboxTable } from "../inbox/requests.ts";
+import type { CallOptions, NamedTable } from "../dynamodb/requests.ts";
 import { USED_NO_STEP, USED_STEP_COLUMNS, usedBefore, usedStepOf } from "./used-step.ts";
 
 export interface Rerun {
@@ -52,7 +52,7 @@ export const waitsForRerun = ({ reopened_at, claim, done_at }: Item): boolean =>
  * @throws DynamoDB's error
  */
 export async function reopenReceipt(
-  { dynamodb, tableName }: InboxTable,
+  { dynamodb, tableName }: NamedTable,
   key: string,
   rerun: Rerun & { readonly jobId: string; readonly at: number },
   options: CallOptions = {},

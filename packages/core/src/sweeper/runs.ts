@@ -1,17 +1,20 @@
-import {
-  ConditionalCheckFailedException,
-  type DynamoDBClient,
-  UpdateItemCommand,
-} from "@aws-sdk/client-dynamodb";
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type Clock, isoTime, type TimeLeft } from "../base/time.ts";
 import type { InboxRow } from "../inbox/row.ts";
-import type { SweeperColumns, SweepRun } from "../ops/columns.ts";
-import { flags, kinds } from "../ops/kinds.ts";
-import { getOpsRow, opsItem, opsKey, opsTableOf, putOpsItem } from "../ops/store.ts";
+import { type SweepRun, saveRun } from "../ops/sweeper-runs.ts";
+import {
+  clearStoppedFlag,
+  pauseOf,
+  readSweeperState,
+  setStoppedFlag,
+} from "../ops/sweeper-state.ts";
+import { opsTableOf } from "../ops/table.ts";
 import type { DueKey } from "../publishing/backlog.ts";
 
-export type { SweepEnd, SweepRun } from "../ops/columns.ts";
+// Clones import these from here.
+export type { SweepEnd, SweepRun } from "../ops/sweeper-runs.ts";
+export { NO_END_TIME, pauseOf } from "../ops/sweeper-state.ts";
 
 export interface SweeperFlags {
   readonly paused: boolean;
@@ -39,65 +42,20 @@ export function createSweepRuns(dynamodb: DynamoDBClient, tableName: string): Sw
     abortSignal: abortBefore(timeLeft, RESERVE_MILLISECONDS),
   });
   const table = opsTableOf(dynamodb, tableName);
-  const target = { TableName: tableName, Key: opsKey(flags.sweeper) };
   return {
     async readFlags(timeLeft, now) {
-      const stored = await getOpsRow(flags.sweeper, table, abort(timeLeft));
+      const stored = await readSweeperState(table, abort(timeLeft));
       return {
         paused: pauseOf(stored, now) !== undefined,
         mayHaveStopped: stored?.may_have_parked === true,
         stoppedNotedAt: stored?.parked_noted_at,
       };
     },
-
-    async setStoppedFlag(timeLeft, now) {
-      const update = new UpdateItemCommand({
-        ...target,
-        UpdateExpression: "SET may_have_parked = :true, parked_noted_at = :now",
-        ExpressionAttributeValues: { ":true": { BOOL: true }, ":now": { S: isoTime(now) } },
-      });
-      await dynamodb.send(update, abort(timeLeft));
-    },
-
-    async clearStoppedFlag({ stoppedNotedAt }, timeLeft) {
-      const seen = stoppedNotedAt === undefined ? {} : { ":seen": { S: stoppedNotedAt } };
-      const update = new UpdateItemCommand({
-        ...target,
-        UpdateExpression: "SET may_have_parked = :false",
-        ConditionExpression:
-          stoppedNotedAt === undefined
-            ? "attribute_not_exists(parked_noted_at)"
-            : "parked_noted_at = :seen",
-        ExpressionAttributeValues: { ":false": { BOOL: false }, ...seen },
-      });
-      await dynamodb.send(update, abort(timeLeft)).catch(ignoreNewerFlag);
-    },
-
-    async write(run, timeLeft, now) {
-      await putOpsItem(opsItem(kinds.run.row(run.id), run, now), table, abort(timeLeft));
-    },
+    setStoppedFlag: (timeLeft, now) => setStoppedFlag(isoTime(now), table, abort(timeLeft)),
+    clearStoppedFlag: ({ stoppedNotedAt }, timeLeft) =>
+      clearStoppedFlag(stoppedNotedAt, table, abort(timeLeft)),
+    write: (run, timeLeft, now) => saveRun(run, now, table, abort(timeLeft)),
   };
-}
-
-/** The `paused_until` of a pause that only an operator ends. */
-export const NO_END_TIME = "9999-12-31T23:59:59.999Z";
-
-/**
- * The sweeper obeys this, and the API shows it.
- *
- * @param now epoch milliseconds
- * @returns undefined if the sweeper is not paused, or its pause has ended
- */
-export function pauseOf(stored: SweeperColumns | undefined, now: number) {
-  if (stored?.paused !== true) return undefined;
-  const { paused_by: by = "", paused_at: at = "", paused_reason: reason = "" } = stored;
-  const until = stored.paused_until || NO_END_TIME;
-  if (until <= isoTime(now)) return undefined;
-  return until === NO_END_TIME ? { by, at, reason } : { by, at, reason, until };
-}
-
-function ignoreNewerFlag(error: unknown): void {
-  if (!(error instanceof ConditionalCheckFailedException)) throw error;
 }
 
 /** A run names so many of the events that it has sent. An id can be 1 KB long. */

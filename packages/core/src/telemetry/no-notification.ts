@@ -1,7 +1,8 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { flags } from "../ops/kinds.ts";
-import { opsKey, opsTableOf, putOpsItem } from "../ops/store.ts";
+import { opsKey, putOpsItem } from "../ops/store.ts";
+import { opsTableOf } from "../ops/table.ts";
 
 // A flag in Ops exists once the app has recorded an event without a notification. No index tells
 // those from sent events, so the API must then read rows to count them. Other apps keep the fast count.

@@ -8,7 +8,8 @@ import { errorText } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import type { DefinedType } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
-import { getOpsRow, opsKey, opsTableOf } from "../ops/store.ts";
+import { getOpsRow, opsKey } from "../ops/store.ts";
+import { opsTableOf } from "../ops/table.ts";
 
 // The API invokes the consumer with a probe to learn what no signal can say: that the consumer
 // cannot start, that DynamoDB refuses every write, or that an outage is over before SQS retries.

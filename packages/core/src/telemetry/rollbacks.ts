@@ -5,7 +5,7 @@ import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { RollbackColumns } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
-import type { OpsTable } from "../ops/store.ts";
+import type { OpsTable } from "../ops/table.ts";
 import {
   createThrottle,
   type ReportTable,

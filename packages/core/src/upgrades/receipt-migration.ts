@@ -18,7 +18,8 @@ import { findItems, findReceipts, readOptions } from "../inbox/reads.ts";
 import { allShards, readRow } from "../inbox/row.ts";
 import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
-import { getOpsRow, opsItem, opsTableOf, putOpsItem, queryOpsRows } from "../ops/store.ts";
+import { getOpsRow, opsItem, putOpsItem, queryOpsRows } from "../ops/store.ts";
+import { opsTableOf } from "../ops/table.ts";
 
 /** All tables are given by their deployed names. */
 export interface MigrationOptions extends Omit<TableClient, "tableName"> {

@@ -1,11 +1,12 @@
 import { defineEvent, unlessSuperseded } from "@todoke/core";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { scanItems } from "@todoke/core/dynamodb/pages";
 import { transact } from "@todoke/core/dynamodb/transaction";
 import { eraseContent, markApplied } from "@todoke/core/inbox/changes";
 import { Inbox, Receipts, SubscriberItems } from "@todoke/core/inbox/entity";
 import { queryWholeRange, timelineOf } from "@todoke/core/inbox/indexes";
-import { findRows, scanItems } from "@todoke/core/inbox/reads";
+import { findRows } from "@todoke/core/inbox/reads";
 import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
 import { claimNotification } from "@todoke/core/subscriber/claim";
 import { now, recordedAt } from "@todoke/testing/domain";

@@ -1,6 +1,6 @@
 import { countBatch } from "@todoke/core/consumer/counting";
 import type { EventResult, Outcome } from "@todoke/core/consumer/result";
-import type { SweepRun } from "@todoke/core/sweeper/runs";
+import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import {
   reportBatch,

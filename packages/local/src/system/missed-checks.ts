@@ -3,7 +3,8 @@
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import type { Clock } from "@todoke/core/base/time";
 import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, opsTableOf, putOpsItem } from "@todoke/core/ops/store";
+import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { opsTableOf } from "@todoke/core/ops/table";
 import { NAME_TAG } from "@todoke/operations/base/subscriptions";
 import { newCheck } from "@todoke/operations/missed/rule";
 import { type LocalNames, subscriberQueueName } from "../base/names.ts";

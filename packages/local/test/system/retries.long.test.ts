@@ -1,4 +1,5 @@
-import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
+import { queryOpsRows } from "@todoke/core/ops/store";
+import { opsTableOf } from "@todoke/core/ops/table";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import { giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";

@@ -1,8 +1,5 @@
-import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
-import { asObject } from "@todoke/core/base/object";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
+import { readServerTime } from "@todoke/core/ops/server-time";
 import type { SandboxContext, ScheduleContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
@@ -85,20 +82,8 @@ async function pendingTtl(context: ScheduleContext): Promise<Result> {
 const WARNING_SECONDS = 30;
 
 /** Compares the machine's clock, which the sandbox does not move, with DynamoDB's `Date` header. */
-async function clock({ dynamodb, tables }: ScheduleContext): Promise<Result> {
-  const get = new GetItemCommand({ TableName: tables.Ops, Key: opsKey(flags.sweeper) });
-  let sentAt = Number.NaN;
-  get.middlewareStack.add(
-    (next) => async (args) => {
-      const result = await next(args);
-      // The SDK types it as unknown; over HTTP it is an HttpResponse, with lower-case names.
-      const { date } = asObject(asObject(result.response).headers);
-      sentAt = Date.parse(String(date ?? ""));
-      return result;
-    },
-    { step: "deserialize" },
-  );
-  await dynamodb.send(get);
+async function clock(context: ScheduleContext): Promise<Result> {
+  const sentAt = await readServerTime(context);
   if (Number.isNaN(sentAt)) return UNKNOWN;
   // The header has whole seconds, and network time makes our clock look ahead.
   const ahead_seconds = Math.round((Date.now() - sentAt) / 1_000);

@@ -1,19 +1,20 @@
-import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import {
   GetEventSourceMappingCommand,
   UpdateEventSourceMappingCommand,
 } from "@aws-sdk/client-lambda";
 import { errorText } from "@todoke/core/base/errors";
 import { abortBefore, type TimeLeft } from "@todoke/core/base/time";
-import type { ConsumerPause } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, opsKey } from "@todoke/core/ops/store";
+import {
+  type ConsumerPause,
+  readConsumerPause,
+  requestConsumerPause,
+  savePauseResult,
+} from "@todoke/core/ops/consumer-pause";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import { CONTROL_PLANE_MILLISECONDS } from "../activity/deploys.ts";
 import { type Cache, noCache } from "../base/cache.ts";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
-import { setColumns } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
 
@@ -36,9 +37,8 @@ export async function setConsumerPaused(
   const entry = entryOf(paused ? "consumer.pause" : "consumer.resume", by, context);
   const { id: audit_id, actor, at, reason = "" } = entry;
   const request: ConsumerPause = { audit_id, paused, by: actor, at, reason, applied: false };
-  const Item = opsItem(flags.consumerPause, request, context.clock());
-  const Put = { TableName: context.tables.Ops, Item };
-  await commit({ entry, effects: [{ Put }], key: by.key }, timeLeft, context);
+  const effects = [requestConsumerPause(context.tables.Ops, request)];
+  await commit({ entry, effects, key: by.key }, timeLeft, context);
   // The request is stored, so a failure here only delays it.
   await apply(request, consumer, timeLeft, context).catch(() => {});
 }
@@ -55,21 +55,10 @@ async function apply(
   const error = await consumer.lambda
     .send(new UpdateEventSourceMappingCommand(update), abort())
     .then(() => undefined, errorText);
-  try {
-    const save = new UpdateItemCommand({
-      TableName: context.tables.Ops,
-      Key: opsKey(flags.consumerPause),
-      ConditionExpression: "audit_id = :request",
-      ...setColumns({ applied: error === undefined, error }, { ":request": request.audit_id }),
-    });
-    await context.dynamodb.send(save, abort());
-    return error;
-  } catch (thrown) {
-    if (!(thrown instanceof ConditionalCheckFailedException)) throw thrown;
-    // A newer request exists, and our call may have reached Lambda after its call.
-    const newer = await readRequest(context);
-    return newer && apply(newer, consumer, timeLeft, context);
-  }
+  if (await savePauseResult(request, error, context, abort())) return error;
+  // A newer request exists, and our call may have reached Lambda after its call.
+  const newer = await readConsumerPause(context);
+  return newer && apply(newer, consumer, timeLeft, context);
 }
 
 /** Applies the last request, unless Lambda has accepted it. @returns Lambda's error, if it refused */
@@ -77,7 +66,7 @@ export async function applyWaitingRequest(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<string | undefined> {
-  const request = await readRequest(context);
+  const request = await readConsumerPause(context);
   if (request === undefined || request.applied) return undefined;
   return apply(request, linkedConsumer(context), timeLeft, context);
 }
@@ -90,7 +79,7 @@ const STATES: Readonly<Record<string, c.Consumer["state"]>> = {
 
 /** Whether Lambda delivers messages to the consumer, and who paused it. */
 export const readConsumer = async (context: OperationsContext): Promise<c.Consumer> =>
-  readConsumerAfter(await readRequest(context), noCache, context);
+  readConsumerAfter(await readConsumerPause(context), noCache, context);
 
 /** {@link readConsumer} for a caller that has read the last request to pause or resume. */
 export async function readConsumerAfter(
@@ -117,8 +106,6 @@ export async function readConsumerAfter(
   if (state === "pausing" || state === "paused") return { state, pause };
   return { state, resumed_at: pause ? undefined : request?.at };
 }
-
-const readRequest = (context: OperationsContext) => getOpsRow(flags.consumerPause, context);
 
 function linkedConsumer({ consumer }: OperationsContext): ConsumerFunction {
   if (consumer === undefined) throw new ApiProblem("not_found");

@@ -4,10 +4,10 @@ import type {
   DefinitionsColumns,
   IgnoredType,
   Signal,
-  SweeperColumns,
-  SweepRun,
   WebhooksColumns,
 } from "@todoke/core/ops/columns";
+import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
+import type { SweeperState } from "@todoke/core/ops/sweeper-state";
 import type { LostWorkRow } from "@todoke/core/telemetry/lost-work-row";
 import type * as c from "../contract.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
@@ -65,7 +65,7 @@ export interface LostWork extends LostWorkRow {
 }
 
 export interface SweeperFacts {
-  readonly flag: SweeperColumns | undefined;
+  readonly flag: SweeperState | undefined;
   /** The last three, newest first. */
   readonly runs: readonly SweepRun[];
   readonly intervalSeconds: number;

@@ -4,6 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
 import { opsRangeQuery, readOpsItem } from "@todoke/core/ops/store";
+import { listLastRunsIn } from "@todoke/core/ops/sweeper-runs";
 import {
   addTo,
   type CounterName,
@@ -89,7 +90,7 @@ async function readOfRuns<Columns>(
  * so that no peak is missing from the chart.
  */
 async function readRuns(range: Range, context: OperationsContext): Promise<c.Metrics["runs"]> {
-  const runs = await readOfRuns(kinds.run, range, context);
+  const runs = await listLastRunsIn(range, RUNS, context);
   const measured = runs.filter(({ status }) => status !== "paused");
   const maxEntries = Math.max(1, Math.ceil(measured.length / RUN_POINTS));
   return inBatches(measured, { maxEntries }).map((batch) => ({

@@ -1,6 +1,8 @@
 // The overview and its parts that have a route of their own: read, judge, remember.
 import { flags } from "@todoke/core/ops/kinds";
+import { readOverviewFlags } from "@todoke/core/ops/overview-flags";
 import { getOpsRow } from "@todoke/core/ops/store";
+import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import { readDeploys } from "../activity/deploys.ts";
 import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
@@ -8,7 +10,7 @@ import type * as c from "../contract.ts";
 import { readGroups } from "../dead-letters/groups.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import type { Facts } from "./facts.ts";
-import { readFirstRound, readFlags, readSweeperFacts } from "./read/first-round.ts";
+import { readFirstRound, readSweeperFacts } from "./read/first-round.ts";
 import type { IgnoredReading } from "./read/ignored.ts";
 import { completeQueue } from "./read/queues.ts";
 import { readSecondRound } from "./read/second-round.ts";
@@ -37,9 +39,9 @@ export async function readOverview(
   readonly ignored: IgnoredReading;
   readonly facts: Facts;
 }> {
-  const flagged = readFlags(context);
+  const flagged = readOverviewFlags(context);
   const [store, first] = await Promise.all([
-    required(flagged).then((read) => sources.openMemory(read(flags.watch))),
+    required(flagged).then(({ watch }) => sources.openMemory(watch)),
     readFirstRound(query, flagged, sources, context),
   ]);
   const facts = await readSecondRound(first, store.memory, sources, context);
@@ -80,4 +82,4 @@ export async function readSubscribers(
 }
 
 export const readSweeper = async (context: ScheduleContext): Promise<c.Sweeper> =>
-  judgeSweeper(await readSweeperFacts(getOpsRow(flags.sweeper, context), context), context.clock());
+  judgeSweeper(await readSweeperFacts(readSweeperState(context), context), context.clock());

@@ -1,9 +1,7 @@
 // What has been sent. Counting a day's rows would cost more with every event, so the recent figures
 // come from the counters and from the sweeper's runs.
-import { paginateQuery } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsRangeQuery, readOpsItem } from "@todoke/core/ops/store";
+import { listRunsIn } from "@todoke/core/ops/sweeper-runs";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
@@ -21,17 +19,15 @@ export async function readSummary(
   context: OperationsContext,
 ): Promise<c.EventSummary> {
   const now = context.clock();
-  const query = opsRangeQuery(kinds.run, isoTime(now - HOUR_MILLISECONDS), isoTime(now), context);
-  const [{ latency }, pages, inbox] = await Promise.all([
+  const [{ latency }, runs, inbox] = await Promise.all([
     cache(
       "last day",
       () => readFigures("hour", now - 24 * HOUR_MILLISECONDS, now, context),
       ({ items }) => (items.length > FEW_ROWS ? CACHE_MILLISECONDS : 0),
     ),
-    Array.fromAsync(paginateQuery({ client: context.dynamodb }, query)),
+    listRunsIn({ from: isoTime(now - HOUR_MILLISECONDS), to: isoTime(now) }, context),
     countInbox(cache, context),
   ]);
-  const runs = pages.flatMap(({ Items = [] }) => Items.map((item) => readOpsItem(kinds.run, item)));
   const ids = new Set(runs.flatMap(({ sent_ids = [] }) => sent_ids).toReversed());
   return {
     // Each first send is measured. The counters of sends also have those that an operator repeated.

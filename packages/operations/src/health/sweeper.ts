@@ -1,14 +1,10 @@
-import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
-import type { SweeperColumns } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
-import { NO_END_TIME, type SweepRun } from "@todoke/core/sweeper/runs";
+import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
+import { pauseSweeper, resumeSweeper } from "@todoke/core/ops/sweeper-state";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { setColumns } from "../base/items.ts";
 
 /**
  * Pauses or resumes the sweeper. A run in progress is not interrupted.
@@ -22,21 +18,8 @@ export async function setPause(
   context: OperationsContext,
 ): Promise<void> {
   const entry = entryOf(pause ? "sweeper.pause" : "sweeper.resume", by, context);
-  const effect: TransactWriteItem = {
-    Update: {
-      TableName: context.tables.Ops,
-      // Sweeper runs write to this row too, so update only these columns.
-      Key: opsKey(flags.sweeper),
-      ...setColumns({
-        paused: pause !== undefined,
-        paused_by: entry.actor,
-        paused_at: entry.at,
-        paused_reason: entry.reason,
-        // Always set, so that the end time of an earlier pause cannot end this one.
-        paused_until: pause?.until ?? NO_END_TIME,
-      } satisfies SweeperColumns),
-    },
-  };
+  const { Ops } = context.tables;
+  const effect = pause ? pauseSweeper(Ops, entry, pause.until) : resumeSweeper(Ops, entry);
   await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
 }
 

@@ -2,7 +2,8 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
 import { kinds } from "@todoke/core/ops/kinds";
-import { type OpsTable, queryOpsRows } from "@todoke/core/ops/store";
+import { queryOpsRows } from "@todoke/core/ops/store";
+import type { OpsTable } from "@todoke/core/ops/table";
 import type * as c from "../contract.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import { IDLE_READ, SETTLE } from "./rule.ts";

@@ -1,7 +1,8 @@
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
-import { readOpsItem, type Stored } from "@todoke/core/ops/store";
+import { readOpsItem } from "@todoke/core/ops/store";
+import type { Stored } from "@todoke/core/ops/table";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
 import { readOpsItemsOfEvent } from "../base/event-index.ts";

@@ -1,5 +1,5 @@
 import type { RetryColumns } from "@todoke/core/ops/columns";
-import type { Stored } from "@todoke/core/ops/store";
+import type { Stored } from "@todoke/core/ops/table";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";

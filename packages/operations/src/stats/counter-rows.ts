@@ -4,7 +4,8 @@ import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { LastOfType } from "@todoke/core/ops/columns";
 import { kinds } from "@todoke/core/ops/kinds";
-import { type OpsTable, opsRangeQuery } from "@todoke/core/ops/store";
+import { opsRangeQuery } from "@todoke/core/ops/store";
+import type { OpsTable } from "@todoke/core/ops/table";
 import { STEPS, type Step } from "@todoke/core/telemetry/counters";
 import {
   type IgnoredCount,

@@ -1,8 +1,6 @@
-import { ConditionalCheckFailedException, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem } from "@todoke/core/ops/store";
+import { type Alerts, readAlerts, saveAlerts } from "@todoke/core/ops/alerts";
 import { cardsOf, taskCard } from "@todoke/i18n/format/cards";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { Overview } from "@todoke/operations/contract";
@@ -51,7 +49,7 @@ export function createAlerter(
   deliver: Deliver,
   context: OperationsContext,
 ) {
-  const { dynamodb, tables, clock } = context;
+  const { clock } = context;
   const format = formatOf(settings, clock);
   const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   /**
@@ -61,7 +59,7 @@ export function createAlerter(
   let unsaved: AlertState | undefined;
 
   async function read(): Promise<AlertState> {
-    const flag = await getOpsRow(flags.alerts, context, abort());
+    const flag = await readAlerts(context, abort());
     const version = flag?.version ?? 0;
     if (unsaved?.version === version) return unsaved;
     const problems: KnownCauses = JSON.parse(flag?.problems ?? "{}");
@@ -71,19 +69,16 @@ export function createAlerter(
   /** @returns the version that is now stored; undefined if another run has written meanwhile */
   async function write(next: AlertState): Promise<number | undefined> {
     const { version, problems, busyUntil: busy_until, error } = next;
-    const row = { version: version + 1, problems: JSON.stringify(problems), busy_until };
-    const put = new PutItemCommand({
-      TableName: tables.Ops,
-      Item: opsItem(flags.alerts, { ...row, ...(error && { error }) }, clock()),
-      ConditionExpression: "attribute_not_exists(version) OR version = :seen",
-      ExpressionAttributeValues: { ":seen": { N: String(version) } },
-    });
+    const row: Alerts = {
+      version: version + 1,
+      problems: JSON.stringify(problems),
+      busy_until,
+      error: error || undefined,
+    };
     unsaved = undefined;
     try {
-      await dynamodb.send(put, abort());
-      return version + 1;
-    } catch (thrown) {
-      if (thrown instanceof ConditionalCheckFailedException) return undefined;
+      return (await saveAlerts(row, context, abort())) ? row.version : undefined;
+    } catch {
       unsaved = next;
       return version;
     }

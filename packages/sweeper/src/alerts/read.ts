@@ -1,7 +1,6 @@
 // Reads what plan.ts needs beside the overview: the groups of dead letters, and the failing tasks.
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { within } from "@todoke/operations/base/deadline";
 import type * as c from "@todoke/operations/contract";
@@ -126,6 +125,6 @@ export const unreadOf = (facts: Facts, isSupplied = false): Unread => ({
 
 /** For a run that cannot read the overview. @returns what a viewer would see of its failing tasks */
 export async function readTaskCauses(context: OperationsContext): Promise<c.Cause[]> {
-  const tasks = failingTasksOf(await getOpsRow(flags.sweeper, context));
+  const tasks = failingTasksOf(await readSweeperState(context));
   return describeTasks(tasks).map((cause) => forRole(Cause, cause, "viewer"));
 }

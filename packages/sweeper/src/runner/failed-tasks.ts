@@ -1,13 +1,9 @@
 // Each run of the sweeper can be another process, so Ops remembers since when a task fails.
 import { isDeepStrictEqual } from "node:util";
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
-import type { FailedTask } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsKey } from "@todoke/core/ops/store";
+import { type FailedTask, readSweeperState, saveFailedTasks } from "@todoke/core/ops/sweeper-state";
 import type { OperationsContext } from "@todoke/operations/base/context";
-import { setColumns } from "@todoke/operations/base/items";
 
 export type TaskResult =
   { readonly kind: "done" | "not-run" } | { readonly kind: "failed"; readonly error: string };
@@ -24,7 +20,7 @@ export async function saveTaskResults(
   abortSignal: AbortSignal,
   context: OperationsContext,
 ): Promise<FailedTask[]> {
-  const before = (await getOpsRow(flags.sweeper, context, { abortSignal }))?.failed_tasks ?? {};
+  const before = (await readSweeperState(context, { abortSignal }))?.failed_tasks ?? {};
   const now = isoTime(context.clock());
   const failed_tasks: Record<string, FailedTask> = {};
   for (const [name, result] of results) {
@@ -35,9 +31,7 @@ export async function saveTaskResults(
     failed_tasks[name] = { since: known?.since ?? now, failed_at: now, error };
   }
   if (!isDeepStrictEqual(before, failed_tasks)) {
-    const target = { TableName: context.tables.Ops, Key: opsKey(flags.sweeper) };
-    const update = new UpdateItemCommand({ ...target, ...setColumns({ failed_tasks }) });
-    await context.dynamodb.send(update, { abortSignal });
+    await saveFailedTasks(failed_tasks, context, { abortSignal });
   }
   return Object.values(failed_tasks);
 }

@@ -1,7 +1,8 @@
 import { GetSubscriptionAttributesCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { kinds } from "@todoke/core/ops/kinds";
-import { opsTableOf, queryOpsRows } from "@todoke/core/ops/store";
+import { queryOpsRows } from "@todoke/core/ops/store";
+import { opsTableOf } from "@todoke/core/ops/table";
 import { isFilterOf } from "@todoke/core/subscriber/filter";
 import { listSubscriptions, type Subscription } from "@todoke/operations/base/subscriptions";
 import type { Clients } from "./clients.ts";

@@ -1,6 +1,7 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime, sleep } from "@todoke/core/base/time";
-import { findItems, readOptions, scanItems } from "@todoke/core/inbox/reads";
+import { scanItems } from "@todoke/core/dynamodb/pages";
+import { findItems, readOptions } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";

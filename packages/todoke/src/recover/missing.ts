@@ -5,7 +5,8 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { sleep } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { findItems, readOptions, scanItems } from "@todoke/core/inbox/reads";
+import { scanItems } from "@todoke/core/dynamodb/pages";
+import { findItems, readOptions } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";

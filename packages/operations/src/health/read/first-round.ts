@@ -1,14 +1,12 @@
 // What every overview reads, all at once.
 import { limits } from "@todoke/core/base/limits";
-import { flags, kinds, type OpsRow } from "@todoke/core/ops/kinds";
-import { opsKey, readOpsItem, type Stored } from "@todoke/core/ops/store";
+import type { OverviewFlags } from "@todoke/core/ops/overview-flags";
+import { listRuns } from "@todoke/core/ops/sweeper-runs";
 import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
-import { listNewest } from "../../activity/activity.ts";
 import { readDeploys } from "../../activity/deploys.ts";
 import { type Cache, noCache } from "../../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../../base/context.ts";
 import { within } from "../../base/deadline.ts";
-import { readItems } from "../../base/items.ts";
 import type * as c from "../../contract.ts";
 import {
   countDeadLetters,
@@ -37,7 +35,7 @@ const GROUPS = 5;
 
 export async function readFirstRound(
   { counts }: c.OverviewQuery,
-  flagged: Promise<Flags>,
+  flagged: Promise<OverviewFlags>,
   sources: Sources,
   context: HealthContext,
 ): Promise<FirstFacts & { readonly ignored: IgnoredReading }> {
@@ -50,9 +48,8 @@ export async function readFirstRound(
       return context.logFallback?.(`${service} not read`, error);
     });
 
-  const sweeperFlag = flagged.then((read) => read(flags.sweeper));
-  const readConsumer = async () =>
-    readConsumerAfter((await flagged)(flags.consumerPause), cache, context);
+  const sweeperFlag = flagged.then(({ sweeper }) => sweeper);
+  const readConsumer = async () => readConsumerAfter((await flagged).consumerPause, cache, context);
   const undelivered = readGroups("undelivered", countCache, context);
   const [
     { report, ignoredItems, ...reported },
@@ -109,46 +106,23 @@ export async function readFirstRound(
   };
 }
 
-/** Gives the row of a flag that {@link readFlags} lists, if it exists. */
-type Flags = <Columns>(flag: OpsRow<Columns>) => Stored<Columns> | undefined;
-
-/** All flags of an overview, with one call. It is strongly consistent, so a pause shows at once. */
-export async function readFlags(context: HealthContext): Promise<Flags> {
-  const keys = [
-    flags.watch,
-    flags.sweeper,
-    flags.consumerPause,
-    flags.consumerProgress,
-    flags.alerts,
-    flags.webhooks,
-    flags.ignoredTypes,
-    flags.rollbacks,
-    flags.definitions,
-  ].map(opsKey);
-  const items = await readItems(context, context.tables.Ops, keys);
-  return (flag) => {
-    const item = items.find(({ kind, id }) => kind?.S === flag.kind && id?.S === flag.id);
-    return item && readOpsItem(flag, item);
-  };
-}
-
 /** The counters and flags that the functions have written. */
-async function readReports(flagged: Promise<Flags>, context: HealthContext) {
+async function readReports(flagged: Promise<OverviewFlags>, context: HealthContext) {
   const now = context.clock();
-  const [{ points, finishedAt, items: minuteItems }, read, lostWork] = await Promise.all([
+  const [{ points, finishedAt, items: minuteItems }, flags, lostWork] = await Promise.all([
     readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
     flagged,
     readLostWork(context),
   ]);
-  const progress = read(flags.consumerProgress);
+  const progress = flags.consumerProgress;
   return {
     report: { ...progress, finished_at: Math.max(finishedAt, progress?.finished_at ?? 0) },
-    webhooks: read(flags.webhooks),
+    webhooks: flags.webhooks,
     lostWork,
-    definitions: read(flags.definitions),
-    alertError: read(flags.alerts)?.error,
-    rolledBackSince: allRolledBackSince(read(flags.rollbacks)),
-    ignoredItems: { flag: read(flags.ignoredTypes), minuteItems },
+    definitions: flags.definitions,
+    alertError: flags.alerts?.error,
+    rolledBackSince: allRolledBackSince(flags.rollbacks),
+    ignoredItems: { flag: flags.ignoredTypes, minuteItems },
     minutes: points,
     minutesReadAt: now,
   };
@@ -158,10 +132,7 @@ export async function readSweeperFacts(
   reading: Promise<SweeperFacts["flag"]>,
   context: ScheduleContext,
 ): Promise<SweeperFacts> {
-  const [flag, { rows }] = await Promise.all([
-    reading,
-    listNewest(kinds.run, { limit: 3 }, context),
-  ]);
+  const [flag, { rows }] = await Promise.all([reading, listRuns({ limit: 3 }, context)]);
   return { flag, runs: rows, intervalSeconds: context.settings.sweepIntervalSeconds };
 }
 

@@ -1,5 +1,5 @@
 import { isoTime } from "@todoke/core/base/time";
-import type { SweepRun } from "@todoke/core/sweeper/runs";
+import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
 import { type FailedRetry, type Failing, failingOf } from "./retries.ts";

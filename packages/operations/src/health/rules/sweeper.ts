@@ -1,7 +1,7 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import type { FailedTask } from "@todoke/core/ops/columns";
-import { pauseOf, type SweepRun } from "@todoke/core/sweeper/runs";
+import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
+import { type FailedTask, pauseOf } from "@todoke/core/ops/sweeper-state";
 import type * as c from "../../contract.ts";
 import type { SweeperFacts } from "../facts.ts";
 

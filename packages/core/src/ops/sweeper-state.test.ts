@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { NO_END_TIME, pauseOf } from "./runs.ts";
+import { NO_END_TIME, pauseOf } from "./sweeper-state.ts";
 
 const NOW = Date.parse("2026-05-20T12:00:00.000Z");
 const paused = { paused: true, paused_by: "ann", paused_at: "then", paused_reason: "why" };

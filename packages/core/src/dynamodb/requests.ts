@@ -1,8 +1,8 @@
 // Turns what an entity builds into input for the SDK. ADR 3 says why `.go()` is not used.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
-import { toItem } from "../dynamodb/attribute-value.ts";
+import { toItem } from "./attribute-value.ts";
 
-export interface InboxTable {
+export interface NamedTable {
   readonly dynamodb: DynamoDBClient;
   /** The deployed name. */
   readonly tableName: string;
@@ -47,10 +47,10 @@ export function toInput(operation: Operation, table: string) {
 }
 
 /**
- * The input of a receipt's put. ElectroDB adds the entity's name and version to each item, and has no
- * option against it. They are left out: receipts are stored permanently, and must stay small.
+ * The input of a put. ElectroDB adds the entity's name and version to each item, and has no option
+ * against it. They are left out, because nothing reads them, and receipts and runs are many.
  */
-export function toReceiptPut(operation: Operation, table: string) {
+export function toPut(operation: Operation, table: string) {
   const input = toInput(operation, table);
   const { __edb_e__, __edb_v__, ...Item } = input.Item ?? {};
   return { ...input, Item };

@@ -1,0 +1,44 @@
+// What the functions for the Ops table take and return.
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import type { TableClient } from "../dynamodb/get-items.ts";
+import type { CallOptions } from "../dynamodb/requests.ts";
+
+export interface OpsTable {
+  readonly dynamodb: DynamoDBClient;
+  /** The deployed name. */
+  readonly tables: { readonly Ops: string };
+}
+
+/** For a batch read, which retries the keys that DynamoDB leaves unread. */
+export interface OpsClient extends OpsTable, Pick<TableClient, "sleep" | "random"> {}
+
+export const opsTableOf = (dynamodb: DynamoDBClient, name: string): OpsTable => ({
+  dynamodb,
+  tables: { Ops: name },
+});
+
+/** A row as it is read: its columns and its sort key. */
+export type Stored<Columns> = Columns & { readonly id: string };
+
+export interface GetOptions extends CallOptions {
+  /** @default true */
+  readonly isConsistent?: boolean;
+}
+
+export interface Paging {
+  /** @default as many as one query returns */
+  readonly limit?: number | undefined;
+  /** The id after which the page begins. */
+  readonly cursor?: string | undefined;
+}
+
+export interface Page<Row> {
+  readonly rows: Row[];
+  readonly next_cursor: string | undefined;
+}
+
+/** ISO 8601. Both ends are included. */
+export interface TimeRange {
+  readonly from: string;
+  readonly to: string;
+}
