@@ -4,8 +4,8 @@ import { isoTime } from "@todoke/core/base/time";
 import { transact } from "@todoke/core/dynamodb/transaction";
 import { saveAlerts } from "@todoke/core/ops/alerts";
 import { requestConsumerPause } from "@todoke/core/ops/consumer-pause";
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { sendUpdate } from "@todoke/core/ops/entities";
+import { JobEntity } from "@todoke/core/ops/jobs";
 import { order, probing } from "@todoke/testing/domain";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
 import {
@@ -34,11 +34,8 @@ export async function startWorldWithSecrets() {
     probing({ id: "event-thrown", breaks: "notify", note: "hushbody" }),
   );
   const { id: jobId } = await world.job("dead_letters.redrive", {});
-  const jobRow = kinds.job.row(jobId);
-  const job = await getOpsRow(jobRow, owner);
-  if (job === undefined) throw new Error("The job has no row");
-  const failedJob = { ...job, state: "failed", error: "AccessDenied: hushjob" };
-  await putOpsItem(opsItem(jobRow, failedJob, clock()), owner);
+  const failedJob = { state: "failed", error: "AccessDenied: hushjob" };
+  await sendUpdate(JobEntity.patch({ id: jobId }).set(failedJob), owner);
   const messageAttributes = { hushname: { dataType: "String", stringValue: "hushattribute" } };
   await putFailures(direct, [
     {

@@ -1,11 +1,13 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
+import { addToCount, bind } from "../dynamodb/expressions.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { JobResultColumns } from "../ops/columns.ts";
+import { outcomeWrites } from "../ops/job-results.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
-import { opsItem, opsKey, opsTtl } from "../ops/store.ts";
+import { opsItem } from "../ops/store.ts";
 import { readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
 import {
   bodyTtl,
@@ -28,6 +30,9 @@ import { foldText, placeOfError, searchableText } from "./text.ts";
 //
 // Ops holds a job's results and their counts. One transaction writes all of these, so lists,
 // groups and jobs always have the same figures.
+
+// Clones import this from here.
+export { outcomeWrites } from "../ops/job-results.ts";
 
 /** Spreads the writes to indexes and counters. Stored rows depend on it: never lower it. */
 export const SHARD_COUNT = 8;
@@ -250,9 +255,12 @@ export interface Report {
   readonly row?: DeadLetterRow | undefined;
 }
 
-export function resultItem({ place, job, message_id, row }: Report): Item {
+export const resultItem = (report: Report): Item =>
+  opsItem(report.place, resultColumns(report), Date.parse(report.job.at));
+
+export function resultColumns({ job, message_id, row }: Omit<Report, "place">): JobResultColumns {
   const { id: job_id, ...result } = job;
-  const columns = {
+  return {
     ...result,
     job_id,
     message_id,
@@ -261,28 +269,6 @@ export function resultItem({ place, job, message_id, row }: Report): Item {
     event_id_by_definition: row?.event_id_by_definition,
     error: job.outcome === "came_back" ? row?.error : undefined,
   };
-  return opsItem(place, columns, Date.parse(job.at));
-}
-
-/** Adds results to the counts of their jobs, and takes `replaced` ones away. */
-export function outcomeWrites(
-  { added, replaced = [] }: { added: readonly JobResult[]; replaced?: readonly JobResult[] },
-  shard: number,
-  TableName: string,
-): TransactWriteItem[] {
-  const counts = new Map<string, { job: JobResult; delta: number }>();
-  const count = (job: JobResult, delta: number) => {
-    const name = `${job.id} ${job.outcome} ${job.detail}`;
-    counts.set(name, { job, delta: delta + (counts.get(name)?.delta ?? 0) });
-  };
-  for (const job of added) count(job, 1);
-  for (const job of replaced) count(job, -1);
-  return Array.from(counts.values(), ({ job, delta }) => {
-    const { id, outcome, detail } = job;
-    const row = kinds.jobOutcome(id).row(shard, outcome, detail);
-    const update = addToCount(delta, { outcome, detail, ttl: opsTtl(row, Date.parse(job.at)) });
-    return { Update: { TableName, Key: opsKey(row), ...update } };
-  });
 }
 
 /** The writes to Ops: each row's result in its job, and the job's counts by outcome. */
@@ -313,25 +299,4 @@ export function jobWrites(
     ...reports.map((one) => ({ Put: { TableName, Item: resultItem(one) } })),
     ...outcomeWrites({ added: reports.map(({ job }) => job), replaced }, shard, TableName),
   ];
-}
-
-function addToCount(delta: number, columns: object) {
-  const given = Object.entries(columns).filter(([, value]) => value !== undefined);
-  const assignments = given.map(([name]) => `#${name} = :${name}`).join(", ");
-  return {
-    UpdateExpression: `ADD #count :count SET ${assignments}`,
-    ...bind({ ...Object.fromEntries(given), count: delta }),
-  };
-}
-
-/** Declares `#name` and `:name` for each value. */
-function bind(values: Readonly<Record<string, unknown>>) {
-  const entries = Object.entries(values);
-  return {
-    ExpressionAttributeNames: Object.fromEntries(entries.map(([name]) => [`#${name}`, name])),
-    ExpressionAttributeValues: toItem(
-      Object.fromEntries(entries.map(([name, value]) => [`:${name}`, value])),
-      "values",
-    ),
-  };
 }

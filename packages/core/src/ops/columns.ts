@@ -343,58 +343,17 @@ export interface WebhookRefusals {
   readonly minutes: readonly { readonly at: number; readonly count: number }[];
 }
 
-/** A manual action. */
-export interface AuditColumns {
+/** What a job did with one event or dead letter. It is that event's audit row too. */
+export interface JobResultColumns {
+  readonly job_id: string;
   readonly at: string;
   readonly action: string;
   readonly actor: string;
-  readonly reason?: string | undefined;
   readonly event_id?: string | undefined;
-  readonly job_id?: string | undefined;
-  /** The id of what was erased. An event has only `event_id`. */
-  readonly target?: string | undefined;
-  /** The last warning that was marked as fixed. */
-  readonly up_to?: string;
   /** The subscriber that the event was replayed to. */
   readonly subscriber?: string | undefined;
-  /** Columns of the event's row that the action has overwritten. Never a payload. */
+  /** Columns of the event's row that a republish has overwritten. Never a payload. */
   readonly before?: Partial<InboxRow> | undefined;
-}
-
-/** An action on many events or dead letters. */
-export interface JobColumns {
-  readonly action: string;
-  /** Only of a replay: the subscriber, and the request's types and times. */
-  readonly replay?: { readonly subscriber: string } | undefined;
-  /** The replay runs handled notifications again. */
-  readonly is_rerun?: true | undefined;
-  /** The selection begins before this time, at which the retention ended. */
-  readonly expired_before?: string | undefined;
-  readonly actor: string;
-  readonly reason?: string | undefined;
-  readonly rate_per_second: number;
-  readonly state: string;
-  readonly created_at: string;
-  readonly progress_at: string;
-  readonly ended_at?: string | undefined;
-  readonly total?: number | undefined;
-  /** Of a job that republishes. Other jobs count in rows of `jobOutcome`. */
-  readonly outcomes: readonly { outcome: string; detail?: string | undefined; count: number }[];
-  readonly error?: string | undefined;
-  /** Where the next worker continues. */
-  readonly cursor?: string | undefined;
-  /** How far the search has come for dead letters that others took first. */
-  readonly missed?: {
-    readonly list: number;
-    readonly read: number;
-    readonly cursor?: string | undefined;
-  };
-  /** Until then, no other worker takes the job. */
-  readonly lease_until?: string | undefined;
-}
-
-/** What a job did with one event or dead letter. It is that event's audit row too. */
-export interface JobResultColumns extends AuditColumns {
   readonly outcome: string;
   readonly detail?: string | undefined;
   /** With `conflict`: the job that has the result. */
@@ -411,6 +370,12 @@ export interface JobResultColumns extends AuditColumns {
   readonly unsent_event_id?: string | undefined;
   /** With `came_back`. */
   readonly error?: string | undefined;
+}
+
+export interface OutcomeCount {
+  readonly outcome: string;
+  readonly detail?: string | undefined;
+  readonly count: number;
 }
 
 /** How the transactions that called `send` with `tx` have ended. Times are ISO 8601. */

@@ -56,9 +56,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   hour: [kinds.hour.row("HOUR", "TYPE"), "hour", "HOUR#TYPE", 400],
   waiting: [kinds.waiting.row("TIME"), "waiting", "TIME", 8],
   deploy: [kinds.deploy.row("TIME"), "deploy", "TIME", 400],
-  audit: [kinds.audit.row("TIME"), "audit", "TIME", 400],
   request: [kinds.request.row("HASH"), "request", "HASH", 7],
-  job: [kinds.job.row("JOB"), "job", "JOB", 400],
   jobRequest: [kinds.jobRequest.row("JOB"), "choice", "JOB", 400],
   jobResult: [kinds.jobResult("JOB").row("TIME", "POSITION"), "job JOB", "TIME POSITION", 400],
   jobOutcome: [
@@ -75,7 +73,6 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
   rollbacks: [flags.rollbacks, "flag", "rollbacks"],
   webhooks: [flags.webhooks, "flag", "webhooks"],
   noNotification: [flags.noNotification, "flag", "no notification"],
-  openJobs: [flags.openJobs, "flag", "jobs"],
   watch: [flags.watch, "flag", "watch"],
   handledCheck: [flags.handledCheck, "flag", "handled check"],
   lastImport: [flags.lastImport("dead_letter"), "flag", "import dead_letter"],

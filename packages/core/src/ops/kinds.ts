@@ -5,16 +5,15 @@
 // on the keys, so never change one.
 import { limits } from "../base/limits.ts";
 import type {
-  AuditColumns,
   CounterColumns,
   DefinitionsColumns,
   IgnoredColumns,
-  JobColumns,
   JobResultColumns,
   KnownTypesColumns,
   LastImport,
   LostWorkColumns,
   MissedCheckColumns,
+  OutcomeCount,
   ProgressColumns,
   RedriveResultColumns,
   ReopenedColumns,
@@ -257,24 +256,12 @@ export const kinds = {
 
   // Manual actions
 
-  audit: many({
-    kind: "audit",
-    id: (timeId: string) => timeId,
-    days: limits.auditTtlDays,
-    columns: columns<AuditColumns>(),
-  }),
   /** A caller has used an idempotency key. */
   request: many({
     kind: "request",
     id: (hashOfCallerAndKey: string) => hashOfCallerAndKey,
     days: 7,
     columns: columns<NoColumns>(),
-  }),
-  job: many({
-    kind: "job",
-    id: (jobId: string) => jobId,
-    days: limits.auditTtlDays,
-    columns: columns<JobColumns>(),
   }),
   /** The API's `JobBody`. It can hold 5,000 ids. Here it is not rewritten with each progress. */
   jobRequest: many({
@@ -299,7 +286,7 @@ export const kinds = {
       kind: `outcomes ${jobId}`,
       id: (shard: number, outcome: string, detail = "") => `${shard} ${outcome} ${detail}`,
       days: limits.auditTtlDays,
-      columns: columns<{ outcome: string; detail?: string | undefined; count: number }>(),
+      columns: columns<OutcomeCount>(),
     }),
 };
 
@@ -320,8 +307,6 @@ export const flags = {
   definitions: flag<DefinitionsColumns>("definitions"),
   ignoredTypes: flag<IgnoredColumns>("ignored types"),
   rollbacks: flag<RollbackColumns>("rollbacks"),
-  /** The ids of all unfinished jobs, so that a minute without jobs costs one read. */
-  openJobs: flag<{ open?: ReadonlySet<string> }>("jobs"),
   /** The latest sample of each part of the pipeline, as JSON. `stages` does not mean SST's stages. */
   watch: flag<{ stages: string }>("watch"),
   webhooks: flag<WebhooksColumns>("webhooks"),

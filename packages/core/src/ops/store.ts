@@ -5,6 +5,8 @@ import {
   GetItemCommand,
   PutItemCommand,
   QueryCommand,
+  type TransactWriteItem,
+  UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds } from "../base/limits.ts";
 import { type Item, toItem, toPlain } from "../dynamodb/attribute-value.ts";
@@ -70,6 +72,11 @@ export const opsFailingQuery = ({ kind }: OpsKind, since: string, { tables }: Op
   ExpressionAttributeValues: { ":kind": { S: kind }, ":since": { S: since } },
 });
 
+/** A write that fails if the row exists. @param Item from {@link opsItem} */
+export const putIfNew = (TableName: string, Item: Item): TransactWriteItem => ({
+  Put: { TableName, Item, ConditionExpression: "attribute_not_exists(id)" },
+});
+
 // Each of these makes one call, and throws the error of DynamoDB.
 
 /** GetItem. It is strongly consistent by default. */
@@ -86,6 +93,27 @@ export async function getOpsRow<Columns>(
 /** PutItem. @param Item from {@link opsItem} */
 export const putOpsItem = (Item: Item, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
   dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), options);
+
+/** UpdateItem. It creates the row, or keeps its other columns. @param now see {@link opsTtl} */
+export async function updateOpsRow<Columns extends object>(
+  row: OpsRow<Columns>,
+  columns: NoInfer<Columns>,
+  now: number,
+  { dynamodb, tables }: OpsTable,
+): Promise<void> {
+  const values = toItem({ ...columns, ttl: opsTtl(row, now) }, "Ops");
+  const entries = Object.entries(values);
+  const update = new UpdateItemCommand({
+    TableName: tables.Ops,
+    Key: opsKey(row),
+    UpdateExpression: `SET ${entries.map(([name]) => `#${name} = :${name}`).join(", ")}`,
+    ExpressionAttributeNames: Object.fromEntries(entries.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeValues: Object.fromEntries(
+      entries.map(([name, value]) => [`:${name}`, value]),
+    ),
+  });
+  await dynamodb.send(update);
+}
 
 /** DeleteItem. */
 export const deleteOpsRow = (row: OpsRow, { dynamodb, tables }: OpsTable, options?: CallOptions) =>

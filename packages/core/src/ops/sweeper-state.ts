@@ -6,7 +6,7 @@ import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
 import { isoTime } from "../base/time.ts";
 import { ignoreFailedCondition } from "../dynamodb/conditions.ts";
 import { type CallOptions, toInput } from "../dynamodb/requests.ts";
-import type { AuditColumns } from "./columns.ts";
+import type { AuditEntry } from "./audit.ts";
 import { keyOfFlag, type Row, sendGet, sendUpdate } from "./entities.ts";
 import type { GetOptions, OpsTable } from "./table.ts";
 
@@ -60,7 +60,7 @@ export function pauseOf(stored: SweeperState | undefined, now: number) {
 }
 
 /** Who has paused or resumed the sweeper, when, and why. */
-type Request = Pick<AuditColumns, "actor" | "at" | "reason">;
+type Request = Pick<AuditEntry, "actor" | "at" | "reason">;
 
 /** The write for the audit entry's transaction. @param until ends the pause automatically */
 export const pauseSweeper = (

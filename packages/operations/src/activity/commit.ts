@@ -1,21 +1,19 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
-import { type Item, toItem } from "@todoke/core/dynamodb/attribute-value";
 import { transact } from "@todoke/core/dynamodb/transaction";
-import { sha256Hex } from "@todoke/core/messages/fingerprint";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsItem } from "@todoke/core/ops/store";
+import { type AuditEntry, addAuditEntry, useIdempotencyKey } from "@todoke/core/ops/audit";
+import { addJobResult, type JobResultRow } from "@todoke/core/ops/job-results";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import type { AuditRow } from "./activity.ts";
 
 const CONTENTION = { baseMilliseconds: 40, capMilliseconds: 400 };
 const MAX_ATTEMPTS = 5;
 
 /** A manual action: its audit row and its effect. */
 export interface Act {
-  readonly entry: AuditRow;
+  /** If a job acts on one event, its result for that event is the audit row. */
+  readonly entry: AuditEntry | JobResultRow;
   /** Conditional writes. Omitted if the effect is outside DynamoDB. */
   readonly effects?: readonly TransactWriteItem[];
   /** The idempotency key. A second action by the same caller with this key does nothing. */
@@ -34,13 +32,10 @@ export async function commit(
   context: OperationsContext,
 ): Promise<void> {
   const { entry, effects = [], key } = act;
-  const put = (Item: Item): TransactWriteItem => ({
-    Put: { TableName: context.tables.Ops, Item, ConditionExpression: "attribute_not_exists(id)" },
-  });
-  const request = kinds.request.row(sha256Hex(JSON.stringify([entry.actor, key])));
+  const { Ops } = context.tables;
   const items = [
-    put(toItem(entry, "Ops")),
-    ...(key === undefined ? [] : [put(opsItem(request, {}, context.clock()))]),
+    "outcome" in entry ? addJobResult(Ops, entry) : addAuditEntry(Ops, entry),
+    ...(key === undefined ? [] : [useIdempotencyKey(Ops, entry.actor, key, context.clock())]),
     ...effects,
   ];
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt++) {

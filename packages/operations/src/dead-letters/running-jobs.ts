@@ -1,13 +1,10 @@
 // Which running job sends a group's rows again, so that the overview does not advise a second one.
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
-import { toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { flags, kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsKey } from "@todoke/core/ops/store";
+import { findJobs, listOpenJobIds, readJobRequest } from "@todoke/core/ops/jobs";
 import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
 
 interface Selection {
@@ -28,14 +25,14 @@ export async function withRunningJobs(
   context: OperationsContext,
 ): Promise<c.DeadLetterGroup[]> {
   if (groups.length === 0) return [];
-  const flag = await getOpsRow(flags.openJobs, context);
+  const open = await listOpenJobIds(context);
   const read = (id: string) =>
     cache(
       `selection ${id}`,
       () => readSelection(id, context),
       () => SELECTION_MILLISECONDS,
     );
-  const selections = await pMap([...(flag?.open ?? [])].toSorted(), read, { concurrency: 8 });
+  const selections = await pMap(open, read, { concurrency: 8 });
   return groups.map((group) => {
     const found = selections.find((one) => one?.kind === group.kind && one.includes(group));
     return found ? { ...group, job: found.job } : group;
@@ -47,12 +44,9 @@ async function readSelection(
   id: string,
   context: OperationsContext,
 ): Promise<Selection | undefined> {
-  const [row, [item = {}]] = await Promise.all([
-    getOpsRow(kinds.job.row(id), context),
-    readItems(context, context.tables.Ops, [opsKey(kinds.jobRequest.row(id))]),
-  ]);
+  const [[row], stored] = await Promise.all([findJobs([id], context), readJobRequest(id, context)]);
   // The requests of these two actions are stored as the API has validated them.
-  const request = toPlain(item) as c.JobBody;
+  const request = stored as c.JobBody;
   if (request.action !== "dead_letters.redrive" && request.action !== "undelivered.resend")
     return undefined;
   if (row === undefined) return undefined;

@@ -11,10 +11,10 @@ import {
 import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
+import { findRetryItemsOfEvent } from "@todoke/core/ops/by-event";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
-import { readOpsItemsOfEvent } from "../base/event-index.ts";
 import { readItems } from "../base/items.ts";
 import * as c from "../contract.ts";
 import { BODY_BATCH } from "../dead-letters/bodies.ts";
@@ -165,7 +165,7 @@ function noteKeysOf(row: DeadLetterRow): Item[] {
 /** A retry row stays stored if SQS has given up on its message, or if its removal has failed. */
 async function readRetryRows(row: DeadLetterRow, context: OperationsContext): Promise<Item[]> {
   if (row.event_id === undefined) return [];
-  const items = await readOpsItemsOfEvent(row.event_id, "retry", context);
+  const items = await findRetryItemsOfEvent(row.event_id, context);
   const messageIds = [row.source_message_id, row.last_message_id];
   return items.filter(({ message_id }) => messageIds.includes(message_id?.S ?? ""));
 }

@@ -1,6 +1,6 @@
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "@todoke/core/base/time";
-import type { AuditRow } from "../activity/activity.ts";
+import type { AuditEntry } from "@todoke/core/ops/audit";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import type { Find } from "./find.ts";
@@ -19,13 +19,13 @@ export interface Erasure {
   /** Finds the request's value. Without a value it finds nothing. */
   readonly find: Find;
   /** The audit row. A plan adds what it knows about the item. */
-  readonly entry: AuditRow;
+  readonly entry: AuditEntry;
   readonly timeLeft: TimeLeft;
 }
 
 /** One transaction. Its conditions fail if the item has changed since it was read. */
 export interface ErasePlan {
-  readonly entry: AuditRow;
+  readonly entry: AuditEntry;
   readonly effects: readonly TransactWriteItem[];
 }
 

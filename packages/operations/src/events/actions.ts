@@ -2,7 +2,8 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { claimToRepublish, restartStopped } from "@todoke/core/inbox/changes";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
-import { type Actor, type AuditRow, entryOf } from "../activity/activity.ts";
+import type { JobResultRow } from "@todoke/core/ops/job-results";
+import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -16,7 +17,7 @@ import { getRow } from "./events.ts";
  * So the sweeper takes over after a crash. If two operators have read the same state of the row, the
  * second gets a conflict. This is the only way from sent back to pending, and it needs `force`.
  *
- * @param more columns of the audit row that a job overrides
+ * @param result of a job. It is stored in place of an audit entry.
  * @throws ApiProblem if nothing was changed
  */
 export async function republish(
@@ -24,7 +25,7 @@ export async function republish(
   by: Actor & { readonly force: boolean },
   timeLeft: TimeLeft,
   context: OperationsContext,
-  more: Partial<AuditRow> = {},
+  result?: JobResultRow,
 ): Promise<c.Republished> {
   const item = await getRow(eventId, context);
   if (item === undefined) throw new ApiProblem("not_found");
@@ -46,11 +47,10 @@ export async function republish(
   const isWaiting = row.status === "pending" && row.parked_at === undefined;
   const attempts = isWaiting ? row.attempts + 1 : 1;
   const dueAt = isoTime(context.clock() + limits.sweepLeaseSeconds * 1_000);
-  const entry = entryOf("event.republish", by, context, {
-    event_id: eventId,
-    before: publishState(row),
-    ...more,
-  });
+  const before = publishState(row);
+  const entry = result
+    ? { ...result, before }
+    : entryOf("event.republish", by, context, { event_id: eventId, before });
   const effect = claimToRepublish(context.tables.ProcessedEvents, row, { due_at: dueAt, attempts });
   await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
 

@@ -3,13 +3,12 @@ import { errorText } from "@todoke/core/base/errors";
 import { printable } from "@todoke/core/base/text";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { readCopyIds } from "@todoke/core/dead-letters/copy-ids";
-import { type Item, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsItem, opsKey } from "@todoke/core/ops/store";
-import { type Actor, type AuditRow, entryOf } from "../activity/activity.ts";
+import type { AuditEntry } from "@todoke/core/ops/audit";
+import { addJob, type Job, markJobStopped, readJobRequest } from "@todoke/core/ops/jobs";
+import { type Actor, entryOf } from "../activity/activity.ts";
 import { commit } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { newId, readItems, setColumns } from "../base/items.ts";
+import { newId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -20,10 +19,10 @@ import { isReplay, replayEvents, replayTotal } from "./replay.ts";
 import { earliest } from "./replay-selection.ts";
 import { republishEvents } from "./republish.ts";
 import { expiredBeforeOf } from "./retention.ts";
-import { changeOpenJobs, IS_OPEN, type JobRow, jobKey } from "./rows.ts";
+import type { JobRow } from "./rows.ts";
 import { filterOf } from "./selection.ts";
 import { getJob } from "./view.ts";
-import { LeaseLost, leaseJob, type Worker } from "./worker.ts";
+import { LeaseLost, startWorker, type Worker } from "./worker.ts";
 
 // A job is an action on many events or dead letters. The API starts it, and the sweeper function
 // continues it every minute. It does not depend on an open browser.
@@ -62,12 +61,13 @@ export async function createJob(
 export async function newJobWrites(
   id: string,
   request: c.JobBody,
-  { at, actor, reason }: AuditRow,
+  { at, actor, reason }: AuditEntry,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<TransactWriteItem[]> {
   const { rate_per_second } = request;
-  const job = {
+  const job: Job = {
+    id,
     ...actionColumns(request),
     expired_before: expiredBeforeOf(request, Date.parse(at), context),
     actor,
@@ -79,11 +79,7 @@ export async function newJobWrites(
     outcomes: [],
     total: await totalOf(request, timeLeft, context),
   };
-  const puts = [
-    opsItem(kinds.job.row(id), job, Date.parse(at)),
-    opsItem(kinds.jobRequest.row(id), toStored(request), Date.parse(at)),
-  ].map((Item) => ({ Put: { TableName: context.tables.Ops, Item } }));
-  return [...puts, changeOpenJobs("ADD", id, context)];
+  return addJob(context.tables.Ops, job, toStored(request));
 }
 
 /**
@@ -112,8 +108,7 @@ function toStored(request: c.JobBody) {
   return isNewer ? { ...others, selection: events } : request;
 }
 
-function fromStored(item: Item): c.JobBody {
-  const { selection, ...request } = toPlain(item);
+function fromStored({ selection, ...request }: Record<string, unknown>): c.JobBody {
   // As `newJobWrites` has written it.
   return (selection ? { ...request, events: selection } : request) as c.JobBody;
 }
@@ -149,13 +144,7 @@ export async function stopJob(
 ): Promise<c.Job> {
   await getJob(id, context);
   const entry = entryOf("job.stop", by, context, { job_id: id });
-  const Update = {
-    TableName: context.tables.Ops,
-    Key: jobKey(id),
-    ...setColumns({ state: "stopped", ended_at: entry.at }),
-    ConditionExpression: IS_OPEN,
-  };
-  const effects = [{ Update }, changeOpenJobs("DELETE", id, context)];
+  const effects = markJobStopped(context.tables.Ops, id, entry.at);
   await commit({ entry, effects, key: by.key }, timeLeft, context);
   return getJob(id, context);
 }
@@ -170,14 +159,12 @@ export async function runJob(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<string | undefined> {
-  const worker = await leaseJob(id, timeLeft, context);
+  const worker = await startWorker(id, timeLeft, context);
   if (worker === undefined) return undefined;
   const { progress_at } = worker.job;
   const release = (error?: string) => worker.save({ error, lease_until: isoTime(context.clock()) });
   try {
-    const key = opsKey(kinds.jobRequest.row(id));
-    const [item = {}] = await readItems(context, context.tables.Ops, [key]);
-    const state = await work(fromStored(item), worker);
+    const state = await work(fromStored(await readJobRequest(id, context)), worker);
     await (state === "done" ? worker.end("done") : release());
     return undefined;
   } catch (error) {

@@ -1,12 +1,14 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
-import { outcomeWrites, type Report, resultItem } from "@todoke/core/dead-letters/items";
+import { resultColumns } from "@todoke/core/dead-letters/items";
 import type { DeadLetterRow, JobResult } from "@todoke/core/dead-letters/row";
-import { transact } from "@todoke/core/dynamodb/transaction";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
-import { readItems } from "../base/items.ts";
+import {
+  addCountedResults,
+  findJobResultIds,
+  type JobResultRow,
+  jobResultId,
+} from "@todoke/core/ops/job-results";
 import type * as c from "../contract.ts";
 import { isListed, queryRows, sumOf } from "../dead-letters/query.ts";
 import { readOutcomes } from "./rows.ts";
@@ -99,31 +101,22 @@ async function report(
   { job, context, timeLeft }: Worker,
 ): Promise<boolean> {
   const { id, action, actor } = job;
-  const TableName = context.tables.Ops;
   const at = isoTime(context.clock());
-  const results = kinds.jobResult(id);
-  const reports = missed.map(({ message_id, row }): Report => {
-    // `~` sorts after the times with which the other results begin.
-    const place = results.row("~", row?.position ?? message_id);
+  const results = missed.map(({ message_id, row }): JobResultRow => {
     const result = { id, action, actor, at, ...outcomeOf(row, request) };
-    // A guessed id is payload, and erasing the dead letter would not find this result.
-    return { place, message_id, row: row?.event_id_guessed ? undefined : row, job: result };
+    return {
+      // `~` sorts after the times with which the other results begin.
+      id: jobResultId(id, "~", row?.position ?? message_id),
+      // A guessed id is payload, and erasing the dead letter would not find this result.
+      ...resultColumns({ message_id, row: row?.event_id_guessed ? undefined : row, job: result }),
+    };
   });
-  const distinct = [...new Map(reports.map((one) => [one.place.id, one])).values()];
-  const keys = distinct.map(({ place }) => opsKey(place));
-  const stored = new Set((await readItems(context, TableName, keys)).map((item) => item.id?.S));
-  const fresh = distinct.filter(({ place }) => !stored.has(place.id));
+  const distinct = new Map(results.map((result) => [result.id, result]));
+  const stored = await findJobResultIds(id, [...distinct.keys()], context);
+  const fresh = [...distinct.values()].filter((result) => !stored.has(result.id));
   for (const batch of inBatches(fresh, { maxEntries: RESULTS_PER_TRANSACTION })) {
     if (timeLeft() < STEP_MILLISECONDS) return false;
-    const ConditionExpression = "attribute_not_exists(id)";
-    const writes = [
-      ...batch.map((one) => ({
-        Put: { TableName, Item: resultItem(one), ConditionExpression },
-      })),
-      ...outcomeWrites({ added: batch.map((one) => one.job) }, 0, TableName),
-    ];
-    const { kind } = await transact(context.dynamodb, writes, timeLeft);
-    if (kind !== "committed") throw new Error(`The job's results could not be stored: ${kind}`);
+    await addCountedResults(batch, timeLeft, context);
   }
   return true;
 }

@@ -1,15 +1,16 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
-import { outcomeWrites } from "@todoke/core/dead-letters/items";
-import { transact } from "@todoke/core/dynamodb/transaction";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type OutgoingMessage, sendToQueue } from "@todoke/core/messages/queue";
 import { markResent } from "@todoke/core/messages/resent";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsItem, opsKey } from "@todoke/core/ops/store";
+import {
+  addCountedResults,
+  findJobResultIds,
+  type JobResultRow,
+  jobResultId,
+} from "@todoke/core/ops/job-results";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { sumOf } from "../dead-letters/query.ts";
 import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
@@ -128,14 +129,13 @@ export async function replayEvents(
   return "done";
 }
 
-const resultRow = ({ position }: SelectedEvent, { id, created_at }: JobRow) =>
-  kinds.jobResult(id).row(created_at, position);
+const resultId = ({ position }: SelectedEvent, { id, created_at }: JobRow): string =>
+  jobResultId(id, created_at, position);
 
 async function withoutResult(events: readonly SelectedEvent[], { job, context }: Worker) {
-  const keys = events.map((event) => opsKey(resultRow(event, job)));
-  const items = await readItems(context, context.tables.Ops, keys, ["id"]);
-  const stored = new Set(items.map(({ id }) => id?.S));
-  return events.filter((event) => !stored.has(resultRow(event, job).id));
+  const ids = events.map((event) => resultId(event, job));
+  const stored = await findJobResultIds(job.id, ids, context);
+  return events.filter((event) => !stored.has(resultId(event, job)));
 }
 
 /** SQS will never take this message, usually because of the queue's `MaximumMessageSize`. */
@@ -220,27 +220,21 @@ async function send(ready: Batch, queueUrl: string, { context, timeLeft }: Worke
 async function store(results: readonly Result[], worker: Worker): Promise<void> {
   if (results.length === 0) return;
   const { job, context, timeLeft } = worker;
-  const TableName = context.tables.Ops;
-  const now = context.clock();
-  const common = { action: kindOf(job), actor: job.actor, at: isoTime(now) };
-  const puts = results.map(({ event, outcome, detail }) => {
-    // A row with `event_id` is a step on that event's timeline.
-    const name = outcome === "sent" ? "event_id" : "unsent_event_id";
-    const { subscriber } = job.replay ?? {};
-    const columns = {
-      ...common,
+  const at = isoTime(context.clock());
+  const rows = results.map(
+    ({ event, outcome, detail }): JobResultRow => ({
+      id: resultId(event, job),
       job_id: job.id,
-      subscriber,
+      action: kindOf(job),
+      actor: job.actor,
+      at,
+      subscriber: job.replay?.subscriber,
       outcome,
       detail,
-      [name]: event.eventId,
-    };
-    const Item = opsItem(resultRow(event, job), columns, now);
-    return { Put: { TableName, Item, ConditionExpression: "attribute_not_exists(id)" } };
-  });
-  const added = results.map(({ outcome, detail }) => ({ ...common, id: job.id, outcome, detail }));
-  const writes = [...puts, ...outcomeWrites({ added }, 0, TableName)];
-  const { kind } = await transact(context.dynamodb, writes, timeLeft);
-  if (kind !== "committed") throw new Error(`The job's results could not be stored: ${kind}`);
-  await worker.save({ progress_at: common.at, error: "" });
+      // A row with `event_id` is a step on that event's timeline.
+      ...(outcome === "sent" ? { event_id: event.eventId } : { unsent_event_id: event.eventId }),
+    }),
+  );
+  await addCountedResults(rows, timeLeft, context);
+  await worker.save({ progress_at: at, error: "" });
 }

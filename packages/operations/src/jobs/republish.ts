@@ -1,10 +1,7 @@
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsKey, opsTtl } from "@todoke/core/ops/store";
-import { type AuditRow, entryOf } from "../activity/activity.ts";
-import { setColumns } from "../base/items.ts";
+import { saveJobResult } from "@todoke/core/ops/job-results";
+import { entryOf } from "../activity/activity.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
 import { republish } from "../events/actions.ts";
@@ -87,16 +84,14 @@ async function republishOne(
 ): Promise<c.JobOutcome> {
   const by = { name: job.actor, reason: job.reason, force };
   // Written in the transaction of the republish. After a crash, the sweeper publishes the event.
-  const entry = entryOf(job.action, by, context);
-  const row = kinds.jobResult(job.id).row(entry.id);
-  const result: AuditRow & ResultRow = {
-    ...entry,
-    kind: row.kind,
-    id: row.id,
-    ttl: opsTtl(row, Date.parse(entry.at)),
+  const { id, at, action, actor } = entryOf(job.action, by, context);
+  const result: ResultRow = {
+    id,
+    at,
+    action,
+    actor,
     job_id: job.id,
     event_id,
-    reason: undefined,
     outcome: "still_pending",
   };
   const outcome = await republish(event_id, by, timeLeft, context, result).then(
@@ -106,13 +101,6 @@ async function republishOne(
       return error.code as c.JobOutcome; // Each other code of `republish` is an outcome.
     },
   );
-  const { kind, id, ...columns } = result;
-  await context.dynamodb.send(
-    new UpdateItemCommand({
-      TableName: context.tables.Ops,
-      Key: opsKey(row),
-      ...setColumns({ ...columns, outcome }),
-    }),
-  );
+  await saveJobResult({ ...result, outcome }, context);
   return outcome;
 }

@@ -1,13 +1,11 @@
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { isGuess } from "@todoke/core/dead-letters/row";
 import { withoutAdvice } from "@todoke/core/dead-letters/text";
-import { kinds } from "@todoke/core/ops/kinds";
+import { countJobs, findJobs, listNewestJobs } from "@todoke/core/ops/jobs";
 import { mayHaveGuessedId } from "@todoke/core/upgrades/queued-dead-letters";
 import pMap from "p-map";
-import { countRows, listNewest } from "../activity/activity.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
-import { readItems } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -15,7 +13,6 @@ import { sumOf } from "../dead-letters/query.ts";
 import {
   hasQueued,
   type JobRow,
-  jobKey,
   kindOf,
   mergeOutcomes,
   type ResultRow,
@@ -60,8 +57,8 @@ export async function readJobs(
   ids: readonly string[],
   context: OperationsContext,
 ): Promise<ReadonlyMap<string, c.Job>> {
-  const items = await readItems(context, context.tables.Ops, ids.map(jobKey));
-  const jobs = await toJobs(items.map(toJobRow), context);
+  const rows = await findJobs(ids, context);
+  const jobs = await toJobs(rows.map(toJobRow), context);
   return new Map(jobs.map((job) => [job.id, job]));
 }
 
@@ -73,11 +70,10 @@ export async function getJob(id: string, context: OperationsContext): Promise<c.
 }
 
 export async function listJobs(page: PageRequest, context: OperationsContext): Promise<c.JobPage> {
-  const { rows, next_cursor } = await listNewest(kinds.job, page, context);
-  const count = () => (next_cursor === undefined ? rows.length : countRows(kinds.job, context));
+  const { rows, next_cursor } = await listNewestJobs(page, context);
+  const count = () => (next_cursor === undefined ? rows.length : countJobs(context));
   const total = page.cursor ? undefined : await count();
-  // Only `newJobWrites` and the worker write these rows.
-  return { items: await toJobs(rows as JobRow[], context), total, next_cursor };
+  return { items: await toJobs(rows.map(toJobRow), context), total, next_cursor };
 }
 
 export async function listResults(
@@ -87,10 +83,10 @@ export async function listResults(
   context: OperationsContext,
 ): Promise<c.JobResultPage> {
   // The job first: if it is done, the results that are read afterwards are final.
-  const [item] = await readItems(context, context.tables.Ops, [jobKey(id)]);
-  if (item === undefined) throw new ApiProblem("not_found");
-  const listed = await readOutcomes(toJobRow(item), context);
-  const job = toJob(toJobRow(item), listed);
+  const [row] = (await findJobs([id], context)).map(toJobRow);
+  if (row === undefined) throw new ApiProblem("not_found");
+  const listed = await readOutcomes(row, context);
+  const job = toJob(row, listed);
   const { rows, next_cursor } = await readResults(id, page, context);
   // Saves the reads of errors and ids that a viewer would not get.
   const results = may(caller, "operator") ? await withContent(id, rows, context) : rows;

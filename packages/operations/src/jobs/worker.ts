@@ -1,10 +1,8 @@
-import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
-import { transact } from "@todoke/core/dynamodb/transaction";
+import { endJob, leaseJob, saveJobProgress } from "@todoke/core/ops/jobs";
 import type { OperationsContext } from "../base/context.ts";
-import { setColumns } from "../base/items.ts";
-import { changeOpenJobs, IS_OPEN, type JobRow, jobKey, toJobRow } from "./rows.ts";
+import { type JobRow, toJobRow } from "./rows.ts";
 
 /** An operator has stopped the job, or another worker has taken it. */
 export class LeaseLost extends Error {}
@@ -26,39 +24,17 @@ export interface Worker {
 }
 
 /** Leases a job for as long as this process can live. @returns undefined if it is taken or finished */
-export async function leaseJob(
+export async function startWorker(
   id: string,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<Worker | undefined> {
   if (timeLeft() < STEP_MILLISECONDS) return undefined;
-  const { dynamodb, clock, sleep } = context;
-  const target = { TableName: context.tables.Ops, Key: jobKey(id) };
-  const lease = isoTime(clock() + timeLeft() + 1_000);
-
-  async function update(columns: ReturnType<typeof setColumns>, ConditionExpression: string) {
-    try {
-      const { Attributes = {} } = await dynamodb.send(
-        new UpdateItemCommand({
-          ...target,
-          ...columns,
-          ConditionExpression,
-          ReturnValues: "ALL_NEW",
-        }),
-      );
-      return toJobRow(Attributes);
-    } catch (error) {
-      if (error instanceof ConditionalCheckFailedException) return undefined;
-      throw error;
-    }
-  }
-
-  const leased = await update(
-    setColumns({ lease_until: lease }, { ":now": isoTime(clock()) }),
-    `${IS_OPEN} AND (attribute_not_exists(lease_until) OR lease_until <= :now)`,
-  );
+  const { clock, sleep } = context;
+  const lease = { id, until: isoTime(clock() + timeLeft() + 1_000) };
+  const leased = await leaseJob(lease, isoTime(clock()), context);
   if (leased === undefined) return undefined;
-  let job = leased;
+  let job = toJobRow(leased);
   let nextAt = Number.NEGATIVE_INFINITY;
 
   const worker: Worker = {
@@ -72,29 +48,17 @@ export async function leaseJob(
       if (timeLeft() < STEP_MILLISECONDS + wait) return false;
       if (wait > 0) await sleep(wait);
       // The job may have been stopped during a long wait.
-      if (wait > 1_000) await worker.save({ lease_until: lease });
+      if (wait > 1_000) await worker.save({ lease_until: lease.until });
       nextAt = clock() + (1_000 * count) / job.rate_per_second;
       return true;
     },
     async save(change) {
-      // A stopped job keeps its state, but still gets the progress that was made until then.
-      const saved = await update(
-        setColumns(change, { ":lease": lease }),
-        `lease_until = :lease${change.state ? ` AND ${IS_OPEN}` : ""}`,
-      );
+      const saved = await saveJobProgress(lease, change, context);
       if (saved === undefined || saved.ended_at !== undefined) throw new LeaseLost();
-      job = saved;
+      job = toJobRow(saved);
     },
-    async end(state, error) {
-      const Update = {
-        ...target,
-        ...setColumns({ state, error, ended_at: isoTime(clock()) }, { ":lease": lease }),
-        ConditionExpression: `lease_until = :lease AND ${IS_OPEN}`,
-      };
-      const writes = [{ Update }, changeOpenJobs("DELETE", id, context)];
-      const { kind } = await transact(dynamodb, writes, timeLeft);
-      if (kind !== "committed") throw new Error(`The job could not be ended: ${kind}`);
-    },
+    end: (state, error) =>
+      endJob(lease, { state, error, ended_at: isoTime(clock()) }, timeLeft, context),
   };
   return worker;
 }

@@ -8,8 +8,8 @@ import {
   toUnrounded,
 } from "@todoke/core/dynamodb/attribute-value";
 import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row";
+import { type ActionOnEvent, findActionsOnEvent } from "@todoke/core/ops/by-event";
 import pMap from "p-map";
-import { type AuditRow, entriesOfEvent } from "../activity/activity.ts";
 import { answerBytes } from "../base/answer-size.ts";
 import type { HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -32,7 +32,7 @@ export async function viewEvent(
 ): Promise<c.EventDetail> {
   const [item, entries, dead_letters] = await Promise.all([
     getRow(eventId, context),
-    entriesOfEvent(eventId, context),
+    findActionsOnEvent(eventId, context),
     deadLettersOfEvent(eventId, caller, context),
   ]);
   const common = { event_id: eventId, dead_letters, log_url: logUrl(context, eventId) };
@@ -164,7 +164,7 @@ export function logUrl(context: HealthContext, eventId?: string): string | undef
  * Builds the timeline, oldest first. If a manual action overwrote a state of the inbox row, its
  * audit row holds that state.
  */
-function timelineOf(row: InboxRow | undefined, entries: readonly AuditRow[]): c.Step[] {
+function timelineOf(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
   const applied = entries.filter(({ action, before }) => action !== "event.republish" || before);
   const past = applied.flatMap(

@@ -1,9 +1,9 @@
 // Which events a subscriber retries after a failure. Their state is "sent", which looks like a success.
 import { limits } from "@todoke/core/base/limits";
+import { findRetryItemsOfEvent } from "@todoke/core/ops/by-event";
 import { isWait } from "@todoke/core/retrying/rows";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
-import { readOpsItemsOfEvent } from "../base/event-index.ts";
 import type * as c from "../contract.ts";
 import { rowsOf } from "../retrying/of-event.ts";
 import { listOwnSubscriptions } from "../retrying/readers.ts";
@@ -53,7 +53,7 @@ async function readRetries(
   // A long list can have thousands of rows, so a query for each event reads less.
   const items = await pMap(
     lists.some(({ isCapped }) => isCapped) ? events : [],
-    ({ event_id }) => readOpsItemsOfEvent(event_id, "retry", context),
+    ({ event_id }) => findRetryItemsOfEvent(event_id, context),
     { concurrency: limits.concurrency },
   );
   return lists.flatMap(({ subscriber, reader, rows, isCapped }) =>

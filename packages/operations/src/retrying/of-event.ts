@@ -1,11 +1,11 @@
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { findRetryItemsOfEvent } from "@todoke/core/ops/by-event";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { readOpsItem } from "@todoke/core/ops/store";
 import type { Stored } from "@todoke/core/ops/table";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import type { OperationsContext } from "../base/context.ts";
-import { readOpsItemsOfEvent } from "../base/event-index.ts";
 import type * as c from "../contract.ts";
 import { consumerOf, listSubscribers } from "./readers.ts";
 import { isRetrying } from "./rows.ts";
@@ -19,7 +19,7 @@ export async function retriesOfEvent(
   eventId: string,
   context: OperationsContext,
 ): Promise<c.RetryingEvent[]> {
-  const items = await readOpsItemsOfEvent(eventId, "retry", context);
+  const items = await findRetryItemsOfEvent(eventId, context);
   if (items.length === 0) return [];
   const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
   return readers.flatMap((reader) =>
@@ -32,7 +32,7 @@ export const consumerRetriesOf = async (
   eventId: string,
   context: OperationsContext,
 ): Promise<Stored<RetryColumns>[]> =>
-  rowsOf("consumer", await readOpsItemsOfEvent(eventId, "retry", context), context);
+  rowsOf("consumer", await findRetryItemsOfEvent(eventId, context), context);
 
 /** The current retries of one reader among these items of Ops. */
 export const rowsOf = (

@@ -1,6 +1,5 @@
 import type { TimeLeft } from "@todoke/core/base/time";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { listOpenJobIds } from "@todoke/core/ops/jobs";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { runJob } from "@todoke/operations/jobs/jobs";
 
@@ -13,8 +12,7 @@ export async function runJobs(
   context: OperationsContext,
   timeLeft: TimeLeft,
 ): Promise<string | undefined> {
-  const flag = await getOpsRow(flags.openJobs, context, { isConsistent: false });
-  const open = [...(flag?.open ?? [])].toSorted();
+  const open = await listOpenJobIds(context, { isConsistent: false });
   let error: string | undefined;
   for (const [index, id] of open.entries()) {
     const end = timeLeft() - timeLeft() / (open.length - index);

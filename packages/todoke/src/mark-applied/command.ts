@@ -2,7 +2,7 @@ import { userInfo } from "node:os";
 import { basename } from "node:path";
 import { parseArgs } from "node:util";
 import { isoTime, sleep } from "@todoke/core/base/time";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
+import { putAuditEntry } from "@todoke/core/ops/audit";
 import {
   type IdState,
   lookUpIds,
@@ -105,7 +105,7 @@ function chooseComponent(components: readonly DeployedComponent[], name: string 
 function auditWrite({ ops }: DeployedComponent, reason: string) {
   const actor = { name: `${userName()} (command line)`, reason };
   const entry = entryOf("events.mark_applied", actor, { clock: Date.now, random: Math.random });
-  return { Put: { TableName: ops, Item: toItem(entry, ops) } };
+  return putAuditEntry(ops, entry);
 }
 
 function userName(): string {

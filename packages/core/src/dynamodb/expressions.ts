@@ -1,0 +1,24 @@
+// Parts of the updates that are built by hand. Their callers give the columns a type.
+import { toItem } from "./attribute-value.ts";
+
+/** Adds to `count`, and sets the columns that are defined. */
+export function addToCount(delta: number, columns: object) {
+  const given = Object.entries(columns).filter(([, value]) => value !== undefined);
+  const assignments = given.map(([name]) => `#${name} = :${name}`).join(", ");
+  return {
+    UpdateExpression: `ADD #count :count SET ${assignments}`,
+    ...bind({ ...Object.fromEntries(given), count: delta }),
+  };
+}
+
+/** Declares `#name` and `:name` for each value. */
+export function bind(values: Readonly<Record<string, unknown>>) {
+  const entries = Object.entries(values);
+  return {
+    ExpressionAttributeNames: Object.fromEntries(entries.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeValues: toItem(
+      Object.fromEntries(entries.map(([name, value]) => [`:${name}`, value])),
+      "values",
+    ),
+  };
+}

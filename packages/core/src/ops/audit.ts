@@ -1,0 +1,68 @@
+// Each manual action has one audit entry. Its writes are returned, because they share the
+// transaction of the action.
+
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
+import { limits } from "../base/limits.ts";
+import { toPut } from "../dynamodb/requests.ts";
+import type { InboxRow } from "../inbox/row.ts";
+import { sha256Hex } from "../messages/fingerprint.ts";
+import { countAll, keyOfKind, queryNewest, type Row, withoutUndefined } from "./entities.ts";
+import { kinds } from "./kinds.ts";
+import { opsItem, putIfNew, ttlAfter } from "./store.ts";
+import type { OpsTable, Page, Paging } from "./table.ts";
+
+export const AuditEntity = new Entity({
+  model: { service: "todoke", entity: "audit", version: "1" },
+  attributes: {
+    /** The time and a random suffix. */
+    id: { type: "string", required: true },
+    /** ISO 8601. */
+    at: { type: "string", required: true },
+    action: { type: "string", required: true },
+    actor: { type: "string", required: true },
+    reason: { type: "string" },
+    event_id: { type: "string" },
+    job_id: { type: "string" },
+    /** The id of what was erased. An event has only `event_id`. */
+    target: { type: "string" },
+    /** The last warning that was marked as fixed. */
+    up_to: { type: "string" },
+    /** Columns of the event's row that the action has overwritten. Never a payload. */
+    before: { type: CustomAttributeType<Partial<InboxRow>>("any") },
+    ttl: { type: "number" },
+  },
+  indexes: { byId: keyOfKind("audit") },
+});
+
+export type AuditEntry = Row<EntityItem<typeof AuditEntity>>;
+
+const withTtl = (entry: AuditEntry) =>
+  withoutUndefined({ ...entry, ttl: ttlAfter(limits.auditTtlDays, Date.parse(entry.at)) });
+
+/** It fails if the entry exists. That shows that an attempt whose response was lost has succeeded. */
+export const addAuditEntry = (table: string, entry: AuditEntry): TransactWriteItem => ({
+  Put: toPut(AuditEntity.create(withTtl(entry)), table),
+});
+
+/** {@link addAuditEntry} without its condition, for a transaction that may be repeated. */
+export const putAuditEntry = (table: string, entry: AuditEntry): TransactWriteItem => ({
+  Put: toPut(AuditEntity.put(withTtl(entry)), table),
+});
+
+/** It fails if this caller has used the key before. @param now epoch milliseconds */
+export function useIdempotencyKey(
+  table: string,
+  actor: string,
+  key: string,
+  now: number,
+): TransactWriteItem {
+  const row = kinds.request.row(sha256Hex(JSON.stringify([actor, key])));
+  return putIfNew(table, opsItem(row, {}, now));
+}
+
+/** Newest first. */
+export const listAuditEntries = (paging: Paging, table: OpsTable): Promise<Page<AuditEntry>> =>
+  queryNewest(AuditEntity, paging, table);
+
+export const countAuditEntries = (table: OpsTable): Promise<number> => countAll(AuditEntity, table);

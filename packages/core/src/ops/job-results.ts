@@ -1,0 +1,102 @@
+// What a job did with each event or dead letter, and how often it had each outcome. The consumer
+// writes the results of a redrive, so these are no entities.
+
+import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
+import type { TimeLeft } from "../base/time.ts";
+import type { Item } from "../dynamodb/attribute-value.ts";
+import { addToCount } from "../dynamodb/expressions.ts";
+import { transact } from "../dynamodb/transaction.ts";
+import type { JobResultColumns, OutcomeCount } from "./columns.ts";
+import { kinds } from "./kinds.ts";
+import {
+  findOpsItems,
+  opsItem,
+  opsKey,
+  opsTtl,
+  putIfNew,
+  queryAllOpsRows,
+  queryOpsRows,
+  updateOpsRow,
+} from "./store.ts";
+import type { OpsClient, OpsTable, Page, Paging, Stored } from "./table.ts";
+
+export type JobResultRow = Stored<JobResultColumns>;
+
+/** `id` is that of its job. */
+type CountedResult = Omit<JobResultRow, "job_id">;
+
+/** The `id` of a result. `kinds.jobResult` says what its parts are. */
+export const jobResultId = (jobId: string, at: string, position: string): string =>
+  kinds.jobResult(jobId).row(at, position).id;
+
+const toResultItem = (result: JobResultRow): Item =>
+  opsItem(kinds.jobResult(result.job_id).row(result.id), result, Date.parse(result.at));
+
+/** A write that fails if the result exists. */
+export const addJobResult = (table: string, result: JobResultRow): TransactWriteItem =>
+  putIfNew(table, toResultItem(result));
+
+/** Creates a result, or updates it. One from {@link addJobResult} keeps its other columns, such as `before`. */
+export const saveJobResult = ({ id, ...result }: JobResultRow, table: OpsTable): Promise<void> =>
+  updateOpsRow(kinds.jobResult(result.job_id).row(id), result, Date.parse(result.at), table);
+
+/** Stores new results and counts them, in one transaction. @throws if one exists, or DynamoDB fails */
+export async function addCountedResults(
+  results: readonly JobResultRow[],
+  timeLeft: TimeLeft,
+  { dynamodb, tables }: OpsTable,
+): Promise<void> {
+  const added = results.map((result) => ({ ...result, id: result.job_id }));
+  const writes = [
+    ...results.map((result) => addJobResult(tables.Ops, result)),
+    ...outcomeWrites({ added }, 0, tables.Ops),
+  ];
+  const { kind } = await transact(dynamodb, writes, timeLeft);
+  if (kind !== "committed") throw new Error(`The job's results could not be stored: ${kind}`);
+}
+
+/** Adds results to the counts of their jobs, and takes `replaced` ones away. */
+export function outcomeWrites(
+  {
+    added,
+    replaced = [],
+  }: { added: readonly CountedResult[]; replaced?: readonly CountedResult[] },
+  shard: number,
+  TableName: string,
+): TransactWriteItem[] {
+  const counts = new Map<string, { job: CountedResult; delta: number }>();
+  const count = (job: CountedResult, delta: number) => {
+    const name = `${job.id} ${job.outcome} ${job.detail}`;
+    counts.set(name, { job, delta: delta + (counts.get(name)?.delta ?? 0) });
+  };
+  for (const job of added) count(job, 1);
+  for (const job of replaced) count(job, -1);
+  return Array.from(counts.values(), ({ job, delta }) => {
+    const { id, outcome, detail } = job;
+    const row = kinds.jobOutcome(id).row(shard, outcome, detail);
+    const update = addToCount(delta, { outcome, detail, ttl: opsTtl(row, Date.parse(job.at)) });
+    return { Update: { TableName, Key: opsKey(row), ...update } };
+  });
+}
+
+/** @returns those of the ids under which the job has a result */
+export async function findJobResultIds(
+  jobId: string,
+  ids: readonly string[],
+  table: OpsClient,
+): Promise<Set<string>> {
+  const keys = ids.map((id) => opsKey(kinds.jobResult(jobId).row(id)));
+  const items = await findOpsItems(keys, table, { columns: ["id"] });
+  return new Set(items.flatMap(({ id }) => id?.S ?? []));
+}
+
+/** In the order of their ids. */
+export const listJobResults = (
+  jobId: string,
+  paging: Paging,
+  table: OpsTable,
+): Promise<Page<JobResultRow>> => queryOpsRows(kinds.jobResult(jobId), table, paging);
+
+/** An outcome can have a count in each shard. */
+export const listOutcomeCounts = (jobId: string, table: OpsTable): Promise<OutcomeCount[]> =>
+  queryAllOpsRows(kinds.jobOutcome(jobId), table);
