@@ -1,5 +1,6 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { version } from "@todoke/core/base/version";
+import { readMissedChecks } from "@todoke/core/ops/missed-checks";
 import { listDeploys } from "@todoke/operations/activity/deploys";
 import type { Cache } from "@todoke/operations/base/cache";
 import * as c from "@todoke/operations/contract";
@@ -11,7 +12,7 @@ import { readMetrics } from "@todoke/operations/health/metrics";
 import { readOverview, readSubscribers } from "@todoke/operations/health/overview";
 import { createProber } from "@todoke/operations/health/read/prober";
 import type { Sources } from "@todoke/operations/health/read/sources";
-import { readChecks, statusOf } from "@todoke/operations/missed/status";
+import { statusOf } from "@todoke/operations/missed/status";
 import { readRecentRetries } from "@todoke/operations/retrying/recent";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
@@ -55,7 +56,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
       async (http) => {
         const [{ subscribers, queues }, checks] = await Promise.all([
           readSubscribers(sources, context),
-          readChecks(context),
+          readMissedChecks(context),
         ]);
         const items = subscribers.map(({ shown, facts }) => ({
           ...shown,

@@ -112,38 +112,6 @@ export interface ProgressColumns {
   readonly created?: readonly string[];
 }
 
-/** How far the sweeper has compared events with one subscriber's receipts. Times are epoch milliseconds. */
-export interface MissedCheckColumns {
-  readonly inbox: string;
-  readonly started_at: number;
-  /** The events that were recorded before this time are checked. */
-  readonly checked_to: number;
-  /** Why the last run has stopped there. The API's `MissedCheck` explains the values. */
-  readonly hold?:
-    | "pending"
-    | "queue"
-    | "behind"
-    | "too_many"
-    | "failed"
-    | "own_filter"
-    | "filter_denied"
-    | undefined;
-  readonly filter_read_at?: number;
-  /** Whether the subscriber has `types`. */
-  readonly has_filter?: boolean;
-  readonly types: readonly CheckedType[];
-  /** Set while one function handles all types, without a filter. */
-  readonly all_since?: number | undefined;
-  /** What was sent until this time has left the subscriber's queue. */
-  readonly clear_to?: number | undefined;
-  /** The next `clear_to`, if the queue still looks so at `due_at`. */
-  readonly look?: { readonly to: number; readonly due_at: number } | undefined;
-  /** The undelivered notifications that were sent again until this time are checked. */
-  readonly resent_to: number;
-  /** The next `resent_to`, and the position of the last row that was read for it. */
-  readonly resend?: { readonly to: number; readonly cursor?: string | undefined } | undefined;
-}
-
 /** Up to ten notifications that a job runs again. */
 export interface ReopenedColumns {
   readonly subscriber: string;
@@ -152,24 +120,6 @@ export interface ReopenedColumns {
   readonly at: number;
   /** `key` is that of the item in the subscriber's inbox. */
   readonly events: readonly { event_id: string; event_type: string; key: string }[];
-}
-
-export interface CheckedType {
-  readonly type: string;
-  /** The first event that came before the handler. */
-  readonly first_at?: number | undefined;
-  /** When `types` got it, if that was before the handler was reported. 0 if a later batch had no handler. */
-  readonly listed_at?: number | undefined;
-  /** The earliest time at which the handler is known to have been deployed. */
-  readonly since?: number;
-  /** The subscriber had `types` at that time, or just before. */
-  readonly is_behind_filter?: boolean;
-  /** Whether `on` and `types` both have the type. Missing if they never had. */
-  readonly is_wanted?: boolean;
-  /** The first event after `since` that was skipped because one of them lacks it. */
-  readonly skipped_from?: number | undefined;
-  /** When both last had it again. */
-  readonly back_at?: number;
 }
 
 /** A warning that means lost or doubled work. Times are ISO 8601. */

@@ -50,7 +50,6 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
     14,
   ],
   migration: [kinds.migration.row("TABLE"), "migration", "receipts/TABLE"],
-  missedCheck: [kinds.missedCheck.row("NAME", "TABLE"), "missed_check", "NAME TABLE"],
   reopened: [kinds.reopened.row("NAME", "TIME", "HASH"), "reopened", "NAME TIME HASH"],
   minute: [kinds.minute.row("MINUTE", "TYPE"), "minute", "MINUTE#TYPE", 8],
   hour: [kinds.hour.row("HOUR", "TYPE"), "hour", "HOUR#TYPE", 400],

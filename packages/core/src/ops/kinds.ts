@@ -12,7 +12,6 @@ import type {
   KnownTypesColumns,
   LastImport,
   LostWorkColumns,
-  MissedCheckColumns,
   OutcomeCount,
   ProgressColumns,
   RedriveResultColumns,
@@ -211,12 +210,6 @@ export const kinds = {
     kind: "migration",
     id: (tableName: string) => `receipts/${tableName}`,
     columns: columns<{ started_at: number; cursors: string }>(),
-  }),
-  /** A restored inbox has another name, and so gets a new check. */
-  missedCheck: many({
-    kind: "missed_check",
-    id: (subscriber: string, inbox: string) => `${subscriber} ${inbox}`,
-    columns: columns<MissedCheckColumns>(),
   }),
   /** A job writes it before it reopens receipts. The sweeper deletes it when it has checked them. */
   reopened: many({

@@ -3,7 +3,8 @@
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import type { Clock } from "@todoke/core/base/time";
 import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { saveMissedCheck } from "@todoke/core/ops/missed-checks";
+import { getOpsRow } from "@todoke/core/ops/store";
 import { opsTableOf } from "@todoke/core/ops/table";
 import { NAME_TAG } from "@todoke/operations/base/subscriptions";
 import { newCheck } from "@todoke/operations/missed/rule";
@@ -30,8 +31,6 @@ export async function restartMissedChecks(
     const otherQueue = { name: subscriberQueueName(name, !queue.name.endsWith(".fifo")) };
     if (wasRunning && messaging.oldestIn(otherQueue) === undefined) continue;
     const { Tags } = await clients.sqs.send(new ListQueueTagsCommand({ QueueUrl: queue.url }));
-    const row = kinds.missedCheck.row(Tags?.[NAME_TAG] ?? name, inbox);
-    const now = clock();
-    await putOpsItem(opsItem(row, newCheck(inbox, now), now), table);
+    await saveMissedCheck(Tags?.[NAME_TAG] ?? name, newCheck(inbox, clock()), table);
   }
 }

@@ -1,9 +1,7 @@
 // Running again is a replay that first reopens the subscriber's receipts.
-import { abortBefore, isoTime } from "@todoke/core/base/time";
+import { abortBefore } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
-import { sha256Hex } from "@todoke/core/messages/fingerprint";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { saveReopened } from "@todoke/core/ops/reopened";
 import type { EventName } from "@todoke/core/subscriber/key";
 import {
   REOPEN_COLUMNS,
@@ -102,9 +100,7 @@ export async function reopenAll(
     event_type: eventType,
     key,
   }));
-  const hash = sha256Hex(JSON.stringify(listed)).slice(0, 16);
-  const row = kinds.reopened.row(subscriber, isoTime(at), hash);
-  await putOpsItem(opsItem(row, { subscriber, inbox, at, events: listed }, at), context);
+  await saveReopened({ subscriber, inbox, at, events: listed }, context);
   const rerun = { jobId: job.id, handledBy, at };
   const options = { abortSignal: abortBefore(timeLeft, 1_000) };
   return Promise.all(

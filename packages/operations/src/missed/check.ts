@@ -3,20 +3,24 @@ import { isDeepStrictEqual } from "node:util";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { findRows } from "@todoke/core/inbox/reads";
-import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
-import { kinds } from "@todoke/core/ops/kinds";
-import { deleteOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import {
+  type MissedCheck as Check,
+  deleteMissedCheck,
+  missedCheckId,
+  readMissedChecks,
+  saveMissedCheck,
+} from "@todoke/core/ops/missed-checks";
+import { deleteReopened } from "@todoke/core/ops/reopened";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { within } from "../base/deadline.ts";
 import { inboxOf } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { inRecordedOrder, readTimeline } from "../events/timeline.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
-import { checkReopened, deleteBatch, readReopened } from "./reopened.ts";
+import { checkReopened, readReopened } from "./reopened.ts";
 import { hasTime, type Run, reportMissed } from "./report.ts";
 import { checkResent } from "./resent.ts";
 import * as rule from "./rule.ts";
-import { readChecks } from "./status.ts";
 import {
   type CheckedSubscriber,
   queueOf,
@@ -62,21 +66,20 @@ export async function findMissed(
   const { topic, queues, sweeper } = facts;
   if (topic === undefined) return undefined;
   const now = run.startedAt;
-  const [saved, reopened] = await Promise.all([readChecks(run), readReopened(run)]);
+  const [saved, reopened] = await Promise.all([readMissedChecks(run), readReopened(run)]);
   // Not when only the subscription is gone: that loses notifications, which are found once it is back.
   for (const [id, { inbox }] of saved)
-    if (!topic.inboxes.includes(inbox)) await deleteOpsRow({ ...kinds.missedCheck, id }, run);
+    if (!topic.inboxes.includes(inbox)) await deleteMissedCheck(id, run);
   // Removing a subscriber deletes all its waiting notifications. A restored inbox only has another name.
   for (const [name, batches] of reopened) {
     if (topic.subscriptions.some((one) => one.name === name)) continue;
     const gone = batches.filter(({ inbox }) => !topic.inboxes.includes(inbox));
-    await Promise.all(gone.map((batch) => deleteBatch(batch, run)));
+    await Promise.all(gone.map((batch) => deleteReopened(batch, run)));
   }
 
   async function save(name: string, check: Check): Promise<void> {
-    const row = kinds.missedCheck.row(name, check.inbox);
-    if (hasChanged(saved.get(row.id), check, reopened.has(name)))
-      await putOpsItem(opsItem(row, check, now), run);
+    const before = saved.get(missedCheckId(name, check.inbox));
+    if (hasChanged(before, check, reopened.has(name))) await saveMissedCheck(name, check, run);
   }
   const lastSweepAt = sweeper.runs.map((one) => Date.parse(one.started_at)).find((at) => at < now);
   const turns: Turn[] = [];
@@ -86,8 +89,7 @@ export async function findMissed(
     const { name, inbox } = subscription;
     if (inbox === undefined || !topic.inboxes.includes(inbox)) continue;
     const before =
-      saved.get(kinds.missedCheck.row(name, inbox).id) ??
-      rule.newCheck(inbox, now, lastSweepAt ?? 0);
+      saved.get(missedCheckId(name, inbox)) ?? rule.newCheck(inbox, now, lastSweepAt ?? 0);
     const subscriber = toCheckedSubscriber(subscription, queues);
     const { progress } = overview.subscribers?.find((one) => one.name === name) ?? {};
     if (typeof subscriber === "string") {

@@ -1,13 +1,12 @@
 // The check is 20 minutes behind, so it finds one loss in many steps. An operator can close the first
 // finds before the others come. The alert of their group must then go on.
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
-import { kinds } from "@todoke/core/ops/kinds";
+import { missedCheckId, readMissedChecks } from "@todoke/core/ops/missed-checks";
 import type { OperationsContext } from "../base/context.ts";
 import { queryRows } from "../dead-letters/query.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
 import { readReopened } from "./reopened.ts";
 import { hasPassed } from "./rule.ts";
-import { readChecks } from "./status.ts";
 import { toCheckedSubscriber } from "./subscriber.ts";
 
 /**
@@ -40,11 +39,11 @@ export async function canFindMore(
   const subscription = topic.subscriptions.find(({ name }) => name === rows[0]?.subscriber);
   if (subscription === undefined) return false;
   const closedAt = Math.max(...rows.map((row) => Date.parse(row.closed_at ?? row.failed_at)));
-  const [checks, reopened] = await Promise.all([readChecks(context), readReopened(context)]);
+  const [checks, reopened] = await Promise.all([readMissedChecks(context), readReopened(context)]);
   if (reopened.get(subscription.name)?.some(({ at }) => at <= closedAt)) return true;
   // A check that no longer covers the subscriber would keep the alert open forever.
   const subscriber = toCheckedSubscriber(subscription, queues);
   if (typeof subscriber === "string") return false;
-  const check = checks.get(kinds.missedCheck.row(subscriber.name, subscriber.inbox).id);
+  const check = checks.get(missedCheckId(subscriber.name, subscriber.inbox));
   return check !== undefined && check.hold !== "own_filter" && !hasPassed(check, closedAt);
 }

@@ -3,45 +3,43 @@
 // whose other notifications cannot be checked.
 import { limits } from "@todoke/core/base/limits";
 import { findItems } from "@todoke/core/inbox/reads";
-import type { MissedCheckColumns as Check, ReopenedColumns } from "@todoke/core/ops/columns";
-import { kinds } from "@todoke/core/ops/kinds";
-import { deleteOpsRow, queryOpsRows } from "@todoke/core/ops/store";
-import type { OpsTable, Stored } from "@todoke/core/ops/table";
+import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
+import {
+  cursorAfterSubscriber,
+  deleteReopened,
+  listReopened,
+  type ReopenedBatch,
+} from "@todoke/core/ops/reopened";
+import type { OpsTable } from "@todoke/core/ops/table";
 import { inboxOf } from "../base/items.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { countOpen, hasTime, type Run, storeMissed } from "./report.ts";
 import { isRowOfRerun, waitOf } from "./rule.ts";
 import { ATTEMPTED_COLUMNS, readRowsOf, toAttempted } from "./subscriber.ts";
 
-type Batch = Stored<ReopenedColumns>;
-
 const BATCHES_PER_PAGE = 25;
 
 /** @returns the oldest batches of each subscriber that has any. Without any, it makes one call. */
-export async function readReopened(table: OpsTable): Promise<ReadonlyMap<string, Batch[]>> {
-  const found = new Map<string, Batch[]>();
+export async function readReopened(table: OpsTable): Promise<ReadonlyMap<string, ReopenedBatch[]>> {
+  const found = new Map<string, ReopenedBatch[]>();
   for (let cursor: string | undefined; ; ) {
     const rows = await readPage(cursor, table);
     const subscriber = rows[0]?.subscriber;
     if (subscriber === undefined) return found;
     found.set(subscriber, batchesOf(subscriber, rows));
-    // `~` sorts after every time.
-    cursor = kinds.reopened.row(subscriber, "~", "").id;
+    cursor = cursorAfterSubscriber(subscriber);
   }
 }
 
-const readPage = async (cursor: string | undefined, table: OpsTable): Promise<Batch[]> =>
-  (await queryOpsRows(kinds.reopened, table, { limit: BATCHES_PER_PAGE, cursor })).rows;
+const readPage = (cursor: string | undefined, table: OpsTable): Promise<ReopenedBatch[]> =>
+  listReopened({ limit: BATCHES_PER_PAGE, cursor }, table);
 
-const batchesOf = (name: string, all: readonly Batch[]): Batch[] =>
+const batchesOf = (name: string, all: readonly ReopenedBatch[]): ReopenedBatch[] =>
   all.filter(({ subscriber }) => subscriber === name);
-
-export const deleteBatch = ({ id }: Batch, run: Run): Promise<unknown> =>
-  deleteOpsRow({ ...kinds.reopened, id }, run);
 
 /** Checks one subscriber's batches that have left its queue. @param oldest from {@link readReopened} */
 export async function checkReopened(
-  oldest: readonly Batch[],
+  oldest: readonly ReopenedBatch[],
   check: Check,
   run: Run,
 ): Promise<void> {
@@ -50,14 +48,14 @@ export async function checkReopened(
     for (const batch of page) {
       if (!hasTime(run) || waitOf(check, { sentAt: batch.at })) return;
       if (!(await reportBatch(batch, check, run))) return;
-      await deleteBatch(batch, run);
+      await deleteReopened(batch, run);
     }
     page = batchesOf(page[0].subscriber, await readPage(page.at(-1)?.id, run));
   }
 }
 
 /** @returns false if a later run must check it again */
-async function reportBatch(batch: Batch, { inbox }: Check, run: Run): Promise<boolean> {
+async function reportBatch(batch: ReopenedBatch, { inbox }: Check, run: Run): Promise<boolean> {
   const subscriber = { name: batch.subscriber };
   const keys = batch.events.map(({ key }) => key);
   const items = await findItems(inboxOf(run, inbox), keys, { columns: ATTEMPTED_COLUMNS });

@@ -4,7 +4,7 @@ import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
-import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
+import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
 import type { EventName } from "@todoke/core/subscriber/key";
 import type { OperationsContext } from "../base/context.ts";
 import { countMatches } from "../dead-letters/query.ts";

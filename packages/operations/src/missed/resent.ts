@@ -3,7 +3,7 @@ import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { reopenRows } from "@todoke/core/dead-letters/store";
-import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
+import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
 import { queryRows } from "../dead-letters/query.ts";
 import { wasSentAgain } from "../dead-letters/receipts.ts";
 import { isImported } from "../dead-letters/unread.ts";

@@ -1,4 +1,4 @@
-import type { MissedCheckColumns } from "@todoke/core/ops/columns";
+import type { MissedCheck } from "@todoke/core/ops/missed-checks";
 import { queueAt } from "@todoke/testing/facts";
 import { expect, test } from "vitest";
 import { judgeEvents, lookAtQueue, newCheck, trackHandlers } from "./rule.ts";
@@ -69,7 +69,7 @@ test.each([
   ["no batch", 50, 105],
   ["a batch without the handler", 110, 180],
 ])("after a new filter and %s, a late report goes back to the right minute", (_, batch, back) => {
-  const sweep = (check: MissedCheckColumns, handlers: string[], reported: number, now: number) =>
+  const sweep = (check: MissedCheck, handlers: string[], reported: number, now: number) =>
     trackHandlers(check, { handlers, reportedAt: reported * MINUTE, types: ON }, now * MINUTE);
   const listed = sweep(sweep(newCheck("Inbox", 0), OFF, 50, 100), OFF, batch, 120);
   const event = { eventId: "R", eventType: "refund", recordedAt: 105 * MINUTE, sentAt: 0 };

@@ -9,7 +9,7 @@
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { InboxRow } from "@todoke/core/inbox/row";
-import type { MissedCheckColumns as Check, CheckedType } from "@todoke/core/ops/columns";
+import type { MissedCheck as Check, CheckedType } from "@todoke/core/ops/missed-checks";
 import type { EventName } from "@todoke/core/subscriber/key";
 import type * as c from "../contract.ts";
 import { obstacleOf } from "../jobs/replay-selection.ts";

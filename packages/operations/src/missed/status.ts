@@ -1,9 +1,6 @@
 // How far each subscriber is checked. Without this, the absence of a card would prove nothing.
 import { isoTime } from "@todoke/core/base/time";
-import type { MissedCheckColumns as Check } from "@todoke/core/ops/columns";
-import { kinds } from "@todoke/core/ops/kinds";
-import { queryOpsRows } from "@todoke/core/ops/store";
-import type { OpsTable } from "@todoke/core/ops/table";
+import { type MissedCheck as Check, missedCheckId } from "@todoke/core/ops/missed-checks";
 import type * as c from "../contract.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import { IDLE_READ, SETTLE } from "./rule.ts";
@@ -15,17 +12,6 @@ type Checks = ReadonlyMap<string, Check>;
 /** A task that does not run cannot store that it is behind. */
 const BEHIND_MILLISECONDS = SETTLE + IDLE_READ + 5 * 60_000;
 
-export async function readChecks(table: OpsTable): Promise<Checks> {
-  const checks = new Map<string, Check>();
-  let cursor: string | undefined;
-  do {
-    const page = await queryOpsRows(kinds.missedCheck, table, { cursor });
-    for (const { id, ...check } of page.rows) checks.set(id, check);
-    cursor = page.next_cursor;
-  } while (cursor !== undefined);
-  return checks;
-}
-
 /** @param now epoch milliseconds */
 export function statusOf(
   subscription: SubscriptionFacts,
@@ -35,7 +21,7 @@ export function statusOf(
 ): c.MissedCheck {
   const subscriber = toCheckedSubscriber(subscription, queues);
   if (typeof subscriber === "string") return { state: subscriber };
-  const check = checks.get(kinds.missedCheck.row(subscriber.name, subscriber.inbox).id);
+  const check = checks.get(missedCheckId(subscriber.name, subscriber.inbox));
   if (check === undefined) return { state: "starting" };
   const { started_at, checked_to, hold } = check;
   const hasBegun = checked_to > started_at;

@@ -3,10 +3,10 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
+import { readMissedChecks } from "@todoke/core/ops/missed-checks";
 import { toNameSet } from "@todoke/core/telemetry/subscriber-names";
 import { findMissed, type Reading } from "@todoke/operations/missed/check";
 import type { Run } from "@todoke/operations/missed/report";
-import { readChecks } from "@todoke/operations/missed/status";
 import type { QueueFacts, SubscriptionFacts } from "@todoke/operations/retrying/queue-facts";
 import { NO_RETRIES } from "@todoke/operations/retrying/rows";
 import { createVirtualClock } from "../busy-row/clock.ts";
@@ -61,7 +61,7 @@ export async function play(traffic: Traffic): Promise<Figures[]> {
     await findMissed(readingOf(traffic, startedAt), run as Run);
     const [after, cpuAfter, milliseconds] = [used(), checkCpu(), elapsed()];
 
-    const checkedTo = [...(await readChecks(host)).values()].map((one) => one.checked_to);
+    const checkedTo = [...(await readMissedChecks(host)).values()].map((one) => one.checked_to);
     const passed = checkedTo.reduce((sum, at) => sum + eventsBefore(at), 0);
     if (after.receipts !== passed)
       throw new Error(`The check has read ${after.receipts} receipts for ${passed} notifications`);

@@ -1,0 +1,89 @@
+// How far the sweeper has compared events with each subscriber's receipts. Times are epoch milliseconds.
+
+import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
+import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
+import { queryAll } from "../dynamodb/pages.ts";
+import { toInput } from "../dynamodb/requests.ts";
+import { keyOfKind, type Row, sendPut, toRow, withoutUndefined } from "./entities.ts";
+import type { OpsTable, Stored } from "./table.ts";
+
+export interface CheckedType {
+  readonly type: string;
+  /** The first event that came before the handler. */
+  readonly first_at?: number | undefined;
+  /** When `types` got it, if that was before the handler was reported. 0 if a later batch had no handler. */
+  readonly listed_at?: number | undefined;
+  /** The earliest time at which the handler is known to have been deployed. */
+  readonly since?: number;
+  /** The subscriber had `types` at that time, or just before. */
+  readonly is_behind_filter?: boolean;
+  /** Whether `on` and `types` both have the type. Missing if they never had. */
+  readonly is_wanted?: boolean;
+  /** The first event after `since` that was skipped because one of them lacks it. */
+  readonly skipped_from?: number | undefined;
+  /** When both last had it again. */
+  readonly back_at?: number;
+}
+
+type Hold = "pending" | "queue" | "behind" | "too_many" | "failed" | "own_filter" | "filter_denied";
+
+export const MissedCheckEntity = new Entity({
+  model: { service: "todoke", entity: "missed_check", version: "1" },
+  attributes: {
+    id: { type: "string", required: true },
+    inbox: { type: "string", required: true },
+    started_at: { type: "number", required: true },
+    /** The events that were recorded before this time are checked. */
+    checked_to: { type: "number", required: true },
+    /** Why the last run has stopped there. The API's `MissedCheck` explains the values. */
+    hold: { type: CustomAttributeType<Hold>("string") },
+    filter_read_at: { type: "number" },
+    /** Whether the subscriber has `types`. */
+    has_filter: { type: "boolean" },
+    types: { type: CustomAttributeType<readonly CheckedType[]>("any"), required: true },
+    /** Set while one function handles all types, without a filter. */
+    all_since: { type: "number" },
+    /** What was sent until this time has left the subscriber's queue. */
+    clear_to: { type: "number" },
+    /** The next `clear_to`, if the queue still looks so at `due_at`. */
+    look: { type: CustomAttributeType<{ readonly to: number; readonly due_at: number }>("any") },
+    /** The undelivered notifications that were sent again until this time are checked. */
+    resent_to: { type: "number", required: true },
+    /** The next `resent_to`, and the position of the last row that was read for it. */
+    resend: {
+      type: CustomAttributeType<{ readonly to: number; readonly cursor?: string | undefined }>(
+        "any",
+      ),
+    },
+  },
+  indexes: { byId: keyOfKind("missed_check") },
+});
+
+export type MissedCheck = Omit<Row<EntityItem<typeof MissedCheckEntity>>, "id">;
+
+/** A restored inbox has another name, and so gets a new check. */
+export const missedCheckId = (subscriber: string, inbox: string): string =>
+  `${subscriber} ${inbox}`;
+
+/** @returns all checks, by {@link missedCheckId} */
+export async function readMissedChecks({
+  dynamodb,
+  tables,
+}: OpsTable): Promise<ReadonlyMap<string, MissedCheck>> {
+  const query = toInput(MissedCheckEntity.query.byId({}), tables.Ops);
+  const { items } = await queryAll({ ...query, ConsistentRead: true }, dynamodb);
+  return new Map(items.map(toRow<Stored<MissedCheck>>).map(({ id, ...check }) => [id, check]));
+}
+
+export function saveMissedCheck(
+  subscriber: string,
+  check: MissedCheck,
+  table: OpsTable,
+): Promise<void> {
+  const id = missedCheckId(subscriber, check.inbox);
+  return sendPut(MissedCheckEntity.put(withoutUndefined({ ...check, id })), table);
+}
+
+export async function deleteMissedCheck(id: string, { dynamodb, tables }: OpsTable): Promise<void> {
+  await dynamodb.send(new DeleteItemCommand(toInput(MissedCheckEntity.delete({ id }), tables.Ops)));
+}
