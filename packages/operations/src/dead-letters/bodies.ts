@@ -1,13 +1,13 @@
 // Many dead letters with their bodies, as many as fit into one answer.
 import { inBatches } from "@todoke/core/base/batches";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { byPosition, queryByEvent, queryRows } from "@todoke/core/dead-letters/queries";
 import { currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { answerBytes } from "../base/answer-size.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { showJson } from "../events/events.ts";
-import { byPosition, queryByEvent, queryRows } from "./query.ts";
 import { toDeadLetters } from "./view.ts";
 
 /** Lambda answers with at most 6 MB, and escapes the JSON a second time. Half is for bodies. */

@@ -1,4 +1,6 @@
+import { sumOf } from "@todoke/core/base/sum";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import { countByGroup, queryRows, readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { normalizeError } from "@todoke/core/dead-letters/text";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
@@ -10,7 +12,6 @@ import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { withLaterDeploy, withTraffic } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
-import { countByGroup, queryRows, readCounters, sumOf } from "./query.ts";
 import { withRunningJobs } from "./running-jobs.ts";
 import { successCounter } from "./traffic.ts";
 

@@ -1,12 +1,17 @@
-import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
 import { parseJson } from "@todoke/core/base/json";
+import { sumOf } from "@todoke/core/base/sum";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { timeShard } from "@todoke/core/dead-letters/items";
+import {
+  byPosition,
+  findSearchCandidates,
+  queryByEvent,
+  readCounters,
+} from "@todoke/core/dead-letters/queries";
 import { type DeadLetterRow, deadLetterKinds } from "@todoke/core/dead-letters/row";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
-import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { traceIdOf } from "@todoke/core/messages/trace";
 import * as z from "zod";
@@ -15,7 +20,6 @@ import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { BODY_BATCH, withBodies } from "./bodies.ts";
-import { byPosition, messageIdOf, queryByEvent, readCounters, sumOf } from "./query.ts";
 import { toDeadLetters } from "./view.ts";
 
 /** Sorts after every position. */
@@ -116,34 +120,11 @@ async function searchPartition(
   context: OperationsContext,
 ) {
   const inBodies = may(caller, "operator");
-  const conditions = ["search_id", ...(inBodies ? ["search_text"] : [])].flatMap((column) =>
-    terms.map((_, index) => `contains(${column}, :term${index})`),
-  );
-  if (inBodies) conditions.push("attribute_exists(search_partial)");
   const readsAll = inBodies && terms.some((term) => TRACE_ID.test(term));
-  if (readsAll) conditions.push("attribute_not_exists(search_partial)");
-  const values = Object.fromEntries(terms.map((term, index) => [`:term${index}`, term]));
-  const page = await context.dynamodb.send(
-    new QueryCommand({
-      TableName: context.tables.TodokeDeadLetters,
-      IndexName: "by_time",
-      KeyConditionExpression: "time_shard = :shard AND #position < :below",
-      FilterExpression: conditions.join(" OR "),
-      ProjectionExpression: "pk",
-      ExpressionAttributeNames: { "#position": "position" },
-      ExpressionAttributeValues: toItem(
-        { ":shard": partition, ":below": below, ...values },
-        "query",
-      ),
-      ScanIndexForward: false,
-      Limit: readsAll || below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined,
-    }),
-  );
-  const { Items = [], ScannedCount = 0 } = page;
-  const read = await readDeadLetters(
-    Items.slice(0, BODY_BATCH.maxEntries).map(messageIdOf),
-    context,
-  );
+  const limit = readsAll || below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined;
+  const search = { partition, below, terms: readsAll ? undefined : terms, inBodies, limit };
+  const page = await findSearchCandidates(search, context);
+  const read = await readDeadLetters(page.ids.slice(0, BODY_BATCH.maxEntries), context);
   const [candidates = []] = inBatches([...read.values()], BODY_BATCH);
 
   const has = (text: string) => terms.some((term) => text.includes(term));
@@ -157,10 +138,10 @@ async function searchPartition(
 
   // If this step has not used all candidates, the next one continues after the last that it used.
   const last = rows.length === HITS_PER_PARTITION ? rows.at(-1) : candidates.at(-1);
-  const share = last ? (candidates.indexOf(last) + 1) / Items.length : 1;
-  const position = share < 1 ? last?.position : page.LastEvaluatedKey?.position?.S;
+  const share = last ? (candidates.indexOf(last) + 1) / page.ids.length : 1;
+  const position = share < 1 ? last?.position : page.next;
   const next: [string, string] | undefined = position ? [partition, position] : undefined;
-  return { rows, next, count: Math.floor(ScannedCount * share) };
+  return { rows, next, count: Math.floor(page.scanned * share) };
 }
 
 /** A trace id must match as a whole: its random digits would hold some order's number. */

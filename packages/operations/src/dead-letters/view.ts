@@ -1,6 +1,7 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { countMatches, queryRows } from "@todoke/core/dead-letters/queries";
 import { bodyTtl, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { findReceipts, readOptions } from "@todoke/core/inbox/reads";
@@ -13,7 +14,6 @@ import { type Caller, may } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { readRows, stateOf } from "../events/events.ts";
-import { countMatches, queryRows } from "./query.ts";
 import { wasSentAgain } from "./receipts.ts";
 
 interface RecordedEvent {

@@ -1,5 +1,6 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { queryRows } from "@todoke/core/dead-letters/queries";
 import {
   type DeadLetterKind,
   type DeadLetterRow,
@@ -18,7 +19,6 @@ import type { OperationsContext } from "../base/context.ts";
 import { readItems } from "../base/items.ts";
 import * as c from "../contract.ts";
 import { BODY_BATCH } from "../dead-letters/bodies.ts";
-import { queryRows } from "../dead-letters/query.ts";
 import type { Find } from "./find.ts";
 import { noteWrites } from "./notes.ts";
 import { ERASED, type PlanErasure, type SearchStep } from "./place.ts";

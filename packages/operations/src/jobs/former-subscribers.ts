@@ -1,5 +1,7 @@
 // Receipts belong to one subscriber. If a handler has moved, its new subscriber has none for the earlier
 // events, and would do their work again. Only the team knows whether it is the same work, so this warns.
+
+import { queryAll } from "@todoke/core/dynamodb/pages";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsQuery, readOpsItem } from "@todoke/core/ops/store";
@@ -9,7 +11,6 @@ import type { OperationsContext } from "../base/context.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
-import { queryAll } from "../dead-letters/query.ts";
 import { nameOf } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 
@@ -30,7 +31,7 @@ export async function findFormerSubscribers(
   context: OperationsContext,
 ): Promise<Former[]> {
   if (rows.length === 0) return [];
-  const { items } = await queryAll(opsQuery(kinds.subscriberProgress, context), context);
+  const { items } = await queryAll(opsQuery(kinds.subscriberProgress, context), context.dynamodb);
   const reports = items.map((item) => readOpsItem(kinds.subscriberProgress, item));
   const deployed = subscriptions.flatMap((one) =>
     one.own ? { ...one, report: reports.find(({ id }) => id === one.endpoint) ?? {} } : [],

@@ -1,7 +1,9 @@
 import { inBatches } from "@todoke/core/base/batches";
+import { sumOf } from "@todoke/core/base/sum";
 import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { resultColumns } from "@todoke/core/dead-letters/items";
+import { isListed, queryRows } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow, JobResult } from "@todoke/core/dead-letters/row";
 import {
   addCountedResults,
@@ -10,7 +12,6 @@ import {
   jobResultId,
 } from "@todoke/core/ops/job-results";
 import type * as c from "../contract.ts";
-import { isListed, queryRows, sumOf } from "../dead-letters/query.ts";
 import { readOutcomes } from "./rows.ts";
 import { type DeadLetterRequest, filterAsSeen, SCOPES, wasTakenBy } from "./selection.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";

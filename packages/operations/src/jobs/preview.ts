@@ -1,6 +1,7 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import { queryRows, readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
@@ -12,7 +13,6 @@ import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
-import { queryRows, readCounters } from "../dead-letters/query.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
 import { listRows, readReceipts, readRows } from "../events/events.ts";
 import { lacksNotification, queuesByName } from "./dead-letters.ts";

@@ -1,10 +1,10 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
+import { sumOf } from "@todoke/core/base/sum";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { flags } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
 import { setColumns } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
-import { sumOf } from "../dead-letters/query.ts";
 import { mayReceive, type QueueFindings, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
 import { readLastImport } from "../dead-letters/unread.ts";
 import { readOutcomes } from "./rows.ts";

@@ -1,5 +1,6 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
+import { sumOf } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type OutgoingMessage, sendToQueue } from "@todoke/core/messages/queue";
@@ -12,7 +13,6 @@ import {
 } from "@todoke/core/ops/job-results";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { sumOf } from "../dead-letters/query.ts";
 import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";
 import { createHandlerCheck, type HandlerDetail } from "./replay-handlers.ts";

@@ -1,8 +1,8 @@
+import { sumOf } from "@todoke/core/base/sum";
 import { type JobResultRow, listJobResults, listOutcomeCounts } from "@todoke/core/ops/job-results";
 import type { Job } from "@todoke/core/ops/jobs";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { sumOf } from "../dead-letters/query.ts";
 
 /** The stored columns, with the API's unions in place of texts. */
 export interface JobRow extends Omit<c.Job, "kind">, Omit<Job, keyof c.Job> {}

@@ -1,7 +1,13 @@
+import { sumOf } from "@todoke/core/base/sum";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
+import {
+  byPosition,
+  type DeadLetterFilter,
+  isListed,
+  queryRows,
+} from "@todoke/core/dead-letters/queries";
 import { type DeadLetterRow, type JobResult, listingAt } from "@todoke/core/dead-letters/row";
 import type * as c from "../contract.ts";
-import { byPosition, type Filter, isListed, queryRows, sumOf } from "../dead-letters/query.ts";
 import { type JobRow, readOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
@@ -15,7 +21,7 @@ export type Rows = readonly (DeadLetterRow & Pick<JobResult, "copy_id">)[];
 /** The kind and the status that each action applies to. */
 export const SCOPES: Record<
   DeadLetterAction,
-  Pick<Filter, "status"> & Partial<Pick<Filter, "kind">>
+  Pick<DeadLetterFilter, "status"> & Partial<Pick<DeadLetterFilter, "kind">>
 > = {
   "dead_letters.redrive": { status: "open", kind: "dead_letter" },
   "undelivered.resend": { status: "open", kind: "undelivered" },
@@ -23,7 +29,10 @@ export const SCOPES: Record<
   "dead_letters.restore": { status: "discarded" },
 };
 
-export const filterOf = (action: DeadLetterAction, filter: c.DeadLetterFilter): Filter => ({
+export const filterOf = (
+  action: DeadLetterAction,
+  filter: c.DeadLetterFilter,
+): DeadLetterFilter => ({
   ...filter,
   kind: filter.kind ?? "dead_letter",
   ...SCOPES[action],

@@ -1,3 +1,4 @@
+import { sumOf } from "@todoke/core/base/sum";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { isGuess } from "@todoke/core/dead-letters/row";
 import { withoutAdvice } from "@todoke/core/dead-letters/text";
@@ -9,7 +10,6 @@ import type { PageRequest } from "../base/cursor.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { sumOf } from "../dead-letters/query.ts";
 import {
   hasQueued,
   type JobRow,

@@ -1,5 +1,6 @@
 // Finds the events of a chain, wherever each of them is now. All of it is read by key.
 
+import { queryByEvent } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { findReceipts } from "@todoke/core/inbox/reads";
@@ -8,7 +9,6 @@ import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
 import type * as c from "../contract.ts";
-import { queryByEvent } from "../dead-letters/query.ts";
 import { readRows, stateOf } from "../events/events.ts";
 import { consumerRetriesOf } from "../retrying/of-event.ts";
 

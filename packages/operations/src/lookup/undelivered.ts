@@ -1,5 +1,6 @@
 // Which events a subscriber did not get. deliveries.ts uses the same rule for one event.
 import { isoTime } from "@todoke/core/base/time";
+import { queryByEvent, queryRows } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import pMap from "p-map";
@@ -7,7 +8,6 @@ import type { OperationsContext, SandboxContext } from "../base/context.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
-import { queryByEvent, queryRows } from "../dead-letters/query.ts";
 
 /** With more undelivered notifications than this, a query for each event reads less. */
 const FEW_ROWS = 100;

@@ -1,9 +1,10 @@
 // The check is 20 minutes behind, so it finds one loss in many steps. An operator can close the first
 // finds before the others come. The alert of their group must then go on.
+
+import { queryRows } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { missedCheckId, readMissedChecks } from "@todoke/core/ops/missed-checks";
 import type { OperationsContext } from "../base/context.ts";
-import { queryRows } from "../dead-letters/query.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
 import { readReopened } from "./reopened.ts";
 import { hasPassed } from "./rule.ts";

@@ -2,12 +2,12 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
+import { countMatches } from "@todoke/core/dead-letters/queries";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
 import type { EventName } from "@todoke/core/subscriber/key";
 import type { OperationsContext } from "../base/context.ts";
-import { countMatches } from "../dead-letters/query.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";

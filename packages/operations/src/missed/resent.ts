@@ -1,10 +1,10 @@
 // Send again closes a row as soon as the queue has its message. If that is lost too, the row reopens.
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
+import { queryRows } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { reopenRows } from "@todoke/core/dead-letters/store";
 import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
-import { queryRows } from "../dead-letters/query.ts";
 import { wasSentAgain } from "../dead-letters/receipts.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { hasTime, type Run, STEP } from "./report.ts";

@@ -1,5 +1,6 @@
 // Which subscribers can be checked, and what the check reads about one.
 import { GetSubscriptionAttributesCommand } from "@aws-sdk/client-sns";
+import { queryByEvent } from "@todoke/core/dead-letters/queries";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { isFilterOf } from "@todoke/core/subscriber/filter";
@@ -9,7 +10,6 @@ import type { OperationsContext } from "../base/context.ts";
 import { isFilterDenial } from "../base/filters.ts";
 import { inboxOf } from "../base/items.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
-import { queryByEvent } from "../dead-letters/query.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import { type Attempted, isRowOf, type Wanted } from "./rule.ts";
 

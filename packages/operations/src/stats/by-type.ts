@@ -1,6 +1,7 @@
 // The figures of each event type. Dead letters and retrying events are counted from what their lists
 // read, so the figures agree with those lists.
 import { isoTime } from "@todoke/core/base/time";
+import { readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { addTo, STEPS, type Sums } from "@todoke/core/telemetry/counters";
 import {
@@ -13,7 +14,6 @@ import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { readCounters } from "../dead-letters/query.ts";
 import { countedAt } from "../retrying/counted-at.ts";
 import { listSubscribers, type Reader } from "../retrying/readers.ts";
 import { readRecentRetries } from "../retrying/recent.ts";

@@ -2,16 +2,16 @@
 // again, or to another group after a redrive that fails with another error. Its alert must go on then.
 import { isoTime } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import {
+  countByGroup,
+  type DeadLetterFilter,
+  queryByEvent,
+  queryRows,
+} from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { InboxDenied } from "@todoke/operations/base/subscriber-receipts";
 import type * as c from "@todoke/operations/contract";
-import {
-  countByGroup,
-  type Filter,
-  queryByEvent,
-  queryRows,
-} from "@todoke/operations/dead-letters/query";
 import { openInboxes, pickHandled, wasSentAgain } from "@todoke/operations/dead-letters/receipts";
 
 /** A group with an alert, and without open rows. Times are epoch milliseconds. */
@@ -127,7 +127,7 @@ async function wasMissedAgain(
 
 async function hasRowFrom(
   group: string,
-  filter: Filter,
+  filter: DeadLetterFilter,
   context: OperationsContext,
 ): Promise<boolean> {
   const { rows } = await queryRows(filter, { limit: MOVED_ROWS }, context);

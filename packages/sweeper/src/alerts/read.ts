@@ -1,12 +1,12 @@
 // Reads what plan.ts needs beside the overview: the groups of dead letters, and the failing tasks.
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import { readCounters } from "@todoke/core/dead-letters/queries";
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { within } from "@todoke/operations/base/deadline";
 import type * as c from "@todoke/operations/contract";
 import { Cause } from "@todoke/operations/contract/status";
 import { forRole } from "@todoke/operations/contract/visibility";
-import { readCounters } from "@todoke/operations/dead-letters/query";
 import type { Facts } from "@todoke/operations/health/facts";
 import { describeTasks, failingTasksOf } from "@todoke/operations/health/rules/sweeper";
 import { canFindMore, readLastClosed } from "@todoke/operations/missed/growth";

@@ -5,12 +5,12 @@
 // On FIFO, a redrive would apply an event after later ones of its group: a cancelled order would become
 // paid. There they are only restored. They then alert as open dead letters, and an operator decides.
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { queryRows } from "@todoke/core/dead-letters/queries";
 import { bodyTtl, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow } from "@todoke/core/ops/store";
 import { endRecheck } from "@todoke/core/telemetry/rollbacks";
 import type { OperationsContext } from "@todoke/operations/base/context";
-import { queryRows } from "@todoke/operations/dead-letters/query";
 import { createJob } from "@todoke/operations/jobs/jobs";
 
 const SWEEPER = { name: "sweeper", role: "operator" } as const;

@@ -1,5 +1,6 @@
 // What every overview reads, all at once.
 import { limits } from "@todoke/core/base/limits";
+import { sumOf } from "@todoke/core/base/sum";
 import type { OverviewFlags } from "@todoke/core/ops/overview-flags";
 import { listRuns } from "@todoke/core/ops/sweeper-runs";
 import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
@@ -14,7 +15,6 @@ import {
   readGroups,
   urgentGroups,
 } from "../../dead-letters/groups.ts";
-import { sumOf } from "../../dead-letters/query.ts";
 import { countQueued, NONE_QUEUED } from "../../dead-letters/unread.ts";
 import { logUrl } from "../../lookup/event-detail.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";

@@ -1,3 +1,4 @@
+import { sumOf } from "@todoke/core/base/sum";
 import { isoTime } from "@todoke/core/base/time";
 import { kinds, type OpsKind, resendId } from "@todoke/core/ops/kinds";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
@@ -5,7 +6,6 @@ import { listNewest } from "../../activity/activity.ts";
 import type { HealthContext } from "../../base/context.ts";
 import { listSubscriptions, type Subscription } from "../../base/subscriptions.ts";
 import type { Groups } from "../../dead-letters/groups.ts";
-import { sumOf } from "../../dead-letters/query.ts";
 import type { QueueFacts, SubscriptionFacts, TopicFacts } from "../../retrying/queue-facts.ts";
 import { readQueueContent } from "./queues.ts";
 import type { Sources } from "./sources.ts";

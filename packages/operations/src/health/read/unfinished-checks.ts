@@ -1,7 +1,7 @@
 import { isoTime } from "@todoke/core/base/time";
+import { queryRows } from "@todoke/core/dead-letters/queries";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
-import { queryRows } from "../../dead-letters/query.ts";
 import { canFindMore } from "../../missed/growth.ts";
 import type { FirstFacts } from "../facts.ts";
 

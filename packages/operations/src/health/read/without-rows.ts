@@ -1,7 +1,8 @@
+import { sumOf } from "@todoke/core/base/sum";
 import { isoTime } from "@todoke/core/base/time";
+import { countMatches, readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { OperationsContext } from "../../base/context.ts";
-import { countMatches, readCounters, sumOf } from "../../dead-letters/query.ts";
 import type { QueuedCounts } from "../../dead-letters/unread.ts";
 
 /**

@@ -3,13 +3,13 @@
 // each notification. So the sweeper compares the open rows with the subscriber's receipts.
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import { queryRows } from "@todoke/core/dead-letters/queries";
 import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { type Decide, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { flags } from "@todoke/core/ops/kinds";
 import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { ReadReceipts } from "@todoke/operations/base/subscriber-receipts";
-import { queryRows } from "@todoke/operations/dead-letters/query";
 import { openInboxes, pickHandled } from "@todoke/operations/dead-letters/receipts";
 
 const OPEN = { kind: "undelivered", status: "open" } as const;

@@ -1,6 +1,8 @@
 import { errorText } from "@todoke/core/base/errors";
+import { sumOf } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
+import { readCounters } from "@todoke/core/dead-letters/queries";
 import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { LastImport } from "@todoke/core/ops/columns";
@@ -9,7 +11,6 @@ import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { within } from "@todoke/operations/base/deadline";
 import { countMessages } from "@todoke/operations/base/queues";
-import { readCounters, sumOf } from "@todoke/operations/dead-letters/query";
 import { mayReceive, queueUrlOf, readQueue } from "@todoke/operations/dead-letters/queue";
 import { readLastImport } from "@todoke/operations/dead-letters/unread";
 import { closeHandled } from "./handled-notifications.ts";

@@ -2,6 +2,7 @@ import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { abortBefore, isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { AreRecordedRequest } from "@todoke/core/consumer/dry-run";
+import { queryRows } from "@todoke/core/dead-letters/queries";
 import { resolveDeadLetters } from "@todoke/core/dead-letters/resolve";
 import { currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
@@ -10,7 +11,6 @@ import { answerBytes } from "@todoke/operations/base/answer-size";
 import type { ConsumerFunction, OperationsContext } from "@todoke/operations/base/context";
 import { sendProbe } from "@todoke/operations/base/invoke";
 import { BODY_BATCH } from "@todoke/operations/dead-letters/bodies";
-import { queryRows } from "@todoke/operations/dead-letters/query";
 import * as z from "zod";
 
 // An app can redrive with SQS. If the message has no label, the consumer cannot tell that it was a

@@ -1,0 +1,264 @@
+// The queries of operators. Their indexes are eventually consistent. Each throws the error of DynamoDB.
+
+import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
+import { sumOf } from "../base/sum.ts";
+import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
+import { queryAll } from "../dynamodb/pages.ts";
+import { type Operation, toInput } from "../dynamodb/requests.ts";
+import { DeadLetterEntity, GroupCounterEntity } from "./entity.ts";
+import {
+  countersPartition,
+  type GroupCounter,
+  groupShard,
+  SHARD_COUNT,
+  timeShard,
+} from "./items.ts";
+import type { DeadLetterKind, DeadLetterRow, DeadLetterStatus, Listing } from "./row.ts";
+import { type DeadLetterTable, readDeadLetters } from "./table.ts";
+import { usableId } from "./text.ts";
+
+export interface DeadLetterFilter {
+  readonly kind: DeadLetterKind;
+  readonly status: DeadLetterStatus;
+  readonly group?: string | undefined;
+  readonly reason?: string | undefined;
+  readonly event_type?: string | undefined;
+  readonly subscriber?: string | undefined;
+  /** Compared with the time in `position`. ISO 8601, and both ends are included. */
+  readonly from?: string | undefined;
+  readonly to?: string | undefined;
+}
+
+const COLUMNS = ["group", "reason", "event_type", "subscriber"] as const;
+
+/** Compares all conditions of a filter except kind, status and times. */
+const hasCause = (one: Listing | GroupCounter, filter: DeadLetterFilter): boolean =>
+  COLUMNS.every((name) => filter[name] === undefined || filter[name] === one[name]);
+
+/** Compares all conditions of a filter except kind and times, which never change. */
+export const isListed = (listing: Listing | undefined, filter: DeadLetterFilter): boolean =>
+  listing?.status === filter.status && hasCause(listing, filter);
+
+const messageIdOf = ({ pk }: Item): string => (pk?.S ?? "").slice("message ".length);
+
+/** One strongly consistent query. Its size depends on the number of groups, not of dead letters. */
+export async function readCounters(
+  kind: DeadLetterKind,
+  table: DeadLetterTable,
+): Promise<GroupCounter[]> {
+  const query = GroupCounterEntity.query.byId({ pk: countersPartition(kind) });
+  const input = { ...toInput(query, table.tables.TodokeDeadLetters), ConsistentRead: true };
+  const { items } = await queryAll(input, table.dynamodb);
+  // Only `counterWrites` writes these items.
+  return items.map((item) => toPlain(item) as unknown as GroupCounter);
+}
+
+const allShards = Array.from({ length: SHARD_COUNT }, (_, shard) => shard);
+
+/** With more partitions than this, a filter on the time index takes fewer calls. */
+const MAX_GROUP_PARTITIONS = 3 * SHARD_COUNT;
+
+/** Positions, inclusive. */
+type Range = readonly [lowest: string, highest: string];
+
+// A position begins with its time and a space, and "~" sorts after both digits and the space.
+const rangeOf = ({ from = "0", to = "" }: DeadLetterFilter): Range => [from, `${to}~`];
+
+/** @returns one query for each partition of an index that can hold a match */
+async function planQueries(
+  filter: DeadLetterFilter,
+  [lowest, highest]: Range,
+  table: DeadLetterTable,
+): Promise<QueryCommandInput[]> {
+  const conditions = COLUMNS.flatMap((name) => {
+    const value = filter[name];
+    return value === undefined ? [] : { name, value };
+  });
+  function byTime(shard: number) {
+    const query = DeadLetterEntity.query
+      .byTime({ time_shard: timeShard(filter.kind, filter.status, shard) })
+      .between({ position: lowest }, { position: highest })
+      .where((row, { eq }) =>
+        conditions.map(({ name, value }) => eq(row[name], value)).join(" AND "),
+      );
+    return toInput(query, table.tables.TodokeDeadLetters);
+  }
+  function byGroup(counter: GroupCounter) {
+    const query = DeadLetterEntity.query
+      .byGroup({ group_shard: groupShard(counter) })
+      .between({ position: lowest }, { position: highest });
+    return toInput(query, table.tables.TodokeDeadLetters);
+  }
+  if (filter.status !== "open") return allShards.map(byTime);
+  const counters = (await readCounters(filter.kind, table)).filter((one) => hasCause(one, filter));
+  return conditions.length > 0 && counters.length <= MAX_GROUP_PARTITIONS
+    ? counters.map(byGroup)
+    : [...new Set(counters.map(({ shard }) => shard))].map(byTime);
+}
+
+export async function countMatches(
+  filter: DeadLetterFilter,
+  table: DeadLetterTable,
+): Promise<number> {
+  if (filter.status === "open" && filter.from === undefined && filter.to === undefined) {
+    return sumOf((await readCounters(filter.kind, table)).filter((one) => hasCause(one, filter)));
+  }
+  const range = rangeOf(filter);
+  if (range[0] > range[1]) return 0;
+  const queries = await planQueries(filter, range, table);
+  return sumOf(
+    await Promise.all(
+      queries.map((query) => queryAll({ ...query, Select: "COUNT" }, table.dynamodb)),
+    ),
+  );
+}
+
+/** How many rows of each group match. It reads the index entry of each. */
+export async function countByGroup(
+  filter: DeadLetterFilter,
+  table: DeadLetterTable,
+): Promise<ReadonlyMap<string, number>> {
+  const range = rangeOf(filter);
+  if (range[0] > range[1]) return new Map();
+  const queries = await planQueries(filter, range, table);
+  const pages = await Promise.all(queries.map((query) => queryAll(query, table.dynamodb)));
+  const byGroup = Map.groupBy(
+    pages.flatMap(({ items }) => items),
+    ({ group }) => group?.S ?? "",
+  );
+  return new Map(Array.from(byGroup, ([group, { length }]) => [group, length]));
+}
+
+interface RowPaging {
+  readonly limit: number;
+  /** The position of the row after which the page begins. */
+  readonly cursor?: string | undefined;
+  readonly oldestFirst?: boolean;
+}
+
+/** One page of the rows that match, merged from all shards. */
+export async function queryRows(
+  filter: DeadLetterFilter,
+  { limit, cursor, oldestFirst = false }: RowPaging,
+  table: DeadLetterTable,
+): Promise<{ rows: DeadLetterRow[]; next_cursor: string | undefined }> {
+  const [lowest, highest] = rangeOf(filter);
+  const range: Range = oldestFirst ? [cursor ?? lowest, highest] : [lowest, cursor ?? highest];
+  // DynamoDB refuses an empty range, and a key that is too long.
+  if (range[0] > range[1] || !range.every(usableId)) return { rows: [], next_cursor: undefined };
+  const positionOf = (item: Item | undefined) => item?.position?.S ?? "";
+
+  async function readPartition(query: QueryCommandInput): Promise<Item[]> {
+    const found: Item[] = [];
+    let ExclusiveStartKey: Item | undefined;
+    do {
+      const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(
+        new QueryCommand({
+          ...query,
+          ProjectionExpression: "pk, #position",
+          ExpressionAttributeNames: { ...query.ExpressionAttributeNames, "#position": "position" },
+          ScanIndexForward: oldestFirst,
+          // Two more: the row at the cursor, and one that shows whether there is a next page.
+          // DynamoDB applies the limit before the filter, so further requests have none.
+          ...(ExclusiveStartKey ? { ExclusiveStartKey } : { Limit: limit + 2 }),
+        }),
+      );
+      found.push(...Items.filter((item) => positionOf(item) !== cursor));
+      ExclusiveStartKey = LastEvaluatedKey;
+    } while (ExclusiveStartKey !== undefined && found.length <= limit);
+    return found;
+  }
+
+  const queries = await planQueries(filter, range, table);
+  const found = (await Promise.all(queries.map(readPartition))).flat();
+  const ascending = found.toSorted((a, b) => (positionOf(a) < positionOf(b) ? -1 : 1));
+  const page = (oldestFirst ? ascending : ascending.reverse()).slice(0, limit);
+  const rows = await readDeadLetters(page.map(messageIdOf), table);
+  return {
+    // An index can be a moment behind the rows.
+    rows: [...rows.values()].filter((row) => isListed(row, filter)),
+    next_cursor: found.length > limit ? positionOf(page.at(-1)) : undefined,
+  };
+}
+
+/** The newest rows of one event id, of every kind and status. */
+export async function queryByEvent(
+  eventId: string,
+  limit: number,
+  table: DeadLetterTable,
+): Promise<DeadLetterRow[]> {
+  if (usableId(eventId) === undefined) return [];
+  const ids = await queryNewestIds(
+    DeadLetterEntity.query.byEvent({ event_id: eventId }),
+    limit,
+    table,
+  );
+  return [...(await readDeadLetters(ids, table)).values()];
+}
+
+/** @returns the id of the newest open row that this counter counts */
+export async function findNewestInGroup(
+  counter: GroupCounter,
+  table: DeadLetterTable,
+): Promise<string | undefined> {
+  const query = DeadLetterEntity.query.byGroup({ group_shard: groupShard(counter) });
+  return (await queryNewestIds(query, 1, table))[0];
+}
+
+async function queryNewestIds(
+  query: Operation,
+  Limit: number,
+  { dynamodb, tables }: DeadLetterTable,
+): Promise<string[]> {
+  const input = { ...toInput(query, tables.TodokeDeadLetters), ScanIndexForward: false, Limit };
+  const { Items = [] } = await dynamodb.send(new QueryCommand(input));
+  return Items.map(messageIdOf);
+}
+
+interface IndexSearch {
+  /** From `timeShard`. */
+  readonly partition: string;
+  /** The position below which it begins. */
+  readonly below: string;
+  /** From `foldText`. Without them, each row is a candidate. */
+  readonly terms: readonly string[] | undefined;
+  /** Otherwise it compares only event ids. */
+  readonly inBodies: boolean;
+  /** Of the rows that it compares. @default as many as fit into 1 MB */
+  readonly limit: number | undefined;
+}
+
+/**
+ * One call of a search, newest first. A row is a candidate if it contains a term, or if the index
+ * has only a part of its body.
+ *
+ * @returns `next` is the position where DynamoDB has stopped, unless the partition is finished
+ */
+export async function findSearchCandidates(
+  { partition, below, terms, inBodies, limit }: IndexSearch,
+  { dynamodb, tables }: DeadLetterTable,
+): Promise<{ ids: string[]; scanned: number; next: string | undefined }> {
+  const all = DeadLetterEntity.query.byTime({ time_shard: partition }).lt({ position: below });
+  const query = terms
+    ? all.where(({ search_id, search_text, search_partial }, { contains, exists }) => {
+        const columns = inBodies ? [search_id, search_text] : [search_id];
+        const hits = columns.flatMap((column) => terms.map((term) => contains(column, term)));
+        return [...hits, ...(inBodies ? [exists(search_partial)] : [])].join(" OR ");
+      })
+    : all;
+  const command = new QueryCommand({
+    ...toInput(query, tables.TodokeDeadLetters),
+    ProjectionExpression: "pk",
+    ScanIndexForward: false,
+    Limit: limit,
+  });
+  const { Items = [], ScannedCount = 0, LastEvaluatedKey } = await dynamodb.send(command);
+  return {
+    ids: Items.map(messageIdOf),
+    scanned: ScannedCount,
+    next: LastEvaluatedKey?.position?.S,
+  };
+}
+
+export const byPosition = (a: DeadLetterRow, b: DeadLetterRow): number =>
+  a.position < b.position ? -1 : 1;
