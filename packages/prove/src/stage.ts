@@ -3,7 +3,7 @@ import { createHmac, randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { CloudWatch } from "@aws-sdk/client-cloudwatch";
 import { CloudWatchLogs } from "@aws-sdk/client-cloudwatch-logs";
-import { DynamoDB, paginateScan } from "@aws-sdk/client-dynamodb";
+import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { SNS } from "@aws-sdk/client-sns";
 import { SQS } from "@aws-sdk/client-sqs";
 import { marshall } from "@aws-sdk/util-dynamodb";
@@ -13,10 +13,10 @@ import { parseJson, stringifyJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { scanItems } from "@todoke/core/dynamodb/pages";
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import { opsTableOf } from "@todoke/core/ops/table";
+import { readWebhookRefusals } from "@todoke/core/ops/webhook-refusals";
 import * as z from "zod";
 import { type Component, type PlannedEvent, payloadOf } from "./plan.ts";
 import type { Session } from "./session.ts";
@@ -163,20 +163,15 @@ export function openStage(
       await dynamodb.putItem({ TableName, Item: marshall(values) }, limited());
     },
 
-    async scan(TableName: string): Promise<Item[]> {
-      const pages = paginateScan(
-        { client: dynamodb },
-        { TableName, ConsistentRead: true },
-        limited(),
-      );
-      return (await Array.fromAsync(pages)).flatMap(({ Items = [] }) => Items);
+    async scan(tableName: string): Promise<Item[]> {
+      return (await Array.fromAsync(scanItems({ dynamodb, tableName }, limited()))).flat();
     },
 
     async readTaskFailures(component: Component): Promise<TaskFailure[]> {
       const table = opsTableOf(dynamodb, outputs[component].ops);
       const { failed_tasks = {} } = (await readSweeperState(table, limited())) ?? {};
       // This task keeps an error of CloudWatch in its own row, until a run succeeds.
-      const { failure } = (await getOpsRow(flags.webhooks, table, limited())) ?? {};
+      const { failure } = (await readWebhookRefusals(table, limited())) ?? {};
       const webhooks = failure && {
         since: isoTime(failure.since),
         failed_at: isoTime(Date.now()),

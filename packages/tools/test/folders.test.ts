@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 
 /** A folder may import only from the folders before it. The linter sees only cycles of files. */
 const orders = {
-  core: "base hooks diagnostics values dynamodb messages definition inbox ops upgrades retrying recording publishing telemetry dead-letters consumer sweeper sending webhooks subscriber wiring",
+  core: "base hooks diagnostics values dynamodb messages definition inbox ops upgrades retrying recording publishing telemetry dead-letters erasing consumer sweeper sending webhooks subscriber wiring",
   i18n: "locales format",
   operations:
     "contract base activity events retrying dead-letters stats jobs erasing lookup missed health",

@@ -1,7 +1,7 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import { version } from "@todoke/core/base/version";
+import { listDeploys } from "@todoke/core/ops/deploys";
 import { readMissedChecks } from "@todoke/core/ops/missed-checks";
-import { listDeploys } from "@todoke/operations/activity/deploys";
 import type { Cache } from "@todoke/operations/base/cache";
 import * as c from "@todoke/operations/contract";
 import { runChecks } from "@todoke/operations/health/checks";

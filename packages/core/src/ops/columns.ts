@@ -338,3 +338,16 @@ export interface RollbackColumns {
   readonly recheck_from?: string;
   readonly recheck_to?: string;
 }
+
+export interface DeployColumns {
+  readonly at: string;
+  readonly code_sha256: string;
+}
+
+/** How much waited in each part of the pipeline. */
+export interface WaitingColumns {
+  readonly at: string;
+  readonly consumer: number;
+  readonly publishing: number;
+  readonly subscribers: number;
+}

@@ -7,6 +7,7 @@ import { limits } from "../base/limits.ts";
 import type {
   CounterColumns,
   DefinitionsColumns,
+  DeployColumns,
   IgnoredColumns,
   JobResultColumns,
   KnownTypesColumns,
@@ -20,6 +21,7 @@ import type {
   RetrySnapshotColumns,
   RollbackColumns,
   Signal,
+  WaitingColumns,
   WebhooksColumns,
 } from "./columns.ts";
 
@@ -66,12 +68,6 @@ const periodAndType = (period: string, eventType?: string) =>
 /** The overview can still show why a message failed when its queue is about to delete it. */
 const SIGNAL_DAYS = limits.queueRetentionDays + 1;
 export const MINUTE_CHART_DAYS = 8;
-
-/**
- * The id of the row of `subscriberProgress` that has `resent_at`. The subscriber's own row must not be
- * created for that: it means that the function reports its progress.
- */
-export const resendId = (queueArn: string): string => `${queueArn} resent`;
 
 /** Times in keys are ISO 8601. A `timeId` begins with such a time, so its rows sort by time. */
 export const kinds = {
@@ -237,14 +233,14 @@ export const kinds = {
     kind: "waiting",
     id: (at: string) => at,
     days: MINUTE_CHART_DAYS,
-    columns: columns<{ at: string; consumer: number; publishing: number; subscribers: number }>(),
+    columns: columns<WaitingColumns>(),
   }),
   /** The consumer's code or configuration changed. */
   deploy: many({
     kind: "deploy",
     id: (at: string) => at,
     days: limits.auditTtlDays,
-    columns: columns<{ at: string; code_sha256: string }>(),
+    columns: columns<DeployColumns>(),
   }),
 
   // Manual actions

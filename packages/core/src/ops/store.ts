@@ -94,6 +94,16 @@ export async function getOpsRow<Columns>(
 export const putOpsItem = (Item: Item, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
   dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), options);
 
+/** PutItem for one of `flags`. It needs no time, because a flag has no TTL. */
+export async function putFlag<Columns extends object>(
+  flag: OpsRow<Columns>,
+  columns: NoInfer<Columns>,
+  table: OpsTable,
+  options?: CallOptions,
+): Promise<void> {
+  await putOpsItem({ ...toItem(columns, "Ops"), ...opsKey(flag) }, table, options);
+}
+
 /** UpdateItem. It creates the row, or keeps its other columns. @param now see {@link opsTtl} */
 export async function updateOpsRow<Columns extends object>(
   row: OpsRow<Columns>,
@@ -158,15 +168,6 @@ export const findOpsItems = (
   table: OpsClient,
   options?: ReadOptions,
 ): Promise<Item[]> => batchGet({ ...table, tableName: table.tables.Ops }, keys, options);
-
-/** @returns a function that gives each of these rows, if it exists */
-export async function findOpsRows<Columns>(
-  rows: readonly OpsRow<Columns>[],
-  table: OpsClient,
-): Promise<(row: OpsRow<Columns>) => Stored<Columns> | undefined> {
-  const items = await findOpsItems(rows.map(opsKey), table);
-  return (row) => pickOpsRow(row, items);
-}
 
 /** One row among the items of a batch read. */
 export function pickOpsRow<Columns>(

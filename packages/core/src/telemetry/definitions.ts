@@ -2,9 +2,10 @@
 // The sweeper must not ask for them: an app's wrapper may fail on a probe, and that fires ConsumerErrors.
 import { isDeepStrictEqual } from "node:util";
 import { isoTime, type TimeLeft } from "../base/time.ts";
-import type { DefinedType } from "../ops/columns.ts";
+import type { DefinedType, DefinitionsColumns } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
-import { readOpsItem } from "../ops/store.ts";
+import { getOpsRow, readOpsItem } from "../ops/store.ts";
+import type { GetOptions, OpsTable } from "../ops/table.ts";
 import {
   createThrottle,
   type ReportTable,
@@ -77,3 +78,8 @@ async function save(
   );
   if (!isDeepStrictEqual(next, stored)) await update("SET #types = :types", { ":types": next });
 }
+
+export const readDefinitions = (
+  table: OpsTable,
+  options?: GetOptions,
+): Promise<DefinitionsColumns | undefined> => getOpsRow(flags.definitions, table, options);

@@ -1,14 +1,17 @@
 // The row of one problem of lost work. Several processes add their warnings to it, in any order.
 import {
   ConditionalCheckFailedException,
+  type TransactWriteItem,
   type UpdateItemOutput as Updated,
 } from "@aws-sdk/client-dynamodb";
 import { errorName } from "../base/errors.ts";
 import { daysToSeconds } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
+import { queryAll } from "../dynamodb/pages.ts";
 import type { LostWorkColumns } from "../ops/columns.ts";
-import type { OpsRow } from "../ops/kinds.ts";
-import { opsTtl } from "../ops/store.ts";
+import { kinds, type OpsRow } from "../ops/kinds.ts";
+import { getOpsRow, opsKey, opsQuery, opsTtl, readOpsItem } from "../ops/store.ts";
+import type { OpsTable, Stored } from "../ops/table.ts";
 import { type ReportTable, updateReport } from "./reporting.ts";
 
 /**
@@ -116,3 +119,39 @@ export async function addWarnings(
     });
   }
 }
+
+/** All rows, also those that are not open. It is eventually consistent. */
+export async function readLostWork(table: OpsTable): Promise<LostWorkRow[]> {
+  const query = { ...opsQuery(kinds.lostWork, table), ConsistentRead: false };
+  const { items } = await queryAll(query, table.dynamodb);
+  return items.map((item) => ({ ...readOpsItem(kinds.lostWork, item), ttl: Number(item.ttl?.N) }));
+}
+
+export async function findLostWork(
+  {
+    subscriber,
+    code,
+    event_type = "",
+  }: Pick<LostWorkColumns, "subscriber" | "code" | "event_type">,
+  table: OpsTable,
+): Promise<Stored<LostWorkColumns> | undefined> {
+  const row = kinds.lostWork.row(subscriber, code, event_type);
+  // DynamoDB refuses a longer key.
+  return Buffer.byteLength(row.id) > 1_024 ? undefined : getOpsRow(row, table);
+}
+
+/** The write for the audit entry's transaction. It fails if the warnings up to that time are already marked. */
+export const markLostWorkFixed = (
+  TableName: string,
+  { id }: Stored<LostWorkColumns>,
+  upTo: string,
+): TransactWriteItem => ({
+  Update: {
+    TableName,
+    Key: opsKey({ ...kinds.lostWork, id }),
+    UpdateExpression: "SET fixed_up_to = :time",
+    ConditionExpression:
+      "attribute_exists(id) AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < :time)",
+    ExpressionAttributeValues: { ":time": { S: upTo } },
+  },
+});

@@ -1,8 +1,8 @@
-import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
+import type { DynamoDBClient, TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { flags } from "../ops/kinds.ts";
-import { opsKey, putOpsItem } from "../ops/store.ts";
-import { opsTableOf } from "../ops/table.ts";
+import { findOpsItems, opsKey, putOpsItem } from "../ops/store.ts";
+import { type OpsClient, opsTableOf } from "../ops/table.ts";
 
 // A flag in Ops exists once the app has recorded an event without a notification. No index tells
 // those from sent events, so the API must then read rows to count them. Other apps keep the fast count.
@@ -20,3 +20,12 @@ export function createNoNotificationFlag(dynamodb: DynamoDBClient, opsTable: str
     );
   };
 }
+
+/** Whether the app has ever recorded an event without a notification. No index tells those from sent ones. */
+export const mayLackNotifications = async (table: OpsClient): Promise<boolean> =>
+  (await findOpsItems([opsKey(flags.noNotification)], table)).length > 0;
+
+/** The write that sets the flag, for the transaction that erases a pending event. */
+export const flagNoNotification = (TableName: string): TransactWriteItem => ({
+  Put: { TableName, Item: opsKey(flags.noNotification) },
+});

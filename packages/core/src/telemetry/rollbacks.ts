@@ -5,7 +5,8 @@ import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { RollbackColumns } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
-import type { OpsTable } from "../ops/table.ts";
+import { getOpsRow } from "../ops/store.ts";
+import type { GetOptions, OpsTable } from "../ops/table.ts";
 import {
   createThrottle,
   type ReportTable,
@@ -121,3 +122,8 @@ async function update(
     throw error;
   }
 }
+
+export const readRollbacks = (
+  table: OpsTable,
+  options?: GetOptions,
+): Promise<RollbackColumns | undefined> => getOpsRow(flags.rollbacks, table, options);

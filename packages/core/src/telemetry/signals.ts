@@ -4,8 +4,10 @@
 import { limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
+import type { Signal } from "../ops/columns.ts";
 import { kinds } from "../ops/kinds.ts";
-import { opsTtl } from "../ops/store.ts";
+import { getOpsRow, opsTtl } from "../ops/store.ts";
+import type { OpsTable } from "../ops/table.ts";
 import {
   createThrottle,
   type ReportTable,
@@ -48,3 +50,6 @@ async function save(error: string, now: number, table: ReportTable) {
   const { Attributes } = await update("if_not_exists(since, :now)");
   if (now - Date.parse(Attributes?.failed_at?.S ?? "") > PAUSE_MILLISECONDS) await update(":now");
 }
+
+export const readSnsSignal = (table: OpsTable): Promise<Signal | undefined> =>
+  getOpsRow(kinds.consumerSignal.row("sns"), table);

@@ -2,8 +2,7 @@
 import { TagQueueCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { kinds } from "@todoke/core/ops/kinds";
-import { deleteOpsRow, opsKey, putOpsItem, queryOpsRows } from "@todoke/core/ops/store";
+import { setSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { opsTableOf } from "@todoke/core/ops/table";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
@@ -351,10 +350,5 @@ function shortenWaits(
 /** A deploy writes and deletes the same items. The sweeper and `todoke check` find subscribers by them. */
 export async function registerSubscriberInboxes({ component, aws, names }: ComponentParts) {
   const table = opsTableOf(aws.clients.dynamodb, names.tables.Ops);
-  const inboxes = Object.keys(component.subscribers).map(inboxOf);
-  const { rows } = await queryOpsRows(kinds.subscriberInbox, table);
-  for (const { id } of rows) {
-    if (!inboxes.includes(id)) await deleteOpsRow(kinds.subscriberInbox.row(id), table);
-  }
-  for (const inbox of inboxes) await putOpsItem(opsKey(kinds.subscriberInbox.row(inbox)), table);
+  await setSubscriberInboxes(Object.keys(component.subscribers).map(inboxOf), table);
 }

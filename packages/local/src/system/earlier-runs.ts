@@ -1,9 +1,8 @@
 // What a state folder knows from its earlier runs: which component has which names, and what has
 // vanished from the app since.
-import { BatchWriteItemCommand, type DynamoDBClient, paginateScan } from "@aws-sdk/client-dynamodb";
-import { inBatches } from "@todoke/core/base/batches";
+import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { localTableNames, ownTables } from "@todoke/core/dynamodb/tables";
-import { isReceiptKey } from "@todoke/core/inbox/receipt";
+import { copyReceipts } from "@todoke/core/upgrades/shared-inbox";
 import { type App, declaredOf, nameOf } from "../base/app.ts";
 import {
   type Declared,
@@ -95,25 +94,10 @@ async function shareReceipts(
   const inboxes = others.map(
     (name) => namesOf({ name, fifo: false }, owners).tables.ProcessedEvents,
   );
-  const TableName = localTableNames.ProcessedEvents;
-  const all = [TableName, ...inboxes].map((name) => [name, ownTables.ProcessedEvents]);
+  const tableName = localTableNames.ProcessedEvents;
+  const all = [tableName, ...inboxes].map((name) => [name, ownTables.ProcessedEvents]);
   await createTables(dynamodb, Object.fromEntries(all));
-  let count = 0;
-  for await (const { Items = [] } of paginateScan({ client: dynamodb }, { TableName })) {
-    const puts = Items.filter(({ event_id }) => isReceiptKey(event_id?.S ?? "")).map((Item) => ({
-      PutRequest: { Item },
-    }));
-    count += puts.length;
-    for (const batch of inBatches(puts, { maxEntries: 25 })) {
-      for (const inbox of inboxes) {
-        let RequestItems: BatchWriteItemCommand["input"]["RequestItems"] = { [inbox]: batch };
-        while (RequestItems?.[inbox]?.length) {
-          const write: BatchWriteItemCommand = new BatchWriteItemCommand({ RequestItems });
-          RequestItems = (await dynamodb.send(write)).UnprocessedItems;
-        }
-      }
-    }
-  }
+  const count = await copyReceipts({ dynamodb, tableName }, inboxes);
   if (count === 0) return;
   onProblem(
     `This state folder had one inbox for all components. Its events and dead letters now belong to ${owners.tables}. Its receipts were copied to ${others.join(" and ")}, so no component applies those events again. --fresh starts empty.`,

@@ -2,9 +2,8 @@
 // must not report them as missed in a later run.
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import type { Clock } from "@todoke/core/base/time";
-import { kinds } from "@todoke/core/ops/kinds";
 import { saveMissedCheck } from "@todoke/core/ops/missed-checks";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { opsTableOf } from "@todoke/core/ops/table";
 import { NAME_TAG } from "@todoke/operations/base/subscriptions";
 import { newCheck } from "@todoke/operations/missed/rule";
@@ -24,9 +23,10 @@ export async function restartMissedChecks(
   clock: Clock,
 ): Promise<void> {
   const table = opsTableOf(clients.dynamodb, tables.Ops);
+  const earlierInboxes = await listSubscriberInboxes(table);
   for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
     const inbox = inboxOf(name);
-    const wasRunning = (await getOpsRow(kinds.subscriberInbox.row(inbox), table)) !== undefined;
+    const wasRunning = earlierInboxes.includes(inbox);
     // After a change of `--fifo`, notifications can wait in a queue that the sweeper does not see.
     const otherQueue = { name: subscriberQueueName(name, !queue.name.endsWith(".fifo")) };
     if (wasRunning && messaging.oldestIn(otherQueue) === undefined) continue;

@@ -1,8 +1,6 @@
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type AuditEntry, countAuditEntries, listAuditEntries } from "@todoke/core/ops/audit";
-import type { OpsKind } from "@todoke/core/ops/kinds";
-import { queryOpsRows } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
 import { newId } from "../base/items.ts";
@@ -52,13 +50,6 @@ export function entryOf(
     ...more,
   };
 }
-
-/** Lists Ops rows of one kind, newest first. The cursor is the id of the last row. */
-export const listNewest = <Columns>(
-  kind: OpsKind<Columns>,
-  { limit, cursor }: PageRequest,
-  context: OperationsContext,
-) => queryOpsRows(kind, context, { limit, cursor, isDescending: true });
 
 /** Lists manual actions, newest first, with the current state of their jobs. */
 export async function listActivity(

@@ -1,11 +1,9 @@
 import { GetFunctionConfigurationCommand } from "@aws-sdk/client-lambda";
 import { isoTime } from "@todoke/core/base/time";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { listDeploys, saveDeploy } from "@todoke/core/ops/deploys";
 import { type Cache, noCache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { listNewest } from "./activity.ts";
 
 const TIMEOUT_MILLISECONDS = 3_000;
 const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
@@ -17,12 +15,6 @@ const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) })
  * @see https://docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html#api-requests
  */
 export const CONTROL_PLANE_MILLISECONDS = 20_000;
-
-/** The consumer's last 200 recorded deploys, newest first. */
-export async function listDeploys(context: OperationsContext): Promise<c.Deploy[]> {
-  const { rows } = await listNewest(kinds.deploy, { limit: 200 }, context);
-  return rows.map(({ at, code_sha256 }) => ({ at, code_sha256 }));
-}
 
 /** The deploy that was running at a time (ISO 8601). */
 export const deployBefore = (deploys: readonly c.Deploy[], time: string): c.Deploy | undefined =>
@@ -48,8 +40,7 @@ export async function readDeploys(context: OperationsContext, cache: Cache): Pro
 export async function recordDeploy(context: OperationsContext): Promise<void> {
   const { unrecorded } = await compareWithLambda(context, noCache);
   if (unrecorded === undefined) return;
-  const item = opsItem(kinds.deploy.row(unrecorded.at), unrecorded, context.clock());
-  await putOpsItem(item, context, abort());
+  await saveDeploy(unrecorded, context.clock(), context, abort());
 }
 
 /** Asks Lambda when the consumer's code or configuration last changed. */

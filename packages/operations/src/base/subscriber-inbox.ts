@@ -1,13 +1,12 @@
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { sampleKeys } from "@todoke/core/inbox/subscriber-items";
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
-import { inboxOf, unreadAsUnavailable } from "./items.ts";
+import { inboxOf } from "./items.ts";
 import type { Subscription } from "./subscriptions.ts";
 
 interface Event {
@@ -34,7 +33,7 @@ export async function openSubscriberInbox(
   const { inbox, endpoint } = subscription;
   if (inbox === undefined) return undefined;
   const [report = {}, sampled] = await Promise.all([
-    getOpsRow(kinds.subscriberProgress.row(endpoint), context),
+    readSubscriberReport(endpoint, context),
     sampleNames(inbox, context),
   ]);
   if (sampled === undefined) return undefined;
@@ -50,7 +49,7 @@ export async function openSubscriberInbox(
     names.flatMap((name) => subscriberKeys(name, { eventId: event_id, eventType: event_type }));
   return async (events) => {
     const keys = events.flatMap((event) => keysOf([...own, ...unknown], event));
-    const byKey = await findItems(inboxOf(context, inbox), keys).catch(unreadAsUnavailable);
+    const byKey = await findItems(inboxOf(context, inbox), keys);
     const itemsOf = (names: readonly string[], event: Event) =>
       keysOf(names, event)
         .map((key) => byKey.get(key))

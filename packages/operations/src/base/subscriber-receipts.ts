@@ -7,7 +7,7 @@ import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscribe
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
-import { inboxOf, unreadAsUnavailable } from "./items.ts";
+import { inboxOf } from "./items.ts";
 import { ApiProblem } from "./problem.ts";
 
 /** @returns the events that the subscriber has handled, with one receipt for each of its names */
@@ -58,9 +58,7 @@ export async function readSubscriberItems(
 ): Promise<(name: string, event: EventName) => Item | undefined> {
   const keys = events.flatMap((event) => names.flatMap((name) => subscriberKeys(name, event)));
   const options = { columns: ["event_id", "event_type", ...columns] };
-  const items = await findItems(inboxOf(context, inbox), keys, options)
-    .catch(unreadAsUnavailable)
-    .catch(explainDenial);
+  const items = await findItems(inboxOf(context, inbox), keys, options).catch(explainDenial);
   return (name, event) => {
     const own = subscriberKeys(name, event)
       .map((key) => items.get(key))

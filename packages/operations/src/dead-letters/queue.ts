@@ -7,7 +7,7 @@ import type { DeadLetterKind, DeadLetterRow } from "@todoke/core/dead-letters/ro
 import { toCopy } from "@todoke/core/dead-letters/send";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
-import { deleteOpsRow } from "@todoke/core/ops/store";
+import { deleteLastErrors } from "@todoke/core/retrying/left-over";
 import type { OperationsContext } from "../base/context.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { groupOf, receiveAll } from "./receive-all.ts";
@@ -147,7 +147,7 @@ async function storeRows(
   for (const id of rows.keys()) if (!before.has(id)) created.add(id);
   // The notification is no longer retrying. A row that stays expires by itself.
   const retryRows = own.flatMap(({ retryRow }) => retryRow ?? []);
-  await Promise.allSettled(retryRows.map((row) => deleteOpsRow(row, context)));
+  await deleteLastErrors(retryRows, context);
   const unknown = renamed.filter((one) => !hasId(one));
   await saveCopyIds(
     unknown.map((one) => [idOf(one), one.failure.id]),

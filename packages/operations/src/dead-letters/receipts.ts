@@ -1,8 +1,7 @@
 // Compares undelivered notifications with the receipts of their subscribers.
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import type { OperationsContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
 import { type ReadReceipts, receiptReader } from "../base/subscriber-receipts.ts";
@@ -27,7 +26,7 @@ export async function openInboxes(
     // A row has only the name, and a component of version 0.2 can have a subscriber with the same.
     const isUnique = subscriptions.filter((one) => one.name === name).length === 1;
     if (inbox === undefined || !names.has(name) || !isUnique) continue;
-    const report = await getOpsRow(kinds.subscriberProgress.row(endpoint), context);
+    const report = await readSubscriberReport(endpoint, context);
     const reader = report && receiptReader(report, inbox, context);
     if (reader) readers.set(name, reader);
   }

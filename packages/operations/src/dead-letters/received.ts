@@ -18,16 +18,13 @@ import {
   toQueueAttributes,
 } from "@todoke/core/messages/attributes";
 import { RESENT_ATTRIBUTE } from "@todoke/core/messages/resent";
-import type { RetryColumns } from "@todoke/core/ops/columns";
-import { kinds, type OpsRow } from "@todoke/core/ops/kinds";
-import { opsKey, readOpsItem } from "@todoke/core/ops/store";
+import { failureNote, findLastErrors, type LastErrorRow } from "@todoke/core/retrying/left-over";
 import { retryRow } from "@todoke/core/retrying/rows";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import { toEarlierAttempt } from "../contract/error-facts.ts";
 
@@ -40,7 +37,7 @@ export interface OwnMessage {
   /** SQS has moved it here. */
   readonly isMoved: boolean;
   /** Of a notification that SQS has given up on. Remove it when the failure is stored. */
-  readonly retryRow?: OpsRow | undefined;
+  readonly retryRow?: LastErrorRow | undefined;
 }
 
 const toQueueMessage = ({ Body = "", MessageAttributes = {} }: Message) => ({
@@ -244,7 +241,7 @@ export async function readUndeliveredMessages(
 }
 
 interface LastAttempt {
-  readonly row: OpsRow;
+  readonly row: LastErrorRow;
   readonly queueArn: string | undefined;
   readonly error: string | undefined;
   readonly facts: ErrorFacts;
@@ -266,18 +263,17 @@ async function readLastAttempts(
       row: retryRow({ queueArn }, MessageId),
     }));
     // Versions up to 0.3 have a note instead. A retry row is newer, so it comes last and wins.
-    return [{ message, queueArn: source, row: kinds.subscriberFailure.row(MessageId) }, ...retries];
+    return [{ message, queueArn: source, row: failureNote(MessageId) }, ...retries];
   });
-  const keys = places.map(({ row }) => opsKey(row));
-  const items = await readItems(context, context.tables.Ops, keys);
+  const rows = places.map(({ row }) => row);
+  const found = await findLastErrors(rows, context);
   const attempts = new Map<Message, LastAttempt>();
-  for (const { message, queueArn, row } of places) {
-    const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
-    if (item === undefined) continue;
-    const error = item.error?.S ?? attempts.get(message)?.error;
-    const { error_facts } = readOpsItem<Pick<RetryColumns, "error" | "error_facts">>(row, item);
+  for (const [index, { message, queueArn, row }] of places.entries()) {
+    const stored = found[index];
+    if (stored === undefined) continue;
+    const { error = attempts.get(message)?.error, error_facts, queue_arn } = stored;
     const facts = readFacts({ reason: "handler_failed", error_facts }, error);
-    attempts.set(message, { row, queueArn: queueArn ?? item.queue_arn?.S, error, facts });
+    attempts.set(message, { row, queueArn: queueArn ?? queue_arn, error, facts });
   }
   return attempts;
 }

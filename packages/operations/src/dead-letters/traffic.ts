@@ -1,7 +1,6 @@
-import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
-import { kinds, MINUTE_CHART_DAYS } from "@todoke/core/ops/kinds";
-import { opsRangeQuery } from "@todoke/core/ops/store";
+import { MINUTE_CHART_DAYS } from "@todoke/core/ops/kinds";
+import { readCounterItems } from "@todoke/core/telemetry/counter-reads";
 import { addTo, STEPS, type Step, type Sums } from "@todoke/core/telemetry/counters";
 import { histogramOf, sizeOf } from "@todoke/core/telemetry/latency";
 import type { Cache } from "../base/cache.ts";
@@ -66,17 +65,19 @@ export function successCounter(cache: Cache, context: OperationsContext): CountS
 async function readTraffic(step: Step, { from, to }: Span, context: OperationsContext) {
   const { idLength } = STEPS[step];
   const periodOf = (time: number) => isoTime(time).slice(0, idLength);
-  const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
-    new QueryCommand({
-      ...opsRangeQuery(kinds[step], periodOf(from), periodOf(to), context),
-      Limit: MAX_ROWS,
-    }),
-  );
-  if (LastEvaluatedKey !== undefined) return undefined;
+  const query = {
+    step,
+    from: periodOf(from),
+    to: periodOf(to),
+    mostPages: 1,
+    rowsPerPage: MAX_ROWS,
+  };
+  const { items, isCapped } = await readCounterItems(query, context);
+  if (isCapped) return undefined;
   const sentByType: Sums = new Map();
   let unsent = 0;
   let withoutNotification = 0;
-  for (const item of Items) {
+  for (const item of items) {
     const columns = new Map(Object.entries(item).map(([name, { N }]) => [name, Number(N)]));
     const eventType = item.id?.S?.slice(idLength + 1);
     const sent = eventType ? sizeOf(histogramOf("recorded", columns)) : 0;

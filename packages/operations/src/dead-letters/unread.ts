@@ -1,11 +1,9 @@
 // The messages in the two queues of dead letters that have no row yet. The overview must count them,
 // or it would say "No problems" until the sweeper's next run.
+
+import { readLastImport } from "@todoke/core/dead-letters/imports";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
-import type { LastImport } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsKey, readOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { queueUrlOf } from "./queue.ts";
 
@@ -54,13 +52,4 @@ export async function isImported(
   // An import that has run out of time is due again at once.
   const { next_at = 0 } = await readLastImport(kind, context);
   return next_at > at && (unread === 0 || importedAt >= at);
-}
-
-export async function readLastImport(
-  kind: DeadLetterKind,
-  context: OperationsContext,
-): Promise<LastImport> {
-  const flag = flags.lastImport(kind);
-  const [item = {}] = await readItems(context, context.tables.Ops, [opsKey(flag)]);
-  return readOpsItem(flag, item);
 }

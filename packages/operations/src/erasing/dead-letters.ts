@@ -10,18 +10,12 @@ import {
   withHistory,
 } from "@todoke/core/dead-letters/row";
 import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
-import type { Item } from "@todoke/core/dynamodb/attribute-value";
+import { ERASED, eraseNote, findNotesOfDeadLetter } from "@todoke/core/erasing/notes";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
-import { findRetryItemsOfEvent } from "@todoke/core/ops/by-event";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
-import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
 import * as c from "../contract.ts";
 import { BODY_BATCH } from "../dead-letters/bodies.ts";
 import type { Find } from "./find.ts";
-import { noteWrites } from "./notes.ts";
-import { ERASED, type PlanErasure, type SearchStep } from "./place.ts";
+import type { PlanErasure, SearchStep } from "./place.ts";
 
 const ROWS_PER_STEP = 200;
 
@@ -98,14 +92,16 @@ export const planDeadLetter: PlanErasure = async ({ item, entry, timeLeft }, con
 
   const { at, actor, reason } = entry;
   const after = erased(row, { at, action: "erased", actor, reason });
-  const [writes, ...notes] = await Promise.all([
+  const [writes, notes] = await Promise.all([
     writesOf([{ before: row, after }], timeLeft, context),
-    readItems(context, context.tables.Ops, noteKeysOf(row)),
-    readRetryRows(row, context),
+    findNotesOfDeadLetter(row, context),
   ]);
   return {
     entry: { ...entry, event_id: after.event_id, target: row.message_id },
-    effects: [...writes, ...notes.flat().flatMap((note) => noteWrites(note, () => true, context))],
+    effects: [
+      ...writes,
+      ...notes.flatMap((note) => eraseNote(context.tables.Ops, note, () => true)),
+    ],
   };
 };
 
@@ -148,24 +144,4 @@ function erased(row: DeadLetterRow, entry: HistoryEntry): DeadLetterRow {
     }),
   };
   return withHistory(kept, entry);
-}
-
-/** Its results in jobs, and the errors that its subscriber has reported. At most 43. */
-function noteKeysOf(row: DeadLetterRow): Item[] {
-  const jobs = [...row.history, ...(row.job ? [{ job_id: row.job.id, at: row.job.at }] : [])];
-  const results = jobs.flatMap(({ job_id, at }) =>
-    job_id === undefined ? [] : kinds.jobResult(job_id).row(at, row.position),
-  );
-  const failures = [row.source_message_id, row.last_message_id]
-    .filter(Boolean)
-    .map((id) => kinds.subscriberFailure.row(id));
-  return [...results, ...failures].map(opsKey);
-}
-
-/** A retry row stays stored if SQS has given up on its message, or if its removal has failed. */
-async function readRetryRows(row: DeadLetterRow, context: OperationsContext): Promise<Item[]> {
-  if (row.event_id === undefined) return [];
-  const items = await findRetryItemsOfEvent(row.event_id, context);
-  const messageIds = [row.source_message_id, row.last_message_id];
-  return items.filter(({ message_id }) => messageIds.includes(message_id?.S ?? ""));
 }

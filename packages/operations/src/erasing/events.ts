@@ -1,8 +1,6 @@
-import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { eraseContent } from "@todoke/core/inbox/changes";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
+import { flagNoNotification } from "@todoke/core/telemetry/no-notification";
 import pMap from "p-map";
 import * as c from "../contract.ts";
 import {
@@ -68,9 +66,7 @@ export const planEvent: PlanErasure = async ({ item, entry }, context) => {
   if (isPending && !item.force) return "unfinished";
 
   const erase = eraseContent(context.tables.ProcessedEvents, stored, entry.at);
-  const flag: TransactWriteItem = {
-    Put: { TableName: context.tables.Ops, Item: opsKey(flags.noNotification) },
-  };
+  const flag = flagNoNotification(context.tables.Ops);
   return isPending
     ? {
         entry: { ...entry, event_id, before: { status, attempts, parked_at } },

@@ -34,6 +34,3 @@ export type PlanErasure = (
   erasure: Erasure,
   context: OperationsContext,
 ) => Promise<ErasePlan | Exclude<c.EraseOutcome, "erased">>;
-
-/** What stands in place of an erased text. */
-export const ERASED = "…";

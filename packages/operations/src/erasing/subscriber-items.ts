@@ -6,14 +6,13 @@ import {
   replaceRemembered,
   scanContent,
 } from "@todoke/core/inbox/subscriber-items";
-import { kinds } from "@todoke/core/ops/kinds";
-import { queryOpsRows } from "@todoke/core/ops/store";
+import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
 import { readRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
+import { inboxOf } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
@@ -25,11 +24,10 @@ import type { PlanErasure, SearchStep } from "./place.ts";
 
 /** `deployed` is from Ops. It also has a subscriber whose tags cannot be read, or whose subscription is gone. */
 async function listInboxes(context: OperationsContext) {
-  const [subscriptions, { rows }] = await Promise.all([
+  const [subscriptions, deployed] = await Promise.all([
     listSubscriptions(context),
-    queryOpsRows(kinds.subscriberInbox, context),
+    listSubscriberInboxes(context),
   ]);
-  const deployed = rows.map(({ id }) => id);
   const tagged = subscriptions.flatMap(({ inbox }) => inbox ?? []);
   return { deployed, all: [...new Set([...deployed, ...tagged])].toSorted() };
 }
@@ -93,7 +91,7 @@ function textsIn(value: unknown): string[] {
 async function readItem(id: string, context: OperationsContext) {
   const [table, key] = readPair(id);
   if (!(await listInboxes(context)).all.includes(table)) return { table, key, stored: undefined };
-  const items = await findItems(inboxOf(context, table), [key]).catch(unreadAsUnavailable);
+  const items = await findItems(inboxOf(context, table), [key]);
   return { table, key, stored: items.get(key) };
 }
 

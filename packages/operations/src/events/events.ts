@@ -5,13 +5,12 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { type IndexRange, keyOfEntry, queryIndex } from "@todoke/core/inbox/indexes";
 import { findReceipts, findRows, findStoredRow } from "@todoke/core/inbox/reads";
 import { allShards, type InboxRow, stoppedPartition } from "@todoke/core/inbox/row";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
+import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
 import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { type PageRequest, readCursor, writeCursor } from "../base/cursor.ts";
-import { inboxOf, readItems, unreadAsUnavailable } from "../base/items.ts";
+import { inboxOf } from "../base/items.ts";
 import type * as c from "../contract.ts";
 
 /** @param now epoch milliseconds */
@@ -36,7 +35,7 @@ export function readRows(
   context: OperationsContext,
   columns: readonly string[] = SUMMARY,
 ): Promise<ReadonlyMap<string, InboxRow>> {
-  return findRows(inboxOf(context), eventIds, { columns }).catch(unreadAsUnavailable);
+  return findRows(inboxOf(context), eventIds, { columns });
 }
 
 export const getRow = (eventId: string, context: OperationsContext): Promise<Item | undefined> =>
@@ -47,7 +46,7 @@ export async function readReceipts(
   eventIds: readonly string[],
   context: OperationsContext,
 ): Promise<c.Receipt[]> {
-  const receipts = await findReceipts(inboxOf(context), eventIds).catch(unreadAsUnavailable);
+  const receipts = await findReceipts(inboxOf(context), eventIds);
   return [...receipts.values()]
     .filter(({ superseded }) => !superseded)
     .map(({ event_id, event_type, recorded_at, marked }) => ({
@@ -205,10 +204,6 @@ export async function countStep(
   const next_cursor = writeProgress({ count: total, shards: steps.flatMap(({ rest }) => rest) });
   return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
 }
-
-/** Whether the app has ever recorded an event without a notification. No index tells those from sent ones. */
-export const mayLackNotifications = async (context: OperationsContext): Promise<boolean> =>
-  (await readItems(context, context.tables.Ops, [opsKey(flags.noNotification)])).length > 0;
 
 async function countUnsent(now: number, context: OperationsContext): Promise<number> {
   const countAll = async (state: c.EventState, cursor?: string): Promise<number> => {

@@ -6,11 +6,12 @@ import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
 import type { IndexEntry } from "@todoke/core/inbox/indexes";
 import { allShards } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
+import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
 import type * as c from "../contract.ts";
-import { mayLackNotifications, readKeys, readRows } from "./events.ts";
+import { readKeys, readRows } from "./events.ts";
 import { sampleOf } from "./sample.ts";
 
 /** So many are counted exactly. */

@@ -1,5 +1,4 @@
-import { flags } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { saveLatestSamples } from "@todoke/core/ops/samples";
 import type { OperationsContext } from "../base/context.ts";
 import type { Memory } from "./rules/parts.ts";
 import type { PartMemory } from "./rules/progress.ts";
@@ -8,7 +7,7 @@ import type { PartMemory } from "./rules/progress.ts";
 const MEMORY_MILLISECONDS = 5 * 60_000;
 const TIMEOUT_MILLISECONDS = 1_000;
 
-/** Opens the memory for one request or one run. @param flag the row `flags.watch` */
+/** Opens the memory for one request or one run. @param flag from `readLatestSamples` */
 export type MemoryStore = (flag: { readonly stages?: string } | undefined) => {
   readonly memory: Memory;
   /** It never throws. @param hasWork some part has unfinished work */
@@ -44,9 +43,9 @@ export function createMemoryStore(
         const sampled = Object.keys(next).filter((key) => next[key] !== memory[key]);
         const hadWork = sampled.some((key) => stored[key]?.waiting);
         if (!savesIdle && !hasWork && !hadWork) return;
-        const item = opsItem(flags.watch, { stages: JSON.stringify(next) }, now);
+        const samples = { stages: JSON.stringify(next) };
         const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
-        await putOpsItem(item, context, { abortSignal }).catch(() => {});
+        await saveLatestSamples(samples, context, { abortSignal }).catch(() => {});
       },
     };
   };

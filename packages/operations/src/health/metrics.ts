@@ -1,10 +1,11 @@
-import { paginateQuery, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "@todoke/core/base/batches";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { kinds, type OpsKind } from "@todoke/core/ops/kinds";
-import { opsRangeQuery, readOpsItem } from "@todoke/core/ops/store";
+import { listDeploys } from "@todoke/core/ops/deploys";
+import { listWaitingSamples } from "@todoke/core/ops/samples";
 import { listLastRunsIn } from "@todoke/core/ops/sweeper-runs";
+import type { TimeRange } from "@todoke/core/ops/table";
+import { readCounterItems } from "@todoke/core/telemetry/counter-reads";
 import {
   addTo,
   type CounterName,
@@ -15,7 +16,6 @@ import {
   type Sums,
 } from "@todoke/core/telemetry/counters";
 import { histogramOf, percentile, sizeOf } from "@todoke/core/telemetry/latency";
-import { listDeploys } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
@@ -48,7 +48,7 @@ export async function readMetrics(
   const [{ finishedAt, items, ...figures }, runs, samples, deploys] = await Promise.all([
     readFigures(step, from, to, context),
     readRuns(range, context),
-    readOfRuns(kinds.waiting, range, context),
+    listWaitingSamples(range, RUNS, context),
     listDeploys(context),
   ]);
   const inRange = deploys.filter(({ at }) => at >= range.from && at <= range.to);
@@ -64,32 +64,11 @@ export async function readMetrics(
 const RUNS = 1_500;
 const RUN_POINTS = 300;
 
-interface Range {
-  readonly from: string;
-  readonly to: string;
-}
-
-/** The rows of a kind that the sweeper writes once in a run, oldest first. */
-async function readOfRuns<Columns>(
-  kind: OpsKind<Columns>,
-  { from, to }: Range,
-  context: OperationsContext,
-): Promise<Columns[]> {
-  const { Items = [] } = await context.dynamodb.send(
-    new QueryCommand({
-      ...opsRangeQuery(kind, from, to, context),
-      ScanIndexForward: false,
-      Limit: RUNS,
-    }),
-  );
-  return Items.map((item) => readOpsItem(kind, item)).toReversed();
-}
-
 /**
  * What sweeps left pending, oldest first. Several runs become one point with their highest values,
  * so that no peak is missing from the chart.
  */
-async function readRuns(range: Range, context: OperationsContext): Promise<c.Metrics["runs"]> {
+async function readRuns(range: TimeRange, context: OperationsContext): Promise<c.Metrics["runs"]> {
   const runs = await listLastRunsIn(range, RUNS, context);
   const measured = runs.filter(({ status }) => status !== "paused");
   const maxEntries = Math.max(1, Math.ceil(measured.length / RUN_POINTS));
@@ -119,23 +98,22 @@ export async function readFigures(
 > {
   const { idLength, milliseconds } = STEPS[step];
   const periodOf = (time: number) => isoTime(time).slice(0, idLength);
-  const query = opsRangeQuery(kinds[step], periodOf(from), periodOf(to), context);
+  const { items } = await readCounterItems(
+    { step, from: periodOf(from), to: periodOf(to) },
+    context,
+  );
   const total: Sums = new Map();
   const byPeriod = new Map<string, Sums>();
   const byType = new Map<string, Sums>();
-  const items: Item[] = [];
   let finishedAt = 0;
-  for await (const { Items = [] } of paginateQuery({ client: context.dynamodb }, query)) {
-    items.push(...Items);
-    for (const { kind, id: key, ttl, [FINISHED_AT]: progress, ...columns } of Items) {
-      finishedAt = Math.max(finishedAt, Number(progress?.N ?? 0));
-      const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);
-      const id = key?.S ?? "";
-      const [period, type] = [id.slice(0, idLength), id.slice(idLength + 1)];
-      addTo(total, counts);
-      byPeriod.set(period, addTo(byPeriod.get(period) ?? new Map(), counts));
-      if (type !== "") byType.set(type, addTo(byType.get(type) ?? new Map(), counts));
-    }
+  for (const { kind, id: key, ttl, [FINISHED_AT]: progress, ...columns } of items) {
+    finishedAt = Math.max(finishedAt, Number(progress?.N ?? 0));
+    const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);
+    const id = key?.S ?? "";
+    const [period, type] = [id.slice(0, idLength), id.slice(idLength + 1)];
+    addTo(total, counts);
+    byPeriod.set(period, addTo(byPeriod.get(period) ?? new Map(), counts));
+    if (type !== "") byType.set(type, addTo(byType.get(type) ?? new Map(), counts));
   }
 
   const points: c.Metrics["points"] = [];

@@ -1,8 +1,8 @@
 // The overview and its parts that have a route of their own: read, judge, remember.
-import { flags } from "@todoke/core/ops/kinds";
 import { readOverviewFlags } from "@todoke/core/ops/overview-flags";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readLatestSamples } from "@todoke/core/ops/samples";
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
+import { readDefinitions } from "@todoke/core/telemetry/definitions";
 import { readDeploys } from "../activity/deploys.ts";
 import { noCache } from "../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../base/context.ts";
@@ -63,9 +63,9 @@ export async function readSubscribers(
   queues: QueueFacts[];
 }> {
   const [{ memory, save }, { topic, queues }, definitions, deploys] = await Promise.all([
-    getOpsRow(flags.watch, context).then(sources.openMemory),
+    readLatestSamples(context).then(sources.openMemory),
     readTopic(readGroups("undelivered", noCache, context), sources, context),
-    getOpsRow(flags.definitions, context, { isConsistent: false }),
+    readDefinitions(context, { isConsistent: false }),
     readDeploys(context, sources.cache).catch(() => []),
   ]);
   const complete = await Promise.all(

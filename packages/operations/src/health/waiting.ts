@@ -1,7 +1,6 @@
 // How much waited in the pipeline over time. The sweeper takes one sample in each run.
 import { isoTime } from "@todoke/core/base/time";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { addWaitingSample } from "@todoke/core/ops/samples";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
@@ -18,9 +17,7 @@ export async function saveWaiting(
     subscribers: subscribers.reduce((sum, { progress }) => sum + (progress?.waiting ?? 0), 0),
   };
   if (!Object.values(counts).some(Boolean)) return;
-  const now = context.clock();
-  const at = isoTime(now);
-  await putOpsItem(opsItem(kinds.waiting.row(at), { at, ...counts }, now), context, {
+  await addWaitingSample({ at: isoTime(context.clock()), ...counts }, context, {
     abortSignal: AbortSignal.timeout(1_000),
   });
 }

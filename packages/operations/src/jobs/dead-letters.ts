@@ -17,8 +17,7 @@ import type { QueueMessage } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
 import { markResent } from "@todoke/core/messages/resent";
-import { kinds, resendId } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { saveResendTime } from "@todoke/core/ops/subscribers";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { reportMissed } from "./missed.ts";
 import { removeCopies } from "./remove-copies.ts";
@@ -169,7 +168,9 @@ async function resend(
   const whole = rows.filter((row) => !lacksNotification(row));
   for (const [queueUrl, some] of Map.groupBy(whole, (row) => queues.get(row.subscriber ?? ""))) {
     const target = subscriptions.find((one) => one.own && queueUrl && one.queueUrl === queueUrl);
-    if (target) await noteResend(target, worker);
+    // The rows are closed before the subscriber has handled anything. This time tells the overview that
+    // the work is still open. It is written first, so that the subscriber's next report is later.
+    if (target) await saveResendTime(target.endpoint, worker.context.clock(), worker.context);
     const refusal = queueUrl
       ? await sendToSubscriber(some, queueUrl, worker).then(() => undefined, refusalOf)
       : "no_queue";
@@ -177,16 +178,6 @@ async function resend(
       refusal ? ["not_sent", row, refusal] : ["sent", closed(row, { ...entry, action: "sent" })],
     );
   }
-}
-
-/**
- * The rows are closed before the subscriber has handled anything. This time tells the overview that
- * the work is still open. It is written first, so that the subscriber's next report is later.
- */
-async function noteResend({ endpoint }: Subscription, { context }: Worker): Promise<void> {
-  const now = context.clock();
-  const row = kinds.subscriberProgress.row(resendId(endpoint));
-  await putOpsItem(opsItem(row, { resent_at: now }, now), context);
 }
 
 const sendToSubscriber = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>

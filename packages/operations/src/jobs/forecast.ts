@@ -1,5 +1,4 @@
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import type { EventName } from "@todoke/core/subscriber/key";
 import { storedNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
@@ -24,7 +23,7 @@ export async function readReactions(
   context: OperationsContext,
 ): Promise<(event: EventName) => Reaction> {
   if (inbox === undefined || events.length === 0) return () => "unchecked";
-  const report = (await getOpsRow(kinds.subscriberProgress.row(endpoint), context)) ?? {};
+  const report = (await readSubscriberReport(endpoint, context)) ?? {};
   const readReceipts = receiptReader(report, inbox, context);
   const distinct = new Map(events.map((event) => [keyOf(event), event]));
   const found = (await readReceipts?.([...distinct.values()])) ?? [];

@@ -1,10 +1,8 @@
 // Receipts belong to one subscriber. If a handler has moved, its new subscriber has none for the earlier
 // events, and would do their work again. Only the team knows whether it is the same work, so this warns.
 
-import { queryAll } from "@todoke/core/dynamodb/pages";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsQuery, readOpsItem } from "@todoke/core/ops/store";
+import { listSubscriberReports } from "@todoke/core/ops/subscribers";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
 import { storedNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
@@ -31,8 +29,7 @@ export async function findFormerSubscribers(
   context: OperationsContext,
 ): Promise<Former[]> {
   if (rows.length === 0) return [];
-  const { items } = await queryAll(opsQuery(kinds.subscriberProgress, context), context.dynamodb);
-  const reports = items.map((item) => readOpsItem(kinds.subscriberProgress, item));
+  const reports = await listSubscriberReports(context);
   const deployed = subscriptions.flatMap((one) =>
     one.own ? { ...one, report: reports.find(({ id }) => id === one.endpoint) ?? {} } : [],
   );

@@ -1,12 +1,8 @@
-import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { sumOf } from "@todoke/core/base/sum";
+import { noteRemovedCopies, readLastImport } from "@todoke/core/dead-letters/imports";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
-import { setColumns } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { mayReceive, type QueueFindings, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
-import { readLastImport } from "../dead-letters/unread.ts";
 import { readOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
@@ -45,7 +41,9 @@ async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Work
   const known = kind === "undelivered" ? Math.min(depth, imported + created.size) : depth;
   // The sweeper must not take these copies for ones that the app has taken.
   const left = Math.max(0, known - removed.length);
-  const target = { TableName: context.tables.Ops, Key: opsKey(flags.lastImport(kind)) };
-  const columns = { left, left_at: context.clock(), removed: removed.length, next_at: 0 };
-  await context.dynamodb.send(new UpdateItemCommand({ ...target, ...setColumns(columns) }));
+  await noteRemovedCopies(
+    kind,
+    { left, left_at: context.clock(), removed: removed.length },
+    context,
+  );
 }

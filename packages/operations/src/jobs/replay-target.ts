@@ -1,6 +1,5 @@
 import type { ProgressColumns } from "@todoke/core/ops/columns";
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import type { EventName } from "@todoke/core/subscriber/key";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -41,8 +40,7 @@ export async function findTarget(name: string, context: OperationsContext): Prom
       "Todoke may not read this subscriber's types. The API and the sweeper need sns:GetSubscriptionAttributes.";
     throw new ApiProblem("unavailable", { detail });
   }
-  const readReport = async () =>
-    (await getOpsRow(kinds.subscriberProgress.row(endpoint), context)) ?? {};
+  const readReport = async () => (await readSubscriberReport(endpoint, context)) ?? {};
   const report = await readReport();
   const readReceipts = receiptReader(report, inbox, context);
   return {

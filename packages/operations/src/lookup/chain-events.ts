@@ -7,7 +7,7 @@ import { findReceipts } from "@todoke/core/inbox/reads";
 import { causedByOf } from "@todoke/core/messages/caused-by";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf, unreadAsUnavailable } from "../base/items.ts";
+import { inboxOf } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readRows, stateOf } from "../events/events.ts";
 import { consumerRetriesOf } from "../retrying/of-event.ts";
@@ -49,7 +49,7 @@ export async function findEvents<One extends Reference>(
   const messageIds = [...new Set(references.flatMap(({ message_id }) => message_id || []))];
   // Receipts before rows: an event that is recorded in between must not look expired.
   const [receipts, deadLetters] = await Promise.all([
-    findReceipts(inboxOf(context), ids).catch(unreadAsUnavailable),
+    findReceipts(inboxOf(context), ids),
     readDeadLetters(messageIds, context),
   ]);
   const rows = await readRows(ids, context);

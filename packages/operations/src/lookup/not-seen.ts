@@ -1,8 +1,7 @@
 // Why a subscriber's inbox has no row for an event. A subscriber stores nothing for an event that it
 // skips, so that it can still handle that event later.
 import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
 import type { OperationsContext } from "../base/context.ts";
 import type { Subscription } from "../base/subscriptions.ts";
@@ -38,7 +37,7 @@ async function lacksHandler(
   { endpoint }: Subscription,
   context: OperationsContext,
 ): Promise<boolean> {
-  const report = await getOpsRow(kinds.subscriberProgress.row(endpoint), context);
+  const report = await readSubscriberReport(endpoint, context);
   const { handlers_at = 0 } = report ?? {};
   // An older report may be from older code. A deploy that adds the handler and cannot start reports
   // nothing, and its notification waits in the queue. That must not look like a skip.

@@ -1,13 +1,11 @@
 import { foldText } from "@todoke/core/dead-letters/text";
-import { opsKey, readOpsItem } from "@todoke/core/ops/store";
-import { retryRow } from "@todoke/core/retrying/rows";
+import { findWholeRetryRows } from "@todoke/core/retrying/reads";
 import pMap from "p-map";
 import * as z from "zod";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { readCursor, writeCursor } from "../base/cursor.ts";
 import { within } from "../base/deadline.ts";
-import { readItems } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, may } from "../contract/caller.ts";
@@ -184,19 +182,14 @@ async function readEvents(
   matches: readonly Match[],
   context: OperationsContext,
 ): Promise<c.RetryingEvent[]> {
-  const keys = matches.flatMap(({ reader, id, holderId = id }) =>
-    [id, holderId].map((one) => opsKey(retryRow(reader.key, one))),
+  const wanted = matches.flatMap(({ reader, id, holderId = id }) =>
+    [id, holderId].map((rowId) => ({ reader: reader.key, id: rowId })),
   );
-  const items = await readItems(context, context.tables.Ops, keys);
-  const find = (reader: Reader, rowId: string) => {
-    const row = retryRow(reader.key, rowId);
-    const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
-    return item && readOpsItem(row, item);
-  };
+  const find = await findWholeRetryRows(wanted, context);
   return matches.flatMap(({ reader, id, holderId }) => {
-    const row = find(reader, id);
+    const row = find(reader.key, id);
     if (row === undefined) return [];
-    const behind_event_id = holderId && find(reader, holderId)?.event_id;
+    const behind_event_id = holderId && find(reader.key, holderId)?.event_id;
     return { ...toRetryingEvent(row, reader), behind_event_id };
   });
 }

@@ -2,9 +2,8 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findRetryItemsOfEvent } from "@todoke/core/ops/by-event";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
-import { readOpsItem } from "@todoke/core/ops/store";
 import type { Stored } from "@todoke/core/ops/table";
-import { retryKinds } from "@todoke/core/retrying/rows";
+import { pickRetryRows } from "@todoke/core/retrying/reads";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { consumerOf, listSubscribers } from "./readers.ts";
@@ -39,9 +38,4 @@ export const rowsOf = (
   reader: QueueReader,
   items: readonly Item[],
   { clock }: OperationsContext,
-): Stored<RetryColumns>[] =>
-  retryKinds(reader)
-    .flatMap((kind) =>
-      items.filter((item) => item.kind?.S === kind.kind).map((item) => readOpsItem(kind, item)),
-    )
-    .filter((row) => isRetrying(row, clock()));
+): Stored<RetryColumns>[] => pickRetryRows(reader, items).filter((row) => isRetrying(row, clock()));

@@ -1,15 +1,12 @@
 // Reads a long list of retrying events with few rows: the sweeper's snapshot, and what must not be a
 // minute old. In any doubt it reads all rows, so a stopped sweeper only makes a request cost more.
-import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
-import { kinds, type QueueReader } from "@todoke/core/ops/kinds";
-import { opsFailingQuery, opsKey, readOpsItem } from "@todoke/core/ops/store";
-import { hasAskedForPause, isConflict, retryKinds, retryRow } from "@todoke/core/retrying/rows";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import { findRetryRows, listNewFailureIds } from "@todoke/core/retrying/reads";
+import { hasAskedForPause, isConflict } from "@todoke/core/retrying/rows";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { readItems } from "../base/items.ts";
 import {
-  COLUMNS,
   isRetrying,
   type Retries,
   type RetryRow,
@@ -76,9 +73,7 @@ async function update(
   const failures = await readFailureKeys(reader, snapshot, context);
   if (failures === undefined) return undefined;
   const ids = new Set([...failures, ...[...whole, ...examples.flat()].map(({ id }) => id)]);
-  const keys = [...ids].map((id) => opsKey(retryRow(reader, id)));
-  const items = await readItems(context, context.tables.Ops, keys, COLUMNS);
-  const found = items.map((item) => readOpsItem(kinds.retry(reader, 0), item));
+  const found = await findRetryRows(reader, [...ids], context);
   const current = [...sample.rows, ...found.filter((row) => isRetrying(row, now))];
   const fresh = new Map(current.map((row) => [row.id, row]));
   // A set that has lost most of its examples may now be small, or finished.
@@ -93,20 +88,13 @@ async function update(
 }
 
 /** @returns the ids of the rows that have begun to fail since; undefined if all rows cost less */
-async function readFailureKeys(
+function readFailureKeys(
   reader: QueueReader,
   { readAt, rows }: Retries,
   context: OperationsContext,
 ): Promise<string[] | undefined> {
-  const Limit = Math.ceil(rows.length / ROWS_PER_NEW_FAILURE);
-  const pages = await Promise.all(
-    retryKinds(reader).map((kind) => {
-      const query = opsFailingQuery(kind, isoTime(readAt - OVERLAP_MILLISECONDS), context);
-      return context.dynamodb.send(new QueryCommand({ ...query, Limit }));
-    }),
-  );
-  if (pages.some(({ LastEvaluatedKey }) => LastEvaluatedKey)) return undefined;
-  return pages.flatMap(({ Items = [] }) => Items.flatMap(({ id }) => id?.S ?? []));
+  const perShard = Math.ceil(rows.length / ROWS_PER_NEW_FAILURE);
+  return listNewFailureIds(reader, isoTime(readAt - OVERLAP_MILLISECONDS), perShard, context);
 }
 
 /** A set has the rows that can share a card: those with one reason and one type. Pauses are apart from errors. */

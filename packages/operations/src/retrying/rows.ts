@@ -1,40 +1,11 @@
 // Reads the rows of the events that a function retries, for the list and for the overview.
 // Their keys are message ids, which have no useful order, so all rows are read. For a long list,
 // recent.ts reads far fewer.
-import { QueryCommand } from "@aws-sdk/client-dynamodb";
-import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import type { RetryColumns } from "@todoke/core/ops/columns";
-import type { OpsKind, QueueReader } from "@todoke/core/ops/kinds";
-import { opsQuery, readOpsItem } from "@todoke/core/ops/store";
-import type { Stored } from "@todoke/core/ops/table";
-import { isCurrent, isWait, retryKinds } from "@todoke/core/retrying/rows";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import { listRetryRows, type StoredRetry } from "@todoke/core/retrying/reads";
+import { isCurrent, isWait } from "@todoke/core/retrying/rows";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
-
-export const COLUMNS = [
-  "id",
-  "message_id",
-  "event_id",
-  "event_type",
-  "message_group_id",
-  "redriven",
-  "reason",
-  "dependency",
-  "error",
-  "error_facts",
-  "waits_for",
-  "attempts",
-  "sent_at",
-  "first_at",
-  "waiting_since",
-  "failing_since",
-  "last_at",
-  "next_at",
-  "paused_until",
-  "deadline",
-  "expires_at",
-] as const;
-type StoredRetry = Pick<Stored<RetryColumns>, (typeof COLUMNS)[number]>;
 
 export interface RetryRow extends Omit<StoredRetry, "expires_at"> {
   /** It has no event id and no texts, and its group has another name. */
@@ -92,13 +63,10 @@ export async function readFirstRetries(
   context: OperationsContext,
 ): Promise<Retries> {
   const readAt = context.clock();
-  const shards = await Promise.all(
-    retryKinds(reader).map((kind) => readShard(kind, perShard, context)),
-  );
-  const stored = shards.flatMap(({ rows }) => rows);
+  const { rows: stored, isCapped } = await listRetryRows(reader, perShard, context);
   return {
     rows: stored.filter((row) => isRetrying(row, readAt)),
-    isCapped: shards.some(({ isCapped }) => isCapped),
+    isCapped,
     scanned: stored.length,
     readAt,
     source: "table",
@@ -111,32 +79,3 @@ export const isRetrying = (row: StoredRetry, now: number): boolean =>
 /** SQS has moved its message, and no attempt is left to delete the row. A wait ends with an attempt. */
 const isGivenUp = ({ reason, deadline }: RetryRow, now: number): boolean =>
   !isWait(reason) && Date.parse(deadline) < now;
-
-async function readShard(kind: OpsKind<RetryColumns>, most: number, context: OperationsContext) {
-  const rows: StoredRetry[] = [];
-  let ExclusiveStartKey: Item | undefined;
-  do {
-    const query = new QueryCommand({
-      ...opsQuery(kind, context),
-      ConsistentRead: false,
-      ProjectionExpression: COLUMNS.map((name) => `#${name}`).join(", "),
-      ExpressionAttributeNames: Object.fromEntries(COLUMNS.map((name) => [`#${name}`, name])),
-      Limit: most - rows.length,
-      ExclusiveStartKey,
-    });
-    const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(query);
-    rows.push(...Items.map((item) => readOpsItem(kind, inColumnOrder(item))));
-    ExclusiveStartKey = LastEvaluatedKey;
-  } while (ExclusiveStartKey && rows.length < most);
-  return { rows, isCapped: ExclusiveStartKey !== undefined };
-}
-
-/**
- * DynamoDB promises no order of attributes, and the local engine shuffles them for each item. V8 then
- * gives each row a shape of its own, which makes every pass over thousands of rows much slower.
- */
-function inColumnOrder(item: Item): Item {
-  const ordered: Item = {};
-  for (const name of COLUMNS) if (item[name]) ordered[name] = item[name];
-  return ordered;
-}

@@ -3,18 +3,14 @@
 // see, and nothing to erase: no event id, no text, and no group's name.
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
-import { kinds, type QueueReader } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
-import { retryKinds } from "@todoke/core/retrying/rows";
+import type { QueueReader } from "@todoke/core/ops/kinds";
+import { readSnapshotPart, saveSnapshotPart, snapshotParts } from "@todoke/core/retrying/snapshots";
 import type { OperationsContext } from "../base/context.ts";
 import type { Retries, RetryRow } from "./rows.ts";
 
 /** A shorter list is cheap enough to read whole. */
 const LEAST_ROWS = 1_000;
 const TIMEOUT_MILLISECONDS = 3_000;
-
-/** An item holds 400 KB, and a quarter of the longest list takes about half of that. */
-const partsOf = (reader: QueueReader) => retryKinds(reader).map(kinds.retrySnapshot);
 
 /** @throws the error of DynamoDB */
 export async function saveSnapshot(
@@ -23,14 +19,14 @@ export async function saveSnapshot(
   context: OperationsContext,
 ): Promise<void> {
   if (rows.length < LEAST_ROWS) return;
-  const parts = partsOf(reader);
+  const parts = snapshotParts(reader);
   const kept = withoutTexts(rows);
   const size = Math.ceil(kept.length / parts.length);
   const saves = parts.map(async (part, index) => {
     const json = JSON.stringify(kept.slice(index * size, (index + 1) * size));
     const columns = { read_at: readAt, capped: isCapped, rows: await promisify(gzip)(json) };
     const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
-    await putOpsItem(opsItem(part, columns, readAt), context, { abortSignal });
+    await saveSnapshotPart(part, columns, context, { abortSignal });
   });
   await Promise.all(saves);
 }
@@ -69,13 +65,12 @@ export async function readSnapshot(
   isCurrent: (readAt: number) => boolean,
   context: OperationsContext,
 ): Promise<Retries | undefined> {
-  const [firstPart, ...otherParts] = partsOf(reader);
-  const options = { isConsistent: false };
-  const first = firstPart && (await getOpsRow(firstPart, context, options));
+  const [firstPart, ...otherParts] = snapshotParts(reader);
+  const first = firstPart && (await readSnapshotPart(firstPart, context));
   if (first === undefined || !isCurrent(first.read_at)) return undefined;
   const parts = [
     first,
-    ...(await Promise.all(otherParts.map((one) => getOpsRow(one, context, options)))),
+    ...(await Promise.all(otherParts.map((one) => readSnapshotPart(one, context)))),
   ];
   const rows: RetryRow[][] = [];
   for (const part of parts) {

@@ -1,11 +1,9 @@
 // Reads the rows of the counters by event type.
-import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { LastOfType } from "@todoke/core/ops/columns";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsRangeQuery } from "@todoke/core/ops/store";
 import type { OpsTable } from "@todoke/core/ops/table";
+import { type CounterQuery, readCounterItems } from "@todoke/core/telemetry/counter-reads";
 import { STEPS, type Step } from "@todoke/core/telemetry/counters";
 import {
   type IgnoredCount,
@@ -39,37 +37,12 @@ export interface CounterRow {
 export const periodOf = (step: Step, time: number): string =>
   isoTime(time).slice(0, STEPS[step].idLength);
 
-interface Reading {
-  readonly step: Step;
-  /** A period or a row's id. Both ends are included. */
-  readonly from: string;
-  readonly to: string;
-  readonly isNewestFirst: boolean;
-  /** A page has up to 1 MB, and costs up to 128 read units. */
-  readonly mostPages: number;
-}
-
 export async function readCounterRows(
-  { step, from, to, isNewestFirst, mostPages }: Reading,
+  query: CounterQuery,
   table: OpsTable,
 ): Promise<{ readonly rows: readonly CounterRow[]; readonly isCapped: boolean }> {
-  const rows: CounterRow[] = [];
-  // DynamoDB refuses a reversed range.
-  if (from > `${to}~`) return { rows, isCapped: false };
-  let ExclusiveStartKey: Item | undefined;
-  let pages = 0;
-  do {
-    const query = new QueryCommand({
-      ...opsRangeQuery(kinds[step], from, to, table),
-      ScanIndexForward: !isNewestFirst,
-      ExclusiveStartKey,
-    });
-    const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
-    for (const item of Items) rows.push(toCounterRow(step, item));
-    ExclusiveStartKey = LastEvaluatedKey;
-    pages += 1;
-  } while (ExclusiveStartKey && pages < mostPages);
-  return { rows, isCapped: ExclusiveStartKey !== undefined };
+  const { items, isCapped } = await readCounterItems(query, table);
+  return { rows: items.map((item) => toCounterRow(query.step, item)), isCapped };
 }
 
 export function toCounterRow(step: Step, item: Item): CounterRow {

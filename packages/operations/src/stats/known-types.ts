@@ -4,8 +4,7 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { utf8Bytes } from "@todoke/core/base/text";
 import type { KnownTypesColumns, LastOfType } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { readTypeSummary, saveTypeSummary } from "@todoke/core/ops/event-types";
 import { STEPS } from "@todoke/core/telemetry/counters";
 import type { OperationsContext } from "../base/context.ts";
 import { periodOf, readCounterRows } from "./counter-rows.ts";
@@ -37,7 +36,7 @@ const isBetter = (one: LastOfType, other: LastOfType): boolean =>
 
 /** Before the sweeper's first step, the summary is empty and ends where the look-back begins. */
 export async function readKnownTypes(context: OperationsContext): Promise<KnownTypesColumns> {
-  const stored = await getOpsRow(flags.knownTypes, context, { isConsistent: false });
+  const stored = await readTypeSummary(context, { isConsistent: false });
   return (
     stored ?? { read_to: periodOf("hour", context.clock() - LOOK_BACK_MILLISECONDS), types: [] }
   );
@@ -65,6 +64,6 @@ export async function extendKnownTypes(context: OperationsContext): Promise<bool
     maxBytes: SUMMARY_BYTES,
     bytesOf: ({ event_type }) => utf8Bytes(event_type) + BYTES_BESIDE_NAME,
   });
-  await putOpsItem(opsItem(flags.knownTypes, { read_to, types }, now), context);
+  await saveTypeSummary({ read_to, types }, context);
   return isCapped;
 }

@@ -7,9 +7,7 @@
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { queryRows } from "@todoke/core/dead-letters/queries";
 import { bodyTtl, type DeadLetterRow } from "@todoke/core/dead-letters/row";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
-import { endRecheck } from "@todoke/core/telemetry/rollbacks";
+import { endRecheck, readRollbacks } from "@todoke/core/telemetry/rollbacks";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { createJob } from "@todoke/operations/jobs/jobs";
 
@@ -26,7 +24,7 @@ export async function recheckDroppedEvents(
   timeLeft: TimeLeft,
 ): Promise<void> {
   const { recheck_from: from, recheck_to: to } =
-    (await getOpsRow(flags.rollbacks, context, { isConsistent: false })) ?? {};
+    (await readRollbacks(context, { isConsistent: false })) ?? {};
   if (from === undefined || to === undefined || to >= isoTime(context.clock())) return;
   const message_ids = await findDropped(from, to, context);
   if (message_ids.length === 0) await endRecheck(to, context);

@@ -6,8 +6,7 @@ import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import type { IgnoredColumns } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { saveIgnoredTypes } from "@todoke/core/ops/event-types";
 import { shortHash } from "@todoke/core/telemetry/ignored-columns";
 import { needsRecord } from "@todoke/core/telemetry/probe";
 import { noCache } from "@todoke/operations/base/cache";
@@ -72,7 +71,7 @@ export async function trackIgnoredTypes(
   const next = await askConsumer(counted, deployedAt, context).catch(() => counted);
   if (!isDeepStrictEqual(next, saved)) {
     const abortSignal = AbortSignal.timeout(SAVE_MILLISECONDS);
-    await putOpsItem(opsItem(flags.ignoredTypes, next, context.clock()), context, { abortSignal });
+    await saveIgnoredTypes(next, context, { abortSignal });
   }
   return unread;
 }

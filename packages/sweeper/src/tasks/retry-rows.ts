@@ -1,10 +1,11 @@
-import { DeleteItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
-import { errorName } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
-import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { OpsKind } from "@todoke/core/ops/kinds";
-import { opsKey, opsQuery } from "@todoke/core/ops/store";
+import {
+  deleteExpiredRetry,
+  type ExpiredRetry,
+  listExpiredRetries,
+} from "@todoke/core/retrying/left-over";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import type { HealthContext } from "@todoke/operations/base/context";
 import { countMessages } from "@todoke/operations/base/queues";
@@ -29,7 +30,7 @@ const RESERVE_MILLISECONDS = 15_000;
 interface Position {
   readonly reader: Reader;
   readonly kind: OpsKind;
-  readonly after?: Item | undefined;
+  readonly cursor?: string | undefined;
 }
 
 /**
@@ -67,44 +68,24 @@ async function cleanPage(
   timeLeft: TimeLeft,
   context: HealthContext,
 ): Promise<Position[]> {
-  const { reader, kind, after } = position;
+  const { reader, kind, cursor } = position;
   const isLate = () => timeLeft() < RESERVE_MILLISECONDS;
   if (isLate()) return [position];
-  const all = opsQuery(kind, context);
-  const before = { ":before": { S: isoTime(context.clock() - GRACE_MILLISECONDS) } };
-  const { Items = [], LastEvaluatedKey } = await context.dynamodb.send(
-    new QueryCommand({
-      ...all,
-      ConsistentRead: false,
-      ProjectionExpression: "id, waits",
-      FilterExpression: "expires_at < :before",
-      ExpressionAttributeValues: { ...all.ExpressionAttributeValues, ...before },
-      Limit: ROWS_PER_STEP,
-      ExclusiveStartKey: after,
-    }),
-  );
+  const before = isoTime(context.clock() - GRACE_MILLISECONDS);
+  const paging = { limit: ROWS_PER_STEP, cursor };
+  const { rows, next_cursor } = await listExpiredRetries(kind, before, paging, context);
   // Rows also expire during a pause or an outage, while their messages are still in SQS. An event
   // would then begin its wait again, and an undelivered notification would lose its error.
-  const mayBeNeeded = ({ waits }: Item) => waits !== undefined || reader.key !== "consumer";
-  const keepsNeeded = Items.some(mayBeNeeded) && (await hasMessages(reader, context));
-  const unneeded = Items.filter((item) => !(keepsNeeded && mayBeNeeded(item)));
+  const mayBeNeeded = ({ hasWaits }: ExpiredRetry) => hasWaits || reader.key !== "consumer";
+  const keepsNeeded = rows.some(mayBeNeeded) && (await hasMessages(reader, context));
+  const unneeded = rows.filter((row) => !(keepsNeeded && mayBeNeeded(row)));
 
-  async function remove({ id }: Item): Promise<void> {
-    if (isLate()) return;
-    const command = new DeleteItemCommand({
-      TableName: context.tables.Ops,
-      Key: opsKey({ kind: kind.kind, id: id?.S ?? "" }),
-      // An attempt may have renewed it since the query.
-      ConditionExpression: "expires_at < :before",
-      ExpressionAttributeValues: before,
-    });
-    await context.dynamodb.send(command).catch((error: unknown) => {
-      if (errorName(error) !== "ConditionalCheckFailedException") throw error;
-    });
+  async function remove({ id }: ExpiredRetry): Promise<void> {
+    if (!isLate()) await deleteExpiredRetry(kind, id, before, context);
   }
   await pMap(unneeded, remove, { concurrency: limits.concurrency });
   if (isLate()) return [position];
-  return LastEvaluatedKey ? [{ ...position, after: LastEvaluatedKey }] : [];
+  return next_cursor ? [{ ...position, cursor: next_cursor }] : [];
 }
 
 /** The subscriber's queue is counted first, because SQS moves a message from there to the other. */

@@ -4,8 +4,7 @@
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import type { WebhookRefusals, WebhooksColumns } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { readWebhookRefusals, saveWebhookRefusals } from "@todoke/core/ops/webhook-refusals";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { isOpen } from "@todoke/operations/health/rules/webhooks";
@@ -52,14 +51,14 @@ export async function watchWebhooks(
   context: OperationsContext,
 ): Promise<string | undefined> {
   const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
-  const stored = await getOpsRow(flags.webhooks, context, abort());
+  const stored = await readWebhookRefusals(context, abort());
   const now = context.clock();
   const next = await readRefusals(stored, counts, now);
   const isIdle =
     stored !== undefined &&
     [stored, next].every(({ refusals, failure }) => refusals.length === 0 && !failure) &&
     now - stored.read_at < IDLE_MILLISECONDS;
-  if (!isIdle) await putOpsItem(opsItem(flags.webhooks, next, now), context, abort());
+  if (!isIdle) await saveWebhookRefusals(next, context, abort());
   return next.failure?.error;
 }
 

@@ -1,7 +1,6 @@
 import { GetSubscriptionAttributesCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
-import { kinds } from "@todoke/core/ops/kinds";
-import { queryOpsRows } from "@todoke/core/ops/store";
+import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { opsTableOf } from "@todoke/core/ops/table";
 import { isFilterOf } from "@todoke/core/subscriber/filter";
 import { listSubscriptions, type Subscription } from "@todoke/operations/base/subscriptions";
@@ -33,7 +32,7 @@ export async function findSubscribers(
   { ops, topic, queue, deadLetterQueue }: DeployedComponent,
   { dynamodb, sns, sqs }: Clients,
 ): Promise<{ readonly subscribers: Subscriber[]; readonly otherQueues: string[] }> {
-  const { rows } = await queryOpsRows(kinds.subscriberInbox, opsTableOf(dynamodb, ops));
+  const inboxes = await listSubscriberInboxes(opsTableOf(dynamodb, ops));
   const queues = { events: queue, deadLetters: deadLetterQueue };
   const tables = { Ops: ops };
   const all = await listSubscriptions({
@@ -44,7 +43,7 @@ export async function findSubscribers(
     tables,
     clock: Date.now,
   });
-  const subscribers = rows.map(({ id: inbox }): Subscriber => {
+  const subscribers = inboxes.map((inbox): Subscriber => {
     const found = all.find((one) => one.inbox === inbox);
     return {
       inbox,

@@ -1,6 +1,3 @@
-import { queryAll } from "@todoke/core/dynamodb/pages";
-import { kinds } from "@todoke/core/ops/kinds";
-import { opsQuery, readOpsItem } from "@todoke/core/ops/store";
 import { isOpen } from "@todoke/core/telemetry/lost-work-row";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
@@ -10,12 +7,6 @@ import type { LostWork } from "../facts.ts";
 import { READ_TIMEOUT_MILLISECONDS } from "./sources.ts";
 
 const CACHE_MILLISECONDS = 10 * 60_000;
-
-export async function readLostWork(context: HealthContext): Promise<LostWork[]> {
-  const query = { ...opsQuery(kinds.lostWork, context), ConsistentRead: false };
-  const { items } = await queryAll(query, context.dynamodb);
-  return items.map((item) => ({ ...readOpsItem(kinds.lostWork, item), ttl: Number(item.ttl?.N) }));
-}
 
 /**
  * Adds when the events that each open problem names were recorded. The sweeper or an operator can have

@@ -1,9 +1,8 @@
 // What is read only if the first round calls for it.
 
-import { kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow } from "@todoke/core/ops/store";
+import { findLastCountedPeriod } from "@todoke/core/telemetry/counter-reads";
 import { STEPS } from "@todoke/core/telemetry/counters";
-import { listNewest } from "../../activity/activity.ts";
+import { readSnsSignal } from "@todoke/core/telemetry/signals";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
 import { listRows } from "../../events/events.ts";
@@ -41,7 +40,7 @@ export async function readSecondRound(
   const hasPending = backlog.pending.count > 0;
   const [publishFailure, newestRows, countedUntil, aroundDeploy, unfinishedChecks] = await required(
     Promise.all([
-      hasPending ? getOpsRow(kinds.consumerSignal.row("sns"), context) : undefined,
+      hasPending ? readSnsSignal(context) : undefined,
       hasPending || failuresOf(rows).some(sourceOf) ? readNewestRows(50, context) : [],
       minutes.some(hadEvents) ? undefined : readCountedUntil(context),
       deployedAt && countOnlyIgnored({ ...first, queues }) > 0
@@ -72,10 +71,10 @@ async function readNewestRows(limit: number, context: HealthContext): Promise<Ne
 }
 
 async function readCountedUntil(context: HealthContext): Promise<number | undefined> {
-  const [minute] = (await listNewest(kinds.minute, { limit: 1 }, context)).rows;
-  if (minute) return Date.parse(`${minute.id.slice(0, 16)}:00Z`) + STEPS.minute.milliseconds;
-  const [hour] = (await listNewest(kinds.hour, { limit: 1 }, context)).rows;
-  return hour && Date.parse(`${hour.id.slice(0, 13)}:00:00Z`) + STEPS.hour.milliseconds;
+  const minute = await findLastCountedPeriod("minute", context);
+  if (minute) return Date.parse(`${minute}:00Z`) + STEPS.minute.milliseconds;
+  const hour = await findLastCountedPeriod("hour", context);
+  return hour ? Date.parse(`${hour}:00:00Z`) + STEPS.hour.milliseconds : undefined;
 }
 
 function readAroundDeploy(

@@ -1,8 +1,11 @@
 import { sumOf } from "@todoke/core/base/sum";
 import { isoTime } from "@todoke/core/base/time";
-import { kinds, type OpsKind, resendId } from "@todoke/core/ops/kinds";
+import {
+  listSubscriberInboxes,
+  listSubscriberReports,
+  resendId,
+} from "@todoke/core/ops/subscribers";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
-import { listNewest } from "../../activity/activity.ts";
 import type { HealthContext } from "../../base/context.ts";
 import { listSubscriptions, type Subscription } from "../../base/subscriptions.ts";
 import type { Groups } from "../../dead-letters/groups.ts";
@@ -16,12 +19,10 @@ export async function readTopic(
   sources: Sources,
   context: HealthContext,
 ): Promise<{ topic: TopicFacts; queues: QueueFacts[] }> {
-  const all = <Columns>(kind: OpsKind<Columns>) =>
-    listNewest(kind, { limit: 200 }, context).then(({ rows }) => rows);
   const [subscriptions, reports, inboxes, groups] = await Promise.all([
     listSubscriptions(context),
-    all(kinds.subscriberProgress),
-    all(kinds.subscriberInbox),
+    listSubscriberReports(context),
+    listSubscriberInboxes(context),
     undelivered,
   ]);
 
@@ -66,7 +67,7 @@ export async function readTopic(
   return {
     topic: {
       subscriptions: found.map(({ subscription }) => subscription),
-      inboxes: inboxes.map(({ id }) => id),
+      inboxes,
       hasOtherComponent: subscriptions.some(({ isOfOtherComponent }) => isOfOtherComponent),
     },
     queues: found.flatMap(({ queue }) => queue ?? []),

@@ -2,12 +2,11 @@
 // republish or a late copy. It knows nothing of that row, and looking for one would cost a call for
 // each notification. So the sweeper compares the open rows with the subscriber's receipts.
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { readHandledCursor, saveHandledCursor } from "@todoke/core/dead-letters/imports";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { queryRows } from "@todoke/core/dead-letters/queries";
 import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { type Decide, updateDeadLetters } from "@todoke/core/dead-letters/table";
-import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { ReadReceipts } from "@todoke/operations/base/subscriber-receipts";
 import { openInboxes, pickHandled } from "@todoke/operations/dead-letters/receipts";
@@ -38,8 +37,8 @@ export async function closeHandled(
   // The rows of a subscriber without receipts stay open.
   const readers = await openInboxes(counters, context);
   if (readers.size === 0) return 0;
-  const saved = await getOpsRow(flags.handledCheck, context);
-  let cursor = saved?.cursor;
+  const saved = await readHandledCursor(context);
+  let cursor = saved;
   let [readCount, closedCount] = [0, 0];
   do {
     // Newest first, so that rows which keep arriving cannot make a round endless.
@@ -51,8 +50,7 @@ export async function closeHandled(
     readCount += ROWS_PER_PAGE;
     cursor = page.next_cursor;
   } while (cursor !== undefined && readCount - closedCount < UNHANDLED_PER_RUN && clock() < end);
-  if (cursor !== saved?.cursor)
-    await putOpsItem(opsItem(flags.handledCheck, { cursor }, clock()), context);
+  if (cursor !== saved) await saveHandledCursor(cursor, context);
   return closedCount;
 }
 

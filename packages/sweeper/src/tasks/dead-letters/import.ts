@@ -1,18 +1,16 @@
 import { errorText } from "@todoke/core/base/errors";
 import { sumOf } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
+import { readLastImport, saveLastImport } from "@todoke/core/dead-letters/imports";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { readCounters } from "@todoke/core/dead-letters/queries";
 import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { LastImport } from "@todoke/core/ops/columns";
-import { flags } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { within } from "@todoke/operations/base/deadline";
 import { countMessages } from "@todoke/operations/base/queues";
 import { mayReceive, queueUrlOf, readQueue } from "@todoke/operations/dead-letters/queue";
-import { readLastImport } from "@todoke/operations/dead-letters/unread";
 import { closeHandled } from "./handled-notifications.ts";
 import { resolveTaken } from "./taken-copies.ts";
 
@@ -109,7 +107,7 @@ async function noteEmpty(kind: DeadLetterKind, context: OperationsContext): Prom
   if (!last.left) return;
   const now = context.clock();
   const empty = { ...last, left: 0, left_at: now, removed: 0, surplus: 0 };
-  await putOpsItem(opsItem(flags.lastImport(kind), empty, now), context);
+  await saveLastImport(kind, empty, context);
 }
 
 interface CountedQueue {
@@ -129,10 +127,9 @@ async function importQueue(
 ): Promise<boolean> {
   const { kind, depth, in_flight, open } = queue;
   const { clock } = context;
-  const flag = flags.lastImport(kind);
   const last = { left: 0, next_at: 0, taken_at: 0, ...(await readLastImport(kind, context)) };
   const save = (change: LastImport) =>
-    putOpsItem(opsItem(flag, { ...last, ...change, left_at: clock() }, clock()), context);
+    saveLastImport(kind, { ...last, ...change, left_at: clock() }, context);
   const isUnchanged = last.surplus === depth - open && last.in_flight === in_flight;
   if (isUnchanged && clock() < last.next_at) {
     if (last.left !== depth) await save({ left: depth, removed: 0 });

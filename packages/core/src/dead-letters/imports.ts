@@ -1,0 +1,42 @@
+// Where the sweeper's task for dead letters has left off.
+
+import type { LastImport } from "../ops/columns.ts";
+import { flags } from "../ops/kinds.ts";
+import {
+  findOpsItems,
+  getOpsRow,
+  opsKey,
+  putFlag,
+  readOpsItem,
+  updateOpsRow,
+} from "../ops/store.ts";
+import type { OpsClient, OpsTable } from "../ops/table.ts";
+import type { DeadLetterKind } from "./row.ts";
+
+/** @returns an empty object before the first import */
+export async function readLastImport(kind: DeadLetterKind, table: OpsClient): Promise<LastImport> {
+  const flag = flags.lastImport(kind);
+  const [item = {}] = await findOpsItems([opsKey(flag)], table);
+  return readOpsItem(flag, item);
+}
+
+export const saveLastImport = (
+  kind: DeadLetterKind,
+  last: LastImport,
+  table: OpsTable,
+): Promise<void> => putFlag(flags.lastImport(kind), last, table);
+
+/** A job has deleted copies from the queue. This also makes the next import due. */
+export const noteRemovedCopies = (
+  kind: DeadLetterKind,
+  counts: Required<Pick<LastImport, "left" | "left_at" | "removed">>,
+  table: OpsTable,
+): Promise<void> =>
+  updateOpsRow(flags.lastImport(kind), { ...counts, next_at: 0 }, counts.left_at, table);
+
+/** The position of the undelivered notification that was last compared with the receipts. */
+export const readHandledCursor = async (table: OpsTable): Promise<string | undefined> =>
+  (await getOpsRow(flags.handledCheck, table))?.cursor;
+
+export const saveHandledCursor = (cursor: string | undefined, table: OpsTable): Promise<void> =>
+  putFlag(flags.handledCheck, { cursor }, table);

@@ -1,0 +1,46 @@
+// Which subscribers are deployed, and what they have reported. telemetry/progress.ts writes the reports.
+
+import type { ProgressColumns } from "./columns.ts";
+import { kinds } from "./kinds.ts";
+import { deleteOpsRow, getOpsRow, opsItem, opsKey, putOpsItem, queryAllOpsRows } from "./store.ts";
+import type { OpsTable, Stored } from "./table.ts";
+
+/** The names of their tables. On AWS, a deploy writes and deletes these items. */
+export const listSubscriberInboxes = async (table: OpsTable): Promise<string[]> =>
+  (await queryAllOpsRows(kinds.subscriberInbox, table)).map(({ id }) => id);
+
+/** For the local system, which has no deploy. It removes all others. */
+export async function setSubscriberInboxes(
+  inboxes: readonly string[],
+  table: OpsTable,
+): Promise<void> {
+  for (const stored of await listSubscriberInboxes(table)) {
+    if (!inboxes.includes(stored)) await deleteOpsRow(kinds.subscriberInbox.row(stored), table);
+  }
+  for (const inbox of inboxes) await putOpsItem(opsKey(kinds.subscriberInbox.row(inbox)), table);
+}
+
+export const readSubscriberReport = (
+  queueArn: string,
+  table: OpsTable,
+): Promise<ProgressColumns | undefined> => getOpsRow(kinds.subscriberProgress.row(queueArn), table);
+
+/** Each `id` is the ARN of a queue, or its `resendId`. */
+export const listSubscriberReports = (table: OpsTable): Promise<Stored<ProgressColumns>[]> =>
+  queryAllOpsRows(kinds.subscriberProgress, table);
+
+/**
+ * The id of the row of `subscriberProgress` that has `resent_at`. The subscriber's own row must not be
+ * created for that: it means that the function reports its progress.
+ */
+export const resendId = (queueArn: string): string => `${queueArn} resent`;
+
+/** An operator sends the subscriber its undelivered notifications again. @param now epoch milliseconds */
+export async function saveResendTime(
+  queueArn: string,
+  now: number,
+  table: OpsTable,
+): Promise<void> {
+  const row = kinds.subscriberProgress.row(resendId(queueArn));
+  await putOpsItem(opsItem(row, { resent_at: now }, now), table);
+}

@@ -1,0 +1,86 @@
+// The rows that no attempt removes, because SQS has given up on the message or the queue was purged.
+
+import { DeleteItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
+import { ignoreFailedCondition } from "../dynamodb/conditions.ts";
+import type { RetryColumns } from "../ops/columns.ts";
+import { kinds, type OpsKind, type OpsRow } from "../ops/kinds.ts";
+import { deleteOpsRow, findOpsItems, opsKey, opsQuery, pickOpsRow } from "../ops/store.ts";
+import type { OpsClient, OpsTable, Page, Paging } from "../ops/table.ts";
+
+export interface ExpiredRetry {
+  readonly id: string;
+  /** It counts how long its event has waited. */
+  readonly hasWaits: boolean;
+}
+
+/**
+ * One page of a shard. `limit` also counts the rows that have not expired.
+ *
+ * @param shard one of `retryKinds`
+ * @param before ISO 8601
+ */
+export async function listExpiredRetries(
+  shard: OpsKind,
+  before: string,
+  { limit, cursor }: Paging,
+  table: OpsTable,
+): Promise<Page<ExpiredRetry>> {
+  const all = opsQuery(shard, table);
+  const query = new QueryCommand({
+    ...all,
+    ConsistentRead: false,
+    ProjectionExpression: "id, waits",
+    FilterExpression: "expires_at < :before",
+    ExpressionAttributeValues: { ...all.ExpressionAttributeValues, ":before": { S: before } },
+    Limit: limit,
+    ExclusiveStartKey: cursor === undefined ? undefined : opsKey({ ...shard, id: cursor }),
+  });
+  const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
+  const rows = Items.map(({ id, waits }) => ({ id: id?.S ?? "", hasWaits: waits !== undefined }));
+  return { rows, next_cursor: LastEvaluatedKey?.id?.S };
+}
+
+/** Does nothing if an attempt has renewed the row since it was listed. */
+export async function deleteExpiredRetry(
+  shard: OpsKind,
+  id: string,
+  before: string,
+  { dynamodb, tables }: OpsTable,
+): Promise<void> {
+  const command = new DeleteItemCommand({
+    TableName: tables.Ops,
+    Key: opsKey({ ...shard, id }),
+    ConditionExpression: "expires_at < :before",
+    ExpressionAttributeValues: { ":before": { S: before } },
+  });
+  await dynamodb.send(command).catch(ignoreFailedCondition);
+}
+
+interface LastError extends Pick<RetryColumns, "error" | "error_facts"> {
+  /** Only in a {@link failureNote}. */
+  readonly queue_arn?: string;
+}
+
+/** Where a subscriber has stored the last error of a message: its `retryRow`, or a {@link failureNote}. */
+export type LastErrorRow = OpsRow<LastError>;
+
+/** Subscribers up to version 0.3 write this in place of a retry row. */
+export const failureNote = (messageId: string): LastErrorRow =>
+  kinds.subscriberFailure.row(messageId);
+
+/** @returns one for each row, in their order */
+export async function findLastErrors(
+  rows: readonly LastErrorRow[],
+  table: OpsClient,
+): Promise<(LastError | undefined)[]> {
+  const items = await findOpsItems(rows.map(opsKey), table);
+  return rows.map((row) => pickOpsRow(row, items));
+}
+
+/** Call it when the undelivered notifications have these errors. It never throws: the rows also expire. */
+export async function deleteLastErrors(
+  rows: readonly LastErrorRow[],
+  table: OpsTable,
+): Promise<void> {
+  await Promise.allSettled(rows.map((row) => deleteOpsRow(row, table)));
+}

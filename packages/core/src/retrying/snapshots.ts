@@ -1,0 +1,29 @@
+// The sweeper's snapshot of a long list of retries, in several parts.
+
+import type { CallOptions } from "../dynamodb/requests.ts";
+import type { RetrySnapshotColumns } from "../ops/columns.ts";
+import { kinds, type OpsRow, type QueueReader } from "../ops/kinds.ts";
+import { getOpsRow, opsItem, putOpsItem } from "../ops/store.ts";
+import type { OpsTable } from "../ops/table.ts";
+import { retryKinds } from "./rows.ts";
+
+export type SnapshotPart = OpsRow<RetrySnapshotColumns>;
+
+/** An item holds 400 KB, and a quarter of the longest list takes about half of that. */
+export const snapshotParts = (reader: QueueReader): SnapshotPart[] =>
+  retryKinds(reader).map(kinds.retrySnapshot);
+
+export async function saveSnapshotPart(
+  part: SnapshotPart,
+  columns: RetrySnapshotColumns,
+  table: OpsTable,
+  options?: CallOptions,
+): Promise<void> {
+  await putOpsItem(opsItem(part, columns, columns.read_at), table, options);
+}
+
+/** It is eventually consistent. */
+export const readSnapshotPart = (
+  part: SnapshotPart,
+  table: OpsTable,
+): Promise<RetrySnapshotColumns | undefined> => getOpsRow(part, table, { isConsistent: false });
