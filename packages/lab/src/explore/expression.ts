@@ -29,6 +29,8 @@ export function updatedByStatement(text: string, row: Row, parameters: readonly 
 // A quoted name or text is one token. `<>`, `<=` and `>=` must match before `<` and `>`.
 const TOKEN = /"[^"]*"|'(?:[^']|'')*'|[#:A-Za-z_]\w*|\d+|<>|<=|>=|[=<>()?,+-]/g;
 
+const COMPARATORS = new Set(["=", "<>", "<", "<=", ">", ">="]);
+
 /** Evaluates while it parses. Todoke's expressions are short, so no syntax tree is kept. */
 function read(text: string, row: Row | undefined, bindings: Bindings) {
   const tokens = text.match(TOKEN) ?? [];
@@ -89,7 +91,9 @@ function read(text: string, row: Row | undefined, bindings: Bindings) {
       return exists === wanted;
     }
     const left = operand();
-    if (!take("BETWEEN")) return compare(left, next(), operand());
+    if (COMPARATORS.has(tokens[at] ?? "")) return compare(left, next(), operand());
+    // An entity makes `begins_with` from a partial key. Such a function must not be taken for false.
+    if (!take("BETWEEN")) fail("a comparison");
     const lowest = operand();
     expect("AND");
     return compare(left, "<=", operand()) && compare(left, ">=", lowest);
