@@ -29,7 +29,12 @@ export function commitOf(release: string): string {
 
 const inLibrary = ["library/api", "library/relay", "library/sweeper"];
 /** Where each release has the sources of its own functions. */
-const FUNCTIONS = { "0.2": ["api", "sweeper"], "0.5": inLibrary, "0.6": inLibrary };
+const FUNCTIONS = {
+  "0.2": ["api", "sweeper"],
+  "0.5": inLibrary,
+  "0.6": inLibrary,
+  "0.7": inLibrary,
+};
 
 export type Release = keyof typeof FUNCTIONS;
 
