@@ -189,7 +189,7 @@ export function listingAt(row: DeadLetterRow, time: string): Listing | undefined
 /** The body that a redrive sends. */
 export const currentBody = (row: DeadLetterRow): StoredBody => row.corrected ?? row.original;
 
-const BODY_RETENTION_DAYS = 30;
+export const BODY_RETENTION_DAYS = 30;
 
 const daysAfterClosing = ({ closed_at }: DeadLetterRow, days: number): number | undefined =>
   closed_at === undefined

@@ -64,7 +64,7 @@ export const ownTables = {
     },
     ttl: "ttl",
   },
-  /** Operational data: see ops/kinds.ts. `by_event` finds the audit rows and retry rows of one event. */
+  /** Operational data: see storage.md. `by_event` finds the audit rows and retry rows of one event. */
   Ops: {
     fields: { kind: "string", id: "string", event_id: "string", failing_since: "string" },
     primaryIndex: { hashKey: "kind", rangeKey: "id" },

@@ -109,15 +109,6 @@ test("a row is read with its columns and id, and without its kind and TTL", () =
   expect(readOpsItem(kinds.crash, item)).toEqual({ id: "m", crashes: 2 });
 });
 
-test("the README lists each kind with its key and lifetime", () => {
-  const section = read("packages/core/README.md").split("## Rows in the Ops table")[1] ?? "";
-  const listed = section.match(/^\| `.+?` \| `.+?` \| .+? \|/gm);
-  const declared = Object.values(expected).map(
-    ([{ kind, id, days }]) => `| \`${kind}\` | \`${id}\` | ${days ?? "no limit"} |`,
-  );
-  expect(listed).toEqual(declared);
-});
-
 test("no other source file spells a key of Ops", () => {
   const words = Object.values(expected).map(([{ kind }]) => kind.replace(/ [A-Z]+$/, ""));
   const spellings = [

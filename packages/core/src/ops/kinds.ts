@@ -1,8 +1,7 @@
-// Every kind of row in the Ops table, with its key, its lifetime and its columns. No other file
-// spells a key. store.ts reads and writes the rows.
+// The kinds of row in the Ops table that are not entities, with their keys, lifetimes and columns.
+// store.ts reads and writes the rows. Stored rows depend on the keys, so never change one.
 //
-// To add a kind, declare it here, and list it in kinds.test.ts and this package's README. Stored rows depend
-// on the keys, so never change one.
+// This package's storage.md lists all kinds, and says how to add one.
 import { limits } from "../base/limits.ts";
 import type {
   CounterColumns,
