@@ -44,8 +44,10 @@ export function createAws({ subscribers, countUndelivered, onRow }: Outside) {
         by_event: ["event_id"],
         by_time: ["time_shard"],
       }[String(IndexName)] ?? [];
-    const values = Object.values(ExpressionAttributeValues).map(({ S }) => S);
-    const [partition, from = "", to = "~", subscriber] = values;
+    const valuesIn = (expression = "") =>
+      (expression.match(/:\w+/g) ?? []).map((name) => ExpressionAttributeValues[name]?.S);
+    const [partition, from = "", to = "~"] = valuesIn(input.KeyConditionExpression);
+    const [subscriber] = valuesIn(input.FilterExpression);
     const placeOf = (item: Item) => item[range]?.S ?? "";
     const start = input.ExclusiveStartKey && placeOf(input.ExclusiveStartKey);
     const all = [...table(TableName).values()]
