@@ -59,7 +59,7 @@ export const subscriberInbox: StoredItem[] = [
   {
     key: subscriberKeys("NAME", { eventId: "EVENT", eventType: "TYPE" }).slice(0, 1),
     lifetime: NO_LIMIT,
-    writers: "subscriber, job",
+    writers: "subscriber, job, sweeper",
     module: "subscriber/claim",
     content:
       "a claim, and then the subscriber's receipt. The key ends in `#type=TYPE` if an event of another type has that id",
@@ -100,7 +100,7 @@ export const deadLetters: StoredItem[] = [
 
 export const opsEntities = [
   {
-    ...ofEntity(SweepRunEntity, "TIME", limits.sweepRunTtlDays),
+    ...ofEntity(SweepRunEntity, "TIME-RANDOM", limits.sweepRunTtlDays),
     writers: "sweeper, API",
     module: "ops/sweeper-runs",
     content: "one run of the sweeper",
@@ -113,14 +113,14 @@ export const opsEntities = [
       "how far the sweeper has compared events with a subscriber's receipts, and since when it has each handler",
   },
   {
-    ...ofEntity(AuditEntity, "TIME", limits.auditTtlDays),
-    writers: "API, `todoke mark-applied`",
+    ...ofEntity(AuditEntity, "TIME-RANDOM", limits.auditTtlDays),
+    writers: "API, sweeper, `todoke mark-applied`",
     module: "ops/audit",
-    content: "a manual action",
+    content: "a manual action, or a job that the sweeper has started",
   },
   {
     ...ofEntity(JobEntity, "JOB", limits.auditTtlDays),
-    writers: "API, job",
+    writers: "API, sweeper",
     module: "ops/jobs",
     content: "the state of a job",
   },
@@ -138,7 +138,7 @@ export const opsEntities = [
   },
   {
     ...ofEntity(OpenJobsEntity),
-    writers: "API, job",
+    writers: "API, sweeper",
     module: "ops/jobs",
     content: "the ids of unfinished jobs",
   },
@@ -214,7 +214,7 @@ export const opsKinds: Record<keyof typeof kinds | keyof typeof flags, StoredIte
     writers: "subscriber, job",
     module: "ops/subscribers",
     content:
-      "when a subscriber last finished a message, the `name` in its receipts, and its handlers. The id `QUEUE resent` has the time of the last **Send again**",
+      "when a subscriber last finished a message, the `name` in its receipts, and its handlers. [The subscriber writes it](src/telemetry/progress.ts) after a batch. The id `QUEUE resent` has the time of the last **Send again**",
   },
   lostWork: {
     ...ofRow(kinds.lostWork.row("SUBSCRIBER", "CODE", "TYPE")),
@@ -291,7 +291,7 @@ export const opsKinds: Record<keyof typeof kinds | keyof typeof flags, StoredIte
   },
   jobRequest: {
     ...ofRow(kinds.jobRequest.row("JOB")),
-    writers: "API",
+    writers: "API, sweeper",
     module: "ops/jobs",
     content: "the request of a job",
   },
@@ -299,7 +299,8 @@ export const opsKinds: Record<keyof typeof kinds | keyof typeof flags, StoredIte
     ...ofRow(kinds.jobResult("JOB").row("TIME", "POSITION")),
     writers: "job, consumer, sweeper",
     module: "ops/job-results",
-    content: "a job's result for one dead letter or event. That of a republish has no position",
+    content:
+      "a job's result for one dead letter or event. The id is `TIME-RANDOM` for a republish, and `~ POSITION` for a dead letter that the job did not find",
   },
   jobOutcome: {
     ...ofRow(kinds.jobOutcome("JOB").row(0, "OUTCOME", "DETAIL")),
@@ -315,7 +316,7 @@ export const opsKinds: Record<keyof typeof kinds | keyof typeof flags, StoredIte
   },
   probe: {
     ...ofRow(flags.probe),
-    writers: "sweeper, API",
+    writers: "consumer",
     module: "telemetry/probe",
     content: "whether the consumer's wrapper needs a record in a probe",
   },

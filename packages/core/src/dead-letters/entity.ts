@@ -1,4 +1,4 @@
-// For the queries of operators. These entities never write: the consumer stores dead letters, and
+// For queries.ts. These entities never write: the consumer stores dead letters, and
 // items.ts builds its writes. So they declare only keys, and the columns that a query filters by.
 import { Entity } from "electrodb";
 

@@ -1,4 +1,5 @@
-// The queries of operators. Their indexes are eventually consistent. Each throws the error of DynamoDB.
+// The queries of the API and the sweeper. Each function throws the error of DynamoDB.
+// The indexes are eventually consistent.
 
 import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
 import { sumOf } from "../base/sum.ts";

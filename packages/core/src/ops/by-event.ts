@@ -1,4 +1,5 @@
-// The index `by_event`. It spans audit entries, results of jobs and retry rows, so its query is built by hand.
+// The index `by_event`. It spans several kinds, so its query is built by hand. They are of two sorts:
+// audit rows, which include the results of jobs, and retry rows.
 
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";

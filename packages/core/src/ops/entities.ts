@@ -1,7 +1,8 @@
-// What the entities of Ops share. Each entity stands in the module of its subject. The consumer and
+// What the entities of Ops share. Each entity is in the module of its subject. The consumer and
 // subscribers must not import those, because ElectroDB would add 250 KB to their bundles.
 //
-// - An entity drops a column that it does not declare, without an error. Never name one `kind`.
+// - An entity drops a column that it does not declare, without an error.
+// - Name no attribute `kind`, because the partition key would overwrite it.
 // - Write a condition with OR in one `where`. ElectroDB joins a second `where` without brackets.
 // - An entity validates only what it writes. A row of an earlier version is read as it is stored.
 

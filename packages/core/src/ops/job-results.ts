@@ -1,5 +1,5 @@
 // What a job did with each event or dead letter, and how often it had each outcome. The consumer
-// writes the results of a redrive, so these are no entities.
+// writes the results of a redrive, so these are not entities.
 
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "../base/time.ts";

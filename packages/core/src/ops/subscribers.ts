@@ -2,12 +2,23 @@
 
 import type { ProgressColumns } from "./columns.ts";
 import { kinds } from "./kinds.ts";
-import { deleteOpsRow, getOpsRow, opsItem, opsKey, putOpsItem, queryAllOpsRows } from "./store.ts";
-import type { OpsTable, Stored } from "./table.ts";
+import {
+  deleteOpsRow,
+  getOpsRow,
+  opsItem,
+  opsKey,
+  putOpsItem,
+  queryAllOpsRows,
+  queryOpsRows,
+} from "./store.ts";
+import type { GetOptions, OpsTable, Stored } from "./table.ts";
 
 /** The names of their tables. On AWS, a deploy writes and deletes these items. */
-export const listSubscriberInboxes = async (table: OpsTable): Promise<string[]> =>
-  (await queryAllOpsRows(kinds.subscriberInbox, table)).map(({ id }) => id);
+export const listSubscriberInboxes = async (
+  table: OpsTable,
+  options?: GetOptions,
+): Promise<string[]> =>
+  (await queryOpsRows(kinds.subscriberInbox, table, options)).rows.map(({ id }) => id);
 
 /** For the local system, which has no deploy. It removes all others. */
 export async function setSubscriberInboxes(

@@ -21,7 +21,7 @@ export function createNoNotificationFlag(dynamodb: DynamoDBClient, opsTable: str
   };
 }
 
-/** Whether the app has ever recorded an event without a notification. No index tells those from sent ones. */
+/** Whether the flag is set. */
 export const mayLackNotifications = async (table: OpsClient): Promise<boolean> =>
   (await findOpsItems([opsKey(flags.noNotification)], table)).length > 0;
 

@@ -18,7 +18,8 @@ import { findItems, findReceipts, readOptions } from "../inbox/reads.ts";
 import { allShards, readRow } from "../inbox/row.ts";
 import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
-import { getOpsRow, opsItem, putOpsItem, queryOpsRows } from "../ops/store.ts";
+import { getOpsRow, opsItem, putOpsItem } from "../ops/store.ts";
+import { listSubscriberInboxes } from "../ops/subscribers.ts";
 import { opsTableOf } from "../ops/table.ts";
 
 /** All tables are given by their deployed names. */
@@ -56,7 +57,7 @@ export async function migrateReceipts(
     errors.push(errorText(error));
   };
   const migrateSubscribers = async () =>
-    pMap(await listSubscriberInboxes(run), (table) =>
+    pMap(await listSubscriberInboxes(opsOf(run), { isConsistent: false, ...abort(run) }), (table) =>
       migrateSubscriberInbox(table, run).catch(keepError),
     );
   await Promise.all([migrateInbox(run).catch(keepError), migrateSubscribers().catch(keepError)]);
@@ -140,13 +141,6 @@ async function addMissingReceipts(eventIds: readonly string[], run: Run): Promis
     }
     run.written += rows.size;
   }
-}
-
-/** The component's `subscribe()` deploys one such item for each subscriber. */
-async function listSubscriberInboxes(run: Run): Promise<readonly string[]> {
-  const options = { isConsistent: false, ...abort(run) };
-  const { rows } = await queryOpsRows(kinds.subscriberInbox, opsOf(run), options);
-  return rows.map(({ id }) => id);
 }
 
 async function migrateSubscriberInbox(tableName: string, run: Run): Promise<void> {

@@ -1,6 +1,6 @@
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
-import { endJob, leaseJob, saveJobProgress } from "@todoke/core/ops/jobs";
+import { endJob, type JobChange, leaseJob, saveJobProgress } from "@todoke/core/ops/jobs";
 import type { OperationsContext } from "../base/context.ts";
 import { type JobRow, toJobRow } from "./rows.ts";
 
@@ -19,7 +19,7 @@ export interface Worker {
   /** Waits until the job's rate allows the next `count` items. @returns false if time is too short */
   pace(count: number): Promise<boolean>;
   /** @throws LeaseLost */
-  save(change: Partial<JobRow>): Promise<void>;
+  save(change: Partial<Pick<JobRow, keyof JobChange>>): Promise<void>;
   end(state: "done" | "failed", error?: string): Promise<void>;
 }
 
