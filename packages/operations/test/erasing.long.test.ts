@@ -351,6 +351,16 @@ test("a reason with the value is refused, and a note changes only if it holds th
   expect((await world.get("/activity")).items).toMatchObject([{ reason: "a test" }]);
 });
 
+test("the reason of the sweeper's pause is erased, and the pause stays", async () => {
+  await world.post("/sweeper/pause", { reason: `for ${EMAIL}` });
+  expect(await world.erase(await world.search(EMAIL), { value: EMAIL })).toEqual([
+    "erased",
+    "erased",
+  ]);
+  expect(await holding("hanako")).toEqual([]);
+  expect(await world.get("/sweeper")).toMatchObject({ state: "paused", pause: { reason: "…" } });
+});
+
 test("the search finds a body that has expired, until DynamoDB has deleted it", async () => {
   await world.process(hers("D-9", { currency: "yen" }));
   await world.job("dead_letters.discard", { message_ids: [await idOf("D-9")] });

@@ -1,5 +1,5 @@
 // A note is a free text in Ops: an operator's reason, an error, or an id that was guessed from a
-// body. Audit rows, jobs, their results, signals and retry rows have them. No index leads to them.
+// body. Audit rows, jobs, their results, pauses, signals and retry rows have them. No index leads to them.
 // They span several kinds, so these requests are built by hand.
 
 import { ScanCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
@@ -39,7 +39,7 @@ const RETRY_PATHS: readonly Path[] = [
 ];
 
 function pathsOf({ event_id_guessed, message_id, outcome }: Item): Path[] {
-  const paths: Path[] = [["reason"], ["error"], ["before", "last_error"]];
+  const paths: Path[] = [["reason"], ["paused_reason"], ["error"], ["before", "last_error"]];
   const isGuessed = event_id_guessed?.BOOL ?? mayHaveGuessedId(message_id?.S, outcome?.S ?? "");
   return isGuessed ? [...paths, ["event_id"]] : paths;
 }

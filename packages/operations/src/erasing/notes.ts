@@ -20,7 +20,7 @@ export const searchNotes: SearchStep = async (find, cursor, context) => {
   const items = notes.flatMap((item): c.ContentHit | [] => {
     const excerpt = find(...listNoteTexts(item).map(({ text }) => text));
     if (excerpt === undefined) return [];
-    const at = (item.at ?? item.created_at ?? item.failed_at ?? item.last_at)?.S;
+    const at = (item.at ?? item.created_at ?? item.failed_at ?? item.last_at ?? item.paused_at)?.S;
     const hit = { kind: "note", id: idOf(toNoteKey(item)), at, excerpt } as const;
     if (!isRetryKind(item.kind?.S)) return { ...hit, state: "finished", in_event_id: false };
     // Also if the row has expired: the messages of a paused consumer are still in SQS.
