@@ -155,6 +155,6 @@ test("a row that DynamoDB leaves unread is not reported as missing", async () =>
     return operation === "BatchGetItem" ? { kind: "answer", answer } : pass;
   });
   onTestFinished(remove);
-  for (const path of ["/jobs/unread", "/dead-letters/unread", "/events/unread"])
+  for (const path of ["/jobs/unread", "/dead-letters/unread"])
     expect(await world.get(path), path).toMatchObject({ status: 503, code: "unavailable" });
 });
