@@ -8,6 +8,7 @@ import { chainRoutes } from "./routes/chain.ts";
 import { deadLetterRoutes } from "./routes/dead-letters.ts";
 import { erasingRoutes } from "./routes/erasing.ts";
 import { eventsRoutes } from "./routes/events.ts";
+import { jobRoutes } from "./routes/jobs.ts";
 import { retryingRoutes } from "./routes/retrying.ts";
 import { sandboxRoutes } from "./routes/sandbox.ts";
 import { searchRoutes } from "./routes/search.ts";
@@ -30,6 +31,7 @@ export function createApi(context: ApiContext) {
     .route("/", chainRoutes(context))
     .route("/", retryingRoutes(context, cache))
     .route("/", deadLetterRoutes(context))
+    .route("/", jobRoutes(context))
     .route("/", typeFiguresRoutes(context, cache))
     .route("/", erasingRoutes(context))
     .route("/", sweeperRoutes(context))

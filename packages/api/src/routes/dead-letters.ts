@@ -13,7 +13,6 @@ import { getJob } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { actorOf, route } from "../route.ts";
-import { jobRoutes } from "./jobs.ts";
 
 const params = z.object({ message_id: c.MessageId });
 
@@ -103,5 +102,4 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
         const jobId = await correct(message_id, request, actorOf(http, request), timeLeft, context);
         return http.json(await getJob(jobId, context), 200);
       },
-    )
-    .route("/", jobRoutes(context));
+    );
