@@ -104,9 +104,13 @@ const many = onBoth((component) =>
 // A copy of an event with a fault could repair it, and hide a lost retry.
 const healthy = many.filter(({ fault, refusal }) => !fault && !refusal);
 
-/** On FIFO, each has a group of its own. Behind another failure, its usual pause would grow. */
-const paused = onBoth((component) =>
-  (["retry-after", "subscriber-retry-after"] as const).map((fault) =>
+/**
+ * The proof measures the pause before their retries. So they are sent when the queues are empty: behind a
+ * backlog, a retry also waits for the other messages. On FIFO, each has a group of its own, because its
+ * pause would grow behind another failure.
+ */
+const retriedWhenIdle = onBoth((component) =>
+  (["throw", "subscriber-throws", "retry-after", "subscriber-retry-after"] as const).map((fault) =>
     event(component, fault, { fault }),
   ),
 );
@@ -152,7 +156,6 @@ export const plan = {
   /** A copy right behind its event can overlap with it. The copies at the end find it sent. */
   together: [
     ...followers,
-    ...paused,
     ...many.flatMap((one, index) => (healthy.includes(one) && index % 4 === 0 ? [one, one] : one)),
     ...salesWithCopies,
     ...healthy,
@@ -170,10 +173,7 @@ export const plan = {
   mismatches: first.map((one) => ({ ...one, text: "other", refusal: "payload_mismatch" })),
   /** An operator sends them again within the five minutes in which a FIFO topic drops copies. */
   resent: onBoth((component) => event(component, "resent")),
-  /** They fail when the queues are empty. An earlier retry also waits behind the other messages. */
-  retriedWhenIdle: onBoth((component) =>
-    (["throw", "subscriber-throws"] as const).map((fault) => event(component, fault, { fault })),
-  ),
+  retriedWhenIdle,
 };
 
 /** Each id once, in the order of sending. A series has a judge of its own, and is not here. */
@@ -181,11 +181,10 @@ export const planned: readonly PlannedEvent[] = [
   ...first,
   ...alone,
   ...followers,
-  ...paused,
   ...many,
   plan.webhook,
   ...plan.resent,
-  ...plan.retriedWhenIdle,
+  ...retriedWhenIdle,
 ];
 
 /** Those that must be recorded without an operator. */
