@@ -1,21 +1,11 @@
 import type { InCall } from "@todoke/core/base/in-call";
-import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
 import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
-import type { TopicUse } from "@todoke/core/telemetry/probe";
-import {
-  apiVariables,
-  consumerVariables,
-  OWN_LINKS,
-  subscriberVariables,
-  sweeperVariables,
-} from "@todoke/functions/variables";
-import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
+import { OWN_LINKS, subscriberVariables } from "@todoke/functions/variables";
 import { functionsOf } from "../args/function-names.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
-import { API_TIMEOUT_SECONDS } from "../args/settings.ts";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
   TodokeAlertsArgs,
@@ -24,42 +14,25 @@ import type {
   TodokeSubscriberArgs,
   TodokeTransform,
 } from "./args.ts";
-import {
-  checkAlertTopic,
-  checkArgs,
-  checkQueue,
-  checkSubscriber,
-  warn,
-  warnOfSharedTopic,
-} from "./checks.ts";
+import { checkArgs, checkSubscriber, warn } from "./checks.ts";
 import { createChildTransformation } from "./children.ts";
-import { createFunction, createScheduledFunction, transformFunction } from "./create-function.ts";
+import { createApi, createConsumer, createSweeper } from "./component-functions.ts";
+import { createMessaging, createOwnTables } from "./component-storage.ts";
 import { warnOfRegionWithoutUrls } from "./function-urls.ts";
-import { onLambda, ownCode, ownHandler, ownPage } from "./functions.ts";
 import { watchGlobalTransforms } from "./global-transforms.ts";
 import { createPartOptions, type PartOptions, warnOfDistantInbox } from "./part-options.ts";
 import {
-  apiPermissions,
-  consumerPermissions,
   producerPermissions,
   queuePolicy,
   type SubscriberStorage,
   subscriberInboxPolicy,
   subscriberPermissions,
-  sweeperPermissions,
 } from "./permissions.ts";
 import { createPreflight, type Preflight } from "./preflight.ts";
-import { createReader, type QueueFunction } from "./reader.ts";
+import { createReader } from "./reader.ts";
 import { reserveName } from "./reserved-names.ts";
 import { retriesOf } from "./retries.ts";
-import { checkRoute, warnOfUnreadRoutes } from "./routes.ts";
-import {
-  checkKeyForSns,
-  checkQueueTypes,
-  createQueue,
-  createTable,
-  createTopic,
-} from "./storage.ts";
+import { checkKeyForSns, checkQueueTypes, createQueue, createTable } from "./storage.ts";
 import { removeDependenciesOfUrn } from "./tree.ts";
 
 export type { AllowUndefined, InCall, OrInCall } from "@todoke/core/base/in-call";
@@ -114,7 +87,7 @@ export type {
  * ```
  */
 export class Todoke extends $util.ComponentResource {
-  /** SST uses it to find two linkable components with the same name. */
+  /** SST uses this type to find two linkable components with the same name. */
   static readonly __pulumiType = "todoke:index:Todoke";
 
   /** Producers send their events here. */
@@ -142,7 +115,7 @@ export class Todoke extends $util.ComponentResource {
     api: sst.aws.Function | undefined;
   };
 
-  /** Part of a receipt's key in Postgres. It has no stage, so it also fits a copied database. */
+  /** The component's name in the receipts of Postgres. Without the stage, it fits a copied database. */
   private readonly component: string;
   private readonly quickRetries: boolean;
   private readonly fifo: boolean;
@@ -152,7 +125,7 @@ export class Todoke extends $util.ComponentResource {
   /** Undefined without `onCall`. */
   private readonly alarms: Alarms | undefined;
   private readonly undeliveredPolicy: aws.sqs.QueuePolicy;
-  /** Those that `subscribe` has made. */
+  /** `subscribe` adds to these two lists. */
   private readonly subscriptions: aws.sns.TopicSubscription[] = [];
   private readonly subscriberStorage: SubscriberStorage[] = [];
 
@@ -160,264 +133,68 @@ export class Todoke extends $util.ComponentResource {
   constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions);
   constructor(name: string, args: TodokeArgs<undefined>, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
-    const inputs = {};
     const transformations = [...(opts?.transformations ?? []), createChildTransformation()];
     const preflight = createPreflight();
+    // Only a `$transform(Todoke)` of the app adds to these inputs, and that changes no argument.
+    const inputs = {};
     super(Todoke.__pulumiType, name, inputs, preflight.hold({ ...opts, transformations }));
     if (Object.keys(inputs).length > 0) warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
     removeDependenciesOfUrn(this);
-    const skippedTransformFault = watchGlobalTransforms();
-    const { fifo = false, tables = [], dashboard = {}, onCall = [], retentionDays } = args;
-    const component = `${$app.name}/${name}`;
-    const child = { parent: this };
-    const partOptions = createPartOptions(name, this, opts);
-    const { ofChild } = partOptions;
-    const { transform = {}, alerts, quickRetries = true } = args;
-    const subscriptions = this.subscriptions;
+
+    const { fifo = false, quickRetries = true, dashboard = {}, onCall = [] } = args;
     const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
-    for (const one of functionsOf(name, Boolean(dashboard))) reserveName(one, this);
+    const receiptScope = `${$app.name}/${name}`;
+    const findSkippedTransform = watchGlobalTransforms();
+    const partOptions = createPartOptions(name, this, opts);
+    const component = { name, args, parent: this, partOptions, preflight };
+    for (const functionName of functionsOf(name, Boolean(dashboard))) {
+      reserveName(functionName, this);
+    }
     if (dashboard) warnOfRegionWithoutUrls(name, this);
 
-    const deadLetterQueue =
-      args.deadLetterQueue ??
-      createQueue(
-        `${name}DeadLetterQueue`,
-        { fifo, transform: transform.deadLetterQueue },
-        ofChild,
-      );
-    const queue =
-      args.queue ??
-      createQueue(
-        `${name}Queue`,
-        {
-          // No content-based deduplication: two events may have equal bodies.
-          fifo,
-          visibilityTimeout: `${limits.visibilitySeconds} seconds`,
-          dlq: { queue: deadLetterQueue.arn, retry: limits.maxReceives },
-          transform: transform.queue,
-        },
-        ofChild,
-      );
-    const topic =
-      args.topic ?? createTopic(`${name}Topic`, { fifo, transform: transform.topic }, ofChild);
-    const undelivered = createQueue(
-      `${name}Undelivered`,
-      { fifo, transform: transform.undelivered },
-      ofChild,
-    );
-    const undeliveredPolicy = new aws.sqs.QueuePolicy(
-      `${name}UndeliveredPolicy`,
-      { queueUrl: undelivered.url, policy: queuePolicy(undelivered, topic) },
-      child,
-    );
-    checkQueue(name, args, queue, topic);
-    checkKeyForSns(name, undelivered, preflight);
-    if (args.deadLetterQueue && !args.queue) {
-      const { fifoQueue } = deadLetterQueue.nodes.queue;
-      checkQueueTypes(`${name}Queue`, [queue, fifo], [deadLetterQueue, fifoQueue], preflight);
-    }
-    warnOfSharedTopic(name, topic);
-    if (args.topic) suppliedTopics.add(topic);
-    if (alerts?.topic) checkAlertTopic(name, alerts.topic, topic);
-    const inbox =
-      args.inbox ??
-      createTable(`${name}Inbox`, ownTables.ProcessedEvents, transform.inbox, ofChild);
-    const ops = createTable(`${name}Ops`, ownTables.Ops, transform.ops, ofChild);
-    const deadLetters = createTable(
-      `${name}DeadLetterRows`,
-      ownTables.TodokeDeadLetters,
-      transform.deadLetters,
-      ofChild,
-    );
-    const resources = { inbox, ops, deadLetters, queue, deadLetterQueue, undelivered, topic };
-
-    const links = {
-      ProcessedEvents: { name: inbox.name },
-      Ops: { name: ops.name },
-      TodokeDeadLetters: { name: deadLetters.name },
-      EventQueue: { url: queue.url },
-      DeadLetterQueue: { url: deadLetterQueue.url, supplied: args.deadLetterQueue !== undefined },
-      Notifications: { arn: topic.arn },
-      SubscriptionDeadLetters: { url: undelivered.url },
-    };
-    const consumer = createConsumer();
-    const TodokeConsumer = {
-      name: consumer.function.name,
-      mapping: consumer.mapping.id,
-      ...(consumer.isLive && { live: true }),
-    };
-    // Read late, when the app has called `subscribe`.
+    const messaging = createMessaging(component, fifo);
+    const tables = createOwnTables(component);
+    const storage = { ...messaging, ...tables };
+    const consumer = createConsumer(component, storage, {
+      receiptScope,
+      quickRetries,
+      subscriptions: this.subscriptions,
+    });
+    // The list is read late, when the app has called `subscribe`.
     const subscribers = consumer.function.arn.apply(() => this.subscriberStorage);
-    const api = dashboard ? createApi(dashboard) : undefined;
-    const sweeper = createSweeper();
-    preflight.refuse(skippedTransformFault());
+    const operated = { storage, consumer, subscribers };
+    const api = dashboard ? createApi(component, operated, dashboard) : undefined;
+    const sweeper = createSweeper(component, operated, { dashboardUrl: api?.url, hasOnCall });
+    preflight.refuse(findSkippedTransform());
 
-    this.component = component;
+    this.component = receiptScope;
     this.quickRetries = quickRetries;
     this.fifo = fifo;
     this.suppliedTopic = args.topic;
     this.preflight = preflight;
     this.partOptions = partOptions;
-    this.undeliveredPolicy = undeliveredPolicy;
-    this.queue = queue;
-    this.deadLetterQueue = deadLetterQueue;
-    this.topic = topic;
+    this.undeliveredPolicy = messaging.undeliveredPolicy;
+    this.queue = messaging.queue;
+    this.deadLetterQueue = messaging.deadLetterQueue;
+    this.topic = messaging.topic;
     this.url = api?.url;
     this.nodes = {
-      inbox,
-      ops,
-      deadLetters,
-      undelivered,
+      ...tables,
+      undelivered: messaging.undelivered,
       consumer: consumer.function,
       sweeper,
       api,
     };
-    this.alarms = hasOnCall ? createAlarms(name, this, onCall, quickRetries, ofChild) : undefined;
+
+    this.alarms = hasOnCall
+      ? createAlarms(name, this, onCall, quickRetries, partOptions.ofChild)
+      : undefined;
     this.alarmTopic = this.alarms?.topic;
     this.registerOutputs({ _hint: this.url });
     // `todoke check` finds components with `sst shell`, which leaves out those that have a parent.
     if (opts?.parent) {
-      const properties = { ...propertiesOf(this), type: "todoke.index.Todoke", name };
+      const properties = { ...buildLinkProperties(this), type: "todoke.index.Todoke", name };
       new sst.Linkable(`${name}Todoke`, { properties });
-    }
-
-    function createConsumer(): QueueFunction {
-      const retries = retriesOf(queue, () => quickRetries);
-      // Read late, when the app has created its other components.
-      const topicUse = topic.arn.apply((): TopicUse | undefined => {
-        if (args.topic) return "supplied";
-        return suppliedTopics.has(topic) ? "shared" : undefined;
-      });
-      return createReader(
-        `${name}Consumer`,
-        {
-          queue,
-          reader: args.consumer,
-          tables,
-          variables: $output({ links, retentionDays, component, retries, topicUse }).apply(
-            consumerVariables,
-          ),
-          ownLinks: OWN_LINKS.consumer,
-          permissions: consumerPermissions(resources),
-          maximumConcurrency: args.maximumConcurrency,
-          timeoutSeconds: limits.consumerTimeoutSeconds,
-          batchSize: limits.batchSize,
-          transform: transform.consumer,
-          // The queue may already hold events, and SNS drops what it cannot deliver or dead-letter.
-          startAfter: () => [undeliveredPolicy, ...subscriptions],
-        },
-        child,
-      );
-    }
-
-    // Sweeper and API are never live. When `sst dev` has stopped, they still publish what is pending,
-    // store dead letters before SQS deletes them, and show the state.
-    function createSweeper(): $util.Output<sst.aws.Function> {
-      const [sweeperArgs, sweeperOpts] = transformFunction(
-        `${name}SweeperHandler`,
-        {
-          ...onLambda,
-          handler: ownHandler("sweeper"),
-          timeout: `${limits.sweeperTimeoutSeconds} seconds`,
-          // The next run does the work of a failed one. By default Lambda would keep throttled
-          // runs for six hours and then start them all together.
-          retries: 0,
-        },
-        child,
-        transform.sweeper,
-      );
-      const environment = $output({
-        links: { ...links, TodokeConsumer },
-        retentionDays,
-        alerts: alerts && alertSettings(alerts),
-      }).apply((facts) => ({
-        ...sweeperVariables(facts),
-        // Its metrics would be most of the cost of a forgotten stage.
-        ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
-      }));
-      return createScheduledFunction(`${name}Sweeper`, sweeperArgs, sweeperOpts, {
-        ...ownCode,
-        environment,
-        ownLinks: OWN_LINKS.sweeper,
-        transform: { ...ownCode.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
-        link: alerts?.slack && [alerts.slack],
-        permissions: sweeperPermissions(resources, consumer, subscribers, alerts?.topic),
-      });
-    }
-
-    function alertSettings({ slack, topic, language, timeZone }: TodokeAlertsArgs<undefined>) {
-      return {
-        name: `${$app.name} ${$app.stage} ${name}`,
-        language,
-        timeZone,
-        url: api?.url,
-        slackSecret: slack?.name,
-        topicArn: topic?.arn,
-      } satisfies { [Key in keyof AlertSettings]: $util.Input<AlertSettings[Key]> };
-    }
-
-    /** One function serves the page and the API, so no CORS is needed. */
-    function createApi({
-      router,
-      jwt,
-      readOnly = false,
-      page,
-    }: TodokeDashboardArgs<undefined>): sst.aws.Function {
-      const settings = $jsonStringify({
-        authentication: jwt ? "jwt" : "token",
-        component: name,
-        jwt,
-        readOnly,
-        logGroup: consumer.function.nodes.logGroup.apply((group) => group?.name),
-      });
-      const route = router ?? { instance: createRouter() };
-      const checked = $output(router ? checkRoute(name, router, consumer.function.arn) : undefined);
-      // SST adds the route only when this value is known.
-      const readTimeout = checked.apply(() => "30 seconds" as const);
-      const [apiArgs, apiOpts] = transformFunction(
-        `${name}Api`,
-        {
-          ...onLambda,
-          handler: ownHandler("api"),
-          _skipHint: true,
-          timeout: `${API_TIMEOUT_SECONDS} seconds`,
-          // SST's default allows every origin.
-          url: { cors: false, ...(route && { router: { ...route, readTimeout } }) },
-        },
-        child,
-        transform.api,
-      );
-      const facts = {
-        links: { ...links, TodokeConsumer, ApiSettings: { settings } },
-        retentionDays,
-      };
-      const needs = {
-        ...ownCode,
-        copyFiles: [{ from: page ?? ownPage(), to: "page" }],
-        link: [opsTokens()],
-        environment: $output(facts).apply(apiVariables),
-        ownLinks: OWN_LINKS.api,
-        permissions: apiPermissions(resources, consumer, subscribers, tables),
-      };
-      const created = createFunction(`${name}Api`, apiArgs, apiOpts, needs);
-      if (router) created.url.apply((url) => warnOfUnreadRoutes(name, router.instance, url));
-      return created;
-    }
-
-    function createRouter(): sst.aws.Router {
-      // By default CloudFront caches these errors for ten seconds, even after the API has recovered.
-      const customErrorResponses = [500, 502, 503, 504].map((errorCode) => ({
-        errorCode,
-        errorCachingMinTtl: 0,
-      }));
-      // With "oac" the function accepts only signed requests. CloudFront does not hash bodies, so
-      // the page sends the SHA-256 itself, and no Lambda@Edge function is needed.
-      // https://docs.aws.amazon.com/AmazonCloudFront/latest/DeveloperGuide/private-content-restricting-access-to-lambda.html
-      return new sst.aws.Router(
-        `${name}Router`,
-        { protection: "oac", _skipHint: true, transform: { cdn: { customErrorResponses } } },
-        child,
-      );
     }
   }
 
@@ -452,8 +229,8 @@ export class Todoke extends $util.ComponentResource {
       maxAttempts,
       quickRetries,
       types: _,
-      inbox: given,
-      ...rest
+      inbox: suppliedInbox,
+      ...functionArgs
     } = args;
     const { queue: queueTransform, inbox: inboxTransform, ...transform } = args.transform ?? {};
     const delivery = deliveryOf(options);
@@ -462,9 +239,11 @@ export class Todoke extends $util.ComponentResource {
     const { ops, undelivered, sweeper, api } = this.nodes;
     const { ofChild, ofSubscriberInbox } = this.partOptions;
     const { preflight } = this;
-    const ofInbox = (part: string) => preflight.hold(ofSubscriberInbox(part));
+    const buildInboxOptions = (part: string) => preflight.hold(ofSubscriberInbox(part));
     reserveName(name, this);
-    const inbox = given ?? createTable(`${name}Inbox`, subscriberInbox, inboxTransform, ofInbox);
+    const inbox =
+      suppliedInbox ??
+      createTable(`${name}Inbox`, subscriberInbox, inboxTransform, buildInboxOptions);
     const queue = createQueue(
       `${name}Queue`,
       {
@@ -489,7 +268,7 @@ export class Todoke extends $util.ComponentResource {
       const { fifoTopic } = this.suppliedTopic.nodes.topic;
       checkQueueTypes(`${name}Queue`, [queue, fifoTopic], [undelivered, this.fifo], preflight);
     }
-    if (!given) warnOfDistantInbox(name, inbox, queue);
+    if (!suppliedInbox) warnOfDistantInbox(name, inbox, queue);
 
     // SNS may send to both queues before the subscription exists, and that exists before the consumer
     // starts. So none of these may depend on the sweeper or the API, which depend on the consumer.
@@ -537,12 +316,12 @@ export class Todoke extends $util.ComponentResource {
       retries: retriesOf(queue, (receives) =>
         hasQuickRetries(options, this.quickRetries, receives),
       ),
-    }).apply((facts) => subscriberVariables({ ...facts, types }));
+    }).apply((settings) => subscriberVariables({ ...settings, types }));
     const reader = createReader(
       name,
       {
         queue,
-        reader: { ...rest, transform },
+        reader: { ...functionArgs, transform },
         tables,
         variables,
         ownLinks: OWN_LINKS.subscriber,
@@ -550,7 +329,7 @@ export class Todoke extends $util.ComponentResource {
         maximumConcurrency,
         timeoutSeconds: delivery.timeoutSeconds,
         batchSize: delivery.batchSize,
-        keepsRuntime: rest.runtime !== undefined,
+        keepsRuntime: functionArgs.runtime !== undefined,
       },
       child,
     );
@@ -563,7 +342,14 @@ export class Todoke extends $util.ComponentResource {
   }
 }
 
-const propertiesOf = ({ queue, deadLetterQueue, topic, alarmTopic, nodes, url }: Todoke) => ({
+const buildLinkProperties = ({
+  queue,
+  deadLetterQueue,
+  topic,
+  alarmTopic,
+  nodes,
+  url,
+}: Todoke) => ({
   queue: queue.url,
   deadLetterQueue: deadLetterQueue.url,
   undelivered: nodes.undelivered.url,
@@ -579,17 +365,6 @@ const propertiesOf = ({ queue, deadLetterQueue, topic, alarmTopic, nodes, url }:
 
 // A linked function may send events, and nothing else.
 sst.Linkable.wrap(Todoke, (todoke) => ({
-  properties: propertiesOf(todoke),
+  properties: buildLinkProperties(todoke),
   include: producerPermissions(todoke.queue).map(sst.aws.permission),
 }));
-
-/** The topics that the app has passed to a component. */
-const suppliedTopics = new WeakSet<sst.aws.SnsTopic>();
-
-let secret: sst.Secret | undefined;
-
-/** The hashes of the dashboard's tokens, made with `todoke token`. All components share them. */
-function opsTokens(): sst.Secret {
-  secret ??= new sst.Secret("OpsTokens", "[]");
-  return secret;
-}
