@@ -1,3 +1,12 @@
+// Takes the events out of an SQS message. Begin at `unwrap`; `unwrapText` chooses by the body's shape:
+//
+// - SNS's envelope, an array, and a body that `decode` has translated hold further bodies. Each of
+//   those goes through `unwrapText` again.
+// - `Records`, from S3 and other services, has one event in each record.
+// - Any other object is one event: from EventBridge, a CloudEvent, or plain JSON.
+//
+// The app's `split` can then turn one event into several. An invalid body gives a refusal, and no
+// exception.
 import { isUtf8 } from "node:buffer";
 import { factsOfThrown } from "../base/error-facts.ts";
 import type { Refusal } from "../base/errors.ts";
@@ -89,10 +98,10 @@ export interface Message {
   readonly sns?: SnsFields | undefined;
 }
 
-/** What an event takes from the layers around it. */
+/** What an event takes from the SQS message and the SNS envelope around it. */
 type Inherited = Pick<Message, "attributes" | "sns">;
 
-/** One way to read an event: its payload and its envelope. An encoded payload has two. */
+/** An event's payload and envelope. An encoded payload has two readings: decoded, and as sent. */
 export interface Reading {
   readonly message: Message;
   readonly payload: Json;
@@ -100,14 +109,15 @@ export interface Reading {
   readonly payloadField?: string;
 }
 
-/** One element of a message, for its dead letter. */
+/** A message can hold several events. If one of them fails, its dead letter stores only that one. */
 interface OwnBody {
   /** A message body that holds only this element. Its dead letter stores it for a redrive. */
   readonly text: string;
   /**
    * Set if SNS's envelope was rebuilt around the element: `text` without SNS's subject, id and time.
-   * The ids of its dead letter and of its wait have a hash of this, as in version 0.5. With another id, a
-   * redelivery after an upgrade would miss the dead letter, and could apply its event.
+   * The ids of the element's dead letter and of its retry row have a hash of this text. Version 0.5 has
+   * stored dead letters under those ids. With another id, a redelivery after an upgrade would miss its
+   * dead letter, and could apply the event.
    */
   readonly idText?: string | undefined;
 }
@@ -144,7 +154,7 @@ export type Unwrapped =
 
 export type Split = (payload: Json, message: Message) => Json | undefined;
 
-/** The app's functions that see a whole message. They never get an element of an array. */
+/** The app's `split` and `decode` get a whole message, and never an element of an array. */
 interface Readers {
   readonly split?: Split | undefined;
   readonly decode?: Decode | undefined;
@@ -170,70 +180,89 @@ export function unwrap(
       `The body is marked as ${GZIP_BASE64}, but cannot be decoded`,
     );
   }
-  const texts = Object.entries(producersAttributes(record.messageAttributes)).flatMap(
+  const entries = Object.entries(producersAttributes(record.messageAttributes)).flatMap(
     ([name, { stringValue }]) => (stringValue === undefined ? [] : [[name, stringValue] as const]),
   );
-  const all = Object.fromEntries(texts);
-  // These two are not for the app's code. They must change neither the digest of the attributes, nor
-  // an id that the app hashes from them.
-  const { [CAUSED_BY_ATTRIBUTE]: causedBy, [DEPTH_ATTRIBUTE]: _, ...attributes } = all;
+  const textAttributes = Object.fromEntries(entries);
+  // Todoke sets two attributes to find loops, and the app's code does not get those. Otherwise they would
+  // change the digest of the attributes, and an id that the app hashes from them.
+  const { [CAUSED_BY_ATTRIBUTE]: causedBy, [DEPTH_ATTRIBUTE]: _, ...attributes } = textAttributes;
   try {
     const stamped = readStamp(body);
     const unwrapped = withPlace(
       unwrapText(stamped?.body ?? body, { attributes }, readers),
-      placeOfFollowUp(causedBy) ?? placeAfterNotification(body, all),
+      placeOfFollowUp(causedBy) ?? placeAfterNotification(body, textAttributes),
     );
-    // A dead letter keeps the stamp, so that a redrive checks the commit again.
-    return stamped ? { ...merge([{ unwrapped, text: body }]), stamp: stamped.stamp } : unwrapped;
+    if (!stamped) return unwrapped;
+    // The stamp names the producer's transaction. A dead letter stores the body with its stamp, so that
+    // a redrive checks again whether that transaction was committed.
+    return { ...merge([{ unwrapped, text: body }]), stamp: stamped.stamp };
   } catch {
     // JSON.stringify overflows the stack on deep nesting. Throwing would fail the whole batch.
     return refuse("unreadable_envelope", "The body is nested too deeply");
   }
 }
 
-/** Of several envelopes, the outermost counts, because it is the latest step of the chain. */
+/**
+ * Gives each event its place in a chain of events that cause each other. If several envelopes state a
+ * place, the outermost counts, because it is the latest step of the chain.
+ */
 function withPlace(unwrapped: Unwrapped, place: PlaceInChain | undefined): Unwrapped {
   if (place === undefined || unwrapped.kind !== "events") return unwrapped;
   return { ...unwrapped, events: unwrapped.events.map((event) => ({ ...event, place })) };
 }
 
 function unwrapText(text: string, inherited: Inherited, readers: Readers = {}): Unwrapped {
-  const { split, decode, warn } = readers;
   const body = parseJson(text);
   if (typeof body !== "object" || body === null) {
-    if (text.trim() === SES_GREETING) return SES_TEST;
-    const decoded = isEncodedTwice(body)
-      ? body
-      : decode && decodeBody(text, inherited, decode, warn);
-    if (typeof decoded === "object") return { kind: "refused", ...decoded };
-    if (decoded !== undefined) {
-      return merge([{ unwrapped: unwrapText(decoded, inherited, { split, warn }), text }]);
-    }
+    return unwrapEncoded(text, body, inherited, readers);
   }
-  if (body === undefined) {
-    const advice = decode ? "decode() returned nothing for it" : "Other formats need decode()";
-    return refuse("not_json", `The body (${text.length} characters) is not JSON. ${advice}`);
-  }
-  if (isPointer(body)) return refuse("not_an_object", POINTER);
+  if (isS3Pointer(body)) return refuse("not_an_object", S3_POINTER);
   if (Array.isArray(body) && (body.length === 0 || body.some(isElement))) {
+    // This second parse keeps each number as it was sent, for the elements' own bodies.
     const elements = parseForCopy(text);
     if (Array.isArray(elements)) return unwrapArray(elements, inherited, text);
   }
-  if (!isJsonObject(body)) {
-    return refuse("not_an_object", "The body is JSON, but not an object or an array of objects");
-  }
+  if (!isJsonObject(body)) return refuse("not_an_object", NOT_AN_OBJECT);
   if (body.Event === "s3:TestEvent" && body.Service === "Amazon S3") {
     return { kind: "ignored", why: "s3:TestEvent" };
   }
   if (isSnsEnvelope(body)) return unwrapSns(body, inherited, text, readers);
-  if (Array.isArray(body.Records))
+  if (Array.isArray(body.Records)) {
     return unwrapRecords(body, body.Records, inherited, text, readers);
+  }
   return splitEvent({ ...readEnvelope(body, inherited), text, json: text }, readers);
 }
+
+/**
+ * For a body that is no JSON object or array. It can be JSON that was encoded twice, or a format that
+ * the app's `decode` reads.
+ *
+ * @param body undefined if `text` is not JSON
+ */
+function unwrapEncoded(
+  text: string,
+  body: Json | undefined,
+  inherited: Inherited,
+  { split, decode, warn }: Readers,
+): Unwrapped {
+  if (text.trim() === SES_GREETING) return SES_TEST;
+  const decoded = isEncodedTwice(body) ? body : decode && decodeBody(text, inherited, decode, warn);
+  if (typeof decoded === "object") return { kind: "refused", ...decoded };
+  if (decoded !== undefined) {
+    return merge([{ unwrapped: unwrapText(decoded, inherited, { split, warn }), text }]);
+  }
+  if (body !== undefined) return refuse("not_an_object", NOT_AN_OBJECT);
+  const advice = decode ? "decode() returned nothing for it" : "Other formats need decode()";
+  return refuse("not_json", `The body (${text.length} characters) is not JSON. ${advice}`);
+}
+
+const NOT_AN_OBJECT = "The body is JSON, but not an object or an array of objects";
 
 const isEncodedTwice = (value: Json | undefined): value is string =>
   parseStructure(value) !== undefined;
 
+/** An element of an array is an event if it is an object, or the JSON text of one. */
 const isElement = (value: Json): boolean => isJsonObject(parseStructure(value) ?? value);
 
 const SES_GREETING = "Successfully validated SNS topic for Amazon SES event publishing.";
@@ -241,7 +270,7 @@ const SES_TEST: NoEvent = { kind: "ignored", why: "SES test message" };
 
 /**
  * Recognises JSON that AWS sends when a subscription is set up. An app may have a definition for
- * it, so this is asked only after an event was refused.
+ * such a message, so the consumer calls this only after it has refused the event.
  */
 export function setupMessage({ body }: Pick<Message, "body">): NoEvent | undefined {
   if (body.notificationType === "AmazonSnsSubscriptionSucceeded") return SES_TEST;
@@ -255,50 +284,65 @@ export function setupMessage({ body }: Pick<Message, "body">): NoEvent | undefin
   return { kind: "refused", reason: "unknown_type", detail, facts };
 }
 
-function readEnvelope(
-  body: JsonObject,
-  inherited: Inherited,
-): Omit<UnwrappedEvent, "text" | "json"> {
-  const messageOf = (envelope: Message["envelope"], type: string | undefined): Message => ({
-    envelope,
-    id: textOf(body.id),
-    source: textOf(body.source),
-    time: textOf(body.time),
-    type: inherited.attributes[EVENT_TYPE_ATTRIBUTE] ?? type,
-    ...inherited,
-    body,
-  });
-  const { data, data_base64, detail, "detail-type": detailType } = body;
-  const type = typeof body.type === "string" ? body.type : undefined;
-  const plain: Reading =
-    type !== undefined && isJsonObject(data)
-      ? { message: messageOf("plain", type), payload: data, payloadField: "data" }
-      : { message: messageOf("plain", type), payload: body };
+/** All readings of one event. */
+type Readings = Omit<UnwrappedEvent, "text" | "json">;
 
+function readEnvelope(body: JsonObject, inherited: Inherited): Readings {
+  const { detail, "detail-type": detailType } = body;
+  const type = typeof body.type === "string" ? body.type : undefined;
   if (typeof detailType === "string") {
-    const envelope = { message: messageOf("eventbridge", detailType), payloadField: "detail" };
-    if (isJsonObject(detail)) return { ...envelope, payload: detail };
+    const message = createMessage("eventbridge", detailType, body, inherited);
+    if (isJsonObject(detail)) return { message, payloadField: "detail", payload: detail };
     // EventBridge Scheduler sends `detail` as a JSON text.
     if (typeof detail === "string" && type === undefined) {
-      return { ...envelope, payload: parseJson(detail) ?? detail, undecoded: plain };
+      const undecoded = readPlain(type, body, inherited);
+      return { message, payloadField: "detail", payload: parseJson(detail) ?? detail, undecoded };
     }
   }
-  if (type === undefined) return plain;
-  const withParsed = (reading: Reading) => {
-    const payload = parseStructure(data);
-    return payload
-      ? { ...reading, parsed: { ...reading, payload, payloadField: "data" } }
-      : reading;
-  };
-  if (typeof body.specversion !== "string") return withParsed(plain);
-  const message = messageOf("cloudevents", type);
+  if (type === undefined) return readPlain(type, body, inherited);
+  if (typeof body.specversion === "string") return readCloudEvent(type, body, inherited);
+  return withParsedData(readPlain(type, body, inherited), body.data);
+}
+
+/** The payload of `{ type, data }` is its `data`. Any other object is the payload itself. */
+function readPlain(type: string | undefined, body: JsonObject, inherited: Inherited): Reading {
+  const message = createMessage("plain", type, body, inherited);
+  return type !== undefined && isJsonObject(body.data)
+    ? { message, payload: body.data, payloadField: "data" }
+    : { message, payload: body };
+}
+
+function readCloudEvent(type: string, body: JsonObject, inherited: Inherited): Readings {
+  const { data, data_base64 } = body;
+  const message = createMessage("cloudevents", type, body, inherited);
   if (data !== undefined && data !== null) {
-    return withParsed({ message, payload: data, payloadField: "data" });
+    return withParsedData({ message, payload: data, payloadField: "data" }, data);
   }
   const undecoded = { message, payload: data_base64 ?? null, payloadField: "data_base64" };
   const payload = typeof data_base64 === "string" ? parseBase64(data_base64) : undefined;
   return payload === undefined ? undecoded : { ...undecoded, payload, undecoded };
 }
+
+/** Adds the reading `parsed`, if `data` is the JSON text of an object or an array. */
+function withParsedData(reading: Reading, data: Json | undefined): Readings {
+  const payload = parseStructure(data);
+  return payload ? { ...reading, parsed: { ...reading, payload, payloadField: "data" } } : reading;
+}
+
+const createMessage = (
+  envelope: Message["envelope"],
+  type: string | undefined,
+  body: JsonObject,
+  inherited: Inherited,
+): Message => ({
+  envelope,
+  id: toText(body.id),
+  source: toText(body.source),
+  time: toText(body.time),
+  type: inherited.attributes[EVENT_TYPE_ATTRIBUTE] ?? type,
+  ...inherited,
+  body,
+});
 
 /** Strict, because `Buffer` skips invalid base64 and replaces invalid UTF-8 without an error. */
 function parseBase64(text: string): Json | undefined {
@@ -307,6 +351,7 @@ function parseBase64(text: string): Json | undefined {
   return isUtf8(bytes) ? parseJson(bytes.toString("utf8")) : undefined;
 }
 
+/** Calls the app's `split`. If that returns an array, its elements replace the event. */
 function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped {
   const { payload, message, text } = event;
   const { attributes, sns } = message;
@@ -344,8 +389,8 @@ function unwrapArray(
   warn?: Warn,
 ): Unwrapped {
   if (elements.length === 0) return { kind: "ignored", why: "empty array" };
-  if (elements.length > MAX_EVENTS_PER_MESSAGE) return tooMany(elements.length);
-  const all = merge(
+  if (elements.length > MAX_EVENTS_PER_MESSAGE) return refuseTooMany(elements.length);
+  const merged = merge(
     elements.map((element) => {
       const json = toJsonText(element ?? null, "an element from split()", warn);
       const unwrapped = isElement(element)
@@ -354,16 +399,18 @@ function unwrapArray(
       return { unwrapped, text: elements.length === 1 ? text : `[${json}]` };
     }),
   );
-  return countOf(all) > MAX_EVENTS_PER_MESSAGE ? tooMany(countOf(all)) : all;
+  // An element can hold several events itself.
+  const count = countElements(merged);
+  return count > MAX_EVENTS_PER_MESSAGE ? refuseTooMany(count) : merged;
 }
 
-const tooMany = (count: number): NoEvent =>
+const refuseTooMany = (count: number): NoEvent =>
   refuse(
     "unreadable_envelope",
     `The message holds ${count} events, over the limit of ${MAX_EVENTS_PER_MESSAGE}. None was recorded. Send them in several messages`,
   );
 
-const countOf = (unwrapped: Unwrapped): number =>
+const countElements = (unwrapped: Unwrapped): number =>
   unwrapped.kind === "events" ? unwrapped.events.length + unwrapped.others.length : 1;
 
 /** Joins the elements of one message. `text` is a body that holds only that element. */
@@ -375,21 +422,22 @@ function merge(elements: readonly { unwrapped: Unwrapped; text: string }[]): Unw
       others.push({ ...unwrapped, text });
       continue;
     }
-    const own = countOf(unwrapped) === 1 ? { text, idText: undefined } : {};
-    for (const event of unwrapped.events) events.push({ ...event, ...own });
-    for (const other of unwrapped.others) others.push({ ...other, ...own });
+    // If the element holds several events, each of them already has its own body.
+    const ownBody = countElements(unwrapped) === 1 ? { text, idText: undefined } : {};
+    for (const event of unwrapped.events) events.push({ ...event, ...ownBody });
+    for (const other of unwrapped.others) others.push({ ...other, ...ownBody });
   }
   return { kind: "events", events, others };
 }
 
-const textOf = (value: Json | undefined): string | undefined =>
+const toText = (value: Json | undefined): string | undefined =>
   typeof value === "string" || typeof value === "number" || typeof value === "bigint"
     ? String(value)
     : undefined;
 
-const isPointer = (body: Json): boolean =>
+const isS3Pointer = (body: Json): boolean =>
   Array.isArray(body) && typeof body[0] === "string" && body[0].endsWith("S3Pointer");
-const POINTER =
+const S3_POINTER =
   "The body is only a pointer to S3, from the SQS extended client. " +
   "Send the event itself (up to 1 MiB), or send the object's location as an event";
 
@@ -399,49 +447,61 @@ function unwrapSns(
   text: string,
   { split, decode, warn }: Readers,
 ): Unwrapped {
-  const named = isJsonObject(sns.MessageAttributes) ? Object.entries(sns.MessageAttributes) : [];
-  const texts = named.flatMap(([name, attribute]) =>
-    isJsonObject(attribute) && typeof attribute.Value === "string"
-      ? [[name, attribute.Value] as const]
-      : [],
-  );
-  const all = Object.fromEntries(texts);
-  const { [DEPTH_ATTRIBUTE]: _, ...ofPublisher } = all;
-  const inSns = (message: Message): Message =>
-    message.envelope === "plain" ? { ...message, envelope: "sns" } : message;
+  const snsAttributes = readSnsAttributes(sns);
+  const { [DEPTH_ATTRIBUTE]: _, ...publisherAttributes } = snsAttributes;
   const fields = snsFieldsOf(sns);
   const inner = unwrapText(
     sns.Message,
-    { attributes: { ...ofPublisher, ...attributes }, sns: fields },
+    { attributes: { ...publisherAttributes, ...attributes }, sns: fields },
     {
       decode,
       warn,
-      split: split && ((payload, message) => split(payload, withUnlistedSns(inSns(message)))),
+      split: split && ((payload, message) => split(payload, withUnlistedSns(markAsSns(message)))),
     },
   );
   if (inner.kind !== "events") return inner;
-  // Dead letters keep the envelope, because its fields and attributes may hold the type or the id.
+
+  // A dead letter keeps SNS's envelope, because its fields and attributes may hold the type or the id.
+  // If the message has several events, each gets a copy of the envelope around its own body.
   const { Type, TopicArn, MessageAttributes } = sns;
   const { subject: Subject, messageId: MessageId, time: Timestamp } = fields;
   const head = stringifyJson({ Type, MessageId, TopicArn, Subject, Timestamp, MessageAttributes });
   const idHead = stringifyJson({ Type, TopicArn, MessageAttributes });
-  const wrap = (own: OwnBody): OwnBody =>
-    countOf(inner) === 1
+  const wrapInEnvelope = (body: OwnBody): OwnBody =>
+    countElements(inner) === 1
       ? { text, idText: undefined }
-      : { text: withMessage(head, own.text), idText: withMessage(idHead, own.idText ?? own.text) };
+      : {
+          text: withMessage(head, body.text),
+          idText: withMessage(idHead, body.idText ?? body.text),
+        };
   const unwrapped: Unwrapped = {
     kind: "events",
     events: inner.events.map(({ undecoded, parsed, ...event }) => ({
       ...event,
-      message: inSns(event.message),
-      ...wrap(event),
-      ...(undecoded && { undecoded: { ...undecoded, message: inSns(undecoded.message) } }),
-      ...(parsed && { parsed: { ...parsed, message: inSns(parsed.message) } }),
+      message: markAsSns(event.message),
+      ...wrapInEnvelope(event),
+      ...(undecoded && { undecoded: { ...undecoded, message: markAsSns(undecoded.message) } }),
+      ...(parsed && { parsed: { ...parsed, message: markAsSns(parsed.message) } }),
     })),
-    others: inner.others.map((other) => ({ ...other, ...wrap(other) })),
+    others: inner.others.map((other) => ({ ...other, ...wrapInEnvelope(other) })),
   };
-  return withPlace(unwrapped, placeAfterNotification(sns.Message, all));
+  return withPlace(unwrapped, placeAfterNotification(sns.Message, snsAttributes));
 }
+
+function readSnsAttributes({ MessageAttributes }: SnsEnvelope): Record<string, string> {
+  const entries = isJsonObject(MessageAttributes) ? Object.entries(MessageAttributes) : [];
+  return Object.fromEntries(
+    entries.flatMap(([name, attribute]) =>
+      isJsonObject(attribute) && typeof attribute.Value === "string"
+        ? [[name, attribute.Value] as const]
+        : [],
+    ),
+  );
+}
+
+/** An event with an envelope of its own, such as a CloudEvent, keeps the name of that envelope. */
+const markAsSns = (message: Message): Message =>
+  message.envelope === "plain" ? { ...message, envelope: "sns" } : message;
 
 /** @param head the JSON of an SNS envelope without `Message` */
 const withMessage = (head: string, message: string): string =>
@@ -460,20 +520,22 @@ function unwrapRecords(
     return refuse("unreadable_envelope", "Records holds something that is not an object");
   }
   const [first] = objects;
+  // This is the form in which Lambda gets a message from SNS.
   if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
     return unwrapSns(first.Sns, inherited, text, readers);
   }
-  // Each record's code can read all records, in `message.body`.
+  // The app's code for one record can read all records, in `message.body`. Their values are collected
+  // only once for redacting errors, however many records fail.
   if (objects.length > 1) shareValues(records);
-  const textAt = objects.length === 1 ? () => text : textsOfRecords(text);
+  const textAt = objects.length === 1 ? () => text : splitRecordTexts(text);
   const events = objects.map((record, index): UnwrappedEvent => {
     const { s3 } = record;
     const json = textAt(index);
-    const source = textOf(record.eventSource ?? record.EventSource);
-    const stated = { id: textOf(record.eventID), source, time: textOf(record.eventTime) };
-    const common = { ...stated, ...inherited, body };
+    const source = toText(record.eventSource ?? record.EventSource);
+    const id = toText(record.eventID);
+    const common = { id, source, time: toText(record.eventTime), ...inherited, body };
     if (isJsonObject(s3)) {
-      const message = { ...common, envelope: "s3", type: s3Type(record) } as const;
+      const message = { ...common, envelope: "s3", type: readS3Type(record) } as const;
       return { message, payload: withDecodedKey(record, s3), text: json, json };
     }
     const type = inherited.attributes[EVENT_TYPE_ATTRIBUTE] ?? source;
@@ -484,8 +546,8 @@ function unwrapRecords(
   );
 }
 
-/** Each record as a message of its own, with its numbers as they were sent. */
-function textsOfRecords(text: string): (index: number) => string {
+/** @returns a function that gives the body with only one record, and its numbers as they were sent */
+function splitRecordTexts(text: string): (index: number) => string {
   const copy = parseForCopy(text);
   const records = isJsonObject(copy) && Array.isArray(copy.Records) ? copy.Records : [];
   return (index) => JSON.stringify({ Records: [records[index]] });
@@ -495,7 +557,7 @@ function textsOfRecords(text: string): (index: number) => string {
  * `ObjectCreated:Put` and `ObjectCreated:CompleteMultipartUpload` are one type of event; which of
  * them it was stays in `eventName`. Lifecycle and replication events carry the prefix `s3:`.
  */
-function s3Type({ eventName }: JsonObject): string {
+function readS3Type({ eventName }: JsonObject): string {
   const name = typeof eventName === "string" ? eventName.replace(/^s3:/, "") : "unnamed";
   return `s3.${name.split(":")[0]}`;
 }
@@ -512,8 +574,8 @@ function withDecodedKey(record: JsonObject, s3: JsonObject): JsonObject {
   if (!isJsonObject(object)) return record;
   const { key, ...others } = object;
   const decoded = typeof key === "string" ? decodeKey(key) : undefined;
-  const named = decoded === undefined ? others : { ...others, key: decoded };
-  return { ...record, s3: { ...s3, object: named } };
+  const decodedObject = decoded === undefined ? others : { ...others, key: decoded };
+  return { ...record, s3: { ...s3, object: decodedObject } };
 }
 
 function decodeKey(key: string): string | undefined {
