@@ -1,4 +1,9 @@
-// What the log, the dashboard and an undelivered notification say about a handler's error.
+// Builds the text of a handler's error, for the log, the dashboard and an undelivered notification.
+// The text has three parts: the error's message without personal data, advice, and the file and line.
+//
+// Most advice is about stored refusals. If the database refuses the rows of `once`, Todoke stores that
+// refusal, and `once` throws it again in later attempts. The handler may have acted on it, such as by
+// declining an order, so a retry must not write the rows after all.
 import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText, WriteRefused } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
@@ -15,66 +20,80 @@ import { readRefusals, type StoredRefusal } from "./stored-refusal.ts";
 type AttemptFacts = Pick<ErrorFacts, "stored_refusal" | "stored_result">;
 
 export interface Explanation {
-  /** With how to go on. */
+  /** The message, the advice and the location. */
   readonly error: string;
-  /** For the log, if the app's text was cut to make room for that. */
+  /** The full message, for the log. Set only if it was cut to make room for the advice. */
   readonly whole_error?: string;
   readonly facts?: AttemptFacts;
 }
 
 /** A retry row keeps so many characters, and the advice and the location must be among them. */
 const ROW_CHARACTERS = 500;
-const MIN_APP_CHARACTERS = 80;
+/** Long advice still leaves so many characters for the message. */
+const MIN_MESSAGE_CHARACTERS = 80;
 
+/** The message and the location, without advice. */
 export const describeError = (
   error: unknown,
   notification: ReceivedNotification,
   attempt: Attempt,
-): string => redactedText(error, notification, attempt) + locationOf(error);
+): string => redactMessage(error, notification, attempt) + formatLocation(error);
 
-/** For an attempt without a receipt. @param kept the refusals that stay stored after it */
+/**
+ * For an attempt that has failed, and has stored no receipt.
+ *
+ * @param keptRefusals the refusals that stay stored after this attempt
+ */
 export function explainFailure(
   error: unknown,
   notification: ReceivedNotification,
   attempt: Attempt,
-  kept: readonly StoredRefusal[],
+  keptRefusals: readonly StoredRefusal[],
 ): Explanation {
-  const stored_refusal = stateOfRefusals(error, attempt, kept);
+  const refusalState = findRefusalState(error, attempt, keptRefusals);
   const hasStoredResult = attempt.state.result?.state === "earlier";
   const facts: AttemptFacts = {
-    ...(stored_refusal && { stored_refusal }),
+    ...(refusalState && { stored_refusal: refusalState }),
     ...(hasStoredResult && { stored_result: true }),
   };
-  const advice = adviceOn(error, attempt, facts);
-  const text = redactedText(error, notification, attempt);
-  const end = advice.map((sentence) => `. ${sentence}`).join("") + locationOf(error);
-  const room = Math.max(MIN_APP_CHARACTERS, ROW_CHARACTERS - end.length);
-  const isCut = advice.length > 0 && text.length > room;
-  const sentence = advice.length > 0 ? text.replace(/\.$/, "") : text;
-  const start = isCut ? printable(sentence, room) : sentence;
+  const advice = chooseAdvice(error, attempt, facts);
+  const message = redactMessage(error, notification, attempt);
   return {
-    error: start + end,
-    ...(isCut && { whole_error: text }),
-    ...((stored_refusal || hasStoredResult) && { facts }),
+    ...joinParts(message, advice, formatLocation(error)),
+    ...((refusalState || hasStoredResult) && { facts }),
   };
 }
 
-/** Also for a refusal that this attempt has stored, because it may be the last attempt. */
-function stateOfRefusals(
-  error: unknown,
-  { claim, state }: Attempt,
-  kept: readonly StoredRefusal[],
-): AttemptFacts["stored_refusal"] {
-  if (error instanceof RefusalErased) return "erased";
-  const calls = refusedCalls(state.history).map(({ refusal }) => refusal.call);
-  const isThrown = ({ call }: StoredRefusal) => calls.includes(call);
-  const earlier = readRefusals(claim.refusals).filter(isThrown);
-  const staying = error instanceof RefusalNotStored ? earlier : kept.filter(isThrown);
-  if (staying.length === 0) return earlier.length > 0 ? "removed" : undefined;
-  return staying.some((one) => one.isForFallback) ? "kept_for_fallback" : "kept";
+/** Cuts a long message if there is advice, which a retry row would otherwise lose. */
+function joinParts(message: string, advice: readonly string[], location: string): Explanation {
+  if (advice.length === 0) return { error: message + location };
+  const ending = advice.map((sentence) => `. ${sentence}`).join("") + location;
+  const maxCharacters = Math.max(MIN_MESSAGE_CHARACTERS, ROW_CHARACTERS - ending.length);
+  const firstSentence = message.replace(/\.$/, "");
+  if (message.length <= maxCharacters) return { error: firstSentence + ending };
+  return { error: printable(firstSentence, maxCharacters) + ending, whole_error: message };
 }
 
-function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): string[] {
+/**
+ * What has become of the refusals that `once` threw in this attempt. A refusal that this attempt has
+ * just stored counts too: if this is the last attempt, no later one could report it.
+ */
+function findRefusalState(
+  error: unknown,
+  { claim, state }: Attempt,
+  keptRefusals: readonly StoredRefusal[],
+): AttemptFacts["stored_refusal"] {
+  if (error instanceof RefusalErased) return "erased";
+  const callNumbers = refusedCalls(state.history).map(({ refusal }) => refusal.call);
+  const wasThrown = ({ call }: StoredRefusal) => callNumbers.includes(call);
+  const storedBefore = readRefusals(claim.refusals).filter(wasThrown);
+  const storedAfter =
+    error instanceof RefusalNotStored ? storedBefore : keptRefusals.filter(wasThrown);
+  if (storedAfter.length === 0) return storedBefore.length > 0 ? "removed" : undefined;
+  return storedAfter.some(({ isForFallback }) => isForFallback) ? "kept_for_fallback" : "kept";
+}
+
+function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): string[] {
   if (error instanceof RefusalErased) return [];
   const advice: string[] = [];
   // Todoke cannot tell an error class of the app from a bug, so it retries both.
@@ -94,13 +113,17 @@ function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): stri
     advice.push(
       "once() throws a stored refusal in each retry. If the handler has declined nothing, throw NotYet after it to try the rows again",
     );
-    const last = refusedCalls(state.history).at(-1);
-    if (last?.database && last.refusal.call > 1 && last.refusal.reason === "business_conflict")
+    const lastRefused = refusedCalls(state.history).at(-1);
+    if (
+      lastRefused?.database &&
+      lastRefused.refusal.call > 1 &&
+      lastRefused.refusal.reason === "business_conflict"
+    )
       advice.push('For "update, or else insert", make the insert an upsert');
-    else if (last?.isCauseRebuilt && last.error === error)
+    else if (lastRefused?.isCauseRebuilt && lastRefused.error === error)
       advice.push("If the handler tests the class of its cause, test its reason instead");
   }
-  // The text of `ResultRefused` says it already.
+  // The message of `ResultRefused` already has this advice.
   if (facts.stored_result && !(error instanceof ResultRefused))
     advice.push(
       "remember() returned the stored result of an earlier attempt. Fix the later step, or repeat the call by removing the attribute remembered from its inbox item",
@@ -108,14 +131,14 @@ function adviceOn(error: unknown, { state }: Attempt, facts: AttemptFacts): stri
   return advice;
 }
 
-/** Without the values of the notification and of the result of `remember`. */
-function redactedText(
+/** The error's message, without the values of the notification and of the result of `remember`. */
+function redactMessage(
   error: unknown,
   notification: ReceivedNotification,
   { state, claim }: Attempt,
 ): string {
-  // These hold no payload, and can name an item or event ids that an operator needs.
-  if ([ResultRefused, RefusalErased, SendFailed].some((kind) => error instanceof kind))
+  // Todoke's own errors hold no payload, and can name an item or event ids that an operator needs.
+  if ([ResultRefused, RefusalErased, SendFailed].some((type) => error instanceof type))
     return errorText(error);
   const { eventId, eventType, subject = null, body } = notification;
   const result = state.result?.text ?? claim.remembered ?? null;
@@ -123,7 +146,7 @@ function redactedText(
   return redactError(error, [subject, body as Json, result], [eventId, eventType]);
 }
 
-function locationOf(error: unknown): string {
+function formatLocation(error: unknown): string {
   const location = sourceLocation(error);
   return location ? ` (${location})` : "";
 }
