@@ -1,4 +1,7 @@
-// Which events a subscriber retries after a failure. Their state is "sent", which looks like a success.
+// Marks the events of a list whose notification a subscriber is retrying after a failure. The state of
+// such an event is "sent", so without the mark it would look like a success.
+//
+// A subscriber writes a retry row in Ops for each message that it has asked SQS to deliver again.
 import { limits } from "@todoke/core/base/limits";
 import { findRetryItemsOfEvent } from "@todoke/core/ops/by-event";
 import { isWait } from "@todoke/core/retrying/rows";
@@ -12,54 +15,58 @@ import { handledLater } from "./undelivered.ts";
 
 type SubscriberRetry = RetryRow & { readonly subscriber: string };
 
-/** Adds `retried_by`. If nothing is retried, it takes one call, and four for each subscriber. */
+/**
+ * Adds `retried_by`, the names of those subscribers. If nothing is retried, this takes one call to AWS,
+ * and four more for each subscriber.
+ */
 export async function withRetries(
   events: readonly c.Event[],
   context: OperationsContext,
 ): Promise<c.Event[]> {
   if (events.length === 0) return [];
-  const types = new Map(events.map(({ event_id, event_type }) => [event_id, event_type]));
-  const rows = (await readRetries(events, context))
-    // Components that share a topic can use the same id for events of different types.
-    .filter(
-      ({ event_id = "", event_type }) => types.has(event_id) && types.get(event_id) === event_type,
-    )
-    // With `claimed`, a copy only waits while the handler works on another copy.
-    .filter(({ reason }) => !isWait(reason) && reason !== "claimed");
-  // If another copy has succeeded, the row of the failed one stays until its next attempt.
-  const handled = await handledLater(rows, context).catch((): SubscriberRetry[] => []);
-  const retried = Map.groupBy(
-    rows.filter((row) => !handled.includes(row)),
+  const typeById = new Map(events.map(({ event_id, event_type }) => [event_id, event_type]));
+  // Components that share a topic can use the same id for events of different types.
+  const isInList = ({ event_id = "", event_type }: RetryRow) =>
+    typeById.has(event_id) && typeById.get(event_id) === event_type;
+  const failures = (await readRetries(events, context)).filter(isInList).filter(isFailure);
+  // SNS can deliver two copies. If one has succeeded, the row of the other stays until its next attempt.
+  const handled = await handledLater(failures, context).catch((): SubscriberRetry[] => []);
+  const retriesByEvent = Map.groupBy(
+    failures.filter((row) => !handled.includes(row)),
     ({ event_id }) => event_id,
   );
   return events.map((event) => {
-    const names = retried.get(event.event_id)?.map(({ subscriber }) => subscriber);
-    return { ...event, retried_by: names && [...new Set(names)] };
+    const subscribers = retriesByEvent.get(event.event_id)?.map(({ subscriber }) => subscriber);
+    return { ...event, retried_by: subscribers && [...new Set(subscribers)] };
   });
 }
 
-/** @returns at least the retries of these events, in the order of the subscribers' names */
+/** A message that only waits has a retry row too. With `claimed`, it waits for another copy's handler. */
+const isFailure = ({ reason }: RetryRow): boolean => !isWait(reason) && reason !== "claimed";
+
+/**
+ * @returns the retry rows of these events, in the order of the subscribers' names. Rows of other events
+ * can be among them.
+ */
 async function readRetries(
   events: readonly c.Event[],
   context: OperationsContext,
 ): Promise<SubscriberRetry[]> {
-  const lists = await pMap(
-    (await listOwnSubscriptions(context)) ?? [],
-    async ({ name, endpoint }) => {
-      const reader = { queueArn: endpoint };
-      return { subscriber: name, reader, ...(await readFirstRetries(reader, FIRST_ROWS, context)) };
-    },
-  );
-  // A long list can have thousands of rows, so a query for each event reads less.
-  const items = await pMap(
-    lists.some(({ isCapped }) => isCapped) ? events : [],
+  const subscriptions = (await listOwnSubscriptions(context)) ?? [];
+  const firstPages = await pMap(subscriptions, async ({ name, endpoint }) => {
+    const reader = { queueArn: endpoint };
+    return { subscriber: name, reader, ...(await readFirstRetries(reader, FIRST_ROWS, context)) };
+  });
+  // Usually the first page has all rows of a subscriber. If it is capped, thousands can follow, and one
+  // query for each event then reads less than the remaining pages.
+  const eventsToQuery = firstPages.some(({ isCapped }) => isCapped) ? events : [];
+  const itemsOfEvents = await pMap(
+    eventsToQuery,
     ({ event_id }) => findRetryItemsOfEvent(event_id, context),
     { concurrency: limits.concurrency },
   );
-  return lists.flatMap(({ subscriber, reader, rows, isCapped }) =>
-    (isCapped ? rowsOf(reader, items.flat(), context) : rows).map((row) => ({
-      ...row,
-      subscriber,
-    })),
-  );
+  return firstPages.flatMap(({ subscriber, reader, rows: firstRows, isCapped }) => {
+    const rows = isCapped ? rowsOf(reader, itemsOfEvents.flat(), context) : firstRows;
+    return rows.map((row) => ({ ...row, subscriber }));
+  });
 }

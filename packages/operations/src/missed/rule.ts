@@ -1,11 +1,15 @@
-// When a subscriber has missed a notification. All of these must hold:
+// Decides whether a subscriber has missed a notification, such as after a purge of its queue. All of
+// these must hold, and each has a section below:
 //
 // 1. The event is sent, has a notification, and is not erased.
 // 2. The subscriber was meant to get it.
 // 3. It cannot still be in the subscriber's queue.
 // 4. It has no receipt, and no undelivered row.
 //
-// Nothing here makes a call, reads a clock or changes an argument. Times are epoch milliseconds.
+// A `Check` is what the sweeper remembers about one subscriber between its runs: how far it has compared
+// events with receipts (`checked_to`), and since when each event type has a handler (`types`).
+// check.ts reads and stores it. Nothing here makes a call, reads a clock or changes an argument.
+// Times are epoch milliseconds.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { InboxRow } from "@todoke/core/inbox/row";
@@ -17,36 +21,36 @@ import type { QueueFacts } from "../retrying/queue-facts.ts";
 
 const MINUTE = 60_000;
 export const SETTLE = limits.missedAfterSeconds * 1_000;
-const LATE = limits.lateHandlerSeconds * 1_000;
-const RETURN = daysToSeconds(limits.returningHandlerDays) * 1_000;
+const LATE_HANDLER_MILLISECONDS = limits.lateHandlerSeconds * 1_000;
+const RETURNING_HANDLER_MILLISECONDS = daysToSeconds(limits.returningHandlerDays) * 1_000;
 /** After a deploy, Lambda can run the old code for this long. */
-const OLD_CODE = MINUTE;
-/** The same for SNS and the old filter. */
-const OLD_FILTER = 15 * MINUTE;
-/** SQS's counts can be a minute late. */
-const SECOND_LOOK = 90_000;
+const OLD_CODE_MILLISECONDS = MINUTE;
+/** After a deploy, SNS can apply the old filter for this long. */
+const OLD_FILTER_MILLISECONDS = 15 * MINUTE;
+/** The time between two looks at a queue. SQS's counts can be a minute late. */
+const SECOND_LOOK_MILLISECONDS = 90_000;
 /** Without new events, the inbox is still read this often. A crash can lose the counters that show them. */
 export const IDLE_READ = 30 * MINUTE;
 
-/** @param lastSweepAt the subscriber may have got notifications since then */
+/** @param lastSweepAt the check begins there, because a new subscriber may have got notifications since then */
 export const newCheck = (inbox: string, now: number, lastSweepAt = now): Check => ({
   inbox,
   started_at: now,
-  checked_to: Math.max(lastSweepAt, now - RETURN),
+  checked_to: Math.max(lastSweepAt, now - RETURNING_HANDLER_MILLISECONDS),
   types: [],
   resent_to: now,
 });
 
 /** Whether this run must read events. */
 export function isDue({ checked_to, hold }: Check, lastEventAt: number, now: number): boolean {
-  const unchecked = now - SETTLE - checked_to;
+  const uncheckedMilliseconds = now - SETTLE - checked_to;
   const mayHaveEvents = hold !== undefined || checked_to <= lastEventAt + MINUTE;
-  return unchecked >= (mayHaveEvents ? 0 : IDLE_READ);
+  return uncheckedMilliseconds >= (mayHaveEvents ? 0 : IDLE_READ);
 }
 
-/** Whether the check has passed all events of a loss whose cause was fixed by this time. */
+/** Whether the check has passed every event that a fault could lose, if that was fixed by `fixedAt`. */
 export const hasPassed = ({ checked_to, has_filter }: Check, fixedAt: number): boolean =>
-  checked_to > fixedAt + (has_filter ? OLD_FILTER : OLD_CODE);
+  checked_to > fixedAt + (has_filter ? OLD_FILTER_MILLISECONDS : OLD_CODE_MILLISECONDS);
 
 // 1. Which events count
 
@@ -56,7 +60,10 @@ export interface CheckedEvent extends EventName {
   readonly sentAt: number | undefined;
 }
 
-/** A stopped event is left out. It has its own alarm, and could block the check permanently. */
+/**
+ * @returns `[]`, for `flatMap`, if the event does not count. A stopped event does not: it has its own
+ * alarm, and could block the check permanently.
+ */
 export function toCheckedEvent(row: InboxRow): CheckedEvent | [] {
   const obstacle = obstacleOf(row);
   if (obstacle && (obstacle !== "pending" || row.parked_at !== undefined)) return [];
@@ -67,15 +74,17 @@ export function toCheckedEvent(row: InboxRow): CheckedEvent | [] {
 
 // 2. What the subscriber was meant to get
 
+/** The event types that a subscriber wants now. */
 export interface Wanted {
   /** The types in its `on`, as of its last batch. Null if one function handles all types. */
   readonly handlers: readonly string[] | null;
+  /** When the subscriber reported `handlers`. */
   readonly reportedAt: number;
   /** Its filter, which is current. An idle subscriber still reports a handler that was removed. */
   readonly types: readonly string[] | undefined;
 }
 
-/** A claim, or with `doneAt` a receipt. */
+/** The item of a notification in the subscriber's inbox: a claim, or with `doneAt` a receipt. */
 export interface Attempted {
   readonly doneAt: number | undefined;
   /** A job has removed its receipt, to run it again. reopened.ts checks it from this time. */
@@ -85,126 +94,183 @@ export interface Attempted {
 export const wasHandled = (item: Attempted | undefined): boolean =>
   item?.doneAt !== undefined || item?.reopenedAt !== undefined;
 
-/** Why the rule only guesses that a notification was wanted. */
+/**
+ * Why the rule only guesses that a skipped notification was wanted. Its handler was deployed soon after
+ * the first event of a new type, or was removed and soon put back.
+ */
 export type Guess = "handler_late" | "handler_back";
 
 export interface Unhandled extends CheckedEvent {
   readonly guess: Guess | undefined;
 }
 
-const typeOf = ({ types, all_since: since }: Check, type: string): CheckedType =>
-  types.find((one) => one.type === type) ??
+/** @returns what the check knows about the handler of an event type */
+const findType = ({ types, all_since: since }: Check, type: string): CheckedType =>
+  types.find((known) => known.type === type) ??
   (since === undefined ? { type } : { type, since, is_wanted: true });
 
-/** A type that had events in the check's first hour is not new. */
-function isLate({ started_at }: Check, { first_at = 0, since, listed_at }: CheckedType): boolean {
-  const isNew = first_at > started_at + LATE;
-  return isNew && since !== undefined && (listed_at || since) - first_at <= LATE;
+/**
+ * Whether the handler was deployed soon after the first event of a new type. A type that had events in
+ * the check's first hour is not new.
+ */
+function isHandlerLate(
+  { started_at }: Check,
+  { first_at = 0, since, listed_at }: CheckedType,
+): boolean {
+  const isNewType = first_at > started_at + LATE_HANDLER_MILLISECONDS;
+  if (!isNewType || since === undefined) return false;
+  return (listed_at || since) - first_at <= LATE_HANDLER_MILLISECONDS;
 }
 
-/** Notes which handlers have come and gone. The check goes back for one that is late, or has returned. */
+/**
+ * Notes which handlers were added and removed. If a handler is late or has returned, `checked_to` goes
+ * back to the first event that the subscriber has skipped.
+ */
 export function trackHandlers(check: Check, wanted: Wanted, now: number): Check {
-  const { handlers, reportedAt, types } = wanted;
-  const listed = handlers ?? types;
-  // SNS can also be late in removing a filter.
-  const is_behind_filter = types !== undefined || check.has_filter === true;
-  let { checked_to } = check;
-  function track(type: string): CheckedType {
-    let one = typeOf(check, type);
-    const hasHandler = listed?.includes(type) ?? true;
-    if (!hasHandler && one.since === undefined) {
-      // An idle subscriber reports no new handler. Until a batch says otherwise, it came with the filter.
-      const listed_at = types?.includes(type) ? (one.listed_at ?? now) : undefined;
-      return { ...one, listed_at: listed_at && reportedAt > listed_at + OLD_CODE ? 0 : listed_at };
-    }
-    if (one.since === undefined) {
-      one = {
-        ...one,
-        since: handlers ? Math.max(reportedAt, check.started_at) : now,
-        is_behind_filter,
-      };
-      if (isLate(check, one)) one = { ...one, skipped_from: one.first_at };
-    }
-    if (!hasHandler || types?.includes(type) === false)
-      return one.is_wanted ? { ...one, is_wanted: false } : one;
-    const { skipped_from, ...rest } = one;
-    if (skipped_from === undefined && one.is_wanted !== false) return { ...one, is_wanted: true };
-    if (now - (skipped_from ?? now) > RETURN)
-      return { type, first_at: skipped_from, since: now, is_behind_filter, is_wanted: true };
-    checked_to = Math.min(checked_to, skipped_from ?? checked_to);
-    return { ...rest, is_wanted: true, back_at: now };
-  }
-  const known = [...check.types.map(({ type }) => type), ...(handlers ?? []), ...(types ?? [])];
-  const tracked = [...new Set(known)].map(track);
-  const all_since = listed ? undefined : (check.all_since ?? now);
-  return { ...check, checked_to, types: tracked, all_since, has_filter: types !== undefined };
+  const { handlers, types: filter } = wanted;
+  const names = [...check.types.map(({ type }) => type), ...(handlers ?? []), ...(filter ?? [])];
+  const tracked = [...new Set(names)].map((name) => trackType(check, name, wanted, now));
+  const handlesAllTypes = !handlers && !filter;
+  return {
+    ...check,
+    checked_to: Math.min(check.checked_to, ...tracked.flatMap(({ backTo }) => backTo ?? [])),
+    types: tracked.map(({ state }) => state),
+    all_since: handlesAllTypes ? (check.all_since ?? now) : undefined,
+    has_filter: filter !== undefined,
+  };
 }
 
-/** An app's own filter is gone. It may have been a mistake, so it counts like a handler that was off. */
+/** @returns the type's next state, and the time from which its events must be checked again */
+function trackType(
+  check: Check,
+  type: string,
+  wanted: Wanted,
+  now: number,
+): { readonly state: CheckedType; readonly backTo?: number | undefined } {
+  const { handlers, reportedAt, types: filter } = wanted;
+  const hasHandler = (handlers ?? filter)?.includes(type) ?? true;
+  // SNS can also be late in removing a filter.
+  const is_behind_filter = filter !== undefined || check.has_filter === true;
+  let state = findType(check, type);
+
+  if (state.since === undefined) {
+    if (!hasHandler) return { state: withFilterTime(state, wanted, now) };
+    // The type has got its first handler.
+    const since = handlers ? Math.max(reportedAt, check.started_at) : now;
+    state = { ...state, since, is_behind_filter };
+    if (isHandlerLate(check, state)) state = { ...state, skipped_from: state.first_at };
+  }
+
+  const isWanted = hasHandler && (filter?.includes(type) ?? true);
+  if (!isWanted) return { state: state.is_wanted ? { ...state, is_wanted: false } : state };
+
+  const { skipped_from, ...withoutSkipped } = state;
+  const isLateOrBack = skipped_from !== undefined || state.is_wanted === false;
+  if (!isLateOrBack) return { state: { ...state, is_wanted: true } };
+  // After so long, the removal was no mistake. The handler counts as a new one.
+  if (now - (skipped_from ?? now) > RETURNING_HANDLER_MILLISECONDS) {
+    return {
+      state: { type, first_at: skipped_from, since: now, is_behind_filter, is_wanted: true },
+    };
+  }
+  return { state: { ...withoutSkipped, is_wanted: true, back_at: now }, backTo: skipped_from };
+}
+
+/**
+ * For a type that has never had a handler. A subscriber reports its handlers only with a batch, so an idle
+ * one reports no new handler. If the filter has the type, the handler probably came in the same deploy,
+ * and `listed_at` is that time. It becomes 0 if a later batch still has no handler.
+ */
+function withFilterTime(state: CheckedType, wanted: Wanted, now: number): CheckedType {
+  const listedAt = wanted.types?.includes(state.type) ? (state.listed_at ?? now) : undefined;
+  const isDisproved = listedAt && wanted.reportedAt > listedAt + OLD_CODE_MILLISECONDS;
+  return { ...state, listed_at: isDisproved ? 0 : listedAt };
+}
+
+/** The app has removed its own SNS filter. That filter may have been a mistake, so each handler counts as back. */
 export function afterOwnFilter(check: Check, now: number): Check {
-  if (now - check.checked_to > RETURN) return newCheck(check.inbox, now);
-  const types = check.types.map((one) => (one.is_wanted ? { ...one, back_at: now } : one));
+  if (now - check.checked_to > RETURNING_HANDLER_MILLISECONDS) return newCheck(check.inbox, now);
+  const types = check.types.map((state) => (state.is_wanted ? { ...state, back_at: now } : state));
   return { ...check, hold: undefined, types };
 }
 
 /** Whether the subscriber's inbox must be read for events of this type. */
 export function needsReceipts(check: Check, type: string): boolean {
-  const { since, skipped_from } = typeOf(check, type);
+  const { since, skipped_from } = findType(check, type);
   return since !== undefined && skipped_from === undefined;
 }
 
 /**
  * @param events in the order of recording
- * @returns those that the subscriber was meant to get and has not handled, and what they show of each type
+ * @returns the events that the subscriber was meant to get and has not handled. The check has what the
+ * events show about each type.
  */
 export function judgeEvents(
   check: Check,
   events: readonly CheckedEvent[],
   attempted: ReadonlyMap<EventName, Attempted>,
 ): { readonly check: Check; readonly unhandled: Unhandled[] } {
-  const types = new Map(check.types.map((one) => [one.type, one]));
+  const states = new Map(check.types.map((state) => [state.type, state]));
   const unhandled: Unhandled[] = [];
   for (const event of events) {
-    const { eventType: type, recordedAt: at } = event;
+    const { eventType: type, recordedAt } = event;
     const item = attempted.get(event);
-    let one = types.get(type) ?? typeOf(check, type);
-    const { since = Infinity } = one;
+    let state = states.get(type) ?? findType(check, type);
+    const { since = Infinity } = state;
     if (item?.doneAt !== undefined) {
-      // The handler ran before a sweep saw it. A much older receipt is from before its last removal.
-      if (item.doneAt < since && since - item.doneAt < RETURN) one = { ...one, since: item.doneAt };
+      // A receipt shows that the handler ran before the sweeper knew of it. A much older receipt is
+      // from before the handler's last removal.
+      const provesEarlierStart =
+        item.doneAt < since && since - item.doneAt < RETURNING_HANDLER_MILLISECONDS;
+      if (provesEarlierStart) state = { ...state, since: item.doneAt };
     } else if (!wasHandled(item)) {
-      if (!item && at < since) one = { ...one, first_at: one.first_at ?? at };
-      // Only a handler makes a claim, so that needs no guess.
-      const isMeant = item !== undefined || at >= meantFrom(check, one);
-      if (isMeant && one.is_wanted)
-        unhandled.push({ ...event, guess: item ? undefined : guessOf(check, one, at) });
-      else if (isMeant) one = { ...one, skipped_from: one.skipped_from ?? at };
+      // Only a handler makes a claim. So an event with a claim was meant for the subscriber.
+      const hasClaim = item !== undefined;
+      if (!hasClaim && recordedAt < since) {
+        state = { ...state, first_at: state.first_at ?? recordedAt };
+      }
+      const isMeant = hasClaim || recordedAt >= findFirstMeantTime(check, state);
+      if (isMeant && state.is_wanted) {
+        const guess = hasClaim ? undefined : findGuess(check, state, recordedAt);
+        unhandled.push({ ...event, guess });
+      } else if (isMeant) {
+        // The handler is removed now. If it returns, the check goes back to this event.
+        state = { ...state, skipped_from: state.skipped_from ?? recordedAt };
+      }
     }
-    types.set(type, one);
+    states.set(type, state);
   }
-  return { check: { ...check, types: [...types.values()] }, unhandled };
+  return { check: { ...check, types: [...states.values()] }, unhandled };
 }
 
-function meantFrom(check: Check, one: CheckedType): number {
-  const { first_at, since = Infinity, is_wanted, back_at } = one;
+/** @returns the time from which the subscriber was meant to get the events of this type */
+function findFirstMeantTime(check: Check, state: CheckedType): number {
+  const { first_at, since = Infinity, is_wanted, back_at } = state;
   if (first_at === undefined) return since;
-  if (isLate(check, one)) return first_at;
+  if (isHandlerLate(check, state)) return first_at;
   // A new handler for an old type begins when its deploy has taken effect everywhere.
   const wasRolledBack = is_wanted === false || back_at !== undefined;
-  return since + (one.is_behind_filter && !wasRolledBack ? OLD_FILTER : OLD_CODE);
+  const waitsForFilter = state.is_behind_filter && !wasRolledBack;
+  return since + (waitsForFilter ? OLD_FILTER_MILLISECONDS : OLD_CODE_MILLISECONDS);
 }
 
-function guessOf(check: Check, one: CheckedType, at: number): Guess | undefined {
-  const { since = 0, back_at = 0 } = one;
-  if (isLate(check, one) && at < since + OLD_CODE) return "handler_late";
-  return at < back_at + OLD_CODE ? "handler_back" : undefined;
+/** @returns undefined if the handler was certainly running when the event was recorded */
+function findGuess(check: Check, state: CheckedType, recordedAt: number): Guess | undefined {
+  const { since = 0, back_at = 0 } = state;
+  if (isHandlerLate(check, state) && recordedAt < since + OLD_CODE_MILLISECONDS) {
+    return "handler_late";
+  }
+  return recordedAt < back_at + OLD_CODE_MILLISECONDS ? "handler_back" : undefined;
 }
 
 // 3. What has left the queue
 
 /**
- * Sets `clear_to`, on which two looks at the queue must agree. One look can miss a message: SQS's counts
- * are approximate, and one that failed during an outage has no retry row until its next attempt.
+ * Sets `clear_to`: each notification that was sent until then has left the queue. Two looks at the queue
+ * must agree on that time, because one look can miss a message. SQS's counts are approximate, and a message
+ * that failed during an outage has no retry row until its next attempt.
+ *
+ * `look` holds the result of the first look, until the second is due.
  */
 export function lookAtQueue(
   check: Check,
@@ -212,17 +278,21 @@ export function lookAtQueue(
   progress: c.Progress | undefined,
   now: number,
 ): Check {
-  const oldest = oldestIn(queue, progress, now);
+  const oldest = findOldestSentTime(queue, progress, now);
   if (oldest === undefined) return { ...check, look: undefined, clear_to: undefined };
   const to = oldest - SETTLE;
   const { look, clear_to = 0 } = check;
-  if (look && now < look.due_at)
+  // A look between the two can only move both times back.
+  if (look && now < look.due_at) {
     return {
       ...check,
       look: { ...look, to: Math.min(look.to, to) },
       clear_to: Math.min(clear_to, to),
     };
-  const due_at = now + SECOND_LOOK + (isEmpty(queue) ? 0 : queue.visibilitySeconds * 1_000);
+  }
+  // This look confirms the earlier one, and is the first of the next two.
+  const due_at =
+    now + SECOND_LOOK_MILLISECONDS + (isEmpty(queue) ? 0 : queue.visibilitySeconds * 1_000);
   return { ...check, look: { to, due_at }, clear_to: Math.min(look?.to ?? 0, to) };
 }
 
@@ -230,8 +300,9 @@ const isEmpty = ({ content }: QueueFacts): boolean =>
   content?.waiting === 0 && content.in_flight === 0;
 
 /** @returns when the oldest message was sent at the earliest, or undefined if that is unknown */
-function oldestIn(queue: QueueFacts, progress: c.Progress | undefined, now: number) {
+function findOldestSentTime(queue: QueueFacts, progress: c.Progress | undefined, now: number) {
   if (isEmpty(queue)) return now;
+  // `noneBefore` comes from CloudWatch's age of the oldest message.
   const { retries, noneBefore, waiting = 0, delayed = 0, in_flight = 0 } = queue.content ?? {};
   if (noneBefore === undefined || !retries || retries.isUnread) return undefined;
   // A function that cannot start writes no retry rows.
@@ -247,13 +318,14 @@ function oldestIn(queue: QueueFacts, progress: c.Progress | undefined, now: numb
   // CloudWatch leaves a message out of the age from its third receive. Its retry row shows it, but
   // expires if the next attempt is late, as in a backlog.
   if (!progress.caught_up || retries.isCapped) return undefined;
-  // A few such messages count as neither. They wait for their turn, or the function cannot start.
+  // So a few such messages can be in neither the age nor the rows. That is possible if more messages wait
+  // than the subscriber finishes in a minute, or if it finishes none, and some in flight have no row.
   const rate = progress.finished_per_minute ?? 0;
   if (waiting - delayed > rate || (rate === 0 && in_flight > retries.rows.length)) return undefined;
   return oldest;
 }
 
-/** @returns undefined if a notification without a receipt can no longer get one */
+/** @returns why a notification without a receipt can still get one, or undefined if it cannot */
 export function waitOf({ clear_to = 0 }: Check, { sentAt }: Pick<CheckedEvent, "sentAt">) {
   if (sentAt === undefined) return "pending";
   return sentAt > clear_to ? "queue" : undefined;
@@ -261,7 +333,7 @@ export function waitOf({ clear_to = 0 }: Check, { sentAt }: Pick<CheckedEvent, "
 
 // 4. What an operator already knows
 
-/** A closed row counts too, because an operator has decided about it. */
+/** Whether this is the subscriber's undelivered row of the event. A closed row counts too: an operator has decided about it. */
 export const isRowOf = (
   row: DeadLetterRow,
   subscriber: string,
@@ -271,27 +343,34 @@ export const isRowOf = (
   row.subscriber === subscriber &&
   (row.event_type ?? eventType) === eventType;
 
-/** A row that was closed before the reopening, or by the earlier receipt, is about an earlier run. */
+/**
+ * Whether an undelivered row is about the repeated run of a handler. A row that was closed before a job
+ * reopened the notification, or was closed by the earlier receipt, is about an earlier run.
+ */
 export const isRowOfRerun = ({ closed_at, history }: DeadLetterRow, reopenedAt: number): boolean =>
   closed_at === undefined ||
   (Date.parse(closed_at) >= reopenedAt && history.at(-1)?.action !== "handled");
 
 /**
- * For a row that was sent again, once that message has left the queue.
+ * Whether a notification that an operator has sent again was missed too. Call this only when that
+ * message has left the queue.
  *
- * @param all the subscriber's rows of this event. A message that fails again gets a new one.
+ * @param rowsOfEvent the subscriber's undelivered rows of this event. A message that fails again gets a new one.
  */
 export function isMissedAgain(
   check: Check,
   { reason, event_type = "", closed_at = "" }: DeadLetterRow,
   item: Attempted | undefined,
-  all: readonly DeadLetterRow[],
+  rowsOfEvent: readonly DeadLetterRow[],
 ): boolean {
-  // A function that cannot start also fails for the types that it does not want.
-  const { is_wanted = false, since = 0, back_at = since } = typeOf(check, event_type);
-  const hadHandler = is_wanted && back_at + OLD_CODE < Date.parse(closed_at);
+  // If the function could not start, it has undelivered rows even of types without a handler. Those never
+  // get a receipt, and are not missed.
+  const { is_wanted = false, since = 0, back_at = since } = findType(check, event_type);
+  const hadHandler = is_wanted && back_at + OLD_CODE_MILLISECONDS < Date.parse(closed_at);
   const isMeant = reason === "missed" || item !== undefined || hadHandler;
-  const hasLaterRow = all.some((one) => one.closed_at === undefined || one.closed_at > closed_at);
+  const hasLaterRow = rowsOfEvent.some(
+    (row) => row.closed_at === undefined || row.closed_at > closed_at,
+  );
   const isReopenedSince = (item?.reopenedAt ?? 0) > Date.parse(closed_at);
   return isMeant && item?.doneAt === undefined && !hasLaterRow && !isReopenedSince;
 }
