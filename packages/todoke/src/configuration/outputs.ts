@@ -1,5 +1,8 @@
-// Pulumi's `Output`, without an engine. A callback of `apply` runs only when a function needs its
-// result: other callbacks may migrate a database or call AWS.
+// Stands in for Pulumi's `Output`, so that the local system can run `sst.config.ts` without a deploy.
+//
+// An output here is lazy: its value is computed only when a local function needs it. So most callbacks of
+// `apply` never run, and they must not, because they may migrate a database or call AWS. `resolve` turns
+// outputs into plain data. Where only a deploy would know a value, the result has an `Unknown`.
 import { setTimeout as wait } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
 import type { Template } from "@todoke/local/base/late-values";
@@ -9,15 +12,15 @@ import { isStandIn, UNKNOWN_TEXT } from "./stand-ins.ts";
 interface UnknownFacts {
   /** How the local system can make the value when it runs. */
   readonly template?: Template | undefined;
-  /** What a function gets otherwise. */
+  /** What a function gets if there is no template. */
   readonly placeholder?: unknown;
-  /** It has a warning of its own. */
+  /** The user has already got a warning about this value. */
   readonly isReported?: boolean;
-  /** It is the JSON of this value, of which some parts are known. */
+  /** Set if the unknown value is a JSON text: the data of that text, with its known and unknown parts. */
   readonly json?: unknown;
 }
 
-/** The place of a value that is not known without AWS. */
+/** Stands for a value that is not known without AWS, such as the ARN of a bucket. */
 export class Unknown {
   readonly facts: UnknownFacts;
   constructor(facts: UnknownFacts = {}) {
@@ -30,13 +33,19 @@ export function unknownsIn(value: unknown): Unknown[] {
   return Array.isArray(value) || isPlain(value) ? Object.values(value).flatMap(unknownsIn) : [];
 }
 
-const originals = new WeakMap<object, Unknown>();
+/** The unknown value behind each guard. */
+const unknownByGuard = new WeakMap<object, Unknown>();
 
-/** For a callback of the app, which may pass an unknown value on. Any other use of it throws. */
-function guarded(value: unknown): unknown {
-  if (Array.isArray(value)) return value.map(guarded);
+/**
+ * Copies the argument for a callback of `apply`, with a guard in place of each unknown value. The callback
+ * may return a guard as it is. If it reads the guard, that throws, and its result then counts as unknown.
+ */
+function guardUnknowns(value: unknown): unknown {
+  if (Array.isArray(value)) return value.map(guardUnknowns);
   if (isPlain(value))
-    return Object.fromEntries(Object.entries(value).map(([key, one]) => [key, guarded(one)]));
+    return Object.fromEntries(
+      Object.entries(value).map(([key, child]) => [key, guardUnknowns(child)]),
+    );
   if (!(value instanceof Unknown)) return value;
   const refuse = (): never => {
     throw new TypeError("This value is not known without AWS");
@@ -45,16 +54,21 @@ function guarded(value: unknown): unknown {
     get: (_, key) => (key === "then" ? undefined : refuse()),
     ownKeys: refuse,
   });
-  originals.set(guard, value);
+  unknownByGuard.set(guard, value);
   return guard;
 }
 
-/** A Postgres URL with an unknown part names a database on AWS, for which the local one stands in. */
-const databaseUrlIf = (start: unknown): Template | undefined =>
+/**
+ * A Postgres URL with an unknown part names a database on AWS, for which the local one stands in.
+ *
+ * @returns the template of the local database's URL, if a text begins like a Postgres URL
+ */
+const findDatabaseTemplate = (start: unknown): Template | undefined =>
   typeof start === "string" && /^postgres(ql)?:\/\//.test(start)
     ? [{ source: "database.url" }]
     : undefined;
 
+/** If a part is unknown, so is the text. The text has a template if each unknown part has one. */
 function joinTexts(parts: readonly unknown[]): string | Unknown {
   if (unknownsIn(parts).length === 0) return parts.map(String).join("");
   const templates = parts
@@ -63,49 +77,63 @@ function joinTexts(parts: readonly unknown[]): string | Unknown {
       if (part instanceof Unknown) return part.facts.template;
       return unknownsIn(part).length === 0 ? [String(part)] : undefined;
     });
-  // The empty text keeps a lone number from staying a number.
-  const whole = templates.every((one) => one !== undefined) ? ["", ...templates.flat()] : undefined;
-  return new Unknown({ template: databaseUrlIf(templates[0]?.[0]) ?? whole });
+  const isComplete = templates.every((template) => template !== undefined);
+  // A template with only one part keeps that part's type. The empty text makes a number a text.
+  const joined = isComplete ? ["", ...templates.flat()] : undefined;
+  return new Unknown({ template: findDatabaseTemplate(templates[0]?.[0]) ?? joined });
 }
 
-/** A callback may wait for a service that is not there. */
+/** If the app has put a stand-in into a text, that has left an invisible mark, and the text is unknown. */
+function resolveText(text: string): string | Unknown {
+  const knownPart = text
+    .replaceAll(UNKNOWN_TEXT, "")
+    .replaceAll(encodeURIComponent(UNKNOWN_TEXT), "");
+  if (knownPart === text) return text;
+  return new Unknown({ placeholder: knownPart, template: findDatabaseTemplate(knownPart) });
+}
+
+/** The time limit of a callback of `apply`, which may wait for a service that is not there. */
 export const APPLY_MILLISECONDS = 10_000;
 
 export interface OutputHooks {
-  /** @param at has the stack of the configuration's call */
-  warn(text: string, at: unknown): void;
+  /** @param origin an error whose stack has the line of the app's configuration */
+  warn(text: string, origin: unknown): void;
   isResource(value: unknown): boolean;
 }
 
 export type Outputs = ReturnType<typeof createOutputs>;
 
 export function createOutputs({ warn, isResource }: OutputHooks) {
-  const results = new WeakMap<object, () => Promise<unknown>>();
-  const isOutput = (value: unknown): boolean => results.has(asObject(value));
+  /** For each output, the function that computes its value. */
+  const computations = new WeakMap<object, () => Promise<unknown>>();
+  const isOutput = (value: unknown): boolean => computations.has(asObject(value));
 
   /** @returns plain data, resources and {@link Unknown}s */
   async function resolve(value: unknown): Promise<unknown> {
-    if (originals.has(asObject(value))) return originals.get(asObject(value));
-    const result = results.get(asObject(value));
-    if (result) return result();
+    if (unknownByGuard.has(asObject(value))) return unknownByGuard.get(asObject(value));
+    const compute = computations.get(asObject(value));
+    if (compute) return compute();
     if (isResource(value)) return value;
+    // Arithmetic with a stand-in gives NaN.
     if (isStandIn(value) || Number.isNaN(value)) return new Unknown();
-    // It may wait for a callback of `apply` that never runs.
-    if (value instanceof Promise) return inTime(value).then(resolve, () => new Unknown());
+    // The app's promise may wait for a callback of `apply` that never runs.
+    if (value instanceof Promise) return withTimeout(value).then(resolve, () => new Unknown());
     if (Array.isArray(value)) return Promise.all(value.map(resolve));
     if (isPlain(value)) {
-      const entries = Object.entries(value).map(async ([key, one]) => [key, await resolve(one)]);
+      const entries = Object.entries(value).map(async ([key, child]) => [
+        key,
+        await resolve(child),
+      ]);
       return Object.fromEntries(await Promise.all(entries));
     }
-    if (typeof value !== "string") return value;
-    const known = value
-      .replaceAll(UNKNOWN_TEXT, "")
-      .replaceAll(encodeURIComponent(UNKNOWN_TEXT), "");
-    if (known === value) return value;
-    return new Unknown({ placeholder: known, template: databaseUrlIf(known) });
+    return typeof value === "string" ? resolveText(value) : value;
   }
 
-  /** @param text what it is inside a text, where SST puts an error message */
+  /**
+   * Creates an output. `compute` runs at most once, when the output is first resolved.
+   *
+   * @param text what the app gets if it uses the output as a text. In a deploy, it gets an error message.
+   */
   function lazy(compute: () => unknown, text = UNKNOWN_TEXT): object {
     const toText = () => {
       warn(
@@ -119,14 +147,15 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
         if (key === "apply") return (callback: Callback) => apply(output, callback);
         if (key === Symbol.toPrimitive || key === "toString" || key === "toJSON") return toText;
         if (key === "then" || typeof key === "symbol") return undefined;
+        // As in Pulumi, each property of an output is another output.
         return lazy(async () => {
-          const whole = await resolve(output);
-          return whole instanceof Unknown ? new Unknown() : asObject(whole)[key];
+          const parent = await resolve(output);
+          return parent instanceof Unknown ? new Unknown() : asObject(parent)[key];
         });
       },
     });
     let result: Promise<unknown> | undefined;
-    results.set(output, () => {
+    computations.set(output, () => {
       result ??= Promise.resolve().then(compute).then(resolve);
       return result;
     });
@@ -136,19 +165,21 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
   type Callback = (value: unknown) => unknown;
 
   function apply(input: unknown, callback: Callback): object {
-    const at = new Error();
+    const origin = new Error();
     return lazy(async () => {
       const value = await resolve(input);
       if (value instanceof Unknown) return new Unknown();
       const unknowns = unknownsIn(value);
       try {
-        const result = await inTime(Promise.resolve(callback(guarded(value))).then(resolve));
+        const result = await withTimeout(
+          Promise.resolve(callback(guardUnknowns(value))).then(resolve),
+        );
         // `(others) => ({ ...others, STAGE })` only passes unknown values on. If one is missing in the
         // result, the callback may have decided something by it.
-        const kept = unknownsIn(result);
-        return unknowns.every((one) => kept.includes(one)) ? result : new Unknown();
+        const passedOn = unknownsIn(result);
+        return unknowns.every((unknown) => passedOn.includes(unknown)) ? result : new Unknown();
       } catch (error) {
-        if (unknowns.length === 0) warn(`A callback of apply has failed: ${error}`, at);
+        if (unknowns.length === 0) warn(`A callback of apply has failed: ${error}`, origin);
         return new Unknown();
       }
     });
@@ -157,13 +188,13 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
   const output = (value: unknown): object => lazy(() => value);
   const concat = (...parts: unknown[]): object =>
     lazy(async () => joinTexts(await Promise.all(parts.map(resolve))));
-  // A resolved list is a list.
+  // The cast is safe: `values` is a list, so `combine` gets a list.
   const whenResolved: WhenResolved = (values, combine) => apply(values, combine as Callback);
   return {
     resolve,
     lazy,
     whenResolved,
-    /** Those of `@pulumi/pulumi`. */
+    /** The functions of `@pulumi/pulumi` that work with outputs. */
     functions: {
       output,
       all: output,
@@ -181,10 +212,10 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
   };
 }
 
-async function inTime(work: Promise<unknown>): Promise<unknown> {
+async function withTimeout(work: Promise<unknown>): Promise<unknown> {
   const finished = new AbortController();
-  const late = wait(APPLY_MILLISECONDS, undefined, { signal: finished.signal }).then(() => {
+  const timeout = wait(APPLY_MILLISECONDS, undefined, { signal: finished.signal }).then(() => {
     throw new Error(`It has not finished in ${APPLY_MILLISECONDS / 1_000} seconds`);
   });
-  return Promise.race([work, late]).finally(() => finished.abort());
+  return Promise.race([work, timeout]).finally(() => finished.abort());
 }
