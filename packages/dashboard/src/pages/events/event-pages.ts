@@ -1,0 +1,72 @@
+// Loads the pages of the list of events, and keeps them current by polling.
+import type { Event, EventPage } from "@todoke/operations/contract";
+import { createEffect, createMemo, on } from "solid-js";
+import { api, askCount, until } from "../../api/client.ts";
+import { createList, POLL_SECONDS } from "../../api/live.ts";
+import { overview } from "../../state/session.ts";
+import type { createChangeReader, Load } from "./changes.ts";
+import { type Filter, isFinal, isNarrowed, isUnsent, toQuery } from "./filter.ts";
+
+export interface EventPagesOptions {
+  /** The list's address, which has its filter. */
+  readonly name: string;
+  readonly filter: Filter;
+  readonly changes: ReturnType<typeof createChangeReader>;
+  readonly onListed: (firstPage: EventPage) => void;
+}
+
+const SLOW_POLL_SECONDS = 30;
+
+export const countSubscriberRetries = (): number =>
+  overview.data?.retrying_by?.subscribers?.count ?? 0;
+
+/**
+ * A row can be marked as undelivered, or as retried by a subscriber. The API needs four calls for each
+ * subscriber to find retries, so the page requests them only if there are some.
+ */
+const chooseMarks = () => (countSubscriberRetries() > 0 ? "undelivered,retrying" : "undelivered");
+
+/** With these filters, each poll reads finished rows again, or five times as many as it shows. */
+const isPollExpensive = (filter: Filter): boolean =>
+  isNarrowed(filter) || (filter.state !== undefined && isFinal(filter.state));
+
+/** @param findFirstVisibleRow returns the index of the first row on the screen */
+export function createEventPages(
+  options: EventPagesOptions,
+  findFirstVisibleRow: () => number,
+): ReturnType<typeof createList<Event>> {
+  options.changes.forget();
+  const isUnfiltered = !options.filter.state && !isNarrowed(options.filter);
+  const filterQuery = toQuery(options.filter);
+
+  async function loadPage(cursor: string | undefined, signal: AbortSignal) {
+    const load: Load = (pageQuery) => {
+      const include = pageQuery.include && chooseMarks();
+      const query = { ...filterQuery, ...pageQuery, include } as const;
+      return askCount(api.events.$get({ query }, until(signal)));
+    };
+    const include = isUnsent(options.filter) ? undefined : "undelivered";
+    // Without a filter, a poll requests only the events that can have changed.
+    const page = await (isUnfiltered
+      ? options.changes.read(cursor, load)
+      : load({ cursor, include }));
+    if (cursor === undefined) options.onListed(page);
+    return page;
+  }
+
+  const pages = createList<Event>(`events ${options.name}`, loadPage, ({ event_id }) => event_id, {
+    drains: isUnsent(options.filter),
+    // With a whole page of new events, a poll can change nothing on the first page.
+    everySeconds: (_, newCount) =>
+      isPollExpensive(options.filter) || newCount >= 100 ? SLOW_POLL_SECONDS : POLL_SECONDS,
+    seen: findFirstVisibleRow,
+  });
+
+  // The overview can report retries after the list has arrived, whose next poll may be 30 seconds away.
+  const reloadWithMarks = () => {
+    options.changes.forget();
+    void pages.reload();
+  };
+  createEffect(on(createMemo(chooseMarks), reloadWithMarks, { defer: true }));
+  return pages;
+}
