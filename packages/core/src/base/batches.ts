@@ -5,23 +5,23 @@ export interface BatchLimits<Item> {
 }
 
 /**
- * Cuts items into requests, in order. One item over `maxBytes` gets a request of its own, so that
- * the service refuses it and nothing else.
+ * Splits items into batches, one for each request, and keeps their order. An item over `maxBytes`
+ * gets a batch of its own, so that the service refuses only that item.
  */
-export function inBatches<Item>(items: readonly Item[], batch: BatchLimits<Item>): Item[][] {
-  const { maxEntries, maxBytes = Number.POSITIVE_INFINITY, bytesOf = () => 0 } = batch;
-  const result: Item[][] = [];
+export function inBatches<Item>(items: readonly Item[], batchLimits: BatchLimits<Item>): Item[][] {
+  const { maxEntries, maxBytes = Number.POSITIVE_INFINITY, bytesOf = () => 0 } = batchLimits;
+  const batches: Item[][] = [];
   let bytes = 0;
   for (const item of items) {
     const size = bytesOf(item);
-    const last = result.at(-1);
+    const last = batches.at(-1);
     if (last && last.length < maxEntries && bytes + size <= maxBytes) {
       last.push(item);
       bytes += size;
     } else {
-      result.push([item]);
+      batches.push([item]);
       bytes = size;
     }
   }
-  return result;
+  return batches;
 }

@@ -1,13 +1,17 @@
-// Numbers as texts. JSON and DynamoDB have more digits than a double, and several spellings of one number.
+// Works on numbers that are written as text. JSON and DynamoDB allow more digits than a double has,
+// and several spellings of one number.
 
-/** @returns a number's digits without zeros at either end, and the power of ten of the last */
+/**
+ * @returns a number's digits without zeros at either end, and the power of ten of the last digit:
+ * `1.50` gives `["15", -1]`
+ */
 export function significant(number: string): [digits: string, power: number] {
   const [mantissa = "", exponent = "0"] = number.toLowerCase().replace(/^[+-]/, "").split("e");
   const [whole = "", fraction = ""] = mantissa.split(".");
   const digits = `${whole}${fraction}`.replace(/^0+/, "");
-  const kept = digits.replace(/0+$/, "");
-  if (kept === "") return ["", 0];
-  return [kept, Number(exponent) - fraction.length + digits.length - kept.length];
+  const trimmed = digits.replace(/0+$/, "");
+  if (trimmed === "") return ["", 0];
+  return [trimmed, Number(exponent) - fraction.length + digits.length - trimmed.length];
 }
 
 /** One text for all spellings of a number: `0.00000025`, `2.5e-7` and `2.50E-7` give `25e-8`. */
@@ -19,7 +23,7 @@ export function normalNumber(number: string): string {
 /**
  * A number as a whole count of its smallest unit: with two decimals, `1.5` gives 150.
  *
- * @returns undefined if it is no number, or has more digits before or after the point
+ * @returns undefined if the text is not a number, or has too many digits before or after the point
  */
 export function toFixedPoint(
   number: string | undefined,

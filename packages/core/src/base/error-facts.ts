@@ -1,5 +1,6 @@
-// What cards, alerts and groups need to know about an error. The code that writes the error's text also
-// states these facts, and a row stores both. So our sentences can change without changing a card.
+// Facts about an error, for the dashboard's problem cards, for alerts, and for the groups of dead
+// letters. The code that writes the error's text also states these facts, and a row stores both. So
+// we can reword an error's text without changing its card.
 
 export const errorCases = [
   // The message is SNS's request to confirm a subscription.
@@ -24,7 +25,7 @@ export const errorCases = [
   "commit_too_old",
 ] as const;
 
-/** What has become of the stored refusal that a subscriber's failed attempt has got. */
+/** What has happened to the stored `WriteRefused` that a subscriber's failed attempt has received. */
 export const storedRefusalStates = [
   // `once` throws it in each later attempt.
   "kept",
@@ -43,7 +44,7 @@ export interface ErrorFacts {
   readonly function?: string | undefined;
   /** The app chooses this name, so it can be personal data. */
   readonly class?: string | undefined;
-  /** Of the `throw`, such as `src/events.ts:12`. */
+  /** The place of the `throw`, such as `src/events.ts:12`. */
   readonly location?: string | undefined;
   /** The event type that is not registered. A producer has sent it, so it can be personal data. */
   readonly unknown_type?: string | undefined;
@@ -55,7 +56,7 @@ export interface ErrorFacts {
 }
 
 export interface StoredFacts extends ErrorFacts {
-  /** Of the text that these facts belong to. See upgrades/stored-errors.ts. */
+  /** The hash of the error text that these facts belong to. See upgrades/stored-errors.ts. */
   readonly text_hash: string;
 }
 
@@ -71,11 +72,11 @@ export const factsOfThrown = (text: string, appFunction?: string): ErrorFacts =>
   location: / \((?:at )?([^()]+\.[cm]?[jt]sx?(:\d+)?)\)$/.exec(text)?.[1],
 });
 
-/** Adds the location as {@link factsOfThrown} reads it. */
+/** Adds the location in the form that {@link parseThrownFacts} reads. */
 export const withLocation = (text: string, location: string | undefined): string =>
   location === undefined ? text : `${text} (at ${location})`;
 
-/** The name of one of Todoke's errors, at the start of a text. It is no payload. */
+/** Matches the name of one of Todoke's errors at the start of a text. These names hold no payload. */
 export const OWN_CLASS =
   /^(DefinitionFault|GiveUp|NotYet|RetryAfter|RowInvalid|SendFailed|RefusalErased|(Refusal|Result)NotStored|ReceiptNotWritten|(Result|Send|Write)Refused)(?=: |$)/;
 

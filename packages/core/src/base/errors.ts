@@ -1,3 +1,4 @@
+// The errors that an app can throw or catch, and the types that say why an event has failed.
 import type { ErrorFacts } from "./error-facts.ts";
 import { limits } from "./limits.ts";
 import { quoting } from "./quoting.ts";
@@ -10,7 +11,10 @@ export type { DeadLetterReason };
 export interface Refusal {
   readonly reason: DeadLetterReason;
   readonly detail: string;
-  /** Needed if `detail` has a sentence of ours around something that a card uses. */
+  /**
+   * Needed if `detail` wraps, in a sentence of ours, something that the dashboard's problem cards
+   * use.
+   */
   readonly facts?: ErrorFacts | undefined;
   readonly thrown?: Thrown | undefined;
 }
@@ -35,7 +39,7 @@ export type RetryReason =
   | "not_committed"
   | "no_database"
   | "commit_unknown"
-  /** Also for `RetryAfter` in a SQL function. Version 0.5 must know each reason that is stored. */
+  /** Also used for `RetryAfter` in a SQL function, because version 0.5 must know each stored reason. */
   | "load_failed"
   | "behind_a_failure";
 
@@ -128,7 +132,10 @@ export class GiveUp extends Error {
   override readonly name = "GiveUp";
 }
 
-/** What each `RetryAfter` asks for, if that can be read. It is no member, so that it is no public API. */
+/**
+ * The pause that each `RetryAfter` asks for, if its value can be read. A member of the class would
+ * be public API.
+ */
 const requestedPauses = new WeakMap<Error, RequestedPause | undefined>();
 
 /**
@@ -163,13 +170,19 @@ export const requestedPauseOf = (error: unknown): RequestedPause | undefined =>
 export const isMeantToBeThrown = (result: unknown): result is NotYet | GiveUp | RetryAfter =>
   result instanceof NotYet || result instanceof GiveUp || result instanceof RetryAfter;
 
-/** @throws DefinitionFault for such a result. Its event would be recorded at once. */
+/**
+ * @throws DefinitionFault if the app has returned such an error. Otherwise its event would be
+ * recorded at once.
+ */
 export function assertNotReturned(result: unknown): void {
   if (isMeantToBeThrown(result))
     throw new DefinitionFault(`It returned ${result.name}. Throw it instead`);
 }
 
-/** The name of an error, as AWS's SDK sets it, for logs and decisions. Unknown means transient. */
+/**
+ * The name of an error, as AWS's SDK sets it, for logs and decisions. An unknown error counts as
+ * transient.
+ */
 export const errorName = (error: unknown): string =>
   error instanceof Error ? error.name : "UnknownError";
 

@@ -1,3 +1,6 @@
+// Types that let a public function accept more in a call, without breaking apps that derive their
+// own types from its signature.
+
 /**
  * Lets a call pass `Value`, without adding it to the types that apps take from the function.
  *

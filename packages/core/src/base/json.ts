@@ -7,8 +7,9 @@ export interface JsonObject {
   readonly [key: string]: Json;
 }
 
-// Node 24 has it, but TypeScript does not declare it yet. `send` also runs on Node 20, which lacks it
-// and a reviver's access to digits. So `parseJson` and `stringifyJson` use neither.
+// Node 24 has `JSON.rawJSON`, but TypeScript does not declare it yet. `send` also runs on Node 20,
+// which has no `rawJSON` and does not show a reviver the source text. So `parseJson` and
+// `stringifyJson` use neither.
 // https://tc39.es/proposal-json-parse-with-source/
 export const { rawJSON } = JSON as unknown as { rawJSON(text: string): object };
 
@@ -30,8 +31,9 @@ export const parseJson = (text: string): Json | undefined => parse(text, readLon
 function readLongNumber(digits: string): Json {
   if (digits.length > 100) return digits;
   if (WHOLE.test(digits)) return BigInt(digits);
-  // JavaScript and Python print 1.00000762939453125 as …312, and isHeld() expects …313. Both are the
-  // same double. isHeld() stays strict, so that a copy keeps its spelling: receipts hash that text.
+  // JavaScript and Python print 1.00000762939453125 as …312, and fitsDouble() expects …313. Both
+  // are the same double. fitsDouble() stays strict, so that a copy keeps its spelling: receipts
+  // hash that text.
   const value = Number(digits);
   return normalNumber(digits) === normalNumber(String(value)) ? value : digits;
 }
@@ -54,34 +56,41 @@ export interface JsonEntry {
   /** After its `toJSON()`. */
   readonly value: unknown;
   readonly original: unknown;
-  /** It is in an array. */
+  /** True if the value is an element of an array. */
   readonly isElement: boolean;
 }
 
 /** `JSON.stringify`, with bigints as numbers. */
 export function stringifyJson(value: unknown, inspect?: (entry: JsonEntry) => void): string {
   let mark: string | undefined;
-  const text = JSON.stringify(value, function (this: Record<string, unknown>, key, one: unknown) {
-    const original = this[key];
-    inspect?.({ key, value: one, original, isElement: Array.isArray(this) });
-    const digits = ownSpelling(one, original);
-    if (digits === undefined) return one;
-    mark ??= randomUUID();
-    return `${mark}${digits}`;
-  });
+  const text = JSON.stringify(
+    value,
+    function (this: Record<string, unknown>, key, current: unknown) {
+      const original = this[key];
+      inspect?.({ key, value: current, original, isElement: Array.isArray(this) });
+      const digits = spellNumber(current, original);
+      if (digits === undefined) return current;
+      mark ??= randomUUID();
+      return `${mark}${digits}`;
+    },
+  );
   return mark === undefined ? text : text.replace(new RegExp(`"${mark}([^"]+)"`, "g"), "$1");
 }
 
-/** @returns the digits of a number that `JSON.stringify` would not bring to {@link parseJson} as it is */
-function ownSpelling(value: unknown, original: unknown): string | undefined {
+/**
+ * @returns the digits to write for a number that would not survive `JSON.stringify` and
+ * {@link parseJson}; undefined for every other value
+ */
+function spellNumber(value: unknown, original: unknown): string | undefined {
   if (typeof value === "bigint") return String(value);
   if (typeof value !== "number" || !Number.isFinite(value)) return undefined;
-  // Apps define BigInt.prototype.toJSON. One that returns a number would round two ids to one.
-  // One that returns a text loses nothing, and the app's readers expect that text.
+  // Apps define BigInt.prototype.toJSON. If it returns a number, two ids could be rounded to the
+  // same one. If it returns a string, nothing is lost, and the app's readers expect that string.
   if (typeof original === "bigint") return String(original);
-  // The reader may have version 0.7 or earlier, which takes a decimal for a string unless isHeld().
+  // The reader may have version 0.7 or earlier, which reads a decimal as a string unless
+  // fitsDouble().
   const text = String(value);
-  const isMisread = SUSPICIOUS.test(text) && !WHOLE.test(text) && !isHeld(value, text);
+  const isMisread = SUSPICIOUS.test(text) && !WHOLE.test(text) && !fitsDouble(value, text);
   return isMisread ? value.toPrecision(17) : undefined;
 }
 
@@ -97,7 +106,7 @@ const SUSPICIOUS = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 /** In valid JSON: a whole string, so that digits inside it are skipped, or a number. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
-function parse(text: string, exact: (digits: string) => Json): Json | undefined {
+function parse(text: string, readExact: (digits: string) => Json): Json | undefined {
   const json = text.startsWith("\u{feff}") ? text.slice(1) : text;
   try {
     const rounded: Json = JSON.parse(json);
@@ -105,11 +114,13 @@ function parse(text: string, exact: (digits: string) => Json): Json | undefined 
     // Each number that was rounded goes through the parser again, as a string with a random mark.
     const mark = randomUUID();
     const marked = json.replace(STRING_OR_NUMBER, (token) =>
-      token.startsWith('"') || isHeld(Number(token), token) ? token : `"${mark}${token}"`,
+      token.startsWith('"') || fitsDouble(Number(token), token) ? token : `"${mark}${token}"`,
     );
     if (marked === json) return rounded;
     return JSON.parse(marked, (_, value: Json) =>
-      typeof value === "string" && value.startsWith(mark) ? exact(value.slice(mark.length)) : value,
+      typeof value === "string" && value.startsWith(mark)
+        ? readExact(value.slice(mark.length))
+        : value,
     );
   } catch {
     return undefined;
@@ -121,7 +132,7 @@ function parse(text: string, exact: (digits: string) => Json): Json | undefined 
  * fit, so that neighbouring ids have the same type. A decimal fits if the double prints the same
  * with as many digits: some producers write 0.1 as 0.10000000000000001.
  */
-function isHeld(value: number, source: string): boolean {
+function fitsDouble(value: number, source: string): boolean {
   if (WHOLE.test(source)) return Number.isSafeInteger(value);
   if (!Number.isFinite(value) || source.length > 100) return false;
   const [digits, power] = significant(source);

@@ -32,7 +32,10 @@ export const limits = {
    */
   maxReceives: 1_000,
 
-  /** The least that an app's own event queue must allow: about six hours of retries. */
+  /**
+   * The lowest `maxReceiveCount` that an app's own event queue may have: about six hours of
+   * retries.
+   */
   minReceives: 100,
 
   /**
@@ -55,7 +58,10 @@ export const limits = {
   /** The longest pause that `RetryAfter` gets. */
   maxRequestedPauseSeconds: 15 * 60,
 
-  /** An app may delete older rows of `send` with `tx`. From then on, a missing row is no rollback. */
+  /**
+   * After this time, an app may delete the rows that `send` with `tx` wrote in Postgres. From then
+   * on, a missing row does not prove a rollback.
+   */
   stampDays: 30,
 
   /** After this, `load()` is aborted and its event is retried. */
@@ -64,7 +70,10 @@ export const limits = {
   /** An event whose rows keep changing becomes a dead letter when this many loads have refused it. */
   maxRefusedLoads: 5,
 
-  /** The next event of a chain becomes a dead letter. Lambda allows about as many invocations. */
+  /**
+   * The most events in a chain, in which each event causes the next. One more becomes a dead
+   * letter. Lambda allows about as many invocations.
+   */
   chainEvents: 16,
 
   /** The consumer counts the crashes of a message from this receive on. */
@@ -97,7 +106,7 @@ export const limits = {
   pendingBehindSeconds: 300,
 
   sweepIntervalSeconds: 60,
-  /** So many sweeps in a row must see a problem before it gets an alert. */
+  /** A problem gets an alert when this many consecutive sweeps have seen it. */
   sweepsPerAlert: 2,
   sweeperTimeoutSeconds: 50,
 
@@ -116,7 +125,10 @@ export const limits = {
   /** A guess: a handler that returns within this time of its first skipped event was rolled back. */
   returningHandlerDays: 7,
 
-  /** With so many open missed notifications of one subscriber, its check waits. */
+  /**
+   * While a subscriber has this many open missed notifications, the check for further ones is
+   * paused.
+   */
   maxOpenMissed: 10_000,
 
   /** How long a run of the sweeper is stored. */

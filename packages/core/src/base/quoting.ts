@@ -1,4 +1,6 @@
-// Which part of an error's message Todoke has written. Only the rest is searched for the payload's values.
+// Remembers which part of an error's message Todoke has written itself. Before a message is logged
+// or stored, the payload's values are removed from it. Only the parts from outside are searched for
+// them.
 
 const marks = new WeakMap<
   Error,
@@ -12,8 +14,9 @@ export function quoting<Own extends Error>(error: Own, ...quoted: readonly strin
 }
 
 /**
- * @returns undefined if the whole error is from outside. An app can create a `WriteRefused` too, or
- *   add to the message of an error that it has caught.
+ * @returns the pieces of the message that are from outside, or undefined if all of it counts as
+ * from outside. An app can create a `WriteRefused` too, or add to the message of an error that it
+ * has caught.
  */
 export function quotedBy(error: unknown): readonly string[] | undefined {
   if (!(error instanceof Error)) return undefined;

@@ -2,7 +2,7 @@
 // compiler then asks for its words in the dashboard.
 
 interface Row {
-  /** What gives the reason. */
+  /** Where the reason comes from. */
   readonly source:
     | "consumer" // The consumer has refused the event. A redelivery keeps that refusal.
     | "queue" // SQS has moved the message.
@@ -63,18 +63,21 @@ export type DeadLetterReason = ReasonWith<{ source: "consumer" }>;
 export type UndeliveredReason = ReasonWith<{ source: "delivery" }>;
 export type OwnTextReason = ReasonWith<{ error: "own_text" }>;
 
-/** A stored reason can be any text, for example from a newer version. That is in none of the lists. */
-const reasonsWith = <Field extends keyof Row>(
+/**
+ * A stored reason can be any text, for example from a newer version. Such a reason is in none of
+ * the lists.
+ */
+const selectReasons = <Field extends keyof Row>(
   field: Field,
   ...values: Row[Field][]
 ): readonly string[] =>
   Object.entries<Row>(REASONS).flatMap(([name, row]) => (values.includes(row[field]) ? name : []));
 
 // The list and the type select the same rows.
-export const deadLetterReasons = reasonsWith("source", "consumer") as readonly DeadLetterReason[];
-export const undeliveredReasons = reasonsWith("source", "delivery");
+export const deadLetterReasons = selectReasons("source", "consumer") as readonly DeadLetterReason[];
+export const undeliveredReasons = selectReasons("source", "delivery");
 export const knownReasons: readonly string[] = Object.keys(REASONS);
-export const adviceReasons = reasonsWith("error", "advice");
-export const thrownReasons = reasonsWith("error", "thrown", "own_text");
-export const codeReasons = reasonsWith("fault", "code");
-export const deployReasons = reasonsWith("fault", "code", "contract");
+export const adviceReasons = selectReasons("error", "advice");
+export const thrownReasons = selectReasons("error", "thrown", "own_text");
+export const codeReasons = selectReasons("fault", "code");
+export const deployReasons = selectReasons("fault", "code", "contract");

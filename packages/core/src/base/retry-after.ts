@@ -14,7 +14,11 @@ const DATE_WITH_ZONE = /^[a-z]{3,9}, \d\d?[ -][a-z]{3}[ -](\d\d){1,2} \d\d:\d\d:
 /** `Sun Nov  6 08:49:37 1994`, which is in GMT too */
 const DATE_WITHOUT_ZONE = /^[a-z]{3} [a-z]{3} [ \d]?\d \d\d:\d\d:\d\d \d{4}$/i;
 
-/** @returns undefined if it cannot be read. It never throws. */
+/**
+ * Never throws.
+ *
+ * @returns undefined if the value is neither seconds nor a date
+ */
 export function readRequestedPause(value: unknown): RequestedPause | undefined {
   if (typeof value === "number") return value >= 0 ? { seconds: value } : undefined;
   if (value instanceof Date)
@@ -27,10 +31,11 @@ export function readRequestedPause(value: unknown): RequestedPause | undefined {
 }
 
 /**
- * It never quotes a value that cannot be read, which could hold personal data.
+ * Builds the message of a `RetryAfter`. It never quotes an unreadable value, which could hold
+ * personal data.
  *
- * @returns with the pieces that may be from the payload. Seconds up to the limit are none, because the
- *   time of the next attempt shows them anyway.
+ * @returns the text, and in `quoted` its pieces that may be from the payload. Seconds up to the
+ * limit are not listed there, because the time of the next attempt shows them anyway.
  */
 export function describeRequestedPause(pause: RequestedPause | undefined): {
   text: string;

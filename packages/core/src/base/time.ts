@@ -9,8 +9,9 @@ export type TimeLeft = () => number;
 export interface InvocationTime {
   readonly timeLeft: TimeLeft;
   /**
-   * Set if a wrong clock hides the deadline. Start no event: Lambda may end the invocation at any time.
-   * Retry each with this error. `timeLeft` is then only for planning these retries.
+   * Set if the clock is wrong, so that the deadline is unknown. Lambda may then end the invocation
+   * at any time, so start no event. Retry each event with this error. `timeLeft` is then only for
+   * planning these retries.
    */
   readonly clockError?: string;
 }
