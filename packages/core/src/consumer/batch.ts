@@ -1,5 +1,6 @@
-// A batch from its receive to its answer. Lambda and the lab's explorer both run `createBatchHandler`.
-// So add new work at the end of a batch here: the explorer then interrupts it too.
+// Handles one SQS batch, from its arrival to the response. Lambda and the lab's explorer (its crash
+// tests) both run `createBatchHandler`. So if you add work to the end of a batch, add it here: the
+// explorer then interrupts it too.
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { DeadLetterTable } from "../dead-letters/table.ts";
@@ -35,10 +36,10 @@ export type BatchHandler = (
   timeLeft: TimeLeft,
 ) => Promise<BatchResult>;
 
-/** Call it once in a process: the reports remember when they last wrote. */
-export function createBatchHandler(given: BatchContext): BatchHandler {
-  const lostWork = createLostWorkReporter(given.ops);
-  const context = { ...given, ...(given.warn && { warn: lostWork.beside(given.warn) }) };
+/** Call this once per process, because the reporters remember when they last wrote. */
+export function createBatchHandler(options: BatchContext): BatchHandler {
+  const lostWork = createLostWorkReporter(options.ops);
+  const context = { ...options, ...(options.warn && { warn: lostWork.beside(options.warn) }) };
   const { ops, counters, clock, warn } = context;
   const addCounts = createBatchCounter(counters, clock);
   const reportProgress = createProgressReporter(ops);
@@ -57,7 +58,7 @@ export function createBatchHandler(given: BatchContext): BatchHandler {
     // batch again.
     const progress = batchProgressOf(result, records);
     const hasRetries =
-      result.failedMessageIds.length > 0 || records.some((one) => receiveCount(one) > 1);
+      result.failedMessageIds.length > 0 || records.some((record) => receiveCount(record) > 1);
     // The counters hold the progress of an ordinary batch.
     const isUnusual = hasRetries || isLate(progress, clock());
     const snsError = snsErrorOf(result);
@@ -67,11 +68,11 @@ export function createBatchHandler(given: BatchContext): BatchHandler {
       addCounts(result, progress.finished.length > 0, clock() - begunAt, timeLeft),
       isUnusual && reportProgress(flags.consumerProgress, progress, timeLeft),
       snsError !== undefined && saveSnsError(snsError, timeLeft),
-      countRollbacks(endedOf(result), timeLeft),
+      countRollbacks(collectEndedTransactions(result), timeLeft),
       lacksNotification && flagNoNotification(timeLeft),
       lostWork.save(timeLeft),
       reportErrors(
-        appErrorsOf(result, context.retryPolicy.maxAttempts),
+        collectAppErrors(result, context.retryPolicy.maxAttempts),
         context.onError,
         timeLeft,
         warn,
@@ -127,10 +128,13 @@ export function snsErrorOf({ events }: BatchResult): string | undefined {
 }
 
 /** The producers' transactions that have ended. */
-function endedOf({ events }: BatchResult): Ended {
-  const withState = (state: TransactionState) =>
+function collectEndedTransactions({ events }: BatchResult): Ended {
+  const transactionsInState = (state: TransactionState) =>
     events.flatMap(({ sentIn }) => (sentIn?.state === state ? sentIn.transaction : []));
-  return { committed: withState("committed"), rolledBack: [...new Set(withState("rolled_back"))] };
+  return {
+    committed: transactionsInState("committed"),
+    rolledBack: [...new Set(transactionsInState("rolled_back"))],
+  };
 }
 
 /** What a batch says about the consumer's progress. */
@@ -138,7 +142,8 @@ export function batchProgressOf(
   { events, failedMessageIds }: BatchResult,
   records: readonly QueueRecord[],
 ): BatchProgress {
-  // A consumer that crashes on every message makes dead letters of them. That is no progress.
+  // A consumer that crashes on every message turns them all into dead letters. That is not
+  // progress.
   const crashed = events
     .filter(({ outcome }) => outcome.kind === "dead-lettered" && outcome.reason === "ended_process")
     .map(({ messageId }) => messageId);
@@ -149,7 +154,7 @@ export function batchProgressOf(
   };
 }
 
-const appErrorsOf = ({ events }: BatchResult, maxAttempts: number): AppError[] =>
+const collectAppErrors = ({ events }: BatchResult, maxAttempts: number): AppError[] =>
   events.flatMap(({ thrown, eventId, eventType, isRefused, receiveCount: attempt }) =>
     thrown ? { thrown, eventId, eventType, willRetry: !isRefused && attempt < maxAttempts } : [],
   );

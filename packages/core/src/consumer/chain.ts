@@ -1,4 +1,6 @@
-// The consumer's part in ending a loop of events. messages/depth.ts says how the depth travels.
+// Ends a loop of events. In a chain, each event causes a subscriber to send the next one. The
+// consumer refuses an event whose chain is too long. messages/depth.ts says how the depth is passed
+// on.
 import { limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { readLabel } from "../messages/attributes.ts";
@@ -7,17 +9,20 @@ import type { RefusedEvent } from "./content.ts";
 import type { Identified, RunInput } from "./definition-run.ts";
 
 /** A redrive starts the count again. Otherwise the last event of a long chain could never be recorded. */
-const placeOf = ({ unwrapped, arrival }: RunInput): PlaceInChain | undefined =>
+const findPlaceInChain = ({ unwrapped, arrival }: RunInput): PlaceInChain | undefined =>
   readLabel(arrival.record.messageAttributes) ? undefined : unwrapped.place;
 
-export const depthOf = (run: RunInput): Depth => placeOf(run)?.depth ?? FIRST;
+export const depthOf = (run: RunInput): Depth => findPlaceInChain(run)?.depth ?? FIRST;
 
-/** The batch looks the event up before it stores the dead letter: a duplicate ends its chain anyway. */
+/**
+ * The batch looks a refused event up before it stores the dead letter. A duplicate needs none,
+ * because it is skipped, which ends its chain anyway.
+ */
 export function refuseIfTooDeep(
   { eventId, type, compare }: Identified,
   run: RunInput,
 ): RefusedEvent | undefined {
-  const place = placeOf(run);
+  const place = findPlaceInChain(run);
   if (place === undefined || place.depth === "unknown" || place.depth <= limits.chainEvents)
     return undefined;
   return {

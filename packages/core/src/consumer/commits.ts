@@ -1,4 +1,6 @@
-// The consumer's half of "sent with the commit". sending/in-transaction.ts is the other half.
+// Checks that the producer's Postgres transaction has committed, for events that were sent with
+// `tx`. Such a message has a stamp, which names a row that the transaction has inserted. The
+// producer's half is sending/in-transaction.ts.
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import type { TimeLeft } from "../base/time.ts";
@@ -13,7 +15,7 @@ import type { TransactionState } from "./result.ts";
 /** The database in whose transactions the app calls `send`. `database(db)` returns it. */
 export interface SenderDatabase {
   /**
-   * It never throws, and returns within `milliseconds`.
+   * Never throws, and returns within `milliseconds`.
    *
    * @returns the state of each stamp, by its key
    */
@@ -34,28 +36,28 @@ type Stamped = Entry & { readonly stamp: Stamp };
 const MIN_MILLISECONDS = 2_000;
 
 /**
- * Lets an event with a stamp continue only if its transaction has committed. Until then nothing else
- * about it counts: an invalid event that was rolled back is no problem for an operator.
- * A batch without stamps makes no call.
+ * Lets an event with a stamp continue only if its transaction has committed. This comes before any
+ * other refusal: an invalid event that was rolled back is no problem for an operator. A batch
+ * without stamps makes no call.
  */
 export async function confirmCommits(entries: readonly Entry[], context: Context): Promise<void> {
-  const unknown = await withoutSeenCommits(entries.filter(needsCommit), context);
-  if (unknown.length === 0) return;
-  const stamps = new Map(unknown.map(({ stamp }) => [stamp.key, stamp]));
+  const unconfirmed = await skipSeenCommits(entries.filter(needsCommit), context);
+  if (unconfirmed.length === 0) return;
+  const stamps = new Map(unconfirmed.map(({ stamp }) => [stamp.key, stamp]));
   const states = await readStates([...stamps.values()], context);
-  if ("kind" in states) return settle(unknown, states);
-  for (const entry of unknown) {
+  if ("kind" in states) return settle(unconfirmed, states);
+  for (const entry of unconfirmed) {
     const { key, origin } = entry.stamp;
     const state = states.get(key) ?? "open";
     // A redrive of old rollbacks must not look like a consumer that finds no commit.
     if (state === "committed" || !isRedrive(entry))
       entry.sentIn = { transaction: origin ? `${origin.table} ${origin.transaction}` : key, state };
     if (state === "committed") entry.committedStamp = key;
-    entry.outcome = outcomeOf(state, entry) ?? entry.outcome;
+    entry.outcome = chooseOutcome(state, entry) ?? entry.outcome;
   }
 }
 
-/** No commit would change these. */
+/** Outcomes that do not depend on whether the transaction has committed. */
 const DECIDED = new Set<SlotOutcome["kind"] | undefined>([
   "ignored",
   "dead-letter",
@@ -71,11 +73,11 @@ const isRedrive = ({ record }: Entry): boolean => readLabel(record.messageAttrib
 
 /**
  * A dead letter can be open for longer than Postgres keeps its stamp, or the app can move to another
- * database. So it remembers a commit that the consumer has seen.
+ * database. So the dead letter remembers a commit that the consumer has seen.
  *
  * @returns the entries that Postgres must be asked about
  */
-async function withoutSeenCommits(
+async function skipSeenCommits(
   stamped: readonly Stamped[],
   { deadLetters, timeLeft }: Context,
 ): Promise<readonly Stamped[]> {
@@ -108,7 +110,7 @@ async function readStates(
     : states;
 }
 
-function outcomeOf(state: TransactionState, entry: Entry): SlotOutcome | undefined {
+function chooseOutcome(state: TransactionState, entry: Entry): SlotOutcome | undefined {
   switch (state) {
     case "committed":
       return undefined;
@@ -119,7 +121,8 @@ function outcomeOf(state: TransactionState, entry: Entry): SlotOutcome | undefin
     case "other_table":
       // A redrive has lost its place in the order, so a wait would only hold back its FIFO group.
       if (isRedrive(entry)) return refused({ reason: "commit_unknown", detail: OTHER_TABLE });
-      // A deploy can still fix it, and on FIFO the group then keeps its order.
+      // A deploy can still point the consumer to the right table. On FIFO, the group then keeps its
+      // order.
       return { ...retry("commit_unknown", OTHER_TABLE), waitSeconds: limits.defaultWaitSeconds };
     case "too_old":
       return refused({

@@ -1,4 +1,5 @@
-// What a message holds, as prepare() finds it.
+// The types of what prepare() finds in a message: events that are ready, need `load()`, are refused
+// or are ignored.
 import type { Refusal } from "../base/errors.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
 import type { Guard } from "../definition/guard.ts";
@@ -12,7 +13,7 @@ import type { IgnoredEvent } from "../telemetry/ignored-columns.ts";
 /** One event of a message, or a message that holds no event. */
 export interface ReceivedEvent extends EventInMessage {
   readonly content: EventContent;
-  /** Among the events of its message, from 0. Missing if it is no event. */
+  /** Its index among the events of its message, from 0. Missing if the content is not an event. */
   readonly position?: number;
   /** Set if it was sent inside a Postgres transaction. */
   readonly stamp?: Stamp;
@@ -27,7 +28,10 @@ export type EventContent =
   | (Retry & EventName);
 
 export interface Decided extends Prepared {
-  /** Set if Todoke has added attributes to its notification. It leaves out those that do not fit. */
+  /**
+   * Set if Todoke has added attributes to the notification. Builds the event again without those
+   * that do not fit.
+   */
   readonly within?: (topicBytes: number) => EventContent;
 }
 
@@ -41,7 +45,7 @@ export interface Unloaded {
 
 /** What one run of `load()` has led to. */
 export interface Decision {
-  /** The rows that it is based on. */
+  /** The rows that `load()` has read. The transaction checks that they are unchanged. */
   readonly guards: readonly Guard[];
   readonly result: Prepared | NotRecorded;
 }

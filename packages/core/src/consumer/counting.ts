@@ -15,8 +15,9 @@ export const countingPublisher = (publisher: Publisher, counters: Counters): Pub
   ...publisher,
   publish: (groups, timeLeft) =>
     publisher.publish(groups, timeLeft, async (acknowledged) => {
-      const count = (sender: Sender) => acknowledged.filter((one) => one.sentBy === sender).length;
-      const [recorded, redelivered] = [count("consumer"), count("redelivery")];
+      const countSentBy = (sender: Sender) =>
+        acknowledged.filter((notification) => notification.sentBy === sender).length;
+      const [recorded, redelivered] = [countSentBy("consumer"), countSentBy("redelivery")];
       // The sweeper and the API count at the end of their work.
       if (recorded + redelivered === 0) return;
       const counts = { recorded, sent_consumer: recorded, sent_redelivery: redelivered };
@@ -29,19 +30,22 @@ export const countingPublisher = (publisher: Publisher, counters: Counters): Pub
 });
 
 const SEQUENTIAL_SAVE_MILLISECONDS = 60_000;
-/** Such a batch must report its progress at once, or the overview could take the next one for a stall. */
+/**
+ * A batch this slow reports its progress at once. Otherwise the overview could mistake the next
+ * batch for a stall.
+ */
 const SLOW_MILLISECONDS = 5_000;
 
 /**
- * For counts that have no marking to be saved with, such as those of duplicates and of events
- * without a notification. Saving them now is a sequential call, so that happens only for failures,
- * for slow batches, for some ignored events, and once a minute. Otherwise the next invocation saves
- * them, in parallel with its batch.
+ * Handles the counts that cannot be saved while rows are marked as sent, such as those of
+ * duplicates and of events without a notification. Saving them now is a sequential call, so that
+ * happens only for failures, for slow batches, for some ignored events, and once a minute.
+ * Otherwise the next invocation saves them, in parallel with its batch.
  *
  * @returns the function that adds the counts of one batch; it never throws
  */
 export function createBatchCounter(counters: Counters, clock: Clock) {
-  const isFirstOfType = createFirstOfType(clock);
+  const isFirstOfType = createFirstOfTypeCheck(clock);
   let savedAt = Number.NEGATIVE_INFINITY;
   return async (
     result: BatchResult,
@@ -51,28 +55,32 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
     timeLeft: TimeLeft,
   ): Promise<void> => {
     const counts = countBatch(result);
-    const ignored = countedEvents(result).flatMap((one) => one.ignored ?? []);
-    const byWildcard = ignored.filter((one) => one.byWildcard);
+    const ignored = selectCountedEvents(result).flatMap((event) => event.ignored ?? []);
+    const byWildcard = ignored.filter((event) => event.byWildcard);
     const isUrgent = byWildcard.filter(isFirstOfType).length > 0;
-    counters.add(counts, { isProgress, typed: typedEventsOf(result), ignored, isUrgent });
-    // Such a batch has made no call, so it has the time.
+    counters.add(counts, { isProgress, typed: collectTypedEvents(result), ignored, isUrgent });
+    // A batch of only ignored events has made no call to AWS, so it has time to save the counts.
     const isAllIgnored = ignored.length > 0 && counts.ignored === result.events.length;
     const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
     const isDue =
       Object.values(counts).some(Boolean) &&
       (milliseconds >= SLOW_MILLISECONDS || clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS);
     if (hasFailure || isDue) savedAt = clock();
-    // The deploy that fixes a wildcard ends this process, and nothing else knows of those events.
+    // Events that a wildcard ignores are saved at once. The deploy that fixes a wrong wildcard ends
+    // this process, and these counts are the only record of those events.
     if (hasFailure || isDue || byWildcard.length > 0 || isAllIgnored)
       await counters.flushIfDue(timeLeft);
   };
 }
 
-/** Of one process, and twice as many with suspects. Invented types must not make every batch save. */
+/**
+ * How many new ignored types per hour make one process save at once. The limit is twice as high for
+ * suspected typos. Without it, a producer that invents types would make every batch save.
+ */
 const URGENT_TYPES_PER_HOUR = 40;
 
 /** The first event that a wildcard ignores can be the only sign of a bad deploy. */
-function createFirstOfType(clock: Clock) {
+function createFirstOfTypeCheck(clock: Clock) {
   const seen = new Set<string>();
   let since = 0;
   return ({ eventType, isSuspect }: IgnoredEvent): boolean => {
@@ -94,7 +102,7 @@ export const WAITS: readonly string[] = ["not_yet", "not_committed"];
  * An ignored event has no receipt, so each delivery ignores it again. It is counted only if SQS then
  * deletes its message.
  */
-const countedEvents = ({ events, failedMessageIds }: BatchResult) =>
+const selectCountedEvents = ({ events, failedMessageIds }: BatchResult) =>
   events.filter(
     ({ outcome, messageId }) => outcome.kind !== "ignored" || !failedMessageIds.includes(messageId),
   );
@@ -104,7 +112,7 @@ export function countOutcomes(result: BatchResult) {
   const count = (name: keyof typeof counts) => {
     counts[name] = (counts[name] ?? 0) + 1;
   };
-  for (const { outcome } of countedEvents(result)) {
+  for (const { outcome } of selectCountedEvents(result)) {
     count(outcome.kind);
     if (wasRecorded(outcome)) count("written");
     else if (outcome.kind === "given-back" && !WAITS.includes(outcome.why)) count("unrecorded");
@@ -112,16 +120,22 @@ export function countOutcomes(result: BatchResult) {
   return counts;
 }
 
-/** `countingPublisher` has counted the events that SNS acknowledged, also if their mark failed. */
+/**
+ * True if the event was recorded and `createCountingPublisher` has not counted it. That function
+ * counts the events that SNS acknowledged, also if marking them as sent failed.
+ */
 const isUncounted = (outcome: Outcome): boolean =>
   wasRecorded(outcome) &&
   outcome.kind !== "sent" &&
   !("why" in outcome && outcome.why === "not_marked");
 
-/** What one batch adds to the dashboard's counters, besides what `countingPublisher` has counted. */
+/**
+ * What one batch adds to the dashboard's counters, besides what `createCountingPublisher` has
+ * counted.
+ */
 export function countBatch(result: BatchResult): Counts {
   const counts = countOutcomes(result);
-  const failed = result.events.map(({ outcome }) => failedDatabaseOf(outcome));
+  const failedDatabases = result.events.map(({ outcome }) => findFailedDatabase(outcome));
   return {
     recorded: result.events.filter(({ outcome }) => isUncounted(outcome)).length,
     no_notification: counts.recorded ?? 0,
@@ -130,21 +144,21 @@ export function countBatch(result: BatchResult): Counts {
     ignored: counts.ignored ?? 0,
     dead_lettered: counts["dead-lettered"] ?? 0,
     given_back: counts.unrecorded ?? 0,
-    failed_dynamodb: failed.filter((database) => database === "dynamodb").length,
-    failed_postgres: failed.filter((database) => database === "postgres").length,
+    failed_dynamodb: failedDatabases.filter((database) => database === "dynamodb").length,
+    failed_postgres: failedDatabases.filter((database) => database === "postgres").length,
     left_pending: counts["left-pending"] ?? 0,
   };
 }
 
 /** The events behind `recorded` and `duplicates` of {@link countBatch}. */
-const typedEventsOf = ({ events }: BatchResult): TypedEvent[] =>
+const collectTypedEvents = ({ events }: BatchResult): TypedEvent[] =>
   events.flatMap(({ eventType, outcome }): TypedEvent | [] => {
     if (eventType === undefined) return [];
     if (outcome.kind === "skipped") return { eventType, as: "duplicates" };
     return isUncounted(outcome) ? { eventType, as: "recorded" } : [];
   });
 
-function failedDatabaseOf(outcome: Outcome): "dynamodb" | "postgres" | undefined {
+function findFailedDatabase(outcome: Outcome): "dynamodb" | "postgres" | undefined {
   if (outcome.kind !== "given-back") return undefined;
   const { why, dependency = "dynamodb" } = outcome;
   return why === "throttled" || why === "unavailable" ? dependency : undefined;

@@ -34,26 +34,31 @@ export async function withQuarantine<
 
   const suspectIds = records.filter(isSuspect).map(({ messageId }) => messageId);
   const counts = await crashes.countCrashes(suspectIds, timeLeft);
-  const crashesOf = ({ messageId }: QueueRecord) => counts.get(messageId) ?? 0;
-  const mostCrashes = (some: readonly QueueRecord[]) => Math.max(0, ...some.map(crashesOf));
-  const processCounted = async (some: readonly QueueRecord[]) => {
+  const crashCountOf = ({ messageId }: QueueRecord) => counts.get(messageId) ?? 0;
+  const maxCrashCount = (messages: readonly QueueRecord[]) =>
+    Math.max(0, ...messages.map(crashCountOf));
+  const processCounted = async (messages: readonly QueueRecord[]) => {
     // This message now becomes a dead letter, and keeps its count. A later message of the batch may
     // crash the process before SQS deletes this one. With a cleared count, its redelivery would be
     // parsed again, and cause all its crashes again.
-    const crashCount = mostCrashes(some);
-    if (crashCount >= limits.maxCrashes) return process(some, crashCount);
-    const suspects = new Map(some.filter(isSuspect).map((one) => [one.messageId, crashesOf(one)]));
+    const crashCount = maxCrashCount(messages);
+    if (crashCount >= limits.maxCrashes) return process(messages, crashCount);
+    const suspects = new Map(
+      messages.filter(isSuspect).map((record) => [record.messageId, crashCountOf(record)]),
+    );
     await crashes.markInProgress(suspects, timeLeft);
-    const result = await process(some, crashCount);
+    const result = await process(messages, crashCount);
     await crashes.clear([...suspects.keys()], timeLeft);
     return result;
   };
 
   const groups = [...Map.groupBy(records, (record) => messageGroupOf(record) ?? record).values()];
-  const quarantined = groups.filter((group) => mostCrashes(group) > 0);
-  const results = [await processCounted(groups.filter((group) => mostCrashes(group) === 0).flat())];
+  const quarantined = groups.filter((group) => maxCrashCount(group) > 0);
+  const results = [
+    await processCounted(groups.filter((group) => maxCrashCount(group) === 0).flat()),
+  ];
   const blocked: QueueRecord[] = [];
-  for (const group of quarantined.toSorted((a, b) => mostCrashes(a) - mostCrashes(b))) {
+  for (const group of quarantined.toSorted((a, b) => maxCrashCount(a) - maxCrashCount(b))) {
     for (const [index, record] of group.entries()) {
       const result = await processCounted([record]);
       results.push(result);
@@ -92,9 +97,9 @@ export interface Crashes {
   markInProgress(messages: ReadonlyMap<string, number>, timeLeft: TimeLeft): Promise<void>;
   clear(messageIds: readonly string[], timeLeft: TimeLeft): Promise<void>;
   /**
-   * Sets the count back to one, if more events of the message are finished than at the last call. A
-   * long array may meet a crash in each delivery, and still record more events each time. Without
-   * this, it would become a dead letter when it is half applied.
+   * Sets the count back to one, if more events of the message are finished than at the last call.
+   * The process may crash in each delivery of a long array of events, and still record more of them
+   * each time. Without this, the message would become a dead letter when it is half applied.
    */
   restartAfterProgress(
     messageId: string,
@@ -106,19 +111,26 @@ export interface Crashes {
 export function createCrashes(ops: TableClient, clock: Clock): Crashes {
   const { dynamodb, tableName } = ops;
   const table = opsTableOf(dynamodb, tableName);
-  const abort = (timeLeft: TimeLeft) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
-  const each = async <T>(all: Iterable<T>, act: (one: T) => Promise<unknown>) => {
-    await pMap(all, (one) => act(one).catch(() => undefined), { concurrency: limits.concurrency });
+  const createAbortOptions = (timeLeft: TimeLeft) => ({
+    abortSignal: abortBefore(timeLeft, 1_000),
+  });
+  const forEachIgnoringErrors = async <T>(
+    values: Iterable<T>,
+    act: (value: T) => Promise<unknown>,
+  ) => {
+    await pMap(values, (value) => act(value).catch(() => undefined), {
+      concurrency: limits.concurrency,
+    });
   };
   const markInProgress: Crashes["markInProgress"] = (messages, timeLeft) =>
-    each(messages, ([id, crashes]) => {
+    forEachIgnoringErrors(messages, ([id, crashes]) => {
       const item = opsItem(kinds.crash.row(id), { crashes: crashes + 1 }, clock());
-      return putOpsItem(item, table, abort(timeLeft));
+      return putOpsItem(item, table, createAbortOptions(timeLeft));
     });
   return {
     async countCrashes(messageIds, timeLeft) {
       const keys = messageIds.map((id) => opsKey(kinds.crash.row(id)));
-      const options = { abort: () => abort(timeLeft).abortSignal };
+      const options = { abort: () => createAbortOptions(timeLeft).abortSignal };
       const items = await batchGet(ops, keys, options).catch(() => []);
       const rows = items.map((item) => readOpsItem(kinds.crash, item));
       return new Map(rows.map(({ id, crashes }) => [id, crashes]));
@@ -126,16 +138,20 @@ export function createCrashes(ops: TableClient, clock: Clock): Crashes {
     markInProgress,
     async restartAfterProgress(messageId, finishedEvents, timeLeft) {
       const row = kinds.crashProgress.row(messageId);
-      const ifMore = new PutItemCommand({
+      const putIfMoreFinished = new PutItemCommand({
         TableName: tableName,
         Item: opsItem(row, { finished: finishedEvents }, clock()),
         ConditionExpression: "attribute_not_exists(finished) OR finished < :finished",
         ExpressionAttributeValues: { ":finished": { N: String(finishedEvents) } },
       });
-      const hasProgress = await dynamodb.send(ifMore, abort(timeLeft)).then(Boolean, () => false);
+      const hasProgress = await dynamodb
+        .send(putIfMoreFinished, createAbortOptions(timeLeft))
+        .then(Boolean, () => false);
       if (hasProgress) await markInProgress(new Map([[messageId, 0]]), timeLeft);
     },
     clear: (messageIds, timeLeft) =>
-      each(messageIds, (id) => deleteOpsRow(kinds.crash.row(id), table, abort(timeLeft))),
+      forEachIgnoringErrors(messageIds, (id) =>
+        deleteOpsRow(kinds.crash.row(id), table, createAbortOptions(timeLeft)),
+      ),
   };
 }

@@ -53,7 +53,10 @@ interface Loaded {
   readonly reads: FieldReads;
 }
 
-/** For a definition with `load`. The loop calls it in the event's turn, and again if its rows change. */
+/**
+ * For a definition with `load`. loop.ts calls the returned `load` in the event's turn, and again if
+ * its rows change.
+ */
 export function toUnloaded(identified: Identified, run: Run): Unloaded {
   const { eventId, type, compare } = identified;
   return {
@@ -73,25 +76,27 @@ async function loadAndDecide(
   timeoutMilliseconds: number,
 ): Promise<Decision> {
   const run: Run = { ...earlier, step: "load()" };
-  // It remembers each row that load() reads. Those guards become conditions of the transaction.
+  // The getter remembers each row that load() reads, as a guard. The guards become conditions of
+  // the transaction.
   const getter = createGetter(readRow, warnerOf(run), run.tableKeys);
-  const decision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
+  const toDecision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
   try {
     const { context, reads } = contextOf(identified.eventId, run);
-    // Only load() gets it. Each delivery must give write() and notify() the same input.
+    // Only load() gets `attempt`, because each delivery must give write() and notify() the same
+    // input.
     const attempt = receiveCount(run.arrival.record) || 1;
     const value = await watchLoad(
       (signal) => identified.load?.({ ...context, get: getter.get, signal, attempt }),
       { getter, timeoutMilliseconds, warn: warnerOf(run) },
     );
     const content = decideFromLoaded({ value, guards: getter.guards(), reads }, identified, run);
-    if (content.kind === "refused") return decision(refused(content));
-    return decision(await fitTopic(content, run.sizeLimit));
+    if (content.kind === "refused") return toDecision(refused(content));
+    return toDecision(await fitTopic(content, run.sizeLimit));
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
     for (const warning of unknownOptionsOfError(cause)) warnerOf(run)(warning);
     if (!run.watchesMessage || !failedOnProxy(cause))
-      return decision(outcomeOfError(error, cause, run));
+      return toDecision(classifyLoadError(error, cause, run));
     const unwatched = { ...run, watchesMessage: false };
     return loadAndDecide(identified, unwatched, readRow, timeoutMilliseconds);
   }
@@ -118,7 +123,7 @@ function decideFromLoaded(
  * `load()` calls other services, so its errors are retried: the next try may work. An error of
  * `notify()` or `write()`, `GiveUp`, and a mistake in the code of `load()` would be the same each time.
  */
-function outcomeOfError(error: unknown, cause: unknown, run: Run): NotRecorded {
+function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorded {
   const thrown = { error: error instanceof LoadTimedOut ? error : cause };
   if (cause instanceof NotYet)
     return { ...retry("not_yet", describe(cause, run)), waitSeconds: cause.waitSeconds, thrown };
@@ -153,15 +158,16 @@ export function decide(
   loaded?: Loaded,
 ): Decided | RefusedEvent {
   const [content, hasStartedWork] = watchPromises((): Decided | RefusedEvent => {
-    const built = build(identified, run, loaded);
+    const built = runNotifyAndWrite(identified, run, loaded);
     if (built.kind === "refused") return built;
     const { sqlWrite, notification, notifyAfter, reads } = built;
-    const plan = plannerOf(built, identified, run);
+    const plan = createPlanner(built, identified, run);
     const readCount = reads.size;
     const hasReadMore = () => reads.size > readCount;
     let first = plan(notification);
-    // A write may store a whole object of message.body. Its fields are read only when the write is
-    // planned, and by then the inbox row has its digest without them. So it is planned once more.
+    // A write may store a whole object of message.body. Its fields are read only while the write is
+    // planned. By then the inbox row already has its digest, which has a hash of each field that
+    // was read, and lacks these fields. So the event is planned once more.
     if (hasReadMore()) first = plan(notification);
     if (first.kind === "refused") return refuse(first.reason, first.detail, run);
     for (const warning of first.warnings) warnerOf(run)(warning);
@@ -187,7 +193,11 @@ interface Built extends Omit<Loaded, "value"> {
   readonly notifyAfter: ((result: unknown) => Notified | RefusedEvent) | undefined;
 }
 
-function build(identified: Identified, run: Run, loaded: Loaded | undefined): Built | RefusedEvent {
+function runNotifyAndWrite(
+  identified: Identified,
+  run: Run,
+  loaded: Loaded | undefined,
+): Built | RefusedEvent {
   const { eventId, type, notify, notifyAfter, write } = identified;
   const warn = warnerOf(run);
   const { context, reads } = contextOf(eventId, run, loaded?.reads);
@@ -196,7 +206,7 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   const passedOn = { trace, depth: depthOf(run) };
   let hasUsedLoaded = false;
   // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().
-  const contextWith = (value: unknown): EventContext => {
+  const withLoaded = (value: unknown): EventContext => {
     if (loaded === undefined) return context;
     return Object.defineProperty({ ...context }, "loaded", {
       enumerable: true,
@@ -209,17 +219,17 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   const toNotification = (content: NotificationContent | null): Notified | RefusedEvent => {
     const eventName = { eventId, eventType: type.type };
     if (content === null) return { kind: "notified", notification: undefined };
-    const ofApp = buildNotification(eventName, content, warn);
-    const refusal = preflight(eventName, ofApp);
+    const appNotification = buildNotification(eventName, content, warn);
+    const refusal = preflight(eventName, appNotification);
     if (refusal) return refuse(refusal.reason, redacted(refusal, run).detail, run);
     const within = (topicBytes: number | undefined) =>
-      withPassedOn(eventName, ofApp, passedOn, topicBytes, warn);
+      withPassedOn(eventName, appNotification, passedOn, topicBytes, warn);
     const notification = within(run.topicBytes);
-    return { kind: "notified", notification, ...(notification !== ofApp && { within }) };
+    return { kind: "notified", notification, ...(notification !== appNotification && { within }) };
   };
 
   run.step = "notify()";
-  const content = notify(contextWith(copyOf(loaded?.value)));
+  const content = notify(withLoaded(copyOf(loaded?.value)));
   assertNotReturned(content);
   const notified = toNotification(content);
   if (notified.kind === "refused") return notified;
@@ -229,16 +239,16 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
   const loadedOfWrite = copyOf(loaded?.value);
   const unused = new Set<SqlWrite>();
   const { business, sqlWrite } = watchTransactions(unused, () =>
-    splitWrites(write(contextWith(loadedOfWrite), warn)),
+    splitWrites(write(withLoaded(loadedOfWrite), warn)),
   );
   if (unused.size > 0) warn({ code: "unused_transaction" });
   const guards = loaded?.guards ?? [];
   checkSqlUse(sqlWrite, guards, identified, warn);
 
-  const afterSql = (result: unknown) => {
+  const notifyAfterSql = (result: unknown) => {
     if (!isDeepStrictEqual(loadedOfWrite, loaded?.value)) warn({ code: "loaded_changed" });
     if (notifyAfter === undefined) return notified;
-    return toNotification(notifyAfter(result, contextWith(copyOf(loaded?.value))));
+    return toNotification(notifyAfter(result, withLoaded(copyOf(loaded?.value))));
   };
   return {
     kind: "built",
@@ -246,7 +256,7 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
     hasAddedAttributes: notified.within !== undefined,
     business,
     sqlWrite,
-    notifyAfter: dependsOnRows ? afterSql : undefined,
+    notifyAfter: dependsOnRows ? notifyAfterSql : undefined,
     guards,
     reads,
   };
@@ -258,7 +268,7 @@ function build(identified: Identified, run: Run, loaded: Loaded | undefined): Bu
  * @returns a function that plans the event with a notification. The inbox row gets the digest of the
  *   fields that the app has read by then, unless a stored digest is given.
  */
-function plannerOf(
+function createPlanner(
   { business, sqlWrite, guards, reads }: Built,
   { eventId, type, compare, load }: Identified,
   run: Run,

@@ -57,7 +57,7 @@ export type DecideAgain = (
   change?: Partial<Pick<RunInput, "watchesMessage" | "topicBytes">>,
 ) => EventContent;
 
-/** The steps add what they find, so that a refusal can report it. */
+/** The state of one run. Each step adds what it finds, so that a refusal can report it. */
 export interface Run extends RunInput {
   /** The function of the app that is running, in case it throws. */
   step: string;
@@ -96,7 +96,7 @@ export function comparerOf(
 ): Compare {
   const { type: eventType, aliases = [], hasIdentity = false } = type;
   const readings = [unwrapped, unwrapped.undecoded, unwrapped.parsed].filter(
-    (one) => one !== undefined,
+    (candidate) => candidate !== undefined,
   );
   const content = {
     eventType,
@@ -104,7 +104,8 @@ export function comparerOf(
     hasIdentity,
     reading,
     fingerprint: sha256,
-    // They are hashed now, because write() may change the payload before a comparison needs them.
+    // The payloads are hashed now, because write() may change them before a comparison needs the
+    // hashes.
     payloadFingerprints: payloadFingerprints(readings, [eventType, ...aliases], identity),
     json: unwrapped.json,
   };
@@ -113,7 +114,7 @@ export function comparerOf(
 
 // Reporting
 
-/** Each warning names the event's definition. */
+/** Adds the event's id and its definition to each warning. */
 export const warnerOf =
   (run: Run): Warn =>
   (warning) =>
@@ -123,51 +124,55 @@ export const warnerOf =
       eventId: run.eventId,
     });
 
-/** All that the app's code can read of an event. Its type stays, because the log has it anyway. */
-function valuesOf({ payload, message, json }: UnwrappedEvent): Json {
+/**
+ * All values of an event that the app's code can read, so that they can be removed from error
+ * texts. The event's type is not among them, because the log has it anyway.
+ */
+function collectEventValues({ payload, message, json }: UnwrappedEvent): Json {
   const { type: _, ...body } = message.body;
   const { event_type: __, ...attributes } = message.attributes;
-  // Also as it was sent: the app's code may have taken a value out of the payload.
-  // The fields of parsed JSON are JSON.
+  // The event as it was sent is included, because the app's code may have removed a value from the
+  // payload. The cast is safe: the fields of parsed JSON are JSON.
   const { type: ___, ...sent } = asObject(parseJson(json)) as JsonObject;
   return [payload, body, attributes, sent, message.sns?.subject ?? null];
 }
 
 /** The text of an error of the app, without the values of the event. */
 export const describe = (error: unknown, { unwrapped, type }: Run): string =>
-  definitionErrorText(error, valuesOf(unwrapped), type?.definedAt);
+  definitionErrorText(error, collectEventValues(unwrapped), type?.definedAt);
 
 /** @see redact */
 export const redactorOf =
   ({ unwrapped }: Run) =>
   (text: string, quoted?: readonly string[]): string =>
-    redact(text, valuesOf(unwrapped), quoted);
+    redact(text, collectEventValues(unwrapped), quoted);
 
-/** A refusal of Todoke's own checks, without the values of the event. */
+/** Removes the values of the event from a refusal of Todoke's own checks. */
 export const redacted = ({ reason, detail, quoted = [] }: Quoting, run: Run): Refusal => ({
   reason,
   detail: redactorOf(run)(detail, quoted),
 });
 
 /**
- * For an exception of the app's synchronous code. That code gets the same input on each delivery, so a
- * retry would fail again. The event becomes a dead letter at once.
+ * Refuses an event after an exception of the app's synchronous code. That code gets the same input
+ * on each delivery, so a retry would fail again. The event becomes a dead letter at once.
  */
 export function refuseAfter(error: unknown, run: Run): RefusedEvent {
   const text = describe(error, run);
-  const advice = adviceFor(error);
+  const advice = chooseAdvice(error);
   const detail = `${run.step} failed: ${advice}${text}`;
-  // The text of NotYet has no class. Without one, the group is that of the text, and shows the advice.
+  // The text of NotYet names no error class. With no class in the facts, the dead letters are
+  // grouped by their text, so the group shows the advice.
   const facts = advice ? { function: run.step } : factsOfThrown(text, run.step);
-  return { ...refuse(reasonOf(error), detail, run), facts, thrown: { error } };
+  return { ...refuse(classifyError(error), detail, run), facts, thrown: { error } };
 }
 
-function reasonOf(error: unknown): DeadLetterReason {
+function classifyError(error: unknown): DeadLetterReason {
   if (error instanceof GiveUp) return "given_up";
   return error instanceof WriteRefused ? "write_refused" : "definition_failed";
 }
 
-const adviceFor = (error: unknown): string =>
+const chooseAdvice = (error: unknown): string =>
   error instanceof NotYet || error instanceof RetryAfter
     ? `${error.name} has no effect here. Throw it in load() or in a SQL function. `
     : "";

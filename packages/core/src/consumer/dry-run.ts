@@ -22,26 +22,27 @@ export const isDryRun = (event: unknown): event is DryRunRequest | AreRecordedRe
 
 type Consumer = Preparing & RowReading & { readonly clock: Clock; readonly recorder: Recorder };
 
-/** Answers a question about messages. It writes and publishes nothing. */
+/** Answers a request of the API or the sweeper about messages. It writes and publishes nothing. */
 export async function dryRun(
   request: DryRunRequest | AreRecordedRequest,
   timeLeft: TimeLeft,
   consumer: Consumer,
 ) {
   return "todokeDryRun" in request
-    ? { events: await check(request.todokeDryRun, timeLeft, consumer) }
+    ? { events: await checkMessage(request.todokeDryRun, timeLeft, consumer) }
     : { recorded: await areRecorded(request.todokeAreRecorded, timeLeft, consumer) };
 }
 
-function eventsOf(message: QueueMessage, consumer: Consumer) {
+function prepareEvents(message: QueueMessage, consumer: Consumer) {
   const attributes = { ApproximateReceiveCount: "1" };
-  // Both questions are about dead letters. A redrive starts the count of its chain again.
+  // Both requests are about dead letters, so the message is labelled as a redrive. Otherwise it
+  // could be refused for a chain that is too long, although a redrive starts that count again.
   const redrive = withLabel(message, { source_message_id: "dry-run" });
   const record = { ...redrive, messageId: "dry-run", eventSourceARN: "", attributes };
   return prepare(record, consumer.clock(), consumer).map(({ content }) => content);
 }
 
-/** The operator waits for the answer. */
+/** The timeout of `load()`. It is short, because an operator waits for the response. */
 const LOAD_MILLISECONDS = 3_000;
 
 /**
@@ -49,9 +50,9 @@ const LOAD_MILLISECONDS = 3_000;
  * nothing, so it cannot see what depends on a transaction, such as `row_missing`. An event that would
  * be retried counts as valid.
  */
-function check(message: QueueMessage, timeLeft: TimeLeft, consumer: Consumer) {
+function checkMessage(message: QueueMessage, timeLeft: TimeLeft, consumer: Consumer) {
   const readRow = shareReads(consumer, timeLeft);
-  const events = eventsOf(message, consumer).map(async (content) => {
+  const events = prepareEvents(message, consumer).map(async (content) => {
     if (content.kind === "ignored") return { result: "ignored" };
     const { eventId, eventType } = "event" in content ? content.event : content;
     const names = { event_id: eventId, event_type: eventType };
@@ -73,13 +74,13 @@ async function areRecorded(
   consumer: Consumer,
 ): Promise<boolean[]> {
   const byMessage = messages.map((message) =>
-    eventsOf(message, consumer)
+    prepareEvents(message, consumer)
       .filter(({ kind }) => kind !== "ignored")
       .map((content) => ("event" in content ? content.event : undefined)),
   );
   const valid = byMessage.flat().filter((event) => event !== undefined);
-  const found = await consumer.recorder.findDuplicates(valid, timeLeft);
-  const kinds = new Map(valid.map((event, index) => [event, found[index]?.kind]));
+  const outcomes = await consumer.recorder.findDuplicates(valid, timeLeft);
+  const kinds = new Map(valid.map((event, index) => [event, outcomes[index]?.kind]));
   const isRecorded = (event: (typeof valid)[number] | undefined) => {
     const kind = event && kinds.get(event);
     return kind === "duplicate" || kind === "already-applied" || kind === "superseded";

@@ -1,4 +1,5 @@
-// One event on its way through a batch.
+// An entry is the state of one event on its way through a batch. process.ts creates one for each
+// event.
 import type { Thrown } from "../base/errors.ts";
 import { isoTime } from "../base/time.ts";
 import type { Guard } from "../definition/guard.ts";
@@ -10,7 +11,10 @@ import type { Decision, EventContent, ReceivedEvent } from "./content.ts";
 import type { Outcome, SentIn } from "./result.ts";
 import type { Wait } from "./waits.ts";
 
-/** The consumer's slot. The steps of a batch fill it in. */
+/**
+ * Adds the consumer's fields to the `Slot` of recording/order.ts. The steps of a batch fill them
+ * in.
+ */
 export interface Entry extends Slot, ReceivedEvent {
   eventId: string | undefined;
   readonly eventType: string | undefined;
@@ -26,9 +30,12 @@ export interface Entry extends Slot, ReceivedEvent {
   /** How often another process has changed its rows. */
   reloads: number;
 
-  /** What Postgres has said about its stamp, for the count of rollbacks. */
+  /** The state in Postgres of the transaction that sent it, for the count of rollbacks. */
   sentIn: SentIn | undefined;
-  /** The key of its stamp, if that is known to be committed. */
+  /**
+   * For an event that was sent with `tx`: the key of its stamp, if its transaction is known to be
+   * committed.
+   */
   committedStamp: string | undefined;
   /** Set if it waits for another event, and that wait could be counted. */
   wait: Wait | undefined;
@@ -46,7 +53,7 @@ export function toEntry(received: ReceivedEvent): Entry {
     eventType: name?.eventType,
     prepared: undefined,
     isSqlDone: false,
-    outcome: outcomeOf(content),
+    outcome: toInitialOutcome(content),
     decision: content.kind === "prepared" ? { guards: [], result: content } : undefined,
     earlierRowIds: [],
     isNew: false,
@@ -59,7 +66,7 @@ export function toEntry(received: ReceivedEvent): Entry {
   };
 }
 
-function outcomeOf(content: EventContent): SlotOutcome | undefined {
+function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
   switch (content.kind) {
     case "prepared":
     case "unloaded":
@@ -97,7 +104,7 @@ export interface Pending {
  */
 export function pendingOf(entry: Entry, now: number): Pending | undefined {
   const { outcome, prepared, record } = entry;
-  if (outcome?.kind === "duplicate") return stillPending(outcome.stored, entry);
+  if (outcome?.kind === "duplicate") return toPendingFromRow(outcome.stored, entry);
   if (outcome?.kind !== "recorded" || prepared?.notification === undefined) return undefined;
   const notification: PendingNotification = {
     eventId: prepared.eventId,
@@ -115,10 +122,10 @@ export function pendingOf(entry: Entry, now: number): Pending | undefined {
 
 /**
  * An earlier delivery has recorded the event and died. Its stored notification is published: a deploy
- * may have changed `notify()` since, and all copies must have the same bytes. Only a row of another
- * program has none. It gets the one that was just built.
+ * may have changed `notify()` since, and all copies must have the same bytes. Only a row that
+ * another program wrote has no stored notification. Such a row gets the one that was just built.
  */
-function stillPending(stored: InboxRow, { prepared, record }: Entry): Pending | undefined {
+function toPendingFromRow(stored: InboxRow, { prepared, record }: Entry): Pending | undefined {
   const { notification = prepared?.notification, event_type: eventType = prepared?.eventType } =
     stored;
   if (stored.status === "sent" || notification === undefined || eventType === undefined)

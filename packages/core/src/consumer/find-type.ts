@@ -21,28 +21,30 @@ import { ignoreByWildcard, onlyWildcardIgnores } from "./wildcard.ts";
  */
 export function findType(run: Run): EventType | EventContent {
   const { registry, unwrapped } = run;
-  // Before the app's functions: `ignore` must not drop a signed request that was never read.
+  // This check runs before the app's functions, because `ignore` must not drop a signed webhook
+  // request that could not be read.
   const unreadable = unreadableWebhookDetail(unwrapped);
   if (unreadable !== undefined) return refuse("unreadable_envelope", unreadable, run);
   const { ignore = [], overrideType, typeOf } = registry;
   const isIgnored: unknown =
     typeof ignore === "function" && ignore(unwrapped.payload, unwrapped.message);
   if (isIgnored === true) {
-    // The other functions may rely on never seeing this event, so only a stated type is known. With
-    // overrideType(), that field can be any value of the payload.
+    // overrideType() and typeOf() may rely on never seeing an ignored event, so they are not
+    // called. Only the type that the message states is known. If the app has overrideType(), that
+    // field can be any value of the payload, so it is not used.
     const { type = "" } = unwrapped.message;
-    return ignoredByApp("ignore() returned true", !overrideType && TYPE_NAME.test(type) && type);
+    return toIgnoredByApp("ignore() returned true", !overrideType && TYPE_NAME.test(type) && type);
   }
   if (isIgnored) run.warn?.({ code: "ignore_not_boolean" });
   run.step = "overrideType()";
   const chosen = overrideType?.(unwrapped.payload, unwrapped.message);
-  run.reading = acceptedUndecoded(unwrapped, chosen, registry) ?? unwrapped;
+  run.reading = findAcceptedUndecoded(unwrapped, chosen, registry) ?? unwrapped;
   const { payload, message } = run.reading;
   run.step = "typeOf()";
-  const stated = statedType(message, registry);
+  const stated = chooseStatedType(message, registry);
   const name = chosen ?? stated ?? typeOf?.(payload, message);
   if (name !== undefined && typeof ignore !== "function" && ignore.includes(name)) {
-    return ignoredByApp(name, name);
+    return toIgnoredByApp(name, name);
   }
   const type = registry.find(name ?? "");
   if (type) return type;
@@ -50,15 +52,20 @@ export function findType(run: Run): EventType | EventContent {
     return ignoreByWildcard(name, registry, run.warn);
   }
   const facts = { unknown_type: typeof name === "string" ? printable(name, 100) : undefined };
-  return { ...refuse("unknown_type", unknownType(name, name === stated, registry), run), facts };
+  return {
+    ...refuse("unknown_type", describeUnknownType(name, name === stated, registry), run),
+    facts,
+  };
 }
 
 /**
- * `message.type` has the attribute `event_type`, except for an S3 record. Released versions have
- * recorded such a record under S3's type, and apps may build ids from `message.type`. So that field
- * stays, and so does a definition for S3's type: with another one, a copy would be written again.
+ * The type that the message itself states. `message.type` holds the attribute `event_type`, except
+ * for an S3 record, where it holds S3's type. Released versions have recorded such records under
+ * S3's type, and apps may build ids from `message.type`. So that field is not changed, and a
+ * definition for S3's type wins over the attribute. With another definition, a copy of a recorded
+ * event would be written again.
  */
-function statedType(
+function chooseStatedType(
   { envelope, type, attributes }: Message,
   registry: Registry,
 ): string | undefined {
@@ -71,10 +78,13 @@ function statedType(
   return isIgnored && !registry.find(attribute) ? type : attribute;
 }
 
-/** Viewers see it, and in another program's message the field `type` can hold any text. */
+/**
+ * Viewers of the dashboard see an ignored type. In another program's message the field `type` can
+ * hold any text, so it is shown only if it looks like a name.
+ */
 const TYPE_NAME = /^[\p{L}\p{N}_.:/ -]{1,100}$/u;
 
-const ignoredByApp = (why: string, eventType: unknown): EventContent =>
+const toIgnoredByApp = (why: string, eventType: unknown): EventContent =>
   typeof eventType === "string" && eventType !== ""
     ? { kind: "ignored", why, counted: { eventType, byWildcard: false } }
     : { kind: "ignored", why };
@@ -86,7 +96,7 @@ const ignoredByApp = (why: string, eventType: unknown): EventContent =>
  *
  * @returns that form, if the schema accepts it and `eventId()` finds an id in it
  */
-function acceptedUndecoded(
+function findAcceptedUndecoded(
   { undecoded }: UnwrappedEvent,
   chosenType: string | undefined,
   registry: Registry,
@@ -103,7 +113,11 @@ function acceptedUndecoded(
   }
 }
 
-function unknownType(type: string | undefined, isStated: boolean, registry: Registry): string {
+function describeUnknownType(
+  type: string | undefined,
+  isStated: boolean,
+  registry: Registry,
+): string {
   const registered = `Registered types: ${registry.types.join(", ") || "none"}`;
   if (kindOf(type) === "promise")
     return "typeOf() or overrideType() is asynchronous. Make it synchronous";

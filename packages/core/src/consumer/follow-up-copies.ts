@@ -1,6 +1,7 @@
-// One batch can hold the same follow-up twice, from two attempts of its handler. Suppose that it has a
-// payment, a deposit, and both again. The payment is refused. Its copy would succeed after the deposit,
-// while the dead letter is open. So only one copy is tried.
+// A follow-up is an event that a subscriber's handler sends. One batch can hold the same follow-up
+// twice, from two attempts of that handler. Suppose that the batch has a payment, a deposit, and
+// both again. The payment is refused. Its copy would succeed after the deposit, while the dead
+// letter is open. So only one copy is tried.
 import { decidesForCopies, followUpHashOf } from "../dead-letters/follow-ups.ts";
 import { receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
@@ -16,13 +17,13 @@ export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
       ({ outcome }) =>
         outcome === undefined || outcome.kind === "refused" || outcome.kind === "invalid",
     );
-  const same = Map.groupBy(undecided, (entry) =>
+  const copiesByFollowUp = Map.groupBy(undecided, (entry) =>
     JSON.stringify([followUpHashOf(entry), messageGroupOf(entry.record)]),
   );
   const skipped = new Map<Entry, Entry>();
-  for (const copies of same.values()) {
-    const tried = copies.reduce(olderOf);
-    for (const copy of copies.filter((one) => one !== tried)) {
+  for (const copies of copiesByFollowUp.values()) {
+    const tried = copies.reduce(chooseOlder);
+    for (const copy of copies.filter((entry) => entry !== tried)) {
       copy.outcome = { kind: "already-applied" };
       skipped.set(copy, tried);
     }
@@ -31,7 +32,7 @@ export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
 }
 
 /** A standard queue changes the order. The same copy must be tried each time, or no wait would end. */
-function olderOf(first: Entry, second: Entry): Entry {
+function chooseOlder(first: Entry, second: Entry): Entry {
   if (messageGroupOf(first.record) !== undefined) return first;
   return receiveCount(second.record) > receiveCount(first.record) ? second : first;
 }

@@ -1,4 +1,6 @@
-// The loop that records a batch. It asks recording/order.ts which events may go on.
+// The loop that records a batch. It asks recording/order.ts which events may go on. In a large
+// batch, each turn sees only a window: the events that can go next, and those that can hold them
+// back.
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import { type Guard, hasChanged } from "../definition/guard.ts";
@@ -39,7 +41,8 @@ const RESERVE_MILLISECONDS = limits.stopStartingMilliseconds + limits.publishRes
  * Each turn runs the last of these steps for which events are ready. So what has started is finished
  * first, and a `load()` sees what the events before it have written.
  *
- * @param storeDeadLetters stores those that hold one of these groups back, so that it can go on
+ * @param storeDeadLetters stores the refused events that hold back one of these message groups, so
+ * that the group can continue
  */
 export async function recordAll(
   groups: Groups<Entry>,
@@ -99,7 +102,7 @@ export async function recordAll(
 const isLateAfterReloads = ({ outcome, reloads }: Entry): boolean =>
   reloads > 0 && outcome?.kind === "given-back" && outcome.why === "out_of_time";
 
-/** The rest of each group is then behind a failure. */
+/** Retries the first event of each group. The rest of the group is then behind a failure. */
 function stopForTime(groups: Groups<Entry>): void {
   const firsts = groups.flatMap((group) => group.slice(0, 1));
   settle(firsts, retry("out_of_time"));
@@ -123,11 +126,11 @@ async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void
 
   // 2. Load the events that share no known row with an earlier one.
   const starts = nextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
-  await load(independent(starts, rowIdsOf, mergeableIdsOf).flat(), context);
+  await runLoads(independent(starts, rowIdsOf, listMergeableRowIds).flat(), context);
 
   // 3. Only now are their rows known. Of two events with the same row, the second waits.
   // If both writes are mergeable, both go on, and the recorder keeps their order.
-  const decided = independent(starts, rowIdsOf, mergeableIdsOf).map((group) =>
+  const decided = independent(starts, rowIdsOf, listMergeableRowIds).map((group) =>
     before(group, ({ decision }) => !decision),
   );
   const isContended = starts.some((group) => group.some(({ reloads }) => reloads > 0));
@@ -176,8 +179,8 @@ function lookUpFirst(open: Groups<Entry>, context: LoopContext): Promise<void> {
 
 /** Looks up the events with `load()` that are not known to be new. */
 function lookUpUnknown(open: Groups<Entry>, context: LoopContext): Promise<void> {
-  const unknown = open.flat().filter((entry) => hasLoad(entry) && !entry.isNew);
-  return lookUp(unknown, context);
+  const unchecked = open.flat().filter((entry) => hasLoad(entry) && !entry.isNew);
+  return lookUp(unchecked, context);
 }
 
 /** Settles the entries whose ids are recorded. */
@@ -186,11 +189,11 @@ async function lookUp(
   { recorder, timeLeft }: LoopContext,
 ): Promise<void> {
   if (entries.length === 0) return;
-  // Only valid events come here, so each entry has one.
+  // Only valid events are passed in, so `events` has one element for each entry.
   const events = entries.flatMap(({ content }) => ("event" in content ? content.event : []));
-  const found = await recorder.findDuplicates(events, timeLeft);
+  const outcomes = await recorder.findDuplicates(events, timeLeft);
   for (const [index, entry] of entries.entries()) {
-    const outcome = found[index];
+    const outcome = outcomes[index];
     // Another program's pending row has no notification. The event is loaded to build one.
     const needsNotification =
       outcome?.kind === "duplicate" &&
@@ -205,14 +208,17 @@ async function lookUp(
  * Runs `loadAndDecide` for each event: `toUnloaded` in decide.ts has put it into `content.load`.
  * The calls of `get()` of all these events share one BatchGetItem.
  */
-async function load(entries: readonly Entry[], context: LoopContext): Promise<void> {
+async function runLoads(entries: readonly Entry[], context: LoopContext): Promise<void> {
   const { timeLeft } = context;
   const readRow = shareReads(context, timeLeft);
-  const time = Math.min(limits.loadTimeoutMilliseconds, timeLeft() - RESERVE_MILLISECONDS);
+  const timeoutMilliseconds = Math.min(
+    limits.loadTimeoutMilliseconds,
+    timeLeft() - RESERVE_MILLISECONDS,
+  );
   await Promise.all(
     entries.map(async (entry) => {
       if (entry.content.kind === "unloaded")
-        entry.decision ??= await entry.content.load(readRow, Math.max(1, time));
+        entry.decision ??= await entry.content.load(readRow, Math.max(1, timeoutMilliseconds));
     }),
   );
 }
@@ -224,17 +230,20 @@ function rowIdsOf({ decision, earlierRowIds }: Entry): readonly string[] {
   return [...decision.guards, ...writes].map(({ rowId }) => rowId);
 }
 
-/** Of those, the rows whose writes can be merged. */
-function mergeableIdsOf({ decision }: Entry): readonly string[] {
+/** The rows of an event whose writes can be merged with those of other events. */
+function listMergeableRowIds({ decision }: Entry): readonly string[] {
   const writes = decision?.result.kind === "prepared" ? decision.result.event.writes : [];
   return writes.flatMap(({ rowId, mergeable }) => (mergeable ? rowId : []));
 }
 
 // After each turn: which events must be loaded again
 
-/** @param entries all of the window that had no outcome before the turn, also if they did not take it */
+/**
+ * @param entries all entries of the window that had no outcome before the turn, also those that
+ * took no part in it
+ */
 function dropStaleDecisions(entries: readonly Entry[], order: Order<Entry>): void {
-  const merging = entries.filter((entry) => mergeableIdsOf(entry).length > 0);
+  const merging = entries.filter((entry) => listMergeableRowIds(entry).length > 0);
   for (const entry of entries) {
     const { outcome, decision, refusedWith } = entry;
     const guards = decision?.guards ?? [];
@@ -254,14 +263,17 @@ function dropStaleDecisions(entries: readonly Entry[], order: Order<Entry>): voi
   // The events that still wait were looked up and loaded before this turn.
   const settled = entries.filter((entry) => !isOpen(entry));
   const settledIds = new Set(settled.map(({ eventId }) => eventId));
-  const writtenRowIds = new Set(settled.flatMap(rowIdsWrittenBy));
+  const writtenRowIds = new Set(settled.flatMap(listWrittenRowIds));
   for (const copy of [...settledIds].flatMap(order.copiesOf)) copy.isNew = false;
   for (const entry of entries.filter(isOpen)) {
     if (entry.decision?.guards.some(({ rowId }) => writtenRowIds.has(rowId))) loadAgain(entry);
   }
 }
 
-/** Only an event that has used get() comes here. It has no SQL transaction that could have run. */
+/**
+ * Called only for an event that has used get(). Such an event has no SQL transaction that could
+ * have run.
+ */
 function loadAgain(entry: Entry): void {
   entry.earlierRowIds = rowIdsOf(entry);
   entry.decision = undefined;
@@ -269,7 +281,7 @@ function loadAgain(entry: Entry): void {
   entry.outcome = undefined;
 }
 
-function rowIdsWrittenBy({ outcome, prepared }: Entry): string[] {
+function listWrittenRowIds({ outcome, prepared }: Entry): string[] {
   if (outcome?.kind !== "recorded" || prepared === undefined) return [];
   return prepared.writes.flatMap(({ item, rowId }) => (item.ConditionCheck ? [] : rowId));
 }

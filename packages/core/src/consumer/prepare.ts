@@ -45,7 +45,8 @@ export function prepare(record: QueueRecord, now: number, preparing: Preparing):
   return catchBackgroundErrors(
     () => prepareMessage(record, now, preparing),
     (error) => {
-      // It is unknown which event has started the work, so the values of all are removed.
+      // It is unknown which event has started the background work. So the values of all events of
+      // the message are removed from the error's text.
       body ??= shareValues([parseJson(record.body) ?? record.body]);
       const cause = definitionErrorText(error, body);
       preparing.warn?.({ code: "background_work_failed", cause });
@@ -57,7 +58,11 @@ export function prepare(record: QueueRecord, now: number, preparing: Preparing):
 
 function prepareMessage(record: QueueRecord, now: number, preparing: Preparing): ReceivedEvent[] {
   const parse = () =>
-    unwrap(record, { ...preparing.registry, split: checkedSplit(preparing), warn: preparing.warn });
+    unwrap(record, {
+      ...preparing.registry,
+      split: createCheckedSplit(preparing),
+      warn: preparing.warn,
+    });
   const message = parse();
   if (message.kind !== "events") return [{ record, body: record.body, content: message }];
   const freshEvent = freshEvents(parse);
@@ -78,22 +83,23 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
     idBody: idText,
     content,
   }));
-  const all = numberElements([...events, ...others]);
+  const elements = numberElements([...events, ...others]);
   const { stamp } = message;
-  if (stamp === undefined) return all;
-  // Each element needs the stamp in its own body. Its dead letter may be a rollback.
-  return all.map((event) =>
-    all.length === 1
+  if (stamp === undefined) return elements;
+  // The message was sent with `tx`. Each element needs the stamp (see commits.ts) in its own body,
+  // because its dead letter may belong to a transaction that was rolled back.
+  return elements.map((event) =>
+    elements.length === 1
       ? { ...event, stamp }
       : { ...withBodies(event, (body) => withStamp(body, stamp)), stamp },
   );
 }
 
-/** Each element of an array can become a dead letter of its own, also if two have the same text. */
-function numberElements(all: ReceivedEvent[]): ReceivedEvent[] {
-  if (all.length === 1) return all;
+/** Numbers the elements that have the same text, so that each can become a dead letter of its own. */
+function numberElements(elements: ReceivedEvent[]): ReceivedEvent[] {
+  if (elements.length === 1) return elements;
   const counts = new Map<string, number>();
-  return all.map((event) => {
+  return elements.map((event) => {
     const text = event.idBody ?? event.body;
     const occurrence = counts.get(text) ?? 0;
     counts.set(text, occurrence + 1);
@@ -107,7 +113,7 @@ const withBodies = (event: ReceivedEvent, change: (body: string) => string): Rec
   idBody: event.idBody && change(event.idBody),
 });
 
-const checkedSplit =
+const createCheckedSplit =
   ({ registry, warn }: Preparing): Split =>
   (payload, message) => {
     const elements = registry.split?.(payload, message);

@@ -44,7 +44,10 @@ export interface Processor extends Preparing, Omit<LoopContext, "timeLeft"> {
 
 interface Batch extends Processor {
   readonly timeLeft: TimeLeft;
-  /** Above 0, the batch is one message, during which so many earlier processes have died. */
+  /**
+   * How many earlier processes have crashed on this message. Above 0, the batch holds only that
+   * message.
+   */
   readonly crashCount: number;
   /** Epoch milliseconds: the `recorded_at` of all its events. */
   readonly now: number;
@@ -66,8 +69,8 @@ export async function processBatch(
     records,
     timeLeft,
     processor.crashes,
-    (some, crashCount) =>
-      processTogether(some, {
+    (messages, crashCount) =>
+      processTogether(messages, {
         ...processor,
         timeLeft,
         crashCount,
@@ -76,7 +79,7 @@ export async function processBatch(
         sqlCommits: processor.openSqlCommits?.(timeLeft),
       }),
   );
-  return inOrderOf(records, [...results, ...blocked.map(returnUnread)]);
+  return mergeResults(records, [...results, ...blocked.map(toBlockedResult)]);
 }
 
 /**
@@ -90,9 +93,11 @@ async function processTogether(
   // 1. Unwrap the envelopes and validate each event. Without load(), also build its writes and its
   // notification. An event that has a dead letter from an earlier delivery keeps it. One that was sent
   // inside a Postgres transaction continues only if that has committed.
-  const received = records.flatMap((record) => read(record, batch));
+  const received = records.flatMap((record) => readMessage(record, batch));
   const entries = (await checkTopicLimit(received, batch.sizeLimit)).map(toEntry);
-  const groups = [...Map.groupBy(entries, (one) => messageGroupOf(one.record) ?? one).values()];
+  const groups = [
+    ...Map.groupBy(entries, (entry) => messageGroupOf(entry.record) ?? entry).values(),
+  ];
   await keepEarlierRefusals(entries, batch);
   await findUnpublished(entries, batch);
   await confirmCommits(entries, batch);
@@ -124,7 +129,7 @@ async function processTogether(
 
 // Step 1: read
 
-function read(record: QueueRecord, batch: Batch): ReceivedEvent[] {
+function readMessage(record: QueueRecord, batch: Batch): ReceivedEvent[] {
   if (batch.crashCount < limits.maxCrashes) return prepare(record, batch.now, batch);
   // The message is not even parsed, because parsing may be what crashes the process.
   const detail = `The consumer crashed ${limits.maxCrashes} times on this message. It probably ran out of memory or time.`;
@@ -134,9 +139,9 @@ function read(record: QueueRecord, batch: Batch): ReceivedEvent[] {
 }
 
 /**
- * A message with many events runs longer, so it meets more crashes. If each delivery finishes some
- * of its events, the message is not the cause, and its count restarts. Otherwise it would become a
- * dead letter when it is half applied, and its group would go on without the rest.
+ * A message with many events runs longer, so a crash is more likely to hit it. If each delivery
+ * finishes some of its events, the message is not the cause, and its count restarts. Otherwise it
+ * would become a dead letter when it is half applied, and its group would go on without the rest.
  */
 async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<void> {
   const [first, second] = entries;
@@ -144,8 +149,8 @@ async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<vo
   const open = entries
     .filter(isOpen)
     .flatMap(({ content }) => ("event" in content ? content.event : []));
-  const found = await batch.recorder.findDuplicates(open, batch.timeLeft);
-  const recorded = found.filter((outcome) => outcome && outcome.kind !== "given-back");
+  const outcomes = await batch.recorder.findDuplicates(open, batch.timeLeft);
+  const recorded = outcomes.filter((outcome) => outcome && outcome.kind !== "given-back");
   const stored = entries.filter(({ outcome }) => outcome?.kind === "dead-letter");
   const finished = recorded.length + stored.length;
   if (finished > 0)
@@ -158,8 +163,8 @@ async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<vo
 function skipPendingCopies(entries: readonly Entry[], { now }: Batch): void {
   const pending = entries.filter((entry) => pendingOf(entry, now));
   for (const copies of Map.groupBy(pending, ({ eventId }) => eventId).values()) {
-    const kept = copies.find(({ outcome }) => outcome?.kind === "recorded") ?? copies[0];
-    const others = copies.filter((copy) => copy !== kept);
+    const publishing = copies.find(({ outcome }) => outcome?.kind === "recorded") ?? copies[0];
+    const others = copies.filter((copy) => copy !== publishing);
     settle(others, { kind: "already-applied" });
   }
 }
@@ -173,7 +178,7 @@ async function publishAndMark(groups: Groups<Entry>, batch: Batch): Promise<void
   for (const [entry, pending] of pendings) {
     if (pending === undefined) continue;
     const outcome = outcomes.get(pending.notification) ?? { kind: "behind" };
-    entry.published = afterPublishing(pending, outcome, entry.record);
+    entry.published = toPublishedOutcome(pending, outcome, entry.record);
     if (entry.published.kind === "given-back") settle([entry], entry.published);
   }
 }
@@ -182,7 +187,7 @@ async function publishAndMark(groups: Groups<Entry>, batch: Batch): Promise<void
  * A recorded event that was not sent is left to the sweeper, and SQS deletes its message. On FIFO the
  * message is redelivered instead, so that it holds back the rest of its group.
  */
-function afterPublishing(
+function toPublishedOutcome(
   { recorded, sweepable }: Pending,
   outcome: PublishOutcome,
   message: QueueRecord,
@@ -210,7 +215,7 @@ const BEHIND: Outcome = { kind: "given-back", why: "behind_a_failure", recorded:
 /** @param hadItsTurn a refusal behind a failure of its group is not stored, so the event is tried again */
 function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   const { record, eventId, eventType, occurrence, wait, sentIn, content } = entry;
-  const outcome = entry.published ?? unpublishedOutcome(entry);
+  const outcome = entry.published ?? toUnpublishedOutcome(entry);
   const ignored = outcome.kind === "ignored" && content.kind === "ignored" && content.counted;
   const thrown = thrownBy(entry);
   const facts = entry.outcome?.kind === "given-back" && entry.outcome.facts;
@@ -231,7 +236,7 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   };
 }
 
-function unpublishedOutcome({ outcome }: Entry): Outcome {
+function toUnpublishedOutcome({ outcome }: Entry): Outcome {
   switch (outcome?.kind) {
     case "recorded":
     case "superseded":
@@ -261,8 +266,11 @@ function unpublishedOutcome({ outcome }: Entry): Outcome {
   }
 }
 
-/** For a message behind a failure of its group in quarantine. */
-const returnUnread = (record: QueueRecord): BatchResult => ({
+/**
+ * The result of a message that was not read, because an earlier message of its group failed in
+ * quarantine.
+ */
+const toBlockedResult = (record: QueueRecord): BatchResult => ({
   events: [
     {
       messageId: record.messageId,
@@ -275,8 +283,14 @@ const returnUnread = (record: QueueRecord): BatchResult => ({
   failedMessageIds: [record.messageId],
 });
 
-/** The quarantine may have split and reordered the batch. */
-function inOrderOf(records: readonly QueueRecord[], results: readonly BatchResult[]): BatchResult {
+/**
+ * Merges the results in the order of `records`, because the quarantine may have split and reordered
+ * the batch.
+ */
+function mergeResults(
+  records: readonly QueueRecord[],
+  results: readonly BatchResult[],
+): BatchResult {
   const byMessage = Map.groupBy(
     results.flatMap(({ events }) => events),
     ({ messageId }) => messageId,

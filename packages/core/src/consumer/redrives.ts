@@ -9,7 +9,7 @@ import type { QueueRecord } from "../messages/message.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { type BatchResult, type EventResult, wasRecorded } from "./result.ts";
 
-const rowIdOf = (record: QueueRecord): string | undefined =>
+const deadLetterIdOf = (record: QueueRecord): string | undefined =>
   readLabel(record.messageAttributes)?.message_id;
 
 /**
@@ -27,13 +27,13 @@ export async function trackRedrives(
   table: DeadLetterTable,
   process: (records: readonly QueueRecord[]) => Promise<BatchResult>,
 ): Promise<BatchResult> {
-  if (!received.some(rowIdOf)) return process(received);
-  const records = await Promise.all(received.map((record) => withStoredBody(record, table)));
+  if (!received.some(deadLetterIdOf)) return process(received);
+  const records = await Promise.all(received.map((record) => loadStoredBody(record, table)));
   const result = await process(records);
   const failed = new Set(result.failedMessageIds);
   const at = isoTime(table.clock());
   const results = records.flatMap((record) =>
-    failed.has(record.messageId) ? [] : resultOf(record, result, at),
+    failed.has(record.messageId) ? [] : toRedriveResult(record, result, at),
   );
   try {
     await reportResults(results, timeLeft, table);
@@ -46,7 +46,7 @@ export async function trackRedrives(
 }
 
 /** Replaces a reference to a stored body by that body. */
-async function withStoredBody(record: QueueRecord, table: DeadLetterTable): Promise<QueueRecord> {
+async function loadStoredBody(record: QueueRecord, table: DeadLetterTable): Promise<QueueRecord> {
   const label = readLabel(record.messageAttributes);
   if (label?.stored_body === undefined || label.message_id === undefined) return record;
   if (!isReference(record.body, label)) return record;
@@ -62,14 +62,14 @@ async function withStoredBody(record: QueueRecord, table: DeadLetterTable): Prom
   return message ? { ...record, ...withLabel(message, label) } : record;
 }
 
-function resultOf(record: QueueRecord, batch: BatchResult, at: string): RedriveResult | [] {
+function toRedriveResult(record: QueueRecord, batch: BatchResult, at: string): RedriveResult | [] {
   const label = readLabel(record.messageAttributes);
   if (label?.message_id === undefined) return [];
   const events = batch.events.filter(({ messageId }) => messageId === record.messageId);
   return {
     row_id: label.message_id,
     job_id: label.job_id,
-    action: resolutionOf(events),
+    action: chooseResolution(events),
     at,
     hash: sha256Hex(originalMessage(record).body),
     event_count: events.length,
@@ -77,7 +77,7 @@ function resultOf(record: QueueRecord, batch: BatchResult, at: string): RedriveR
   };
 }
 
-function resolutionOf(events: readonly EventResult[]): Resolution {
+function chooseResolution(events: readonly EventResult[]): Resolution {
   const outcomes = events.map(({ outcome }) => outcome);
   if (outcomes.some(({ kind }) => kind === "dead-lettered" || kind === "rolled-back"))
     return "split";

@@ -20,10 +20,10 @@ interface Context {
 }
 
 /**
- * A dead letter stays one when its message is redelivered. For example, a payment is refused, a
- * deposit after it is recorded, and both are redelivered because SNS is down. Tried again, the
- * payment would succeed: after the deposit, and with an open dead letter. The same holds if a
- * subscriber's retry sends both again.
+ * An event that has a dead letter is not tried again when its message is redelivered. For example,
+ * a payment is refused, a deposit after it is recorded, and both are redelivered because SNS is
+ * down. Tried again, the payment would succeed: after the deposit, and with an open dead letter.
+ * The same holds if a subscriber's retry sends both again.
  */
 export async function keepEarlierRefusals(
   entries: readonly Entry[],
@@ -43,18 +43,19 @@ export async function keepEarlierRefusals(
       }
     }
   } catch (cause) {
-    // Any of them may be a dead letter, so none is tried. An invalid follow-up waits too: it could be
-    // stored under the id of a resolved dead letter, which would hide it.
+    // Any of these events may have a dead letter, so none is tried. An invalid follow-up (an event
+    // that a subscriber sent) waits too: it could be stored under the id of a resolved dead letter,
+    // which would hide it.
     const error = `Dead letters could not be read: ${errorText(cause)}`;
-    const unknown = redelivered.filter((entry) => isOpen(entry) || followUpHashOf(entry));
-    settle(unknown, retry("unavailable", error));
+    const undecided = redelivered.filter((entry) => isOpen(entry) || followUpHashOf(entry));
+    settle(undecided, retry("unavailable", error));
   }
 }
 
 /**
- * Today's definition can refuse the copy of an event that yesterday's has recorded. That copy is a
- * duplicate, and no dead letter. An invalid event behind an open one with its id stays undecided: call
- * this again after recording.
+ * After a deploy, the definition can refuse a copy of an event that the earlier definition has
+ * recorded. That copy is a duplicate, and gets no dead letter. An invalid event stays undecided
+ * while an earlier entry with its id has no outcome. So call this again after recording.
  */
 export async function lookUpInvalid(entries: readonly Entry[], context: Context): Promise<void> {
   const openIds = new Set<string | undefined>();
@@ -67,9 +68,9 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   });
   if (invalid.length === 0) return;
   const events = invalid.map(({ event }) => event);
-  const found = await context.recorder.findDuplicates(events, context.timeLeft);
+  const outcomes = await context.recorder.findDuplicates(events, context.timeLeft);
   for (const [index, { entry, event, refusal }] of invalid.entries()) {
-    const outcome = found[index];
+    const outcome = outcomes[index];
     // If the id has other content, this is no duplicate. And another program's pending row has no
     // notification, which an invalid event cannot supply. In both cases it keeps its own reason.
     const isPending = outcome?.kind === "duplicate" && outcome.stored.status !== "sent";
@@ -83,11 +84,14 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   }
 }
 
-/** Decides whether an event that needs another one, or its commit, waits longer, or becomes a dead letter. */
+/**
+ * Decides for each event that waits for another event, or for its commit, whether it waits longer
+ * or becomes a dead letter.
+ */
 export async function countWaits(entries: readonly Entry[], context: Context): Promise<void> {
   const waiting = entries.flatMap((entry) => {
-    const need = needOf(entry);
-    return need ? { ...need, event: entry } : [];
+    const waitReason = findWaitReason(entry);
+    return waitReason ? { ...waitReason, event: entry } : [];
   });
   if (waiting.length === 0) return;
   const waits = await context.waits.count(waiting, context.now, context.timeLeft);
@@ -103,7 +107,7 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
   }
 }
 
-function needOf({ outcome, record }: Entry) {
+function findWaitReason({ outcome, record }: Entry) {
   if (
     outcome?.kind === "given-back" &&
     (outcome.why === "not_yet" || outcome.why === "commit_unknown")

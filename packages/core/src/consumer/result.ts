@@ -29,13 +29,15 @@ export interface EventResult {
   readonly thrown?: Thrown;
   /** With `thrown`: the error makes it a dead letter, also if its message is delivered again. */
   readonly isRefused?: boolean;
-  /** Of the error of a retry, for its row. */
+  /** The facts of the error that causes a retry. They are stored in the retry row. */
   readonly facts?: ErrorFacts;
 }
 
 /**
- * `committed` and `rolled_back` are final. The last two mean that the stamp's row is missing, and that
- * this shows nothing: it was inserted into another table, or it may have been deleted.
+ * The state of the producer's transaction, for an event that was sent with `tx`. `committed` and
+ * `rolled_back` are final. `other_table` and `too_old` mean that the row which would prove the
+ * commit is missing, but that this proves no rollback: the row was inserted into another table, or
+ * it may have been deleted.
  */
 export type TransactionState = "committed" | "rolled_back" | "open" | "other_table" | "too_old";
 

@@ -1,4 +1,5 @@
-// Which events of a batch are retrying, and which no longer are.
+// Sorts the events of a batch into those that are retrying and those that no longer are.
+// `retryLater` then writes or deletes their retry rows, which the dashboard lists.
 import type { RetryReason } from "../base/errors.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { isFifo } from "../messages/message-group.ts";
@@ -16,15 +17,15 @@ export function endOfBatch(
   const byId = new Map(records.map((record) => [record.messageId, record]));
   const retrying: RetryingEvent[] = [];
   const finished: EventResult[] = [];
-  const hasRoom = countRows();
+  const hasRoom = createRowCounter();
   for (const event of events) {
     const { outcome, eventId, eventType, facts, thrown, wait } = event;
     const record = byId.get(event.messageId);
-    if (record && outcome.kind === "given-back" && isOpen(event, record)) {
+    if (record && outcome.kind === "given-back" && isRetrying(event, record)) {
       const { why: reason, dependency, error } = outcome;
       // A wait is counted in its row, and would never end without one.
       if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
-      const row = rowOf(event);
+      const row = toRetryRow(event);
       retrying.push({
         row,
         record,
@@ -43,7 +44,7 @@ export function endOfBatch(
     receivedAt,
     failed: records.filter(({ messageId }) => failedIds.has(messageId)),
     retrying,
-    finishedRows: finished.map(rowOf),
+    finishedRows: finished.map(toRetryRow),
   };
 }
 
@@ -54,12 +55,13 @@ export function endOfBatch(
 const ROWS_PER_FIFO_MESSAGE = 10;
 
 /**
- * The events behind a failure are counted separately. A dead letter before the failure is one of them
- * until its message is deleted, and must not take the row that has the cause.
+ * The events behind a failure are counted separately. A dead letter before the failure counts as
+ * such an event until its message is deleted. It must not use up the room for the row that shows
+ * the cause.
  *
  * @returns a function that counts one more row, and says whether its message has room for it
  */
-function countRows(): (record: QueueRecord, reason: RetryReason) => boolean {
+function createRowCounter(): (record: QueueRecord, reason: RetryReason) => boolean {
   const counts = new Map<string, number>();
   return ({ messageId }, reason) => {
     const key = `${messageId} ${isUntried(reason)}`;
@@ -69,10 +71,14 @@ function countRows(): (record: QueueRecord, reason: RetryReason) => boolean {
   };
 }
 
-const rowOf = ({ messageId, retryId = messageId }: EventResult) => retryRow("consumer", retryId);
+const toRetryRow = ({ messageId, retryId = messageId }: EventResult) =>
+  retryRow("consumer", retryId);
 
-/** On a standard queue, an event is "behind" if it is a dead letter in a message that is retried. */
-const isOpen = ({ outcome }: EventResult, record: QueueRecord): boolean =>
+/**
+ * On a standard queue, `behind_a_failure` means a dead letter in a message that is retried. That
+ * event is not retrying.
+ */
+const isRetrying = ({ outcome }: EventResult, record: QueueRecord): boolean =>
   isFifo(record) || !("why" in outcome) || outcome.why !== "behind_a_failure";
 
 /**

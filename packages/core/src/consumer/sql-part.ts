@@ -1,5 +1,6 @@
 // What differs for an event whose write() returns a transaction(). Its function runs later, in
-// Postgres, and only then are its notification and its digest final.
+// Postgres, and only then are its notification and its digest final. The digest is what a later
+// copy is compared with. It has a hash of each field of the message that the app has read.
 import { DefinitionFault } from "../base/errors.ts";
 import { isMarkedMergeable } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
@@ -24,11 +25,11 @@ import { fitTopic } from "./topic-limit.ts";
 export interface Notified {
   readonly kind: "notified";
   readonly notification: Notification | undefined;
-  /** Set if Todoke has added attributes. It leaves out those that do not fit. */
+  /** Set if Todoke has added attributes. Returns the notification without those that do not fit. */
   readonly within?: (topicBytes: number) => Notification;
 }
 
-/** What `decide` has built. */
+/** What `decideEvent` has built. */
 interface Parts {
   readonly sqlWrite: SqlWrite;
   readonly notifyAfter: ((result: unknown) => Notified | RefusedEvent) | undefined;
@@ -50,7 +51,10 @@ export function withSqlPart(
     event: { ...event, sql },
   });
 
-  /** A longer digest alone never refuses an event. Its rows may be committed already. */
+  /**
+   * The event is never refused only because its digest has grown: its rows may be committed
+   * already.
+   */
   function withDigest(stored?: string): Prepared {
     if (stored === undefined && !hasReadMore()) return toPrepared(first);
     const planned = plan(first.notification, stored);
@@ -130,32 +134,33 @@ const NOTIFY_AFTER_WITHOUT_SQL =
   "notifyAfter needs a Postgres transaction(), and write() returned none. Always return one, or use notify";
 
 /**
- * A delivery commits in Postgres and dies. The next one loads the event again, and sees those rows: the
- * seat is taken. So it refuses the event, or `write()` returns no transaction. Then nothing leads to the
- * stored notification. The note that `finish` has left shows this case.
+ * Handles this case: a delivery commits in Postgres and dies. The next delivery loads the event
+ * again, and sees the committed rows, for example that the seat is taken. So it refuses the event,
+ * or `write()` returns no transaction. Todoke would then never find the stored notification. The
+ * note that `finish` has written (see sql-commits.ts) shows that this has happened.
  */
 export async function checkEarlierCommit(
   eventId: string,
   { guards, result }: Decision,
   { sqlCommits }: Run,
 ): Promise<Decision> {
-  const decision = (checked: Decision["result"]) => ({ guards, result: checked });
+  const toDecision = (checked: Decision["result"]) => ({ guards, result: checked });
   // An event that uses get() cannot have a transaction. And a plain retry decides nothing yet.
   const isRetried = result.kind === "given-back" && result.why !== "not_yet";
   if (guards.length > 0 || isRetried || (result.kind === "prepared" && result.event.sql))
-    return decision(result);
+    return toDecision(result);
   try {
-    if (!(await sqlCommits?.has(eventId))) return decision(result);
+    if (!(await sqlCommits?.has(eventId))) return toDecision(result);
   } catch (error) {
-    return decision(retryAfterError(error));
+    return toDecision(retryAfterError(error));
   }
   if (result.kind === "refused") {
     const facts = { ...result.facts, case: "may_be_committed" } as const;
-    return decision({ ...result, detail: MAY_BE_COMMITTED + result.detail, facts });
+    return toDecision({ ...result, detail: MAY_BE_COMMITTED + result.detail, facts });
   }
   if (result.kind === "given-back")
-    return decision({ ...result, error: MAY_BE_COMMITTED + result.error });
-  return decision(SQL_LEFT_OUT);
+    return toDecision({ ...result, error: MAY_BE_COMMITTED + result.error });
+  return toDecision(SQL_LEFT_OUT);
 }
 
 const MAY_BE_COMMITTED =

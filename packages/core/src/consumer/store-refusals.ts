@@ -33,14 +33,15 @@ export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): 
 
 /**
  * A refusal in a message that SQS redelivers anyway gets only its row, which the next delivery finds.
- * The copy for the dead-letter queue waits for the last delivery. Otherwise each would send one.
+ * The copy for the dead-letter queue waits for the last delivery. Otherwise each delivery would
+ * send a copy.
  */
 export async function storeOtherRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
   const retried = messageIdsToRetry(groups);
   const isFinal = (entry: Entry) => isUnsent(entry) && !retried.has(entry.record.messageId);
   await sendDeadLetters(groups.flat().filter(isFinal), context);
-  const left = groups.flatMap(beforeFailure).filter(isUnstored).flatMap(deadLetterOf);
-  if (left.length > 0) await context.deadLetters.store(left, context.timeLeft);
+  const unstored = groups.flatMap(beforeFailure).filter(isUnstored).flatMap(toDeadLetters);
+  if (unstored.length > 0) await context.deadLetters.store(unstored, context.timeLeft);
 }
 
 /** An event whose dead letter could not be stored is redelivered. */
@@ -48,15 +49,15 @@ async function sendDeadLetters(
   entries: readonly Entry[],
   { deadLetters, timeLeft }: Context,
 ): Promise<void> {
-  const all = entries.flatMap((entry) =>
-    deadLetterOf(entry).map((deadLetter) => ({ entry, deadLetter })),
+  const outgoing = entries.flatMap((entry) =>
+    toDeadLetters(entry).map((deadLetter) => ({ entry, deadLetter })),
   );
-  if (all.length === 0) return;
+  if (outgoing.length === 0) return;
   const outcomes = await deadLetters.send(
-    all.map(({ deadLetter }) => deadLetter),
+    outgoing.map(({ deadLetter }) => deadLetter),
     timeLeft,
   );
-  for (const [index, { entry, deadLetter }] of all.entries()) {
+  for (const [index, { entry, deadLetter }] of outgoing.entries()) {
     const { reason, detail } = deadLetter;
     const thrown = thrownBy(entry);
     const outcome = outcomes[index];
@@ -68,7 +69,7 @@ async function sendDeadLetters(
   }
 }
 
-function deadLetterOf(entry: Entry): DeadLetter[] {
+function toDeadLetters(entry: Entry): DeadLetter[] {
   const { record, body, idBody, occurrence, eventId, eventType, content, committedStamp } = entry;
   const refusal = refusalOf(entry);
   if (refusal === undefined) return [];

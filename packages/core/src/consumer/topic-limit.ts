@@ -1,3 +1,4 @@
+// Checks each notification against the size limit of the SNS topic, before its event is recorded.
 import type { TimeLeft } from "../base/time.ts";
 import { notificationBytes, sizeRefusal } from "../definition/notification.ts";
 import type { Topic } from "../publishing/topic.ts";
@@ -8,19 +9,19 @@ import type { Decided, ReceivedEvent } from "./content.ts";
 /** Reads the topic's `MaximumMessageSize`. */
 export type ReadSizeLimit = () => ReturnType<Topic["sizeLimit"]>;
 
-/** All events of a batch share one answer. */
+/** Reads the limit at most once, so that all events of a batch share one call to SNS. */
 export function askOnce(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): ReadSizeLimit {
-  let answer: ReturnType<ReadSizeLimit> | undefined;
+  let response: ReturnType<ReadSizeLimit> | undefined;
   return () => {
-    answer ??= topic.sizeLimit(timeLeft);
-    return answer;
+    response ??= topic.sizeLimit(timeLeft);
+    return response;
   };
 }
 
 /** The lowest `MaximumMessageSize` that a topic can have. */
 const FITS_ANY_TOPIC_BYTES = 1_024;
 
-const bytesOf = (event: PreparedEvent): number =>
+const countNotificationBytes = (event: PreparedEvent): number =>
   event.notification ? notificationBytes(event, event.notification) : 0;
 
 /**
@@ -33,12 +34,12 @@ export async function fitTopic(
   decided: Decided,
   sizeLimit: ReadSizeLimit | undefined,
 ): Promise<Prepared | Refused | Retry> {
-  const bytes = bytesOf(decided.event);
+  const bytes = countNotificationBytes(decided.event);
   if (bytes <= FITS_ANY_TOPIC_BYTES || sizeLimit === undefined) return decided;
   const { maxBytes, error } = await sizeLimit();
   const smaller = bytes > maxBytes ? decided.within?.(maxBytes) : undefined;
   const fitted = smaller?.kind === "prepared" ? smaller : decided;
-  const refusal = sizeRefusal(bytesOf(fitted.event), maxBytes);
+  const refusal = sizeRefusal(countNotificationBytes(fitted.event), maxBytes);
   if (refusal === undefined) return fitted;
   // If SNS did not answer, `maxBytes` is only a guess. An outage must not make a dead letter.
   return error === undefined ? refused(refusal) : retry("unavailable", error);
@@ -50,14 +51,14 @@ export const checkTopicLimit = (
   sizeLimit: ReadSizeLimit,
 ): Promise<readonly ReceivedEvent[]> =>
   Promise.all(
-    received.map(async (one): Promise<ReceivedEvent> => {
-      if (one.content.kind !== "prepared") return one;
-      const { event } = one.content;
+    received.map(async (receivedEvent): Promise<ReceivedEvent> => {
+      if (receivedEvent.content.kind !== "prepared") return receivedEvent;
+      const { event } = receivedEvent.content;
       const { eventId, eventType } = event;
-      const outcome = await fitTopic(one.content, sizeLimit);
-      if (outcome.kind === "prepared") return { ...one, content: outcome };
+      const outcome = await fitTopic(receivedEvent.content, sizeLimit);
+      if (outcome.kind === "prepared") return { ...receivedEvent, content: outcome };
       return outcome.kind === "refused"
-        ? { ...one, content: { ...outcome, eventId, eventType, identified: event } }
-        : { ...one, content: { ...outcome, eventId, eventType } };
+        ? { ...receivedEvent, content: { ...outcome, eventId, eventType, identified: event } }
+        : { ...receivedEvent, content: { ...outcome, eventId, eventType } };
     }),
   );

@@ -30,15 +30,15 @@ export async function findUnpublished(entries: readonly Entry[], context: Contex
   try {
     named = await readIds(unnamed, context);
   } catch (error) {
-    // A missing permission would hold the group back for good.
+    // A retry does not fix a missing permission, and would hold the group back forever.
     if (!isDenied(error)) settle(unnamed, retryAfterError(error));
     return;
   }
   // The content cannot be compared without its definition. The row's source is compared instead.
   const events = named.map(({ eventId }) => ({ eventId, mismatch: () => undefined }));
-  const found = await context.recorder.findDuplicates(events, context.timeLeft);
+  const outcomes = await context.recorder.findDuplicates(events, context.timeLeft);
   for (const [index, { entry, eventId }] of named.entries()) {
-    const outcome = found[index];
+    const outcome = outcomes[index];
     if (outcome?.kind === "given-back") entry.outcome = outcome;
     if (outcome?.kind !== "duplicate") continue;
     const { message_id, position = 0 } = outcome.stored.source;

@@ -23,12 +23,15 @@ export interface Waiting {
 }
 
 export interface Wait {
-  /** With this delivery. `retryLater` stores them at the end of the batch. */
+  /**
+   * The counts and times, including this delivery. `retryLater` stores them at the end of the
+   * batch.
+   */
   readonly columns: WaitColumns;
   readonly isOver: boolean;
-  /** It was over at the last delivery too. */
+  /** The wait was already over at the previous delivery. */
   readonly wasOver: boolean;
-  /** About when it will be over, in epoch milliseconds. */
+  /** About when the wait will be over, in epoch milliseconds. */
   readonly endsAt: number;
 }
 
@@ -56,7 +59,10 @@ export const retryIdOf = ({ record, body, idBody, occurrence }: EventInMessage):
 export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = () => 0): Waits {
   return {
     async count(waiting, now, timeLeft) {
-      const places = waiting.map((one) => ({ one, ...rowsOf(one) }));
+      const places = waiting.map((waitingEvent) => ({
+        one: waitingEvent,
+        ...toWaitRows(waitingEvent),
+      }));
       const keys = places.flatMap(({ row, oldRow }) => [row, oldRow].map(opsKey));
       const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
       const items = await batchGet(ops, keys, { abort }).catch(() => undefined);
@@ -67,22 +73,26 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
         return item && readOpsItem(row, item);
       };
       const time = { now, clockAhead: clockAhead() };
-      return places.map(({ one, row, oldRow }) => {
+      return places.map(({ one: waitingEvent, row, oldRow }) => {
         const [stored, old] = [read(row), read(oldRow)];
         const wait_seconds = stored?.wait_seconds;
-        if (stored && (stored.wait_reason === one.reason || one.reason in (wait_seconds ?? {})))
-          return addWait(stored, one, time, policy);
+        if (
+          stored &&
+          (stored.wait_reason === waitingEvent.reason ||
+            waitingEvent.reason in (wait_seconds ?? {}))
+        )
+          return addWait(stored, waitingEvent, time, policy);
         // A new reason starts a new wait. After a missing row, `NotYet` still gets its whole hour.
         const since = old && isoTime(old.since ?? now);
         const earlier = { waits: old?.receives, waiting_since: since, waited_at: since };
-        return addWait({ ...earlier, wait_seconds }, one, time, policy);
+        return addWait({ ...earlier, wait_seconds }, waitingEvent, time, policy);
       });
     },
   };
 }
 
 /** `oldRow` is where versions up to 0.3 have counted. */
-function rowsOf({ event, reason }: Waiting) {
+function toWaitRows({ event, reason }: Waiting) {
   const id = retryIdOf(event);
   const oldKind = reason === "row_missing" ? kinds.missingRow : kinds.notYet;
   return { row: retryRow("consumer", id), oldRow: oldKind.row(id) };
@@ -96,14 +106,18 @@ interface Time {
   readonly clockAhead: number;
 }
 
-/** Locally a pause is a second, and a slow delivery must not look like a gap. */
+/**
+ * The shortest time that counts as a gap (see `withoutGap`). In the local sandbox a pause is one
+ * second, and a slow delivery must not look like a gap.
+ */
 const MIN_GAP_SECONDS = 60;
 
 /**
- * How many milliseconds `RetryAfter` has added to the last pause. Another event of the message has thrown
- * it, and the consumer has worked meanwhile. If the event itself has failed, that may be an outage.
+ * How many milliseconds `RetryAfter` has added to the last pause. This counts only if another event
+ * of the message has thrown it, because the consumer was then working. If the event itself has
+ * failed, the cause may be an outage.
  */
-function addedPause(earlier: Earlier, pauseSeconds: number): number {
+function computeAddedPause(earlier: Earlier, pauseSeconds: number): number {
   const { reason, wait_reason, last_at, next_at } = earlier;
   if (reason !== wait_reason || last_at === undefined || next_at === undefined) return 0;
   return Math.max(0, Date.parse(next_at) - Date.parse(last_at) - pauseSeconds * 1_000);
@@ -119,16 +133,17 @@ function addedPause(earlier: Earlier, pauseSeconds: number): number {
 function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: number): Earlier {
   const { waits, waiting_since, waited_at, gaps = 0, clock_ahead_ms } = earlier;
   if (waiting_since === undefined || waited_at === undefined) return earlier;
-  const passed = now - Date.parse(waited_at);
+  const elapsed = now - Date.parse(waited_at);
   const usualLimit = Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000;
-  const isLate = passed > usualLimit + addedPause(earlier, pauseSeconds);
+  const isLate = elapsed > usualLimit + computeAddedPause(earlier, pauseSeconds);
   // If only writes fail, the event is tried as usual. The outage shows when its dead letter fails too.
   if (!isLate && earlier.reason !== "not_dead_lettered") return earlier;
-  // A user moves the local clock to see a wait end, so that time counts. Older versions have not stored
-  // what is needed to tell, and their time counts as it did.
-  const moved = clock_ahead_ms === undefined ? passed : Math.max(0, clockAhead - clock_ahead_ms);
+  // In the local sandbox, a user moves the clock to see a wait end, so the moved time counts as
+  // waiting. Rows of older versions have no `clock_ahead_ms`. For them, all the elapsed time
+  // counts.
+  const moved = clock_ahead_ms === undefined ? elapsed : Math.max(0, clockAhead - clock_ahead_ms);
   // Only the usual pause counts. The outage may have begun early in a longer one.
-  const gap = Math.max(0, passed - moved - pauseSeconds * 1_000);
+  const gap = Math.max(0, elapsed - moved - pauseSeconds * 1_000);
   return {
     waits: gaps < limits.maxGaps ? 0 : waits,
     waiting_since: isoTime(Date.parse(waiting_since) + gap),
@@ -136,11 +151,17 @@ function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: n
 }
 
 /**
- * The event is back at a reason that it had before. Its time goes on, and its tries start again: after
- * an hour of `NotYet`, another row may be missing. Two reasons could alternate forever in that way. So
- * once the longest of their times is over, each change counts as a gap, and gaps have a limit.
+ * The event waits again for a reason that it had before. Its waiting time continues, and its tries
+ * start again: after an hour of `NotYet`, another row may be missing. Two reasons could alternate
+ * forever in that way. So once the longest of their times is over, each change counts as a gap, and
+ * gaps have a limit.
  */
-function afterChange(stored: Earlier, resumed: Earlier, longestSeconds: number, now: number) {
+function resumeEarlierReason(
+  stored: Earlier,
+  resumed: Earlier,
+  longestSeconds: number,
+  now: number,
+) {
   const { waiting_since = isoTime(now) } = resumed;
   const isGap = now - Date.parse(waiting_since) >= longestSeconds * 1_000;
   const getsNewTries = !isGap || (stored.gaps ?? 0) < limits.maxGaps;
@@ -149,9 +170,9 @@ function afterChange(stored: Earlier, resumed: Earlier, longestSeconds: number, 
 }
 
 /** An app can pass Infinity or NaN, which DynamoDB refuses. Both wait as long as SQS keeps the message. */
-function storableSeconds(seconds: number): number {
-  const most = daysToSeconds(limits.queueRetentionDays);
-  return seconds < most ? Math.max(0, Math.ceil(seconds)) : most;
+function toStorableSeconds(seconds: number): number {
+  const maxSeconds = daysToSeconds(limits.queueRetentionDays);
+  return seconds < maxSeconds ? Math.max(0, Math.ceil(seconds)) : maxSeconds;
 }
 
 /**
@@ -166,12 +187,12 @@ function addWait(
 ): Wait {
   const { now, clockAhead: clock_ahead_ms } = time;
   const pause = pauseSeconds * 1_000;
-  const wait_seconds = { ...stored.wait_seconds, [reason]: storableSeconds(waitSeconds) };
+  const wait_seconds = { ...stored.wait_seconds, [reason]: toStorableSeconds(waitSeconds) };
   const longestSeconds = Math.max(...Object.values(wait_seconds));
   const resumed = withoutGap(stored, time, pauseSeconds);
   const hasChanged = (stored.wait_reason ?? reason) !== reason;
   const { earlier, isGap } = hasChanged
-    ? afterChange(stored, resumed, longestSeconds, now)
+    ? resumeEarlierReason(stored, resumed, longestSeconds, now)
     : { earlier: resumed, isGap: false };
   const { waiting_since = isoTime(now), waited_at: lastAt } = earlier;
   // A pause starts at the receive, and one delivery can reach this point sooner than another.
@@ -194,7 +215,8 @@ function addWait(
       Date.parse(stored.waited_at ?? "") - Date.parse(stored.waiting_since ?? "") >=
         waitSeconds * 1_000,
     endsAt: Math.max(
-      // Otherwise the deadline would jump at each change, and the alert would come and go.
+      // After a change of reason, the longest time is used. Otherwise the deadline would jump at
+      // each change, and the alert would start and stop repeatedly.
       Date.parse(waiting_since) + (hasChanged ? longestSeconds : waitSeconds) * 1_000,
       Date.parse(waited_at) + triesLeft * pause,
     ),

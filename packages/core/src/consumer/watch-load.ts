@@ -10,7 +10,7 @@ import type { SqlWrite } from "../recording/sql.ts";
 /** Its `cause` is an error of `load()` itself, and not of `notify()` or `write()`. */
 export class LoadFailed extends Error {}
 
-/** The app has thrown nothing, so its `onError` gets this error. */
+/** `load()` took too long. The app has thrown nothing, so its `onError` gets this error. */
 export class LoadTimedOut extends LoadFailed {}
 
 /** `load()` was aborted early, because the invocation was about to end. That is not its fault. */
@@ -33,19 +33,19 @@ export async function watchLoad(
   const controller = new AbortController();
   const timeout = Promise.withResolvers<never>();
   const timer = setTimeout(() => {
-    const error = timeoutError(timeoutMilliseconds, getter);
+    const error = createTimeoutError(timeoutMilliseconds, getter);
     timeout.reject(error);
     controller.abort(error);
   }, timeoutMilliseconds);
   const call = async () => {
     try {
-      return await findMistakes(() => load(controller.signal), getter, warn);
+      return await loadAndCheck(() => load(controller.signal), getter, warn);
     } catch (cause) {
       throw new LoadFailed("", { cause });
     } finally {
-      // A get() fails during an outage. The app catches the error, and goes on as if the row were
-      // missing. So close() throws that error again, in place of what load() has returned or
-      // thrown.
+      // Suppose that a get() fails during an outage, and the app catches the error and goes on as
+      // if the row were missing. So close() throws that error again, in place of what load() has
+      // returned or thrown.
       await getter.close();
     }
   };
@@ -56,7 +56,7 @@ export async function watchLoad(
   }
 }
 
-function timeoutError(milliseconds: number, getter: Getter): Error {
+function createTimeoutError(milliseconds: number, getter: Getter): Error {
   if (milliseconds < limits.loadTimeoutMilliseconds) return new OutOfTime();
   const text = `did not finish within ${milliseconds / 1_000} s`;
   return getter.isReading()
@@ -65,7 +65,7 @@ function timeoutError(milliseconds: number, getter: Getter): Error {
 }
 
 /** @throws DefinitionFault for a mistake, or what `load` throws */
-async function findMistakes(load: () => unknown, getter: Getter, warn: Warn): Promise<unknown> {
+async function loadAndCheck(load: () => unknown, getter: Getter, warn: Warn): Promise<unknown> {
   const operations = new Set<string>();
   const transactions = new Set<SqlWrite>();
   try {

@@ -1,4 +1,6 @@
-// A wildcard in `ignore` also hides mistakes: the events of a misspelled definition are deleted.
+// Handles event types that a wildcard in `ignore` matches, such as `line.*`. A wildcard also hides
+// mistakes: the events of a misspelled definition are deleted. So this file also looks for similar
+// names.
 import { printable } from "../base/text.ts";
 import type { Registry } from "../definition/event.ts";
 import type { Warnings } from "../diagnostics/warnings.ts";
@@ -10,7 +12,10 @@ export const onlyWildcardIgnores = (type: string, { ignore, find }: Registry): b
   !ignore.includes(type) &&
   !find(type) &&
   ignore.some(
-    (one) => typeof one === "string" && one.endsWith(".*") && type.startsWith(one.slice(0, -1)),
+    (pattern) =>
+      typeof pattern === "string" &&
+      pattern.endsWith(".*") &&
+      type.startsWith(pattern.slice(0, -1)),
   );
 
 /** Warns of each defined type or alias that has one part more or less. */
@@ -20,15 +25,18 @@ export function ignoreByWildcard(
   warn: Warnings | undefined,
 ): EventContent {
   const type = printable(eventType, 100);
-  const names = types.flatMap((one) => [one, ...(find(one)?.aliases ?? [])]);
+  const names = types.flatMap((definedType) => [
+    definedType,
+    ...(find(definedType)?.aliases ?? []),
+  ]);
   const shorter = withoutOnePart(eventType);
   const similar = names.filter(
-    (one) => shorter.includes(one) || withoutOnePart(one).includes(eventType),
+    (name) => shorter.includes(name) || withoutOnePart(name).includes(eventType),
   );
   for (const defined of similar) {
     warn?.({ code: "ignored_similar_type", type, defined }, find(defined));
   }
-  const isSuspect = similar.length > 0 || names.some((one) => mayBeTypo(one, eventType));
+  const isSuspect = similar.length > 0 || names.some((name) => mayBeTypo(name, eventType));
   return { kind: "ignored", why: type, counted: { eventType, byWildcard: true, isSuspect } };
 }
 
@@ -38,7 +46,7 @@ function withoutOnePart(type: string): string[] {
   return last < 0 ? [] : [type.slice(type.search(/[./]/) + 1), type.slice(0, last)];
 }
 
-/** They differ in one place of up to three characters, as `paid` and `payed` do. */
+/** True if two names differ in one place of up to three characters, as `paid` and `payed` do. */
 function mayBeTypo(a: string, b: string): boolean {
   const shortest = Math.min(a.length, b.length);
   let [start, end] = [0, 0];
