@@ -7,7 +7,8 @@ import { opsItem, opsKey, putOpsItem } from "../ops/store.ts";
 import type { DeadLetterRow } from "./row.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 
-// SQS gives a copy an id of its own. An item in Ops leads from that id to the row.
+// A dead letter is a row in DynamoDB, and also has a copy in the SQS dead-letter queue. SQS gives
+// that copy its own message id. An item in the Ops table maps that id to the row.
 
 /** Pairs of a copy's `MessageId` and the id of its row. */
 type CopyIds = Iterable<readonly [copyId: string, rowId: string]>;
@@ -54,10 +55,10 @@ export async function findDeadLetters(
     table,
   );
   const copied = await readDeadLetters([...rowIds.values()], table);
-  const found = ids.flatMap((id) => {
+  const matches = ids.flatMap((id) => {
     const row = rows.get(id) ?? copied.get(rowIds.get(id) ?? "");
     return row ? [[id, row] as const] : [];
   });
-  const byRow = Map.groupBy(found, ([, row]) => row.message_id);
-  return new Map([...byRow.values()].flatMap((names) => names.slice(0, 1)));
+  const byRow = Map.groupBy(matches, ([, row]) => row.message_id);
+  return new Map([...byRow.values()].flatMap((sameRow) => sameRow.slice(0, 1)));
 }

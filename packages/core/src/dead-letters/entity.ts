@@ -1,5 +1,5 @@
-// For queries.ts. These entities never write: the consumer stores dead letters, and
-// items.ts builds its writes. So they declare only keys, and the columns that a query filters by.
+// The ElectroDB entities of the dead-letter table, for queries.ts. They are never used to write:
+// items.ts builds the writes. So they declare only keys, and the columns that a query filters by.
 import { Entity } from "electrodb";
 
 const position = {

@@ -1,6 +1,7 @@
-// Each attempt of a handler sends its follow-ups again, as new SQS messages. A recorded follow-up stops
-// its copies with its receipt. A refused one has no receipt, and its dead letter has the id of its
-// message. So a row in Ops leads from the follow-up to that id.
+// A follow-up is an event that a subscriber's handler sends. Each attempt of the handler sends it
+// again, as a new SQS message. If the follow-up is recorded, its receipt stops these copies. A
+// refused follow-up has no receipt, and its dead letter has the id of its message. So a row in the
+// Ops table maps the hash of the follow-up to that id.
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
@@ -26,28 +27,29 @@ interface Copy {
 }
 
 /**
- * The same for each copy of a follow-up. It covers the cause, the body and the attributes: `eventId()`
- * may read an attribute, so equal bodies can be two events.
+ * A hash that is the same for each copy of a follow-up. It covers the cause, the body and the
+ * attributes: `eventId()` may read an attribute, so equal bodies can be two events.
  *
  * @returns undefined if no handler has sent the message. Also for a redrive, which must be tried.
  */
 export function followUpHashOf({ record, body, occurrence }: Copy): string | undefined {
-  const hash = contentOf(record)?.hash;
+  const hash = getCachedContent(record)?.hash;
   return hash && occurrence !== undefined ? sha256Hex(`${hash} ${occurrence} ${body}`) : hash;
 }
 
 /**
- * Whether its result counts for all copies. Not if it was sent with `tx` and has no commit: the next
- * attempt of its handler may have one.
+ * Whether the result of this copy counts for all copies. It does not if the copy was sent with `tx`
+ * and has no commit: the next attempt of its handler may commit.
  */
 export function decidesForCopies({ record, committedStamp }: Copy): boolean {
-  const content = contentOf(record);
+  const content = getCachedContent(record);
   return content !== undefined && (!content.hasStamp || committedStamp !== undefined);
 }
 
 /**
- * Not if a redrive has resolved it with the same body. Its receipt then stops the copies, and after a
- * restore of the inbox that lacks the receipt, a copy must be applied.
+ * Whether this dead letter keeps later copies from being tried. It does not if a redrive has
+ * resolved it with the same body. The event's receipt then stops the copies. If the inbox is
+ * restored without that receipt, a copy must be applied.
  */
 export const stopsCopies = (row: DeadLetterRow): boolean =>
   row.status !== "resolved" || Boolean(row.corrected ?? row.corrected_in_sqs ?? row.erased_at);
@@ -57,11 +59,11 @@ interface Content {
   readonly hasStamp: boolean;
 }
 
-/** The events of an array share their message, which can have 1 MiB. */
+/** A cache, because the events of an array share their message, which can have 1 MiB. */
 const contents = new WeakMap<QueueRecord, Content | undefined>();
 
-function contentOf(record: QueueRecord): Content | undefined {
-  if (!contents.has(record)) contents.set(record, readContent(record));
+function getCachedContent(record: QueueRecord): Content | undefined {
+  if (!contents.has(record)) contents.set(record, computeContent(record));
   return contents.get(record);
 }
 
@@ -69,15 +71,18 @@ function contentOf(record: QueueRecord): Content | undefined {
 const OF_A_TRACER =
   /^(traceparent|tracestate|baggage|_datadog|sentry-trace|newrelic|x-amzn-trace-id|b3|x-b3-.+)$/i;
 
-function readContent(record: QueueRecord): Content | undefined {
+function computeContent(record: QueueRecord): Content | undefined {
   if (causedByOf(record) === undefined || readLabel(record.messageAttributes)) return undefined;
   const { body, messageAttributes } = originalMessage(record);
   const stamped = readStamp(body);
   const attributes = Object.entries(messageAttributes)
     .filter(([name]) => !OF_A_TRACER.test(name))
     .toSorted(([a], [b]) => (a < b ? -1 : 1))
-    .map(([name, one]) => [name, one.stringValue ?? one.binaryValue ?? ""] as const)
-    // Stored hashes have no depth. With another hash, the copy of a discarded payment would be tried.
+    .map(
+      ([name, attribute]) => [name, attribute.stringValue ?? attribute.binaryValue ?? ""] as const,
+    )
+    // The stored hashes were computed without the chain's depth. With another hash, the copy of a
+    // discarded payment would be tried.
     .map(([name, value]) => [name, name === CAUSED_BY_ATTRIBUTE ? withoutDepth(value) : value]);
   const hash = sha256Hex(JSON.stringify([stamped?.body ?? body, attributes]));
   return { hash, hasStamp: stamped !== undefined };
@@ -92,7 +97,7 @@ export async function readFirstRefusedIds(
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<FirstRefusedIds> {
-  const keys = [...byHash(copies).keys()].map((hash) => opsKey(kinds.refusedFollowUp(hash)));
+  const keys = [...indexByHash(copies).keys()].map((hash) => opsKey(kinds.refusedFollowUp(hash)));
   const items = await batchGet({ ...table, tableName: table.tables.Ops }, keys, {
     abort: () => abortBefore(timeLeft, 1_000),
   });
@@ -133,19 +138,20 @@ export async function saveFirstRefusedIds(
     const { Attributes } = await dynamodb.send(command, { abortSignal });
     return [hash, Attributes?.message_id?.S ?? messageId] as const;
   }
-  return new Map(await pMap(byHash(copies), save, { concurrency: limits.concurrency }));
+  return new Map(await pMap(indexByHash(copies), save, { concurrency: limits.concurrency }));
 }
 
 /**
- * Call it before a copy is tried whose dead letter is resolved. If it is refused, it then gets a new
- * dead letter. The resolved one would hide it.
+ * Call this before trying a copy whose dead letter is resolved. If the copy is refused, it then
+ * gets a new dead letter. The resolved one would hide it.
  *
- * @param known what was read. Another consumer may have stored a newer id, which stays.
+ * @param firstRefusedIds the ids as they were read. Another consumer may have stored a newer id,
+ * which stays.
  * @throws the error of DynamoDB
  */
 export async function removeFirstRefusedIds(
   copies: readonly Copy[],
-  known: FirstRefusedIds,
+  firstRefusedIds: FirstRefusedIds,
   timeLeft: TimeLeft,
   { dynamodb, tables }: DeadLetterTable,
 ): Promise<void> {
@@ -155,17 +161,17 @@ export async function removeFirstRefusedIds(
       Key: opsKey(kinds.refusedFollowUp(hash)),
       UpdateExpression: "REMOVE message_id",
       ConditionExpression: "message_id = :id",
-      ExpressionAttributeValues: { ":id": { S: known.get(hash) ?? "" } },
+      ExpressionAttributeValues: { ":id": { S: firstRefusedIds.get(hash) ?? "" } },
     });
     await dynamodb.send(command, { abortSignal: abortBefore(timeLeft, 1_000) }).catch((error) => {
       if (!(error instanceof ConditionalCheckFailedException)) throw error;
     });
   }
-  await pMap(byHash(copies).keys(), remove, { concurrency: limits.concurrency });
+  await pMap(indexByHash(copies).keys(), remove, { concurrency: limits.concurrency });
 }
 
 /** One message of each follow-up. */
-function byHash(copies: readonly Copy[]): Map<string, QueueRecord> {
+function indexByHash(copies: readonly Copy[]): Map<string, QueueRecord> {
   const firsts = new Map<string, QueueRecord>();
   for (const copy of copies) {
     const hash = followUpHashOf(copy);

@@ -1,4 +1,5 @@
-// Where the sweeper's task for dead letters has left off.
+// The sweeper imports messages from the SQS dead-letter queues into the dead-letter table. These
+// flags in the Ops table store where that task has left off.
 
 import type { LastImport } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
@@ -22,9 +23,9 @@ export async function readLastImport(kind: DeadLetterKind, table: OpsClient): Pr
 
 export const saveLastImport = (
   kind: DeadLetterKind,
-  last: LastImport,
+  lastImport: LastImport,
   table: OpsTable,
-): Promise<void> => putFlag(flags.lastImport(kind), last, table);
+): Promise<void> => putFlag(flags.lastImport(kind), lastImport, table);
 
 /** A job has deleted copies from the queue. This also makes the next import due. */
 export const noteRemovedCopies = (

@@ -31,7 +31,7 @@ import { foldText, placeOfError, searchableText } from "./text.ts";
 // Ops holds a job's results and their counts. One transaction writes all of these, so lists,
 // groups and jobs always have the same figures.
 
-// Clones import this from here.
+// Users' clones of this repository import it from this file.
 export { outcomeWrites } from "../ops/job-results.ts";
 
 /** Spreads the writes to indexes and counters. Stored rows depend on it: never lower it. */
@@ -40,13 +40,13 @@ export const SHARD_COUNT = 8;
 const CHUNK_BYTES = 350 * 1_024;
 const SEARCH_TEXT_LENGTH = 1_000;
 
-const key = (pk: string, sk: string): Item => ({ pk: { S: pk }, sk: { S: sk } });
+const toKey = (pk: string, sk: string): Item => ({ pk: { S: pk }, sk: { S: sk } });
 
-export const rowKey = (messageId: string): Item => key(`message ${messageId}`, "row");
+export const rowKey = (messageId: string): Item => toKey(`message ${messageId}`, "row");
 
 export const bodyKeys = (messageId: string, { hash, bytes }: StoredBody): Item[] =>
   Array.from({ length: Math.ceil(bytes / CHUNK_BYTES) }, (_, index) =>
-    key(`message ${messageId}`, `body ${hash} ${index}`),
+    toKey(`message ${messageId}`, `body ${hash} ${index}`),
   );
 
 /** The partition key of the index `by_time`. */
@@ -60,7 +60,7 @@ export const groupShard = ({ group, shard }: Pick<DeadLetterRow, "group" | "shar
 export const countersPartition = (kind: DeadLetterKind): string => `groups ${kind}`;
 
 export const counterKey = (row: DeadLetterRow): Item =>
-  key(countersPartition(row.kind), groupShard(row));
+  toKey(countersPartition(row.kind), groupShard(row));
 
 /** The open dead letters of one group in one shard. It is deleted when none is left. */
 export interface GroupCounter
@@ -129,19 +129,19 @@ export const bodiesOf = (row: DeadLetterRow | undefined): StoredBody[] =>
 /** Stores a new body, deletes a correction that was replaced, and sets or removes the TTL. */
 export function bodyWrites(change: RowChange, TableName: string): TransactWriteItem[] {
   const { before, after, packed } = change;
-  const keysOnlyIn = (row: DeadLetterRow | undefined, other: DeadLetterRow | undefined) =>
+  const findKeysOnlyIn = (row: DeadLetterRow | undefined, other: DeadLetterRow | undefined) =>
     bodiesOf(row)
       .filter(({ hash }) => !bodiesOf(other).some((body) => body.hash === hash))
       .flatMap((body) => bodyKeys(after.message_id, body));
   if (after.erased_at !== undefined) {
-    return keysOnlyIn(before, undefined).map((Key) => ({ Delete: { TableName, Key } }));
+    return findKeysOnlyIn(before, undefined).map((Key) => ({ Delete: { TableName, Key } }));
   }
-  const puts = keysOnlyIn(after, before).map((Key, index) => {
+  const puts = findKeysOnlyIn(after, before).map((Key, index) => {
     if (packed === undefined) throw new TypeError("A new body needs its message");
     const chunk = { B: packed.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES) };
     return { Put: { TableName, Item: { ...Key, chunk } } };
   });
-  const deletes = keysOnlyIn(before, after).map((Key) => ({ Delete: { TableName, Key } }));
+  const deletes = findKeysOnlyIn(before, after).map((Key) => ({ Delete: { TableName, Key } }));
   const ttl = bodyTtl(after);
   if (before === undefined || bodyTtl(before) === ttl) return [...puts, ...deletes];
   const expiry =
@@ -151,8 +151,9 @@ export function bodyWrites(change: RowChange, TableName: string): TransactWriteI
           UpdateExpression: "SET #ttl = :ttl",
           ExpressionAttributeValues: { ":ttl": { N: String(ttl) } },
         };
-  // No change both replaces a body and opens or closes the row.
-  return keysOnlyIn(after, undefined).map((Key) => ({
+  // Only the TTL is updated here, because no change both replaces a body and opens or closes the
+  // row.
+  return findKeysOnlyIn(after, undefined).map((Key) => ({
     Update: { TableName, Key, ExpressionAttributeNames: { "#ttl": "ttl" }, ...expiry },
   }));
 }
@@ -182,19 +183,19 @@ export function counterWrites(
   TableName: string,
 ): TransactWriteItem[] {
   return [...Map.groupBy(moves, ({ row }) => groupShard(row))].flatMap(
-    ([name, some]): TransactWriteItem[] => {
-      const rows = some
+    ([name, counterMoves]): TransactWriteItem[] => {
+      const rows = counterMoves
         .map(({ row }) => row)
         .toSorted((a, b) => Date.parse(a.failed_at) - Date.parse(b.failed_at));
       const [first, latest] = [rows[0], rows.at(-1)];
       if (first === undefined || latest === undefined) return [];
       const Key = counterKey(first);
-      const delta = some.reduce((sum, move) => sum + move.delta, 0);
-      const known = counters.find((counter) => groupShard(counter) === name);
-      if (known && known.count + delta === 0) {
+      const delta = counterMoves.reduce((sum, move) => sum + move.delta, 0);
+      const stored = counters.find((counter) => groupShard(counter) === name);
+      if (stored && stored.count + delta === 0) {
         const condition = {
           ConditionExpression: "#count = :count",
-          ...bind({ count: known.count }),
+          ...bind({ count: stored.count }),
         };
         return [{ Delete: { TableName, Key, ...condition } }];
       }
@@ -203,16 +204,16 @@ export function counterWrites(
         group,
         shard,
         reason,
-        ...errorOfCounter(first),
+        ...buildCounterError(first),
         event_type,
         subscriber,
         first:
-          known && known.first.at <= first.failed_at
-            ? known.first
+          stored && stored.first.at <= first.failed_at
+            ? stored.first
             : { at: first.failed_at, version: first.version },
         latest:
-          known && known.latest.at > latest.failed_at
-            ? known.latest
+          stored && stored.latest.at > latest.failed_at
+            ? stored.latest
             : { at: latest.failed_at, message_id: latest.message_id },
       };
       const Update = { TableName, Key, ...addToCount(delta, columns) };
@@ -231,7 +232,7 @@ export function counterWrites(
 }
 
 /** The counter outlives this row. So it keeps only those texts of the row that the whole group has. */
-function errorOfCounter(row: DeadLetterRow): Pick<GroupCounter, "error" | "error_facts"> {
+function buildCounterError(row: DeadLetterRow): Pick<GroupCounter, "error" | "error_facts"> {
   const facts = readFacts(row, row.detail);
   const error = placeOfError(row.reason, facts) ?? row.error;
   const ifShared = (text: string | undefined) => (text && error?.includes(text) ? text : undefined);
@@ -279,7 +280,7 @@ export function jobWrites(
 ): TransactWriteItem[] {
   const reports: Report[] = [];
   const replaced: JobResult[] = [];
-  const report = (job: JobResult, row: DeadLetterRow) => {
+  const addReport = (job: JobResult, row: DeadLetterRow) => {
     const message_id = job.copy_id ?? row.message_id;
     const place = kinds.jobResult(job.id).row(job.at, row.position);
     reports.push({ place, job, message_id, row });
@@ -287,16 +288,16 @@ export function jobWrites(
   for (const { before, after } of changes) {
     const earlier = before?.job;
     if (after.job === undefined || after.job === earlier) continue;
-    report(after.job, after);
+    addReport(after.job, after);
     if (earlier?.id === after.job.id) replaced.push(earlier);
     else if (earlier?.outcome === "moved") {
       // The consumer reports only to the latest job, so the earlier one must stop waiting.
       replaced.push(earlier);
-      report({ ...earlier, outcome: "conflict", other_job_id: after.job.id }, after);
+      addReport({ ...earlier, outcome: "conflict", other_job_id: after.job.id }, after);
     }
   }
   return [
-    ...reports.map((one) => ({ Put: { TableName, Item: resultItem(one) } })),
+    ...reports.map((jobReport) => ({ Put: { TableName, Item: resultItem(jobReport) } })),
     ...outcomeWrites({ added: reports.map(({ job }) => job), replaced }, shard, TableName),
   ];
 }

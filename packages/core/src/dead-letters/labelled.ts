@@ -12,8 +12,9 @@ export interface Labelled extends Pick<OutgoingMessage, "groupId" | "deduplicati
 }
 
 /**
- * Sends dead letters with their labels. A queue that the app supplied can have a lower size limit.
- * The consumer may not read its attributes, so the limit is taken from SQS's refusal.
+ * Sends dead letters to a queue, each with its label: the message attribute in which Todoke
+ * describes it. A queue that the app supplied can have a lower size limit. The consumer has no
+ * permission to read the queue's attributes, so the limit is taken from SQS's refusal.
  *
  * @returns one outcome per dead letter, in the order given. Errors of SQS are outcomes.
  */
@@ -23,8 +24,8 @@ export async function sendLabelled(
   deadLetters: readonly Labelled[],
   timeLeft: TimeLeft,
 ): Promise<readonly SendOutcome[]> {
-  const send = (some: readonly Labelled[], maxBytes?: number) => {
-    const messages = some.map(({ message, label, cause, ...ids }) => ({
+  const send = (batch: readonly Labelled[], maxBytes?: number) => {
+    const messages = batch.map(({ message, label, cause, ...ids }) => ({
       ...fitWithLabel(message, sha256Hex(message.body), label, cause, maxBytes),
       ...ids,
     }));
@@ -32,15 +33,15 @@ export async function sendLabelled(
   };
   const outcomes = [...(await send(deadLetters))];
   for (const [index, deadLetter] of deadLetters.entries()) {
-    const maxBytes = sizeLimitIn(outcomes[index]);
-    // Alone, because the limit may have been that of the whole request.
+    const maxBytes = parseSizeLimit(outcomes[index]);
+    // Each is sent again alone, because the limit may have been that of the whole request.
     if (maxBytes !== undefined) outcomes.splice(index, 1, ...(await send([deadLetter], maxBytes)));
   }
   return outcomes;
 }
 
 /** "Message must be shorter than 262144 bytes", or "Batch requests cannot be longer than …". */
-function sizeLimitIn(outcome: SendOutcome | undefined): number | undefined {
+function parseSizeLimit(outcome: SendOutcome | undefined): number | undefined {
   if (outcome?.kind !== "unsent") return undefined;
   const bytes = /(?:shorter|longer) than (\d+) bytes/.exec(outcome.error)?.[1];
   return bytes === undefined ? undefined : Number(bytes);

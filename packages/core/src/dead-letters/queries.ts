@@ -1,5 +1,5 @@
-// The queries of the API and the sweeper. Each function throws the error of DynamoDB.
-// The indexes are eventually consistent.
+// The queries of the API and the sweeper on the dead-letter table. Each function throws the error
+// of DynamoDB. The indexes are eventually consistent.
 
 import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
 import { sumOf } from "../base/sum.ts";
@@ -33,8 +33,8 @@ export interface DeadLetterFilter {
 const COLUMNS = ["group", "reason", "event_type", "subscriber"] as const;
 
 /** Compares all conditions of a filter except kind, status and times. */
-const hasCause = (one: Listing | GroupCounter, filter: DeadLetterFilter): boolean =>
-  COLUMNS.every((name) => filter[name] === undefined || filter[name] === one[name]);
+const hasCause = (listing: Listing | GroupCounter, filter: DeadLetterFilter): boolean =>
+  COLUMNS.every((name) => filter[name] === undefined || filter[name] === listing[name]);
 
 /** Compares all conditions of a filter except kind and times, which never change. */
 export const isListed = (listing: Listing | undefined, filter: DeadLetterFilter): boolean =>
@@ -42,7 +42,10 @@ export const isListed = (listing: Listing | undefined, filter: DeadLetterFilter)
 
 const messageIdOf = ({ pk }: Item): string => (pk?.S ?? "").slice("message ".length);
 
-/** One strongly consistent query. Its size depends on the number of groups, not of dead letters. */
+/**
+ * Reads how many dead letters are open in each group, with one strongly consistent query. Its size
+ * depends on the number of groups, not of dead letters.
+ */
 export async function readCounters(
   kind: DeadLetterKind,
   table: DeadLetterTable,
@@ -63,7 +66,7 @@ const MAX_GROUP_PARTITIONS = 3 * SHARD_COUNT;
 type Range = readonly [lowest: string, highest: string];
 
 // A position begins with its time and a space, and "~" sorts after both digits and the space.
-const rangeOf = ({ from = "0", to = "" }: DeadLetterFilter): Range => [from, `${to}~`];
+const toPositionRange = ({ from = "0", to = "" }: DeadLetterFilter): Range => [from, `${to}~`];
 
 /** @returns one query for each partition of an index that can hold a match */
 async function planQueries(
@@ -75,7 +78,7 @@ async function planQueries(
     const value = filter[name];
     return value === undefined ? [] : { name, value };
   });
-  function byTime(shard: number) {
+  function buildTimeQuery(shard: number) {
     const query = DeadLetterEntity.query
       .byTime({ time_shard: timeShard(filter.kind, filter.status, shard) })
       .between({ position: lowest }, { position: highest })
@@ -84,17 +87,19 @@ async function planQueries(
       );
     return toInput(query, table.tables.TodokeDeadLetters);
   }
-  function byGroup(counter: GroupCounter) {
+  function buildGroupQuery(counter: GroupCounter) {
     const query = DeadLetterEntity.query
       .byGroup({ group_shard: groupShard(counter) })
       .between({ position: lowest }, { position: highest });
     return toInput(query, table.tables.TodokeDeadLetters);
   }
-  if (filter.status !== "open") return allShards.map(byTime);
-  const counters = (await readCounters(filter.kind, table)).filter((one) => hasCause(one, filter));
+  if (filter.status !== "open") return allShards.map(buildTimeQuery);
+  const counters = (await readCounters(filter.kind, table)).filter((counter) =>
+    hasCause(counter, filter),
+  );
   return conditions.length > 0 && counters.length <= MAX_GROUP_PARTITIONS
-    ? counters.map(byGroup)
-    : [...new Set(counters.map(({ shard }) => shard))].map(byTime);
+    ? counters.map(buildGroupQuery)
+    : [...new Set(counters.map(({ shard }) => shard))].map(buildTimeQuery);
 }
 
 export async function countMatches(
@@ -102,9 +107,11 @@ export async function countMatches(
   table: DeadLetterTable,
 ): Promise<number> {
   if (filter.status === "open" && filter.from === undefined && filter.to === undefined) {
-    return sumOf((await readCounters(filter.kind, table)).filter((one) => hasCause(one, filter)));
+    return sumOf(
+      (await readCounters(filter.kind, table)).filter((counter) => hasCause(counter, filter)),
+    );
   }
-  const range = rangeOf(filter);
+  const range = toPositionRange(filter);
   if (range[0] > range[1]) return 0;
   const queries = await planQueries(filter, range, table);
   return sumOf(
@@ -114,12 +121,12 @@ export async function countMatches(
   );
 }
 
-/** How many rows of each group match. It reads the index entry of each. */
+/** How many rows of each group match. It reads the index entry of each matching row. */
 export async function countByGroup(
   filter: DeadLetterFilter,
   table: DeadLetterTable,
 ): Promise<ReadonlyMap<string, number>> {
-  const range = rangeOf(filter);
+  const range = toPositionRange(filter);
   if (range[0] > range[1]) return new Map();
   const queries = await planQueries(filter, range, table);
   const pages = await Promise.all(queries.map((query) => queryAll(query, table.dynamodb)));
@@ -143,14 +150,14 @@ export async function queryRows(
   { limit, cursor, oldestFirst = false }: RowPaging,
   table: DeadLetterTable,
 ): Promise<{ rows: DeadLetterRow[]; next_cursor: string | undefined }> {
-  const [lowest, highest] = rangeOf(filter);
+  const [lowest, highest] = toPositionRange(filter);
   const range: Range = oldestFirst ? [cursor ?? lowest, highest] : [lowest, cursor ?? highest];
   // DynamoDB refuses an empty range, and a key that is too long.
   if (range[0] > range[1] || !range.every(usableId)) return { rows: [], next_cursor: undefined };
   const positionOf = (item: Item | undefined) => item?.position?.S ?? "";
 
   async function readPartition(query: QueryCommandInput): Promise<Item[]> {
-    const found: Item[] = [];
+    const items: Item[] = [];
     let ExclusiveStartKey: Item | undefined;
     do {
       const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(
@@ -164,21 +171,21 @@ export async function queryRows(
           ...(ExclusiveStartKey ? { ExclusiveStartKey } : { Limit: limit + 2 }),
         }),
       );
-      found.push(...Items.filter((item) => positionOf(item) !== cursor));
+      items.push(...Items.filter((item) => positionOf(item) !== cursor));
       ExclusiveStartKey = LastEvaluatedKey;
-    } while (ExclusiveStartKey !== undefined && found.length <= limit);
-    return found;
+    } while (ExclusiveStartKey !== undefined && items.length <= limit);
+    return items;
   }
 
   const queries = await planQueries(filter, range, table);
-  const found = (await Promise.all(queries.map(readPartition))).flat();
-  const ascending = found.toSorted((a, b) => (positionOf(a) < positionOf(b) ? -1 : 1));
+  const matches = (await Promise.all(queries.map(readPartition))).flat();
+  const ascending = matches.toSorted((a, b) => (positionOf(a) < positionOf(b) ? -1 : 1));
   const page = (oldestFirst ? ascending : ascending.reverse()).slice(0, limit);
   const rows = await readDeadLetters(page.map(messageIdOf), table);
   return {
     // An index can be a moment behind the rows.
     rows: [...rows.values()].filter((row) => isListed(row, filter)),
-    next_cursor: found.length > limit ? positionOf(page.at(-1)) : undefined,
+    next_cursor: matches.length > limit ? positionOf(page.at(-1)) : undefined,
   };
 }
 
@@ -219,13 +226,13 @@ async function queryNewestIds(
 interface IndexSearch {
   /** From `timeShard`. */
   readonly partition: string;
-  /** The position below which it begins. */
+  /** The search begins below this position. */
   readonly below: string;
   /** From `foldText`. Without them, each row is a candidate. */
   readonly terms: readonly string[] | undefined;
-  /** Otherwise it compares only event ids. */
+  /** If false, only event ids are compared. */
   readonly inBodies: boolean;
-  /** Of the rows that it compares. @default as many as fit into 1 MB */
+  /** The most rows that one call compares. @default as many as fit into 1 MB */
   readonly limit: number | undefined;
 }
 
@@ -239,14 +246,16 @@ export async function findSearchCandidates(
   { partition, below, terms, inBodies, limit }: IndexSearch,
   { dynamodb, tables }: DeadLetterTable,
 ): Promise<{ ids: string[]; scanned: number; next: string | undefined }> {
-  const all = DeadLetterEntity.query.byTime({ time_shard: partition }).lt({ position: below });
+  const unfiltered = DeadLetterEntity.query
+    .byTime({ time_shard: partition })
+    .lt({ position: below });
   const query = terms
-    ? all.where(({ search_id, search_text, search_partial }, { contains, exists }) => {
+    ? unfiltered.where(({ search_id, search_text, search_partial }, { contains, exists }) => {
         const columns = inBodies ? [search_id, search_text] : [search_id];
         const hits = columns.flatMap((column) => terms.map((term) => contains(column, term)));
         return [...hits, ...(inBodies ? [exists(search_partial)] : [])].join(" OR ");
       })
-    : all;
+    : unfiltered;
   const command = new QueryCommand({
     ...toInput(query, tables.TodokeDeadLetters),
     ProjectionExpression: "pk",

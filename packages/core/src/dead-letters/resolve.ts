@@ -1,3 +1,4 @@
+// Closes a dead letter when the consumer has finished its redrive.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
@@ -14,7 +15,7 @@ export interface RedriveResult extends RedriveResultColumns {
   readonly action: Resolution;
 }
 
-const opsRowOf = ({ at, row_id, hash }: RedriveResult) => kinds.redriveResult.row(at, row_id, hash);
+const toOpsRow = ({ at, row_id, hash }: RedriveResult) => kinds.redriveResult.row(at, row_id, hash);
 
 /**
  * Resolves the dead letters of these results. Doing so twice changes nothing.
@@ -29,7 +30,7 @@ export async function resolveDeadLetters(
   const byRow = Map.groupBy(results, ({ row_id }) => row_id);
   const decide: Decide = (row, id) => {
     if (row === undefined || row.status === "resolved") return undefined;
-    const result = byRow.get(id)?.find((one) => resolves(one, row));
+    const result = byRow.get(id)?.find((candidate) => canResolve(candidate, row));
     if (result === undefined) return undefined;
     const { at, action, job_id, event_id } = result;
     const named = event_id === undefined ? row : { ...row, event_id, event_id_guessed: false };
@@ -40,32 +41,40 @@ export async function resolveDeadLetters(
   await updateDeadLetters([...byRow.keys()], decide, timeLeft, table);
 }
 
-function resolves({ hash, action, job_id, event_id }: RedriveResult, row: DeadLetterRow): boolean {
+function canResolve(
+  { hash, action, job_id, event_id }: RedriveResult,
+  row: DeadLetterRow,
+): boolean {
   // If the message failed as a whole, its new failure has already given the job that result.
   const isAwaited = row.job?.outcome === "moved" && row.job.id === job_id;
   if (action === "split" && !isAwaited) return false;
   if (hash === currentBody(row).hash) return true;
   // An operator has corrected the body since: the result of the correction decides.
   if (job_id !== undefined || bodiesOf(row).some((body) => body.hash === hash)) return false;
-  // The app has edited the copy. That is a correction, unless it is another event now.
+  // The app has edited the copy in the dead-letter queue. That counts as a correction, unless it is
+  // another event now.
   return event_id !== undefined && (row.event_id_guessed || event_id === row.event_id);
 }
 
-/** As {@link resolveDeadLetters}. Without the permission, it leaves the results to the sweeper. */
+/**
+ * As {@link resolveDeadLetters}. If the role may not write the dead-letter table, the results are
+ * stored in the Ops table, and the sweeper applies them.
+ */
 export async function reportResults(
   results: readonly RedriveResult[],
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<void> {
   const save = (result: RedriveResult) => {
-    const item = opsItem(opsRowOf(result), { result }, table.clock());
+    const item = opsItem(toOpsRow(result), { result }, table.clock());
     return putOpsItem(item, table, { abortSignal: abortBefore(timeLeft, 1_000) });
   };
   try {
     await resolveDeadLetters(results, timeLeft, table);
   } catch (error) {
     if (!isDenied(error)) throw error;
-    // If its only event has failed again, the copy brings that result.
+    // If a message's only event has failed again, no result is stored. The event's new copy in the
+    // dead-letter queue reports that failure.
     const final = results.filter(
       ({ action, event_count }) => action !== "split" || event_count !== 1,
     );
@@ -76,7 +85,7 @@ export async function reportResults(
 const WAITING_PER_QUERY = 100;
 
 /**
- * Applies the results that {@link reportResults} has left in Ops.
+ * Applies the results that {@link reportRedriveResults} has left in Ops.
  *
  * @throws if DynamoDB is unavailable or the time runs out
  */
@@ -87,10 +96,10 @@ export async function applyWaitingResults(
   const { rows, next_cursor } = await queryOpsRows(kinds.redriveResult, table, {
     limit: WAITING_PER_QUERY,
   });
-  // Only `reportResults` writes these rows, so each action is a resolution.
+  // Only `reportRedriveResults` writes these rows, so each action is a resolution.
   const results = rows.map(({ result }) => result as RedriveResult);
   await resolveDeadLetters(results, timeLeft, table);
-  const remove = (result: RedriveResult) => deleteOpsRow(opsRowOf(result), table);
+  const remove = (result: RedriveResult) => deleteOpsRow(toOpsRow(result), table);
   await pMap(results, remove, { concurrency: limits.concurrency });
   if (next_cursor !== undefined) await applyWaitingResults(timeLeft, table);
 }

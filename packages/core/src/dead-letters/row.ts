@@ -94,18 +94,24 @@ export interface DeadLetterRow {
   readonly detail?: string | undefined;
   /** `detail` without ids and numbers. */
   readonly error?: string | undefined;
-  /** Of `detail`. Read it with `readFacts`. Since 0.7. */
+  /**
+   * The facts of `detail`. Read them with `readFacts`, because rows that 0.6 or earlier wrote have
+   * none.
+   */
   readonly error_facts?: StoredFacts | undefined;
   readonly event_id?: string | undefined;
   /** The id was taken from an unchecked body. It is payload: hidden from viewers, and erased. */
   readonly event_id_guessed: boolean;
-  /** With `event_id_guessed`: the definition's `eventId()` took it from there, so it is no guess. */
+  /**
+   * With `event_id_guessed`: the definition's `eventId()` took the id from the unchecked body, so
+   * it is not a guess.
+   */
   readonly event_id_by_definition?: true | undefined;
   readonly event_type?: string | undefined;
   readonly subscriber?: string | undefined;
   readonly version?: string | undefined;
   readonly receive_count: number;
-  /** It was sent with `tx`, and the consumer has seen the commit of the stamp with this key. */
+  /** Set if the event was sent with `tx` and the consumer has seen its commit: the key of its stamp. */
   readonly committed_stamp?: string | undefined;
 
   /** The SQS messages of the first and of the latest failure. */
@@ -122,7 +128,10 @@ export interface DeadLetterRow {
 
   readonly original: StoredBody;
   readonly corrected?: StoredBody | undefined;
-  /** A copy that the app has edited in the dead-letter queue has resolved it. That body is not stored. */
+  /**
+   * The dead letter was resolved by a copy that the app has edited in the dead-letter queue. That
+   * body is not stored.
+   */
   readonly corrected_in_sqs?: true | undefined;
   /** The beginning of the body's values, for the index. Only open rows have it. */
   readonly search_text?: string | undefined;
@@ -168,16 +177,22 @@ export function withFormer(
   if (before === undefined) return { ...after, former: [{ until }] };
   const { status, group, reason, event_type, subscriber, former = [] } = before;
   if (status === after.status && group === after.group) return after;
-  const all = [...former, { until, was: { status, group, reason, event_type, subscriber } }].map(
-    // An unknown type is a text of the producer, which erasing removes.
-    (one) =>
-      after.erased_at && one.was
-        ? { ...one, was: { ...one.was, event_type: after.event_type } }
-        : one,
+  const listings = [
+    ...former,
+    { until, was: { status, group, reason, event_type, subscriber } },
+  ].map(
+    // An unknown event type is a text from the producer, so erasing removes it here too.
+    (listing) =>
+      after.erased_at && listing.was
+        ? { ...listing, was: { ...listing.was, event_type: after.event_type } }
+        : listing,
   );
-  if (all.length <= MAX_FORMER_LISTINGS) return { ...after, former: all };
-  const kept = all.slice(-MAX_FORMER_LISTINGS);
-  return { ...after, former: kept.map((one, index) => (index > 0 ? one : { until: one.until })) };
+  if (listings.length <= MAX_FORMER_LISTINGS) return { ...after, former: listings };
+  const latest = listings.slice(-MAX_FORMER_LISTINGS);
+  return {
+    ...after,
+    former: latest.map((listing, index) => (index > 0 ? listing : { until: listing.until })),
+  };
 }
 
 /** @returns undefined if the row did not exist then, or has changed too often since */
@@ -191,18 +206,18 @@ export const currentBody = (row: DeadLetterRow): StoredBody => row.corrected ?? 
 
 export const BODY_RETENTION_DAYS = 30;
 
-const daysAfterClosing = ({ closed_at }: DeadLetterRow, days: number): number | undefined =>
+const computeTtl = ({ closed_at }: DeadLetterRow, days: number): number | undefined =>
   closed_at === undefined
     ? undefined
     : Math.floor(Date.parse(closed_at) / 1_000) + daysToSeconds(days);
 
 /** When the body expires, in epoch seconds. Undefined while the dead letter is open. */
 export const bodyTtl = (row: DeadLetterRow): number | undefined =>
-  daysAfterClosing(row, BODY_RETENTION_DAYS);
+  computeTtl(row, BODY_RETENTION_DAYS);
 
 /** When the row and its history expire, in epoch seconds. Undefined while it is open. */
 export const rowTtl = (row: DeadLetterRow): number | undefined =>
-  daysAfterClosing(row, limits.auditTtlDays);
+  computeTtl(row, limits.auditTtlDays);
 
 const MAX_HISTORY_ENTRIES = 40;
 
@@ -218,7 +233,10 @@ export function withHistory(row: DeadLetterRow, entry: HistoryEntry): DeadLetter
   return { ...row, history };
 }
 
-/** Resolves or discards a dead letter. `search_text` is removed: the row outlives the payload. */
+/**
+ * Resolves or discards a dead letter. `search_text` is removed, because the row is kept longer than
+ * the payload.
+ */
 export const closed = (row: DeadLetterRow, entry: HistoryEntry): DeadLetterRow => ({
   ...withHistory(row, entry),
   status: entry.action === "discarded" ? "discarded" : "resolved",

@@ -1,3 +1,5 @@
+// The consumer's access to dead letters: it stores them, sends their copies to the dead-letter
+// queue, and finds those of earlier deliveries.
 import { type ErrorFacts, factsOfThrown } from "../base/error-facts.ts";
 import { errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
@@ -41,18 +43,21 @@ export interface EventInMessage {
 
 /** An event that cannot succeed as it is, with its SQS message and the reason. */
 export interface DeadLetter extends EventInMessage, Refusal {
-  /** Undefined if the event failed before they were known. */
+  /** Undefined if the event failed before its id and its type were known. */
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
   /** What `eventId()` returns for a payload that the schema has refused. */
   readonly uncheckedId?: string | undefined;
-  /** The key of its stamp, if that is known to be committed. */
+  /**
+   * For an event that was sent with `tx`: the key of its stamp, if its transaction is known to be
+   * committed.
+   */
   readonly committedStamp?: string | undefined;
 }
 
 /**
  * What an earlier dead letter means for an event. `settled`: the event needs nothing more. Its dead
- * letter is resolved, or it is the copy of a follow-up that has one.
+ * letter is resolved, or it is the copy of a follow-up (see follow-ups.ts) that has a dead letter.
  */
 export type EarlierRefusal = (Refusal & Pick<DeadLetter, "committedStamp">) | "settled";
 
@@ -120,14 +125,19 @@ export function createDeadLetters(
       table,
     );
     const now = table.clock();
-    const failures = deadLetters.map((one) => toFailure(one, { redriven, firstIds }, now));
+    const failures = deadLetters.map((deadLetter) =>
+      toFailure(deadLetter, { redriven, firstIds }, now),
+    );
     return { failures, rows: await storeFailures(failures, timeLeft, table) };
   };
   async function storeAndCopy(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) {
     try {
       const { failures, rows } = await store(deadLetters, timeLeft);
-      // The copy of a rollback, or of a dead letter that an operator has discarded, would raise an alarm.
-      return failures.map((one) => (rows.get(one.id)?.status === "open" ? toCopy(one) : undefined));
+      // Only an open dead letter gets a copy. The copy of a rollback, or of a dead letter that an
+      // operator has discarded, would raise an alarm.
+      return failures.map((failure) =>
+        rows.get(failure.id)?.status === "open" ? toCopy(failure) : undefined,
+      );
     } catch (error) {
       if (!isDenied(error)) throw error;
       return deadLetters.map((deadLetter) => toCopyWithoutRow(deadLetter, table));
@@ -147,8 +157,8 @@ export function createDeadLetters(
         });
         // Saving the ids must not take the time in which the batch is published. If it fails, the
         // sweeper saves them later.
-        const shortly = () => timeLeft() - limits.publishReserveMilliseconds;
-        await saveCopyIds(ids, shortly, table).catch(() => undefined);
+        const shorterTimeLeft = () => timeLeft() - limits.publishReserveMilliseconds;
+        await saveCopyIds(ids, shorterTimeLeft, table).catch(() => undefined);
         const byCopy = new Map(copies.map((copy, index) => [copy, outcomes[index]]));
         return copyOfEach.map((copy) => (copy ? (byCopy.get(copy) ?? NO_RESULT) : STORED));
       } catch (error) {
@@ -165,7 +175,7 @@ export function createDeadLetters(
         const firstIds = await readFirstRefusedIds(events, timeLeft, table);
         const ids = events.map((event) =>
           mayHaveOwnRow(event) || firstIds.has(followUpHashOf(event) ?? "")
-            ? sharedRowOf(event, { redriven, firstIds }).id
+            ? chooseSharedRow(event, { redriven, firstIds }).id
             : undefined,
         );
         const rows = await readDeadLetters(
@@ -173,15 +183,15 @@ export function createDeadLetters(
           table,
           timeLeft,
         );
-        const found = events.map((event, index) => {
+        const matches = events.map((event, index) => {
           const row = rows.get(ids[index] ?? "");
-          return { event, row, refusal: row && earlierRefusalOf(row, event) };
+          return { event, row, refusal: row && toEarlierRefusal(row, event) };
         });
-        const triedAgain = found.flatMap(({ event, row, refusal }) =>
+        const triedAgain = matches.flatMap(({ event, row, refusal }) =>
           row?.status === "resolved" && refusal === undefined ? event : [],
         );
         await removeFirstRefusedIds(triedAgain, firstIds, timeLeft, table);
-        return found.map(({ refusal }) => refusal);
+        return matches.map(({ refusal }) => refusal);
       } catch (error) {
         if (isDenied(error)) return [];
         throw error;
@@ -204,19 +214,19 @@ export const mayHaveDeadLetter = (event: EventInMessage): boolean =>
   mayHaveOwnRow(event) || followUpHashOf(event) !== undefined;
 
 const mayHaveOwnRow = (event: EventInMessage): boolean =>
-  receiveCount(event.record) > 1 || redrivenWhole(event) !== undefined;
+  receiveCount(event.record) > 1 || findRedrivenWholeId(event) !== undefined;
 
-function earlierRefusalOf(row: DeadLetterRow, event: EventInMessage): EarlierRefusal | undefined {
+function toEarlierRefusal(row: DeadLetterRow, event: EventInMessage): EarlierRefusal | undefined {
   if (!belongsTo(row, event))
     return followUpHashOf(event) && stopsCopies(row) ? "settled" : undefined;
   if (row.status === "resolved") return "settled";
-  const reason = deadLetterReasons.find((one) => one === row.reason);
+  const reason = deadLetterReasons.find((knownReason) => knownReason === row.reason);
   const facts = readFacts(row, row.detail);
   return reason && { reason, detail: row.detail ?? "", facts, committedStamp: row.committed_stamp };
 }
 
 /** @returns the id of the dead letter that an operator has redriven, if it holds several events */
-const redrivenWhole = ({ record, occurrence }: EventInMessage): string | undefined =>
+const findRedrivenWholeId = ({ record, occurrence }: EventInMessage): string | undefined =>
   occurrence === undefined ? undefined : readLabel(record.messageAttributes)?.message_id;
 
 /**
@@ -225,7 +235,7 @@ const redrivenWhole = ({ record, occurrence }: EventInMessage): string | undefin
  * An element's own row always refuses a redrive of the whole message.
  */
 function belongsTo(row: DeadLetterRow, event: EventInMessage): boolean {
-  const whole = redrivenWhole(event);
+  const whole = findRedrivenWholeId(event);
   if (whole !== undefined && whole !== row.message_id) return true;
   return [row.source_message_id, row.last_message_id].includes(event.record.messageId);
 }
@@ -237,7 +247,7 @@ type Rows = ReadonlyMap<string, DeadLetterRow>;
  * The row that an event's failure belongs to. A body that the redriven row does not hold gets a row
  * of its own.
  *
- * @param redriven the rows that labels name
+ * @param redriven the dead letters that the redrives of this batch came from
  */
 export function rowOf(
   {
@@ -282,13 +292,13 @@ interface Known {
 }
 
 /** As {@link rowOf}. All copies of a follow-up have the row of the first one that was refused. */
-function sharedRowOf(event: EventInMessage, { redriven, firstIds }: Known) {
+function chooseSharedRow(event: EventInMessage, { redriven, firstIds }: Known) {
   const messageId = firstIds.get(followUpHashOf(event) ?? "");
   if (messageId === undefined) return rowOf(event, redriven);
   return rowOf({ ...event, record: { ...event.record, messageId } }, redriven);
 }
 
-/** With these, the fault of a follow-up is probably in the subscriber that has sent it. */
+/** With these reasons, the fault of a follow-up is probably in the subscriber that has sent it. */
 const SENDER_REASONS: readonly DeadLetterReason[] = [
   "payload_mismatch",
   "unknown_type",
@@ -296,22 +306,22 @@ const SENDER_REASONS: readonly DeadLetterReason[] = [
   "chain_too_long",
 ];
 
-function factsOf({ record, reason, detail, facts }: DeadLetter): ErrorFacts {
-  const ofError = facts ?? (thrownReasons.includes(reason) ? factsOfThrown(detail) : {});
+function collectErrorFacts({ record, reason, detail, facts }: DeadLetter): ErrorFacts {
+  const errorFacts = facts ?? (thrownReasons.includes(reason) ? factsOfThrown(detail) : {});
   const sender = SENDER_REASONS.includes(reason) && senderOf(record);
-  return sender ? { ...ofError, sender } : ofError;
+  return sender ? { ...errorFacts, sender } : errorFacts;
 }
 
-function toFailure(deadLetter: DeadLetter, known: Known, at: number): FailedMessage {
+function toFailure(deadLetter: DeadLetter, lookups: Known, at: number): FailedMessage {
   const { record, reason, detail, eventId, uncheckedId, eventType } = deadLetter;
   return {
     ...(decidesForCopies(deadLetter)
-      ? sharedRowOf(deadLetter, known)
-      : rowOf(deadLetter, known.redriven)),
+      ? chooseSharedRow(deadLetter, lookups)
+      : rowOf(deadLetter, lookups.redriven)),
     kind: "dead_letter",
     reason,
     detail,
-    facts: factsOf(deadLetter),
+    facts: collectErrorFacts(deadLetter),
     eventId,
     uncheckedId,
     eventType,

@@ -1,3 +1,4 @@
+// Turns the failure of a message into a dead-letter row, or adds it to the row that exists.
 import type { ErrorFacts } from "../base/error-facts.ts";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
@@ -32,7 +33,7 @@ export interface FailedMessage {
   /** Epoch milliseconds. */
   readonly at: number;
   readonly detail?: string | undefined;
-  /** Of `detail`. A copy that an older version has queued has only the text. */
+  /** The facts of `detail`. A copy that an older version has queued has only the text. */
   readonly facts?: ErrorFacts | undefined;
   readonly eventId?: string | undefined;
   /**
@@ -51,7 +52,8 @@ export interface FailedMessage {
 
 /**
  * A rollback is no fault, so its dead letter is discarded at once, and gets no copy that could raise
- * an alarm. It is stored because a consumer on a copy of the server sees only rollbacks.
+ * an alarm. It is still stored, because a consumer that wrongly reads a copy of the Postgres server
+ * takes every event for a rollback.
  */
 const needsNoAction = ({ reason }: Pick<FailedMessage, "reason">): boolean =>
   reason === "rolled_back";
@@ -70,10 +72,12 @@ export function storeFailures(
   const byId = Map.groupBy(failures.entries(), ([, { id }]) => id);
   const decide: Decide = (row, id, shard) => {
     // Two redrives of one row can fail in one batch. The row takes the first failure that is new.
-    const found = byId.get(id)?.find(([, one]) => row === undefined || isNewFailure(row, one));
-    if (found === undefined) return undefined;
-    const [index, failure] = found;
-    const change = row ? { after: failedAgain(row, failure) } : newRow(failure, index, shard);
+    const firstNew = byId
+      .get(id)
+      ?.find(([, candidate]) => row === undefined || isNewFailure(row, candidate));
+    if (firstNew === undefined) return undefined;
+    const [index, failure] = firstNew;
+    const change = row ? { after: addFailure(row, failure) } : createRow(failure, index, shard);
     if (!needsNoAction(failure)) return change;
     const { reason, jobId: job_id } = failure;
     const entry = { at: isoTime(failure.at), action: "discarded", reason, job_id } as const;
@@ -83,7 +87,7 @@ export function storeFailures(
 }
 
 /**
- * Opens closed rows with a new cause. It leaves out one that has changed since it was read, or whose
+ * Opens closed rows with a new cause. It skips a row that has changed since it was read, or whose
  * body has expired.
  *
  * @throws if DynamoDB is unavailable or the time runs out
@@ -101,7 +105,7 @@ export async function reopenRows(
     if (!row || !message || row.revision !== revisions.get(id)) return undefined;
     const { kind, subscriber, last_message_id: sourceMessageId, receive_count: receiveCount } = row;
     const failure = { ...cause, id, kind, message, subscriber, sourceMessageId, receiveCount };
-    return { after: failedAgain(reopened(row, message), { ...failure, at: table.clock() }) };
+    return { after: addFailure(reopened(row, message), { ...failure, at: table.clock() }) };
   };
   await updateDeadLetters([...messages.keys()], decide, timeLeft, table);
 }
@@ -124,11 +128,11 @@ function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: FailedMess
   return sourceMessageId !== row.source_message_id && sourceMessageId !== row.last_message_id;
 }
 
-function newRow(failure: FailedMessage, index: number, shard: number) {
+function createRow(failure: FailedMessage, index: number, shard: number) {
   const { id, kind, message } = failure;
   const { stored, packed } = packMessage(message);
-  const columns = failureColumns(failure);
-  const idColumns = statedId(failure) ?? {
+  const columns = toFailureColumns(failure);
+  const idColumns = findStatedId(failure) ?? {
     event_id: guessEventId(message),
     event_id_guessed: true,
   };
@@ -148,32 +152,32 @@ function newRow(failure: FailedMessage, index: number, shard: number) {
     sent_at: columns.failed_at,
     original: stored,
     ...searchColumns(message.body, idColumns),
-    history: [historyEntry(columns, failure)],
+    history: [toHistoryEntry(columns, failure)],
   };
   return { after, packed };
 }
 
-function failedAgain(row: DeadLetterRow, failure: FailedMessage): DeadLetterRow {
-  const columns = failureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
-  const stated = statedId(failure);
+function addFailure(row: DeadLetterRow, failure: FailedMessage): DeadLetterRow {
+  const columns = toFailureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
+  const stated = findStatedId(failure);
   // The id of a valid payload is never replaced by that of an invalid one.
   const keepsId = stated?.event_id_guessed && !row.event_id_guessed;
   const changed = { ...row, ...columns, ...(!keepsId && stated) };
-  const after = withHistory(changed, historyEntry(columns, failure));
+  const after = withHistory(changed, toHistoryEntry(columns, failure));
   return failure.jobId === undefined ? after : withResult(after, "came_back", columns.reason);
 }
 
 /** @returns the id that the definition or the notification has given, if there is one */
-function statedId({ eventId, uncheckedId }: FailedMessage): IdColumns | undefined {
-  const known = usableId(eventId);
-  if (known !== undefined) return { event_id: known, event_id_guessed: false };
+function findStatedId({ eventId, uncheckedId }: FailedMessage): IdColumns | undefined {
+  const checkedId = usableId(eventId);
+  if (checkedId !== undefined) return { event_id: checkedId, event_id_guessed: false };
   const event_id = usableId(uncheckedId);
-  // `refund-undefined`: the field that eventId() reads is the one that the payload lacks.
+  // An id such as `refund-undefined` is not used: the payload lacks the field that eventId() reads.
   if (event_id === undefined || eventIdWarning(event_id)) return undefined;
   return { event_id, event_id_guessed: true, event_id_by_definition: true };
 }
 
-function failureColumns(failure: FailedMessage) {
+function toFailureColumns(failure: FailedMessage) {
   const { kind, subscriber, version } = failure;
   const reason = printable(failure.reason, 100);
   const event_type = failure.eventType && printable(failure.eventType, 200);
@@ -182,7 +186,8 @@ function failureColumns(failure: FailedMessage) {
   const error_facts = toStoredFacts(failure.facts, detail);
   const facts = readFacts({ reason, error_facts }, detail);
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
-  // A card names the sender, so it must be that of the whole group.
+  // The dashboard's card for a group names the sender, so all rows of a group must have the same
+  // one.
   const owner = subscriber ?? facts.sender;
   return {
     group: sha256Hex(JSON.stringify([kind, event_type, owner, reason, cause])).slice(0, 16),
@@ -196,13 +201,14 @@ function failureColumns(failure: FailedMessage) {
     receive_count: failure.receiveCount,
     last_message_id: failure.sourceMessageId,
     failed_at: isoTime(failure.at),
-    // A later failure may not get as far as the stamp, and must not remove it.
+    // A later failure may happen before the commit is checked, and must not remove the stored
+    // stamp.
     ...(failure.committedStamp && { committed_stamp: failure.committedStamp }),
   };
 }
 
-const historyEntry = (
-  { failed_at, reason, detail, version }: ReturnType<typeof failureColumns>,
+const toHistoryEntry = (
+  { failed_at, reason, detail, version }: ReturnType<typeof toFailureColumns>,
   { jobId }: FailedMessage,
 ): HistoryEntry => ({
   at: failed_at,

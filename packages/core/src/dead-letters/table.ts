@@ -1,3 +1,4 @@
+// Reads and updates the rows of the dead-letter table. items.ts has the table's layout.
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
@@ -41,7 +42,7 @@ const BACKOFF = { baseMilliseconds: 20, capMilliseconds: 500 };
 const MAX_ATTEMPTS = 12;
 const NO_DEADLINE: TimeLeft = () => Number.POSITIVE_INFINITY;
 
-const nameOf = ({ pk, sk }: Item): string => `${pk?.S} ${sk?.S}`;
+const toKeyText = ({ pk, sk }: Item): string => `${pk?.S} ${sk?.S}`;
 
 const readItems = (keys: readonly Item[], table: DeadLetterTable, timeLeft: TimeLeft) =>
   batchGet({ ...table, tableName: table.tables.TodokeDeadLetters }, keys, {
@@ -72,13 +73,13 @@ export async function readMessages(
   bodyOf: (row: DeadLetterRow) => StoredBody = currentBody,
 ): Promise<Map<string, QueueMessage>> {
   // DynamoDB deletes an expired item up to a few days late.
-  const kept = rows.filter((row) => (bodyTtl(row) ?? Infinity) * 1_000 > table.clock());
-  const keysOf = (row: DeadLetterRow) => bodyKeys(row.message_id, bodyOf(row));
-  const items = await readItems(kept.flatMap(keysOf), table, NO_DEADLINE);
-  const byKey = new Map(items.map((item) => [nameOf(item), item.chunk?.B]));
+  const unexpired = rows.filter((row) => (bodyTtl(row) ?? Infinity) * 1_000 > table.clock());
+  const listChunkKeys = (row: DeadLetterRow) => bodyKeys(row.message_id, bodyOf(row));
+  const items = await readItems(unexpired.flatMap(listChunkKeys), table, NO_DEADLINE);
+  const byKey = new Map(items.map((item) => [toKeyText(item), item.chunk?.B]));
   return new Map(
-    kept.flatMap((row) => {
-      const chunks = keysOf(row).map((key) => byKey.get(nameOf(key)));
+    unexpired.flatMap((row) => {
+      const chunks = listChunkKeys(row).map((key) => byKey.get(toKeyText(key)));
       return chunks.every((chunk) => chunk !== undefined)
         ? [[row.message_id, unpackMessage(chunks)]]
         : [];
@@ -86,7 +87,8 @@ export async function readMessages(
   );
 }
 
-const randomShard = ({ random }: DeadLetterTable): number => Math.floor(random() * SHARD_COUNT);
+const chooseRandomShard = ({ random }: DeadLetterTable): number =>
+  Math.floor(random() * SHARD_COUNT);
 
 /** All writes of these changes, for one transaction. It fails if a row has changed meanwhile. */
 export async function writesOf(
@@ -94,7 +96,7 @@ export async function writesOf(
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<TransactWriteItem[]> {
-  const { TodokeDeadLetters: name, Ops } = table.tables;
+  const { TodokeDeadLetters: tableName, Ops } = table.tables;
   const moves = changes.flatMap(groupMoves);
   const keys = moves.map(({ row }) => counterKey(row));
   // Only `counterWrites` writes these items.
@@ -104,11 +106,11 @@ export async function writesOf(
   const now = isoTime(table.clock());
   return [
     ...changes.flatMap((change) => [
-      rowWrite({ ...change, after: withFormer(change.before, change.after, now) }, name),
-      ...bodyWrites(change, name),
+      rowWrite({ ...change, after: withFormer(change.before, change.after, now) }, tableName),
+      ...bodyWrites(change, tableName),
     ]),
-    ...counterWrites(moves, counters, name),
-    ...jobWrites(changes, randomShard(table), Ops),
+    ...counterWrites(moves, counters, tableName),
+    ...jobWrites(changes, chooseRandomShard(table), Ops),
   ];
 }
 
@@ -159,7 +161,7 @@ export async function updateDeadLetters(
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
       if (timeLeft() < limits.stopStartingMilliseconds) throw new Error("No time was left");
       const rows = await readDeadLetters(ids, table, timeLeft);
-      const shard = randomShard(table);
+      const shard = chooseRandomShard(table);
       const changes = ids.flatMap((id) => {
         const change = decide(rows.get(id), id, shard);
         return change ? [{ before: rows.get(id), ...change }] : [];
@@ -174,6 +176,6 @@ export async function updateDeadLetters(
   }
 
   const batches = inBatches([...new Set(messageIds)], { maxEntries: ROWS_PER_TRANSACTION });
-  // More at once would mostly conflict with each other on the counters.
+  // More parallel transactions would mostly conflict with each other on the counters.
   return new Map((await pMap(batches, update, { concurrency: 2 })).flat());
 }

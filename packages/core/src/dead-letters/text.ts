@@ -20,12 +20,16 @@ export function placeOfError(reason: string, facts: ErrorFacts): string | undefi
   const name = reason === "not_yet" ? "NotYet" : facts.class;
   if (!thrownReasons.includes(reason) || !name || !facts.location) return undefined;
   const thrower = facts.function ? `${facts.function} failed: ${name}` : name;
-  // These must not be discarded, so they get a group of their own.
+  // Dead letters whose rows may be committed must not be discarded, so they get a group of their
+  // own.
   const warning = facts.case === "may_be_committed" ? OLD_MAY_BE_COMMITTED : "";
   return `${warning}${thrower} (at ${facts.location})`;
 }
 
-/** The first sentence of an error whose others are advice. The dashboard gives that in its own words. */
+/**
+ * For some reasons, only the first sentence of the error is the cause, and the rest is advice. This
+ * removes the advice, which the dashboard gives in its own words.
+ */
 export const withoutAdvice = (reason: string, detail: string): string =>
   adviceReasons.includes(reason) ? detail.replace(/[.;] .*/, "") : detail;
 
@@ -81,10 +85,10 @@ export function guessEventId(message: QueueMessage): string | undefined {
         message.body.slice(0, 10_000).matchAll(/"(\w+)"\s*:\s*"?([^"\\{[\],}]+)/g),
         ([, name = "", value]) => [name, value] as const,
       );
-  const found =
+  const idField =
     fields.find(([name]) => /^(id|event_?id)$/i.test(name)) ??
     fields.find(([name]) => /(_id|I[dD])$/.test(name));
-  return usableId(found ? String(found[1]) : first?.message.id);
+  return usableId(idField ? String(idField[1]) : first?.message.id);
 }
 
 /** @returns the id, unless DynamoDB would refuse it as the key of an index */
