@@ -108,7 +108,7 @@ export function check<
  */
 export function unlessSuperseded(input: WriteInput): BusinessWrite;
 export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessWrite {
-  const write = onlyWriteOf("unlessSuperseded", input, second);
+  const write = toSingleWrite("unlessSuperseded", input, second);
   return { ...write, params: () => ({ ...asObject(write.params()), [SUPERSEDABLE]: true }) };
 }
 
@@ -127,8 +127,9 @@ export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessW
  */
 export function mergeable(input: WriteInput): BusinessWrite;
 export function mergeable(input: WriteInput, second?: unknown): BusinessWrite {
-  const write = onlyWriteOf("mergeable", input, second);
-  // If this is a transaction() for Postgres, its copy runs in its place.
+  const write = toSingleWrite("mergeable", input, second);
+  // If the write is a transaction() for Postgres, the copy below runs in its place. So the original
+  // counts as used.
   noteTransactionUsed(write);
   const marked = { ...write, params: () => write.params(), [MERGEABLE]: true };
   return marked;
@@ -136,7 +137,7 @@ export function mergeable(input: WriteInput, second?: unknown): BusinessWrite {
 
 export const isMarkedMergeable = (write: BusinessWrite): boolean => MERGEABLE in write;
 
-function onlyWriteOf(name: string, input: WriteInput, second: unknown): BusinessWrite {
+function toSingleWrite(name: string, input: WriteInput, second: unknown): BusinessWrite {
   if (Array.isArray(input) || isJsonObject(second)) {
     throw new DefinitionFault(`${name}() takes one write. Call it for each`);
   }
@@ -166,7 +167,7 @@ function toBusinessWrite(input: WriteInput): BusinessWrite {
   }
   if ("params" in input) return input;
   const item = "commit" in input ? input.commit() : input;
-  const [[action, params] = [], ...others] = Object.entries(item).filter(([, one]) => one);
+  const [[action, params] = [], ...others] = Object.entries(item).filter(([, value]) => value);
   if (!isAction(action) || !isJsonObject(params)) throw new DefinitionFault(NOT_A_WRITE);
   if (others.length > 0) {
     const field = others[0]?.[0] ?? "";

@@ -1,3 +1,4 @@
+// Checks the id that an app's `eventId()` has returned.
 import type { Json } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, utf8Bytes } from "../base/text.ts";

@@ -56,7 +56,7 @@ export interface EventType<Type extends string = string, Body = unknown, Payload
   readonly hasNotification?: boolean;
   /** Keys of the definition that have no effect, each with the known key that it may stand for. */
   readonly unknownKeys?: readonly string[];
-  /** Its stack points to the call of `defineEvent`. It is never thrown. */
+  /** An error whose stack points to the call of `defineEvent`. It is never thrown. */
   readonly definedAt?: Error;
   /**
    * @returns the parsed event, or why the schema refuses the payload
@@ -168,7 +168,8 @@ export function defineEvent<
     hasNotification: notify !== undefined || notifyAfter !== undefined,
     uncheckedId: (payload, message) => eventId(payload, withUnlistedSns(message)),
     read(payload, message) {
-      // Not when the event is defined: the consumer must still start, and handle its other types.
+      // This is checked here, and not when the event is defined, because the consumer must still
+      // start and handle its other types.
       if (!isStandardSchema(schema)) throw new DefinitionFault(notStandardSchema(type));
       const result = schema["~standard"].validate(payload);
       if ("then" in result) {
@@ -201,9 +202,9 @@ export function defineEvent<
               context as never,
             ) as NotificationContent | null),
         write(context, warn) {
-          const own = load || notifyAfter ? copyOf(value) : value;
+          const input = load || notifyAfter ? copyOf(value) : value;
           if (misspelledWrite) warn?.({ code: "write_misspelled", key: misspelledWrite });
-          const writes = write ? write(own, context as never) : [];
+          const writes = write ? write(input, context as never) : [];
           if (writes === undefined) warn?.({ code: "write_returned_nothing" });
           return toBusinessWrites(writes ?? []);
         },

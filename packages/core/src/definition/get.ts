@@ -1,3 +1,5 @@
+// The `get` that an app's `load()` receives. Each row that it reads becomes a guard: a condition of
+// the event's transaction that the row is unchanged.
 import { unmarshall } from "@aws-sdk/util-dynamodb";
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import type { Entity, ResponseItem, Schema, TransactWriteEntity } from "electrodb";
@@ -127,7 +129,7 @@ interface Request {
   readonly convert: (row: Item, guard: OpenGuard) => unknown;
 }
 
-/** Each `get` of the row adds to it. */
+/** A guard that is still being built. Each `get` of the row adds to it. */
 interface OpenGuard extends Guard {
   readonly declared: Set<string>;
   readonly rounded: Item;
@@ -172,7 +174,7 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
       guards.push(guard);
       return guard;
     } catch (error) {
-      faults.push(readFault(error, table, key, tableKeys));
+      faults.push(toReadError(error, table, key, tableKeys));
       throw faults.at(-1);
     } finally {
       running -= 1;
@@ -191,8 +193,8 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
     try {
       request =
         typeof source === "string"
-          ? ofTable(source, key, schema, options, warn)
-          : ofEntity(source, key, warn);
+          ? toTableRequest(source, key, schema, options, warn)
+          : toEntityRequest(source, key, warn);
     } catch (error) {
       faults.push(error);
       throw error;
@@ -230,7 +232,7 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
   };
 }
 
-function ofEntity(entity: ReadableEntity, key: unknown, warn: Warn): Request {
+function toEntityRequest(entity: ReadableEntity, key: unknown, warn: Warn): Request {
   if (typeof entity?.parse !== "function") throw new DefinitionFault(USAGE);
   const { TableName: table, Key } = entity.get(key).params();
   if (Key === undefined) throw new DefinitionFault("get() reads one row. Call it for each key");
@@ -245,7 +247,7 @@ function ofEntity(entity: ReadableEntity, key: unknown, warn: Warn): Request {
       for (const [name, { field = name, type }] of Object.entries(entity.schema.attributes)) {
         guard.declared.add(field);
         noteRounding(field, guard, warn);
-        if (type !== "any" && numbersOf(field, guard).some(isBigint)) {
+        if (type !== "any" && listStoredNumbers(field, guard).some(isBigint)) {
           warn({ code: "get_returns_bigint", table, attribute: field });
         }
       }
@@ -254,7 +256,7 @@ function ofEntity(entity: ReadableEntity, key: unknown, warn: Warn): Request {
   };
 }
 
-function ofTable(
+function toTableRequest(
   table: string,
   key: unknown,
   schema: StandardSchemaV1 | undefined,
@@ -264,7 +266,8 @@ function ofTable(
   if (!isJsonObject(key) || !schema) throw new DefinitionFault(USAGE);
   if (!isStandardSchema(schema)) throw new DefinitionFault(notStandardSchema("get()"));
   const { wrapNumbers = false } = options ?? {};
-  // The copy also has keys if a list or a text stands in place of the options.
+  // The options are spread, so that a list or a text in their place also has keys, and gets a
+  // warning.
   for (const name of unknownNames({ ...options }, OPTIONS))
     warn({ code: "unknown_get_option", name: withNearestNames([name], OPTIONS) });
   return {
@@ -299,19 +302,19 @@ const USAGE =
 /** Call it for each attribute that the app gets as doubles. keep-digits.ts uses the note. */
 function noteRounding(name: string, guard: OpenGuard, warn: Warn): void {
   const value = guard.stored?.[name];
-  if (value === undefined || !numbersOf(name, guard).some(isRounded)) return;
+  if (value === undefined || !listStoredNumbers(name, guard).some(isRounded)) return;
   guard.rounded[name] = value;
   warn({ code: "get_rounds_number", table: guard.table, attribute: name });
 }
 
-function numbersOf(name: string, { stored }: Guard): readonly string[] {
+function listStoredNumbers(name: string, { stored }: Guard): readonly string[] {
   const value = stored?.[name];
   return value === undefined ? [] : numbersIn(value);
 }
 
 const isBigint = (number: string): boolean => typeof toNumber(number) === "bigint";
 
-function readFault(
+function toReadError(
   error: unknown,
   table: string,
   key: Item,

@@ -45,12 +45,12 @@ export interface GuardedWrite extends Write {
 export function withGuards(writes: readonly Write[], guards: readonly Guard[]): GuardedWrite[] {
   const unused = new Set(guards);
   const guarded = writes.map((write) => {
-    const guard = guards.find((one) => isSameRow(write, one));
+    const guard = guards.find((candidate) => isSameRow(write, candidate));
     if (guard === undefined) return write;
     unused.delete(guard);
     return addGuard(write, guard);
   });
-  return [...guarded, ...[...unused].map((guard) => addGuard(checkOf(guard), guard))];
+  return [...guarded, ...[...unused].map((guard) => addGuard(toConditionCheck(guard), guard))];
 }
 
 /**
@@ -62,7 +62,7 @@ function isSameRow({ table, item, rowId }: Write, guard: Guard): boolean {
   return (put ? rowIdOf(table, put, Object.keys(guard.key)) : rowId) === guard.rowId;
 }
 
-function checkOf({ table, key, rowId }: Guard): Write {
+function toConditionCheck({ table, key, rowId }: Guard): Write {
   const item = { ConditionCheck: { TableName: table, Key: key, ConditionExpression: undefined } };
   return { item, table, key: toPlain(key), rowId, bytes: itemBytes(key), supersedable: false };
 }
@@ -70,9 +70,12 @@ function checkOf({ table, key, rowId }: Guard): Write {
 function addGuard(write: Write, guard: Guard): GuardedWrite {
   const [[action = "", params] = []] = Object.entries(write.item);
   const taken = { ...params.ExpressionAttributeNames, ...params.ExpressionAttributeValues };
-  const { tests, names, values } = conditionOf(guard, freePlaceholders(taken));
-  const own: string | undefined = params.ConditionExpression;
-  const ConditionExpression = [...(own ? [inParentheses(own)] : []), ...tests].join(" AND ");
+  const { tests, names, values } = buildCondition(guard, generatePlaceholders(taken));
+  const appCondition: string | undefined = params.ConditionExpression;
+  const ConditionExpression = [
+    ...(appCondition ? [parenthesize(appCondition)] : []),
+    ...tests,
+  ].join(" AND ");
   if (
     countOperators(ConditionExpression) > limits.expressionOperators ||
     utf8Bytes(ConditionExpression) > limits.expressionBytes
@@ -92,7 +95,7 @@ function addGuard(write: Write, guard: Guard): GuardedWrite {
       ReturnValuesOnConditionCheckFailure: "ALL_OLD",
     },
   };
-  const added = { isJoined: own !== undefined, bytes: itemBytes(values) };
+  const added = { isJoined: appCondition !== undefined, bytes: itemBytes(values) };
   return {
     ...write,
     item,
@@ -102,24 +105,24 @@ function addGuard(write: Write, guard: Guard): GuardedWrite {
   };
 }
 
-const guardedNames = ({ key, stored, declared }: Guard): string[] =>
+const listGuardedNames = ({ key, stored, declared }: Guard): string[] =>
   stored ? [...new Set([...Object.keys(stored), ...declared])] : Object.keys(key).slice(0, 1);
 
 /**
  * Placeholders that the write does not use. ElectroDB takes its own from the attributes' names, so any
  * may be taken: `__v` becomes `#__v`. They are short, because a condition's length is limited.
  */
-function* freePlaceholders(taken: object): Generator<string, never> {
+function* generatePlaceholders(taken: object): Generator<string, never> {
   for (let index = 0; ; index++) {
     const placeholder = `__${index.toString(36)}`;
     if (!(`#${placeholder}` in taken || `:${placeholder}` in taken)) yield placeholder;
   }
 }
 
-function conditionOf(guard: Guard, placeholders: Generator<string, never>) {
+function buildCondition(guard: Guard, placeholders: Generator<string, never>) {
   const names: Record<string, string> = {};
   const values: Item = {};
-  const tests = guardedNames(guard).map((name) => {
+  const tests = listGuardedNames(guard).map((name) => {
     const placeholder = placeholders.next().value;
     const value = attributeOf(guard.stored, name);
     names[`#${placeholder}`] = name;
@@ -134,7 +137,7 @@ const attributeOf = (item: Item | undefined, name: string): Item[string] | undef
   item && Object.hasOwn(item, name) ? item[name] : undefined;
 
 /** DynamoDB refuses two pairs of parentheses around one expression. */
-function inParentheses(condition: string): string {
+function parenthesize(condition: string): string {
   const text = condition.trim();
   let depth = 0;
   for (const character of text.slice(0, -1)) {
@@ -148,11 +151,11 @@ function inParentheses(condition: string): string {
 /** Whether the guard fails for this row. Undefined means that there is no row. */
 export function hasChanged(guard: Guard, current: Item | undefined): boolean {
   // Sets become Sets, whose order does not count. Numbers keep all their digits.
-  const plain = (item: Item | undefined, name: string) => {
+  const toComparable = (item: Item | undefined, name: string) => {
     const value = attributeOf(item, name);
     return value && unmarshall({ value }, { wrapNumbers: true });
   };
-  return guardedNames(guard).some(
-    (name) => !isDeepStrictEqual(plain(guard.stored, name), plain(current, name)),
+  return listGuardedNames(guard).some(
+    (name) => !isDeepStrictEqual(toComparable(guard.stored, name), toComparable(current, name)),
   );
 }

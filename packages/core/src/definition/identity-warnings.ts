@@ -13,39 +13,45 @@ export function identityWarnings(
   eventId: string,
   identity: Json | undefined,
 ): Warning[] {
-  const ofIdentity = type.hasIdentity ? identityWarning(identity) : undefined;
+  const identityWarning = type.hasIdentity ? checkIdentity(identity) : undefined;
   const isUnstable = isWorthTesting(type, registry) && hasUnstableId(type, reading);
   if (isUnstable) stableTypes.get(registry)?.set(type, false);
   const warnings: (Warning | undefined)[] = [
     eventIdWarning(eventId),
-    ofIdentity,
+    identityWarning,
     isUnstable ? { code: "unstable_id" } : undefined,
   ];
   return warnings.filter((warning) => warning !== undefined);
 }
 
-function identityWarning(identity: Json | undefined): Warning | undefined {
-  const what = uncomparedKind(identity);
-  return what ? { code: "identity_not_compared", what } : partlyCompared(identity);
+function checkIdentity(identity: Json | undefined): Warning | undefined {
+  const what = findUncomparedKind(identity);
+  return what ? { code: "identity_not_compared", what } : findPartlyCompared(identity);
 }
 
-function uncomparedKind(identity: Json | undefined): string | undefined {
+function findUncomparedKind(identity: Json | undefined): string | undefined {
   if (identity === undefined || identity === null) return String(identity);
   const values = typeof identity === "object" ? Object.values(identity) : [];
   if (values.length > 0 && values.every((value) => value === undefined))
     return "only missing fields";
-  return firstOf(identity, opaqueName);
+  return findInIdentity(identity, opaqueName);
 }
 
-/** The fingerprint has only an object's own fields. Those of bytes are all their content. */
-function partlyCompared(identity: Json | undefined): Warning | undefined {
-  return firstOf(identity, (part) =>
+/**
+ * The fingerprint covers only an object's own fields. Bytes need no warning, because their own
+ * fields are their whole content.
+ */
+function findPartlyCompared(identity: Json | undefined): Warning | undefined {
+  return findInIdentity(identity, (part) =>
     kindOf(part) === "bytes" ? undefined : partialLoss(part, "A value that identity() returned"),
   );
 }
 
 /** @returns the first result that `check` returns for a part of the identity */
-function firstOf<Found>(identity: Json | undefined, check: (part: unknown) => Found | undefined) {
+function findInIdentity<Found>(
+  identity: Json | undefined,
+  check: (part: unknown) => Found | undefined,
+) {
   let found: Found | undefined;
   stringifyJson(identity, ({ original }) => {
     found ??= check(original);
@@ -55,7 +61,10 @@ function firstOf<Found>(identity: Json | undefined, check: (part: unknown) => Fo
 
 const stableTypes = new WeakMap<Registry, Map<EventType, boolean>>();
 
-/** Running the schema again is too slow for every event. Only a type that has failed is tested again. */
+/**
+ * Running the schema again is too slow for every event. So each type is tested once, and again only
+ * if its id was unstable.
+ */
 function isWorthTesting(type: EventType, registry: Registry): boolean {
   const stable = stableTypes.get(registry) ?? new Map<EventType, boolean>();
   if (stable.has(type)) return !stable.get(type);

@@ -30,15 +30,16 @@ function restore(
   if (stored.length === 0 || isExact(written)) return written;
   if (written.N !== undefined) {
     const same = stored.filter(({ N }) => N && toNumber(N) === Number(written.N));
-    // From [4.999999999999999999, 5], the app has removed one 5. Nothing shows which.
+    // Suppose that the app has removed one 5 from [4.999999999999999999, 5]. Nothing shows which,
+    // so neither is restored.
     if (new Set(same.map(({ N = "" }) => normalNumber(N))).size > 1) return written;
-    const original = same.find((one) => !used.has(one));
+    const original = same.find((value) => !used.has(value));
     if (original) used.add(original);
     return original ?? written;
   }
   if (written.M) {
     const fields = Object.entries(written.M).map(([name, value]) => {
-      const earlier = stored.flatMap((one) => partOf(one, name) ?? []);
+      const earlier = stored.flatMap((parent) => getChild(parent, name) ?? []);
       return [name, restore(value, earlier, used)];
     });
     return { M: Object.fromEntries(fields) };
@@ -56,13 +57,13 @@ function restore(
   if (!written.NS || !set?.NS || otherSet) return written;
   // Several members can have become one double.
   const members = written.NS.flatMap((member) => {
-    const same = set.NS.filter((one) => toNumber(one) === Number(member));
+    const same = set.NS.filter((number) => toNumber(number) === Number(member));
     return same.length > 0 ? same : member;
   });
   return { NS: members };
 }
 
-function partOf({ M, L }: AttributeValue, step: string | number): AttributeValue | undefined {
+function getChild({ M, L }: AttributeValue, step: string | number): AttributeValue | undefined {
   if (typeof step === "number") return L?.[step];
   return M && Object.hasOwn(M, step) ? M[step] : undefined;
 }
@@ -78,15 +79,15 @@ function restoreInUpdate(update: Update, rounded: Item): Update {
     ASSIGNMENT,
     (assignment, path: string, placeholder: string, offset: number) => {
       const written = values[placeholder];
-      const stored = valueAt(path, names, rounded);
+      const stored = getValueAt(path, names, rounded);
       if (!written || !stored) return assignment;
       const restored = restore(written, [stored], new Set());
       if (isDeepStrictEqual(restored, written)) return assignment;
       // A new placeholder, because the app can use its own for another attribute too.
-      const own = `${placeholder}__read${offset}`;
-      values[own] = restored;
+      const newPlaceholder = `${placeholder}__read${offset}`;
+      values[newPlaceholder] = restored;
       replaced.add(placeholder);
-      return `${path} = ${own}`;
+      return `${path} = ${newPlaceholder}`;
     },
   );
   // DynamoDB refuses a value that no expression uses.
@@ -97,14 +98,14 @@ function restoreInUpdate(update: Update, rounded: Item): Update {
 }
 
 /** @param path such as `#lines[0].price` */
-function valueAt(
+function getValueAt(
   path: string,
   names: Record<string, string>,
   row: Item,
 ): AttributeValue | undefined {
   let value: AttributeValue | undefined = { M: row };
   for (const [step, index] of path.matchAll(/[#\w]+|\[(\d+)\]/g)) {
-    value = value && partOf(value, index === undefined ? (names[step] ?? step) : Number(index));
+    value = value && getChild(value, index === undefined ? (names[step] ?? step) : Number(index));
   }
   return value;
 }

@@ -28,15 +28,21 @@ export interface Operand {
 // after it. For a stored total with more decimals, see `add` in merge.ts.
 export const AMOUNT = { wholeDigits: 18, decimals: 18 };
 const BOUNDS = { ":least": { N: String(-(10n ** 19n)) }, ":most": { N: String(10n ** 19n) } };
-const isWithinBounds = (path: string) =>
+const buildBoundsCondition = (path: string) =>
   `(attribute_not_exists(${path}) OR ${path} BETWEEN :least AND :most)`;
 
-/** Not an element of a list: `SET list[9] = :a` appends to a shorter list, each time that it runs. */
+/**
+ * The path of an attribute. An element of a list is not allowed: `SET list[9] = :a` appends to a
+ * shorter list, each time that it runs.
+ */
 const PATH = String.raw`(?<path>#?\w+(?:\.#?\w+)*)`;
 const VALUE = String.raw`:\w+`;
 const IF_MISSING = String.raw`if_not_exists \( \k<path> , ${VALUE} \)`;
 
-/** Each reads only its own attribute, and none removes one. `keeps` has one entry for each value. */
+/**
+ * The clauses that can be merged. Each reads only its own attribute, and none removes one. `keeps`
+ * has one entry for each value.
+ */
 const CLAUSES: readonly { readonly form: RegExp; readonly keeps: readonly Operand["keep"][] }[] = [
   { form: RegExp(`^ADD ${PATH} ${VALUE}$`), keeps: ["sum"] },
   { form: RegExp(`^SET ${PATH} = \\k<path> [+-] ${VALUE}$`), keeps: ["sum"] },
@@ -54,21 +60,22 @@ export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergea
   if (guard) return "load() has read its row";
   const { ExpressionAttributeValues: values = {}, UpdateExpression = "", ...fields } = Update;
   const { ConditionExpression: condition } = fields;
-  if (condition !== undefined && !EXISTS.test(spaced(condition)))
+  if (condition !== undefined && !EXISTS.test(normalizeExpression(condition)))
     return "it has a condition. Only attribute_exists, as in patch(), is allowed";
 
   const operands: Operand[] = [];
   const conditions = condition === undefined ? [] : [condition];
   const unused = new Set(Object.keys(values));
-  for (const clause of clausesOf(UpdateExpression)) {
+  for (const clause of splitClauses(UpdateExpression)) {
     if (clause.includes("[")) return "it uses an element of a list";
-    const known = CLAUSES.find(({ form }) => form.test(clause));
-    if (known === undefined)
+    const clauseForm = CLAUSES.find(({ form }) => form.test(clause));
+    if (clauseForm === undefined)
       return "it does more than add to numbers and set values. For example, it appends, removes or reads another attribute";
-    const isSum = known.keeps.includes("sum");
-    if (isSum) conditions.push(isWithinBounds(known.form.exec(clause)?.groups?.path ?? ""));
+    const isSum = clauseForm.keeps.includes("sum");
+    if (isSum)
+      conditions.push(buildBoundsCondition(clauseForm.form.exec(clause)?.groups?.path ?? ""));
     const names = clause.match(/:\w+/g) ?? [];
-    for (const [index, keep] of known.keeps.entries()) {
+    for (const [index, keep] of clauseForm.keeps.entries()) {
       const name = names[index] ?? "";
       const value = values[name];
       if (value === undefined) return "its expression names a value that it does not have";
@@ -79,7 +86,8 @@ export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergea
       unused.delete(name);
     }
   }
-  // DynamoDB refuses this write, and would accept the template.
+  // DynamoDB refuses a write with an unused value. It would accept the template, so merging would
+  // hide the mistake.
   if (unused.size > 0) return "it has a value that its expression does not use";
 
   // Each use of a value gets its own placeholder: one `:now` can be a `first` and a `last`.
@@ -100,14 +108,14 @@ const isTooLong = (expression = ""): boolean =>
   countOperators(expression) > limits.expressionOperators;
 
 /** With one space between all tokens, and keywords in upper case. */
-const spaced = (expression: string): string =>
+const normalizeExpression = (expression: string): string =>
   (expression.match(/[#:]?\w+(?:\.#?\w+)*|\S/g) ?? [])
     .map((token) => (/^(SET|ADD|REMOVE|DELETE|AND)$/i.test(token) ? token.toUpperCase() : token))
     .join(" ");
 
 /** `SET a = :a, b = (b + :b) ADD c :c` gives `SET a = :a`, `SET b = b + :b` and `ADD c :c`. */
-function clausesOf(expression: string): string[] {
-  return spaced(expression)
+function splitClauses(expression: string): string[] {
+  return normalizeExpression(expression)
     .split(/ (?=(?:SET|ADD|REMOVE|DELETE) )/)
     .flatMap((section) => {
       const [keyword, ...rest] = section.split(" ");

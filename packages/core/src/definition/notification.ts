@@ -1,3 +1,5 @@
+// Builds the notification from what an app's `notify()` returns, and checks that SNS will accept
+// it.
 import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { codePoint, lineFault, textFault, utf8Bytes } from "../base/text.ts";
@@ -65,9 +67,12 @@ export function buildNotification(
     warn?.({ code: "notify_returned_no_object" });
   } else assertHasFields(content, "its result");
   const { subject, body, attributes } = content;
-  const unknown = unknownNames(content, CONTENT_KEYS);
-  if (unknown.length > 0) {
-    warn?.({ code: "unknown_notification_keys", keys: withNearestNames(unknown, CONTENT_KEYS) });
+  const unknownKeys = unknownNames(content, CONTENT_KEYS);
+  if (unknownKeys.length > 0) {
+    warn?.({
+      code: "unknown_notification_keys",
+      keys: withNearestNames(unknownKeys, CONTENT_KEYS),
+    });
   }
   if (subject !== undefined && typeof subject !== "string") {
     throw new DefinitionFault("subject is not a text. Convert it, or leave it out");
@@ -75,7 +80,7 @@ export function buildNotification(
   if (attributes) assertHasFields(attributes, "attributes", warn);
   return {
     ...(subject === undefined ? {} : { subject: shorten(subject) }),
-    body: typeof body === "string" ? body : bodyText(event, body, warn),
+    body: typeof body === "string" ? body : formatBody(event, body, warn),
     ...(attributes === undefined ? {} : { attributes: { ...attributes } }),
   };
 }
@@ -87,32 +92,32 @@ function assertHasFields(value: unknown, place: string, warn?: Warn): asserts va
   throw new DefinitionFault(`${place} is ${kind}, not an object`);
 }
 
-function bodyText(event: EventName, body: unknown, warn: Warn | undefined): string {
+function formatBody(event: EventName, body: unknown, warn: Warn | undefined): string {
   const names = { event_id: event.eventId, event_type: event.eventType };
   // `condition && { … }` gives no body.
-  const given = body || {};
-  assertHasFields(given, "body");
+  const appBody = body || {};
+  assertHasFields(appBody, "body");
   if (body === 0) warn?.({ code: "body_is_zero" });
-  const fields: Record<string, unknown> = { ...given };
-  if (Array.isArray(given) || ArrayBuffer.isView(given)) {
+  const fields: Record<string, unknown> = { ...appBody };
+  if (Array.isArray(appBody) || ArrayBuffer.isView(appBody)) {
     warn?.({ code: "body_is_array" });
-  } else if (typeof Object.getPrototypeOf(given)?.toJSON === "function") {
+  } else if (typeof Object.getPrototypeOf(appBody)?.toJSON === "function") {
     warn?.({ code: "body_has_to_json" });
-  } else checkOwnFields(given, "body", warn);
+  } else checkOwnFields(appBody, "body", warn);
   for (const [name, value] of Object.entries(names)) {
-    const own = fields[name] ?? value;
-    if (typeof own === "object" || String(own) !== value) {
+    const appValue = fields[name] ?? value;
+    if (typeof appValue === "object" || String(appValue) !== value) {
       warn?.({ code: "body_field_overwritten", name });
     }
   }
-  return toJsonText({ ...names, ...fields, ...names }, "body", warn, numberChange);
+  return toJsonText({ ...names, ...fields, ...names }, "body", warn, findNumberChange);
 }
 
 /**
  * Finds the numbers that change their type on the way. JSON has one type of number, so a subscriber
  * reads a large integer as a bigint and a small one as a number, whatever it was.
  */
-const numberChange: ChangeOf = ({ value, original }) => {
+const findNumberChange: ChangeOf = ({ value, original }) => {
   // With the app's own BigInt.prototype.toJSON, `value` is a number or a text.
   if (typeof original === "bigint") {
     return typeof value === "bigint" && Number.isSafeInteger(Number(value))
@@ -131,10 +136,10 @@ const MAX_SUBJECT_LENGTH = 100;
 function shorten(subject: string): string {
   if (subject.length <= MAX_SUBJECT_LENGTH) return subject;
   if (/^\w+$/.test(subject)) return subject;
-  const endOf = (granularity: "word" | "grapheme") =>
+  const findCut = (granularity: "word" | "grapheme") =>
     new Intl.Segmenter("en", { granularity }).segment(subject).containing(MAX_SUBJECT_LENGTH - 2)
       ?.index;
-  return `${subject.slice(0, endOf("word") || endOf("grapheme")).trimEnd()}…`;
+  return `${subject.slice(0, findCut("word") || findCut("grapheme")).trimEnd()}…`;
 }
 
 /** All message attributes as SNS gets them. `event_id` is what subscribers deduplicate by. */
@@ -154,9 +159,9 @@ export interface PassedOn {
 }
 
 /**
- * Adds the trace, and then the depth, as far as the app's attributes leave room. So they never make a
- * notification invalid. They are stored with it, and each copy has those of the delivery which
- * recorded the event.
+ * Adds the trace, and then the depth in the chain of events, as far as the app's attributes leave
+ * room. So they never make a notification invalid. They are stored with it, and each copy has those
+ * of the delivery which recorded the event.
  *
  * @param topicBytes the topic's size limit, if it has been read
  * @returns the same object if it has added nothing
@@ -169,18 +174,24 @@ export function withPassedOn(
   warn: Warn,
 ): Notification {
   if (trace === undefined && depth === FIRST) return notification;
-  const roomIn = (one: Notification) =>
-    MAX_ATTRIBUTES - Object.keys(messageAttributes(event, one)).length;
-  const add = (one: Notification, added: Readonly<Record<string, string>>, maxBytes: number) => {
-    const larger = { ...one, attributes: { ...one.attributes, ...added } };
+  const countFreeAttributes = (current: Notification) =>
+    MAX_ATTRIBUTES - Object.keys(messageAttributes(event, current)).length;
+  const add = (
+    current: Notification,
+    added: Readonly<Record<string, string>>,
+    maxBytes: number,
+  ) => {
+    const larger = { ...current, attributes: { ...current.attributes, ...added } };
     const fits = notificationBytes(event, larger) <= Math.min(maxBytes, topicBytes ?? maxBytes);
-    return Object.keys(added).length > 0 && fits ? larger : one;
+    return Object.keys(added).length > 0 && fits ? larger : current;
   };
   const { attributes = {} } = notification;
-  const ofTrace = traceAttributes(trace, attributes, roomIn(notification));
-  const traced = add(notification, ofTrace, limits.notificationBytes);
-  // A subscriber sees that all attributes are taken. It warns only if it sends a follow-up.
-  if (depth === FIRST || roomIn(traced) === 0 || DEPTH_ATTRIBUTE in attributes) return traced;
+  const traceFields = traceAttributes(trace, attributes, countFreeAttributes(notification));
+  const traced = add(notification, traceFields, limits.notificationBytes);
+  // If all attributes are taken, there is no warning here. The subscriber can see that case, and
+  // warns if it sends a follow-up.
+  if (depth === FIRST || countFreeAttributes(traced) === 0 || DEPTH_ATTRIBUTE in attributes)
+    return traced;
   const counted = add(traced, { [DEPTH_ATTRIBUTE]: String(depth) }, limits.storedNotificationBytes);
   if (counted === traced) warn({ code: "notification_without_depth" });
   return counted;
@@ -218,7 +229,7 @@ export function preflight(event: EventName, notification: Notification): Quoting
     const detail = `The notification is ${bytes} bytes, over the ${limits.storedNotificationBytes} that an inbox row can store. Send less in notify()`;
     return { reason: "notification_too_large", detail };
   }
-  const fault = faultOf(event, notification);
+  const fault = findFault(event, notification);
   if (fault === undefined) return undefined;
   const quoted = Object.keys(notification.attributes ?? {}).map((name) => JSON.stringify(name));
   return { reason: "notification_refused", detail: fault, quoted };
@@ -231,7 +242,7 @@ export function sizeRefusal(sizeBytes: number, maxBytes: number): Refusal | unde
   return { reason: "notification_too_large", detail };
 }
 
-function faultOf(event: EventName, notification: Notification): string | undefined {
+function findFault(event: EventName, notification: Notification): string | undefined {
   const { subject, body, attributes = {} } = notification;
   if (body === "") return "The notification's body is empty";
   const bodyFault = textFault(body);
@@ -247,19 +258,19 @@ function faultOf(event: EventName, notification: Notification): string | undefin
   if (Object.hasOwn(attributes, "event_id") || Object.hasOwn(attributes, "event_type")) {
     return "The attributes event_id and event_type are set by Todoke; leave them out of notify()";
   }
-  const all = Object.entries(messageAttributes(event, notification));
+  const entries = Object.entries(messageAttributes(event, notification));
   // SNS accepts more, and then drops them for subscribers with raw delivery to SQS:
   // https://docs.aws.amazon.com/sns/latest/dg/sns-large-payload-raw-message-delivery.html
-  if (all.length > MAX_ATTRIBUTES)
+  if (entries.length > MAX_ATTRIBUTES)
     return "There are more than 10 message attributes, event_id and event_type included";
-  for (const [name, value] of all) {
-    const fault = attributeFault(name, value);
+  for (const [name, value] of entries) {
+    const fault = findAttributeFault(name, value);
     if (fault !== undefined) return `The message attribute ${JSON.stringify(name)} ${fault}`;
   }
   return undefined;
 }
 
-function attributeFault(name: string, value: unknown): string | undefined {
+function findAttributeFault(name: string, value: unknown): string | undefined {
   const legal = /^(?!\.)(?!.*\.\.)[A-Za-z0-9_.-]{1,256}(?<!\.)$/.test(name);
   if (!legal || /^(aws|amazon)\./i.test(name)) return "has a name that SNS refuses";
   if (typeof value !== "string") return "is not a string; use String()";

@@ -1,4 +1,5 @@
-// Which attributes does the schema of a `get` name? A Standard Schema cannot list them.
+// Finds the attributes that the schema of a `get` names, so that the row's guard can also check the
+// missing ones. A Standard Schema cannot list its attributes.
 import { asObject } from "../base/object.ts";
 
 export interface WatchedRow {
@@ -16,7 +17,7 @@ export interface WatchedRow {
  * A schema asks the row for each of its attributes, also for the missing ones. That fails behind a step
  * that copies the row, such as `z.preprocess` or `.pipe`: the next step asks the copy.
  *
- * @param names gets the attributes
+ * @param names receives the name of each attribute that the schema asks for
  * @param onRead gets each attribute whose value is read, also later if the schema returns the row itself
  */
 export function watchRow(
@@ -54,7 +55,7 @@ export function watchRow(
     row: proxy,
     addNamesBehindCopy(schema) {
       if (!isCopied) return true;
-      const declared = declaredNames(schema);
+      const declared = findDeclaredNames(schema);
       for (const name of declared) names.add(name);
       return hasAsked || declared.length > 0;
     },
@@ -65,19 +66,19 @@ export function watchRow(
 const INNER_SCHEMAS = "in out schema innerType type options left right pipe wrapped".split(" ");
 
 /** The attributes of each object schema that gets the whole row. Empty for other libraries. */
-function declaredNames(schema: unknown): string[] {
+function findDeclaredNames(schema: unknown): string[] {
   const names: string[] = [];
   // A set visits each schema once, also in a recursive one.
-  const open = new Set([schema]);
-  for (const one of open) {
-    if (typeof one !== "object" || one === null) continue;
-    const { _zod, _def } = asObject(one);
-    const definition = asObject(asObject(_zod).def ?? _def ?? one);
+  const schemas = new Set([schema]);
+  for (const current of schemas) {
+    if (typeof current !== "object" || current === null) continue;
+    const { _zod, _def } = asObject(current);
+    const definition = asObject(asObject(_zod).def ?? _def ?? current);
     const { shape, entries, getter } = definition;
     names.push(...Object.keys((typeof shape === "function" ? shape() : (shape ?? entries)) ?? {}));
-    for (const inner of INNER_SCHEMAS.flatMap((field) => definition[field])) open.add(inner);
+    for (const inner of INNER_SCHEMAS.flatMap((field) => definition[field])) schemas.add(inner);
     // z.lazy(). Valibot's getter needs the value.
-    if (definition !== one && typeof getter === "function") open.add(getter());
+    if (definition !== current && typeof getter === "function") schemas.add(getter());
   }
   return names;
 }

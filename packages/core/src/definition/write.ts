@@ -1,3 +1,4 @@
+// Checks an app's write, and converts it to an item of a DynamoDB transaction.
 import type { TransactWriteItem, Update } from "@aws-sdk/client-dynamodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
@@ -34,7 +35,7 @@ export interface Write {
   readonly bytes: number;
   /** It is wrapped in `unlessSuperseded`. */
   readonly supersedable: boolean;
-  /** Of a supersedable write: the conditions that ElectroDB's `composite()` has added. */
+  /** For a supersedable write: the conditions that ElectroDB's `composite()` has added. */
   readonly composites?: readonly Composite[];
 }
 
@@ -70,20 +71,20 @@ export function fromBusinessWrite(
 ): Write {
   const params = business.params();
   assertParams(params);
-  const action = params[ACTION] ?? actionOf(params, business, warn);
+  const action = params[ACTION] ?? detectAction(params, business, warn);
   checkFields(action, params, warn);
   const keyNames =
-    action === "Put" ? (tableKeys[params.TableName] ?? entityKeyOf(business)) : undefined;
+    action === "Put" ? (tableKeys[params.TableName] ?? findEntityKeyNames(business)) : undefined;
   const write = toWrite({ ...params, [ACTION]: action }, keyNames, warn);
   const update = write.supersedable && write.item.Update;
-  return update ? { ...write, composites: compositesOf(update, business) } : write;
+  return update ? { ...write, composites: findComposites(update, business) } : write;
 }
 
-function actionOf(params: Params, business: BusinessWrite, warn: Warn | undefined): Action {
+function detectAction(params: Params, business: BusinessWrite, warn: Warn | undefined): Action {
   if (params.Item) return "Put";
   if (params.UpdateExpression !== undefined) return "Update";
   // ElectroDB gives get(), check() and delete() the same parameters. Only commit() tells them apart.
-  const [action] = Object.keys(commitOf(business));
+  const [action] = Object.keys(callCommit(business));
   if (isAction(action)) return action;
   if (action !== undefined) throw new DefinitionFault("A write is a get(), which writes nothing");
   const other = NEVER_IN_A_DELETE.find((name) => name in params);
@@ -103,7 +104,7 @@ const REQUIRED_FIELDS: Readonly<Record<Action, readonly (keyof Params & string)[
   ConditionCheck: ["Key", "ConditionExpression"],
 };
 
-/** `Return…` only changes DynamoDB's answer. */
+/** The fields that every action may have. `Return…` only changes DynamoDB's response. */
 const COMMON_FIELD =
   /^(TableName|ConditionExpression|ExpressionAttribute(Names|Values)|Return\w+)$/;
 
@@ -113,11 +114,11 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
   const isItem = params[ACTION] !== undefined;
   for (const [field, value] of Object.entries(params)) {
     if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
-    const unknown: Warning = { code: "unknown_write_field", action, table, field };
+    const unknownField: Warning = { code: "unknown_write_field", action, table, field };
     // An item such as `{ Put: … }` is refused. Released versions accept an app's own params() with
     // such a field, so those only get a warning.
-    if (isItem) throw quoting(new DefinitionFault(warningText(unknown)), field);
-    warn?.(unknown);
+    if (isItem) throw quoting(new DefinitionFault(warningText(unknownField)), field);
+    warn?.(unknownField);
   }
   const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);
   if (missing !== undefined) {
@@ -148,7 +149,7 @@ function isMarshalled(values: Values = {}): boolean {
 }
 
 /** What ElectroDB would pass to a transaction of its own. Empty for hand-written parameters. */
-const commitOf = (business: BusinessWrite): object =>
+const callCommit = (business: BusinessWrite): object =>
   "commit" in business && typeof business.commit === "function" ? business.commit() : {};
 
 interface EntityKey {
@@ -170,15 +171,15 @@ interface EntitySchema {
 }
 
 /** ElectroDB attaches the entity to the result of commit(), under a symbol that it does not export. */
-function entitySchemaOf(business: BusinessWrite): EntitySchema {
-  const commit = commitOf(business);
+function getEntitySchema(business: BusinessWrite): EntitySchema {
+  const commit = callCommit(business);
   const [symbol] = Object.getOwnPropertySymbols(commit);
   return (symbol && Reflect.get(commit, symbol)?.()?.entity?.schema) ?? {};
 }
 
 /** The key attributes that the write's entity declares. */
-function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
-  const { indexes = {} } = entitySchemaOf(business);
+function findEntityKeyNames(business: BusinessWrite): readonly string[] | undefined {
+  const { indexes = {} } = getEntitySchema(business);
   const primary = Object.values(indexes).find(({ index }) => !index);
   return primary && [primary.pk.field, ...(primary.sk ? [primary.sk.field] : [])];
 }
@@ -189,25 +190,25 @@ function entityKeyOf(business: BusinessWrite): readonly string[] | undefined {
  * condition on any other attribute of a rebuilt key is from `composite()`. An index with a `condition`
  * needs these attributes also to remove its keys.
  */
-function compositesOf(update: Update, business: BusinessWrite): Composite[] {
+function findComposites(update: Update, business: BusinessWrite): Composite[] {
   const { ExpressionAttributeNames: names = {}, ExpressionAttributeValues: values = {} } = update;
-  const equationsIn = (expression = "") =>
+  const parseEquations = (expression = "") =>
     Array.from(expression.matchAll(/(?<!\.)(#\w+) = (:\w+)?/g), ([, name = "", value = ""]) => ({
       field: names[name],
       value: values[value],
     }));
-  const tests = equationsIn(update.ConditionExpression);
+  const tests = parseEquations(update.ConditionExpression);
   if (tests.length === 0) return [];
-  const assigned = new Set(equationsIn(update.UpdateExpression).map(({ field }) => field));
+  const assigned = new Set(parseEquations(update.UpdateExpression).map(({ field }) => field));
   const [, removal = ""] = /\bREMOVE ((?:#[^\s,]+,? ?)+)/.exec(update.UpdateExpression ?? "") ?? [];
   const removed = new Set(removal.split(/[, ]+/).flatMap((name) => names[name] ?? []));
-  const rebuiltKeysOf = ({ pk, sk, condition }: EntityIndex) =>
+  const findRebuiltKeys = ({ pk, sk, condition }: EntityIndex) =>
     (sk ? [pk, sk] : [pk]).filter(
       ({ field }) => assigned.has(field) || (condition !== undefined && removed.has(field)),
     );
-  const { attributes = {}, indexes = {} } = entitySchemaOf(business);
+  const { attributes = {}, indexes = {} } = getEntitySchema(business);
   return Object.values(indexes)
-    .flatMap(rebuiltKeysOf)
+    .flatMap(findRebuiltKeys)
     .flatMap(({ composite = [] }) => composite)
     .map((name) => attributes[name]?.field ?? name)
     .map((field) => ({
@@ -233,7 +234,7 @@ export function toWrite(params: unknown, keyNames?: readonly string[], warn?: Wa
     TableName: table,
     ConditionExpression,
     ExpressionAttributeNames: params.ExpressionAttributeNames,
-    ExpressionAttributeValues: expressionValuesOf(params, warn),
+    ExpressionAttributeValues: toExpressionValues(params, warn),
     // A failed condition returns the stored row, so a duplicate costs no read.
     ReturnValuesOnConditionCheckFailure: "ALL_OLD",
   } as const;
@@ -263,7 +264,7 @@ function assertParams(value: unknown): asserts value is Params {
   if (typeof value.TableName !== "string") throw new DefinitionFault("A write has no TableName");
 }
 
-function expressionValuesOf(params: Params, warn: Warn | undefined): Item | undefined {
+function toExpressionValues(params: Params, warn: Warn | undefined): Item | undefined {
   const { TableName, ExpressionAttributeValues: values, UpdateExpression = "" } = params;
   if (values === undefined) return undefined;
   return Object.fromEntries(
@@ -273,7 +274,7 @@ function expressionValuesOf(params: Params, warn: Warn | undefined): Item | unde
       if (value === undefined) {
         throw faultAt(place, "is undefined. Leave it out of the write, or use null");
       }
-      const isSet = Array.isArray(value) && setOperandsOf(UpdateExpression).includes(name);
+      const isSet = Array.isArray(value) && findSetOperands(UpdateExpression).includes(name);
       return [name, isSet ? toSet(value, place, warn) : toValue(value, place, warn)];
     }),
   );
@@ -284,5 +285,5 @@ function expressionValuesOf(params: Params, warn: Warn | undefined): Item | unde
  * DynamoDB always refuses a list there, so sending it as a set changes no valid write. Apps rely on
  * this for `add({ tags: ["a"] })` on an attribute of type `any`, which ElectroDB leaves a list.
  */
-const setOperandsOf = (update: string): readonly string[] =>
+const findSetOperands = (update: string): readonly string[] =>
   update.match(/(?<=[\w\]] ):\w+/g) ?? [];
