@@ -37,7 +37,10 @@ export interface AppError extends FailedEvent {
 }
 
 const TIMEOUT_MILLISECONDS = 3_000;
-/** The function needs this time to answer. Otherwise SQS would deliver the whole batch again. */
+/**
+ * The Lambda function needs this time to return its response. Otherwise SQS would deliver the whole
+ * batch again.
+ */
 const RESERVE_MILLISECONDS = 1_000;
 
 /** @throws TypeError at once, because a mistake here would hide every later error */
@@ -54,17 +57,18 @@ export async function reportErrors(
   warn: Warnings | undefined,
 ): Promise<void> {
   // `NotYet` is no error until the wait is over.
-  const real = errors.filter(
+  const reportable = errors.filter(
     ({ thrown, willRetry }) => !(willRetry && thrown.error instanceof NotYet),
   );
-  if (onError === undefined || real.length === 0) return;
-  // Only its class: the message may quote the event, for example if `onError` throws the error again.
+  if (onError === undefined || reportable.length === 0) return;
+  // The warning has only the failure's class and location. Its message may quote the event, for
+  // example if `onError` throws the error again.
   const onFailure = (failure: unknown) => {
     const location = sourceLocation(failure);
     const cause = errorName(failure) + (location ? ` (at ${location})` : "");
     warn?.({ code: "on_error_failed", cause });
   };
-  const calls = real.map(({ thrown, eventId, eventType, willRetry }) => {
+  const calls = reportable.map(({ thrown, eventId, eventType, willRetry }) => {
     const call = async () => onError(thrown.error, { eventId, eventType, willRetry });
     return catchBackgroundErrors(call, onFailure).catch(onFailure);
   });

@@ -13,24 +13,25 @@ import { type Json, parseJson } from "../base/json.ts";
  * @param shown values that stay, because the log has them anyway
  */
 export function withoutPayload(text: string, payload: Json, shown: readonly string[] = []): string {
-  const { values, shared } = valuesOf(payload);
+  const { values, shared } = collectValues(payload);
   const indexes = [toIndex(values.filter((value) => !shown.includes(value))), ...shared];
   // JSON.parse quotes any piece of its input.
   const source = text
     .replace(/^(.{0,500}?, (?:\.\.\.)?)".*"(?=(\.\.\.)? is not valid JSON)/s, '$1"…"')
     .slice(0, MAX_LENGTH);
   const hidden = new Uint8Array(source.length);
-  // Both, because `\n` and `%41` may also be part of a value.
+  // The text is searched both as it is and with its escapes decoded, because a JSON escape or `%41`
+  // may also be part of a value.
   for (const pattern of /[\\%&]/.test(source) ? [CHARACTER, ESCAPE_OR_CHARACTER] : [CHARACTER]) {
-    const view = viewOf(source, pattern);
+    const view = toView(source, pattern);
     for (const index of indexes) {
-      for (const [start, end] of rangesOf(index, view)) hidden.fill(1, start, end);
+      for (const [start, end] of findRanges(index, view)) hidden.fill(1, start, end);
     }
   }
   for (const { 1: piece = "", index } of source.matchAll(/"([^"]+?)(\.\.\.)?"/g)) {
     const folded = fold(piece);
     const isTelling = folded.length >= SHORT_LENGTH || !isAscii(folded);
-    if (isTelling && indexes.some((one) => one.hasPiece(folded))) {
+    if (isTelling && indexes.some((valueIndex) => valueIndex.hasPiece(folded))) {
       hidden.fill(1, index + 1, index + 1 + piece.length);
     }
   }
@@ -56,7 +57,7 @@ const sharedIndexes = new WeakMap<object, () => Index>();
 export function shareValues(part: readonly Json[]): readonly Json[] {
   let index: Index | undefined;
   sharedIndexes.set(part, () => {
-    index ??= toIndex(valuesOf([...part], false).values);
+    index ??= toIndex(collectValues([...part], false).values);
     return index;
   });
   return part;
@@ -78,7 +79,7 @@ const COMMON_WORDS: ReadonlySet<string> = new Set(
   ),
 );
 
-/** A field's name is no value, except for an email address that is used as a key. */
+/** The key of a field does not count as a value, unless it is an email address. */
 const isPersonalKey = (key: string): boolean => /.@./.test(key);
 
 /** A field's name, as an error or a warning may show it. */
@@ -89,25 +90,25 @@ export const shownKey = (key: string): string => (isPersonalKey(key) ? "…" : k
  *
  * @param usesShared a part that {@link shareValues} has marked gives its index, and is not read
  */
-function valuesOf(payload: Json, usesShared = true): { values: string[]; shared: Index[] } {
+function collectValues(payload: Json, usesShared = true): { values: string[]; shared: Index[] } {
   const values: string[] = [];
   const shared: Index[] = [];
   // A set visits each value once. A definition may have added a circular reference to its payload.
-  const open = new Set<Json | undefined>([payload]);
-  for (const value of open) {
+  const queue = new Set<Json | undefined>([payload]);
+  for (const value of queue) {
     if (typeof value === "object" && value !== null) {
       const index = usesShared ? sharedIndexes.get(value)?.() : undefined;
       if (index) shared.push(index);
       for (const [key, part] of index ? [] : Object.entries(value)) {
-        open.add(part);
-        if (isPersonalKey(key)) open.add(key);
+        queue.add(part);
+        if (isPersonalKey(key)) queue.add(key);
       }
     } else if (["string", "number", "bigint"].includes(typeof value)) {
       values.push(String(value));
       if (typeof value !== "string") continue;
       // A text can hold JSON or a form, which the app parses.
-      if (/^\s*[[{]/.test(value)) open.add(parseJson(value));
-      else if (/^[^\s=]+=\S/.test(value)) open.add([...new URLSearchParams(value).values()]);
+      if (/^\s*[[{]/.test(value)) queue.add(parseJson(value));
+      else if (/^[^\s=]+=\S/.test(value)) queue.add([...new URLSearchParams(value).values()]);
     }
   }
   return { values, shared };
@@ -119,7 +120,7 @@ interface Form {
 }
 
 /** The value, and what apps often make of it. */
-function formsOf(value: string): Form[] {
+function listForms(value: string): Form[] {
   const exact = value.trim();
   const forms = new Set([exact]);
   if (/[\\%&]/.test(exact)) forms.add(exact.replace(ESCAPE, decodeEscape));
@@ -140,7 +141,7 @@ function formsOf(value: string): Form[] {
     if (/^-?\d{4,}(\.\d+)?$/.test(plain))
       forms.add(plain.replace(/(?<!\.\d*)\B(?=(\d{3})+\b)/g, ","));
   }
-  return Array.from(forms, (one) => ({ exact: one, folded: fold(one).trim() })).filter(
+  return Array.from(forms, (form) => ({ exact: form, folded: fold(form).trim() })).filter(
     ({ folded }) => folded !== "",
   );
 }
@@ -156,25 +157,25 @@ interface Index {
 }
 
 function toIndex(values: readonly string[]): Index {
-  const forms = [...new Set(values)].flatMap(formsOf);
-  const all = new Set(forms.map(({ folded }) => folded));
+  const forms = [...new Set(values)].flatMap(listForms);
+  const foldedForms = new Set(forms.map(({ folded }) => folded));
   const short = new Map<string, Set<string>>();
   const long = new Map<string, string[]>();
   for (const { exact, folded } of forms) {
     if (folded.length <= PREFIX_LENGTH)
       short.set(folded, (short.get(folded) ?? new Set<string>()).add(exact));
   }
-  for (const folded of [...all].filter(({ length }) => length > PREFIX_LENGTH).sort()) {
+  for (const folded of [...foldedForms].filter(({ length }) => length > PREFIX_LENGTH).sort()) {
     const prefix = folded.slice(0, PREFIX_LENGTH);
     const sorted = long.get(prefix) ?? [];
     sorted.push(folded);
     long.set(prefix, sorted);
   }
   // No folded text has a line break, so no piece is found across two forms.
-  const joined = [...all].join("\n");
+  const joined = [...foldedForms].join("\n");
   const pieces = new Map<string, boolean>();
   const hasPiece = (folded: string) => {
-    const isFound = pieces.get(folded) ?? (all.has(folded) || joined.includes(folded));
+    const isFound = pieces.get(folded) ?? (foldedForms.has(folded) || joined.includes(folded));
     pieces.set(folded, isFound);
     return isFound;
   };
@@ -183,7 +184,10 @@ function toIndex(values: readonly string[]): Index {
 
 const isAscii = (text: string): boolean => /^[ -~]*$/.test(text);
 
-/** Upper case first, so that `ß` equals `SS`. A form encodes a space as `+`. */
+/**
+ * The form in which texts are compared: without differences of case, width, accents and spacing.
+ * Upper case comes first, so that `ß` equals `SS`. An HTML form encodes a space as `+`.
+ */
 const fold = (text: string): string =>
   text
     .normalize("NFKD")
@@ -216,7 +220,7 @@ interface View {
   readonly starts: readonly number[];
 }
 
-function viewOf(source: string, units: RegExp): View {
+function toView(source: string, units: RegExp): View {
   let folded = "";
   const starts: number[] = [];
   for (const { 0: unit, index } of source.matchAll(units)) {
@@ -229,14 +233,14 @@ function viewOf(source: string, units: RegExp): View {
 }
 
 /** Where the forms stand in the source of a view. */
-function* rangesOf(
+function* findRanges(
   { short, long }: Index,
   { source, folded, starts }: View,
 ): Generator<readonly [start: number, end: number]> {
   for (let at = 0; at < folded.length; at++) {
     const rangeTo = (end: number) => [starts[at] ?? 0, starts[end] ?? 0] as const;
     const sorted = long.get(folded.slice(at, at + PREFIX_LENGTH));
-    if (sorted) yield rangeTo(at + longestMatch(folded.slice(at), sorted));
+    if (sorted) yield rangeTo(at + measureLongestMatch(folded.slice(at), sorted));
     for (let end = at + 1; end <= Math.min(at + PREFIX_LENGTH, folded.length); end++) {
       const match = folded.slice(at, end);
       const isExact = short.get(match)?.has(source.slice(...rangeTo(end)));
@@ -246,8 +250,11 @@ function* rangesOf(
   }
 }
 
-/** The longest beginning that a text shares with one of `sorted`. That one is its neighbour in the order. */
-function longestMatch(text: string, sorted: readonly string[]): number {
+/**
+ * The length of the longest beginning that a text shares with an element of `sorted`. That element
+ * is next to the text in the sort order.
+ */
+function measureLongestMatch(text: string, sorted: readonly string[]): number {
   let [low, high] = [0, sorted.length];
   while (low < high) {
     const middle = (low + high) >> 1;

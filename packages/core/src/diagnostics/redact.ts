@@ -16,8 +16,8 @@ import { shareValues, shownKey, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
 
 /**
- * The one way of a text from outside into a refusal or a retry: an error of the app, DynamoDB's answer,
- * a row's key. It replaces the payload's values by `…`.
+ * Every text from outside passes this function before it goes into a refusal or a retry: an error
+ * of the app, DynamoDB's response, a row's key. It replaces the payload's values by `…`.
  *
  * @param quoted the pieces of `text` that are from outside. The rest is Todoke's own sentence. It stays
  *   readable also if the payload has a value such as "table" or "row".
@@ -48,7 +48,7 @@ export interface Quoting extends Refusal {
 /** An error's name and message, without payload. Todoke's own words in it stay. */
 export function redactError(error: unknown, payload: Json, shown?: readonly string[]): string {
   const quoted = quotedBy(error);
-  // A subclass of the app can have any name.
+  // The name counts as from outside too, because a subclass of the app can have any name.
   return redact(errorText(error), payload, quoted && [`${errorName(error)}: `, ...quoted], shown);
 }
 
@@ -80,18 +80,21 @@ export function describeIssues(issues: readonly Issue[], payload: Json): string 
   const values = shareValues([payload]);
 
   function explain(issue: Issue): string {
-    const options = unionsLeft > 0 ? optionsOf(issue) : [];
-    if (options.length === 0) return sentenceOf(issue, payload, values);
+    const options = unionsLeft > 0 ? getUnionOptions(issue) : [];
+    if (options.length === 0) return describeIssue(issue, payload, values);
     unionsLeft -= 1;
     const nearest = options.toSorted((a, b) => a.length - b.length).slice(0, MAX_OPTIONS);
-    const all = nearest.map((option) => {
+    const sentencesByOption = nearest.map((option) => {
       const others = option.length - MAX_ISSUES_OF_OPTION;
       const sentences = option.slice(0, MAX_ISSUES_OF_OPTION).map(explain);
       return others > 0 ? [...sentences, `${others} more`] : sentences;
     });
     // An option that has all faults of an earlier one adds nothing.
-    const distinct = all.filter(
-      (own, index) => !all.slice(0, index).some((other) => other.every((one) => own.includes(one))),
+    const distinct = sentencesByOption.filter(
+      (sentences, index) =>
+        !sentencesByOption
+          .slice(0, index)
+          .some((other) => other.every((sentence) => sentences.includes(sentence))),
     );
     const hasMore = options.length > MAX_OPTIONS;
     const texts = distinct.map((sentences) => sentences.join(" and "));
@@ -120,7 +123,7 @@ interface UnionIssue extends Issue {
 }
 
 /** @returns why each option of a union has failed. Nothing for another issue, or if the app has worded it. */
-function optionsOf(issue: UnionIssue): readonly (readonly Issue[])[] {
+function getUnionOptions(issue: UnionIssue): readonly (readonly Issue[])[] {
   if (!/^Invalid (input$|type: )/.test(issue.message)) return [];
   const fromPayload = (inner: Issue) => ({
     ...inner,
@@ -140,17 +143,17 @@ function optionsOf(issue: UnionIssue): readonly (readonly Issue[])[] {
  *
  * @param values the payload from {@link shareValues}, so that ten issues read it only once
  */
-function sentenceOf(issue: Issue, payload: Json, values: Json): string {
+function describeIssue(issue: Issue, payload: Json, values: Json): string {
   const path = (issue.path ?? []).map((part) => (typeof part === "object" ? part.key : part));
   const names = path.map(String).map(shownKey);
   const place = path.length === 0 ? "the payload" : names.join(".");
   const code = "code" in issue ? String(issue.code) : "";
   if (code === "invalid_type" && "expected" in issue) {
-    const found = path.reduce<unknown>(
+    const actual = path.reduce<unknown>(
       (value, key) => (typeof value === "object" && value ? Reflect.get(value, key) : undefined),
       payload,
     );
-    return `${place}: expected ${withArticle(String(issue.expected))}, got ${kindOf(found)}`;
+    return `${place}: expected ${withArticle(String(issue.expected))}, got ${describeKind(actual)}`;
   }
   const isBare = issue.message === "Invalid input" && code !== "";
   return `${place}: ${isBare ? code.replaceAll("_", " ") : redact(issue.message, values)}`;
@@ -158,7 +161,7 @@ function sentenceOf(issue: Issue, payload: Json, values: Json): string {
 
 const withArticle = (noun: string): string => `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun}`;
 
-function kindOf(value: unknown): string {
+function describeKind(value: unknown): string {
   if (value === undefined) return "nothing";
   if (value === null) return "null";
   if (Array.isArray(value)) return "a list";

@@ -18,11 +18,11 @@ export function sourceLocation(
   sourceMaps: SourceMaps = cached,
 ): string | undefined {
   if (!(error instanceof Error) || typeof error.stack !== "string") return undefined;
-  // The message may quote a payload that looks like a stack.
+  // The message is removed first, because it may quote a payload that looks like a stack.
   for (const frame of error.stack.replace(error.message, "").split("\n")) {
     const [, file, line, column] = FRAME.exec(frame) ?? [];
     if (file === undefined || file.startsWith("node:") || NOT_THE_APP.test(file)) continue;
-    const location = original(file, Number(line), Number(column), sourceMaps);
+    const location = findOriginalLocation(file, Number(line), Number(column), sourceMaps);
     if (location !== undefined && !NOT_THE_APP.test(location)) return location;
   }
   return undefined;
@@ -34,7 +34,7 @@ const NOT_THE_APP = /(^|[\\/])node_modules[\\/]/;
 type SourceMaps = Map<string, SourceMap | undefined>;
 const cached: SourceMaps = new Map();
 
-function original(
+function findOriginalLocation(
   file: string,
   line: number,
   column: number,
@@ -43,10 +43,10 @@ function original(
   const path = file.startsWith("file:///") ? fileURLToPath(file) : file;
   if (!sourceMaps.has(path)) sourceMaps.set(path, readSourceMap(path));
   const map = sourceMaps.get(path);
-  if (map === undefined) return `${shortPath(path)}:${line}`;
+  if (map === undefined) return `${shortenPath(path)}:${line}`;
   const entry = map.findEntry(line - 1, column - 1);
   if (!("originalSource" in entry)) return undefined;
-  return `${shortPath(entry.originalSource)}:${entry.originalLine + 1}`;
+  return `${shortenPath(entry.originalSource)}:${entry.originalLine + 1}`;
 }
 
 function readSourceMap(path: string): SourceMap | undefined {
@@ -58,5 +58,5 @@ function readSourceMap(path: string): SourceMap | undefined {
 }
 
 /** A map's paths start at the build folder, which is inside the app: `../../../src/events.ts`. */
-const shortPath = (path: string): string =>
+const shortenPath = (path: string): string =>
   (isAbsolute(path) ? relative(".", path) : path).replaceAll("\\", "/").replace(/^(\.\.\/)+/, "");

@@ -1,4 +1,5 @@
-// Misspelled arguments and options. They get a warning and no error, because such programs have always run.
+// Finds misspelled arguments and options. They get a warning and no error, because released
+// versions accept them.
 import leven from "leven";
 import { printable } from "../base/text.ts";
 
@@ -11,22 +12,22 @@ export type KnownNames<Type> = { readonly [Name in keyof Required<Type>]: true }
 /** @returns the known name that a typing error could have turned into `name`, if there is one */
 export function nearestName(name: string, known: readonly string[]): string | undefined {
   const typed = name.toLowerCase();
-  const near = known.flatMap((one) => {
-    const other = one.toLowerCase();
+  const near = known.flatMap((knownName) => {
+    const other = knownName.toLowerCase();
     const distance = leven(typed, other);
     const shorter = Math.min(typed.length, other.length);
     // Two swapped letters count as two. `delay` is also near `delaySeconds`.
     const isTypo = distance <= Math.max(shorter > 3 ? 2 : 1, shorter / 3);
     const isPart = shorter > 3 && (other.includes(typed) || typed.includes(other));
-    return isTypo || isPart ? { one, distance } : [];
+    return isTypo || isPart ? { one: knownName, distance } : [];
   });
   return near.toSorted((a, b) => a.distance - b.distance)[0]?.one;
 }
 
-/** The names in `given` that `known` lacks. Anything but an object has none. */
-export const unknownNames = (given: unknown, known: object): string[] =>
-  typeof given === "object" && given !== null && !Array.isArray(given)
-    ? Object.keys(given).filter((name) => !Object.hasOwn(known, name))
+/** The names in `options` that `known` lacks. A value that is not an object has none. */
+export const unknownNames = (options: unknown, known: object): string[] =>
+  typeof options === "object" && options !== null && !Array.isArray(options)
+    ? Object.keys(options).filter((name) => !Object.hasOwn(known, name))
     : [];
 
 /** For a warning: `fifi (did you mean fifo?), colour`. */

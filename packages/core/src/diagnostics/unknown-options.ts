@@ -1,3 +1,5 @@
+// Warnings for options that a public function or error does not know, with the place of the app's
+// call.
 import { NotYet, optionsOfErrors, WriteRefused } from "../base/errors.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "./unknown-names.ts";
 import type { Warning } from "./warnings.ts";
@@ -25,14 +27,14 @@ export function callSiteOf(callee: Call["callee"]): Error {
  */
 export function unknownOptions(
   { name, callee }: Call,
-  given: unknown,
+  options: unknown,
   known: object,
-  names: readonly string[] = unknownNames(given, known),
+  names: readonly string[] = unknownNames(options, known),
 ): Warning[] {
-  return names.length === 0 ? [] : [warningOf(name, names, known, callSiteOf(callee))];
+  return names.length === 0 ? [] : [createWarning(name, names, known, callSiteOf(callee))];
 }
 
-const warningOf = (
+const createWarning = (
   call: string,
   names: readonly string[],
   known: object,
@@ -47,10 +49,13 @@ const WRITE_REFUSED = { isFinal: true, reason: true, cause: true } satisfies Kno
   NonNullable<ConstructorParameters<typeof WriteRefused>[1]>
 >;
 
-/** For a `NotYet` or a `WriteRefused` that the app has thrown. Their constructors have no log. */
+/**
+ * Checks the options of a `NotYet` or a `WriteRefused` that the app has thrown. Their constructors
+ * cannot warn, because they have no logger.
+ */
 export function unknownOptionsOfError(error: unknown): Warning[] {
   if (!(error instanceof NotYet || error instanceof WriteRefused)) return [];
   const known = error instanceof NotYet ? NOT_YET : WRITE_REFUSED;
   const names = unknownNames(optionsOfErrors.get(error), known);
-  return names.length === 0 ? [] : [warningOf(error.name, names, known, error)];
+  return names.length === 0 ? [] : [createWarning(error.name, names, known, error)];
 }

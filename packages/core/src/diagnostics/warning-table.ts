@@ -317,9 +317,9 @@ export const WARNING_TEXTS = {
 };
 
 /**
- * These mean that work is lost or doubled. They are a problem on the overview, with an alert. Add no
- * warning that correct code can give: split it, or set `isOnlyLogged` in those cases. Viewers get the
- * text, except its `cause`.
+ * These warnings mean that work is lost or done twice. They are a problem on the overview, with an
+ * alert. Add no warning that correct code can give: split it, or set `isOnlyLogged` in those cases.
+ * Viewers get the text, except its `cause`.
  */
 const LOST_WORK_CODES = [
   "unstable_id",

@@ -1,3 +1,5 @@
+// The types of warnings about an app's code, and the filter that reports each only once.
+// warning-table.ts has their texts.
 import { sourceLocation } from "./source-location.ts";
 import { WARNING_TEXTS } from "./warning-table.ts";
 
@@ -7,9 +9,9 @@ export type WarningCode = keyof typeof WARNING_TEXTS;
 export type Warning = {
   [Code in WarningCode]: { readonly code: Code } & PartsOf<Code>;
 }[WarningCode] & {
-  /** Its stack gives the file and line, in place of those of the definition. */
+  /** An error whose stack gives the file and line, in place of those of the definition. */
   readonly calledAt?: Error;
-  /** Its code has an alert, but correct code can give this case of it. */
+  /** Set if the code usually has an alert, but a correct app can cause this case of it. */
   readonly isOnlyLogged?: boolean;
 };
 
@@ -42,7 +44,10 @@ export interface ReportedWarning {
   readonly text: string;
 }
 
-/** A text can name keys that come from payloads, so their number needs a limit. Each code has its own. */
+/**
+ * A text can name keys that come from payloads, so the number of different texts needs a limit. It
+ * applies to each pair of code and event type.
+ */
 const MAX_WARNINGS_PER_TYPE = 20;
 
 /** Passes each warning on once, with its event type, file and line. */
