@@ -38,23 +38,25 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   if (typeof value === "boolean") return { BOOL: value };
   if (warn && isReadAsBigint(value)) withoutIndexes(warn)({ code: "number_read_as_bigint", place });
   if (Number.isFinite(value)) return { N: String(value) };
-  if (typeof value === "bigint" || isNumberValue(value)) return asExact({ N: String(value) });
+  if (typeof value === "bigint" || isNumberValue(value)) return markAsExact({ N: String(value) });
   if (value === null) return { NULL: true };
   if (types.isUint8Array(value)) return { B: value };
   if (value instanceof ArrayBuffer) return { B: new Uint8Array(value) };
   if (depth >= limits.itemLevelCount) {
     const attribute = place.split(".", 2).join(".");
     const message = `${attribute} is nested deeper than DynamoDB's ${limits.itemLevelCount} levels. Store it as a JSON text`;
-    throw quoting(new WriteRefused(message, { isFinal: false }), pathOf(attribute));
+    throw quoting(new WriteRefused(message, { isFinal: false }), withoutTable(attribute));
   }
   const report = warn && withoutIndexes(warn);
   if (Array.isArray(value)) {
     checkOwnFields(value, place, report);
-    const elements = value.filter((one) => one !== undefined);
+    const elements = value.filter((element) => element !== undefined);
     if (elements.length < value.length) {
       report?.({ code: "undefined_in_list", place });
     }
-    return { L: elements.map((one, index) => toValue(one, `${place}.${index}`, warn, depth + 1)) };
+    return {
+      L: elements.map((element, index) => toValue(element, `${place}.${index}`, warn, depth + 1)),
+    };
   }
   if (value instanceof Set) return toSet([...value], place, warn);
   if (value instanceof Map) {
@@ -70,7 +72,7 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   // Such as a Decimal, which has its constructor as a field.
   if (
     kindOf(value) === "instance" &&
-    Object.values(asObject(value)).some((one) => typeof one === "function")
+    Object.values(asObject(value)).some((field) => typeof field === "function")
   ) {
     throw faultAt(
       place,
@@ -78,18 +80,24 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
     );
   }
   if (typeof value === "object") return { M: toItem(value, place, warn, depth + 1) };
-  const what = typeof value === "number" ? String(value) : `a ${typeof value}`;
-  throw faultAt(place, `is ${what}, which DynamoDB does not store`);
+  const description = typeof value === "number" ? String(value) : `a ${typeof value}`;
+  throw faultAt(place, `is ${description}, which DynamoDB does not store`);
 }
 
 /** Says what is wrong with the value at a place. */
-export const faultAt = (place: string, what: string): DefinitionFault =>
-  quoting(new DefinitionFault(`${place} ${what}`), pathOf(place));
+export const faultAt = (place: string, problem: string): DefinitionFault =>
+  quoting(new DefinitionFault(`${place} ${problem}`), withoutTable(place));
 
-/** A place without its table. The app can use a value of the payload as a key, such as a name. */
-const pathOf = (place: string): string => place.replace(/^[^.]*/, "");
+/**
+ * A place without its table's name. The rest can hold payload, because the app can use a value such
+ * as a name as a key.
+ */
+const withoutTable = (place: string): string => place.replace(/^[^.]*/, "");
 
-/** A long list would otherwise use up the warnings of its event type. */
+/**
+ * Removes list indexes from a warning's place. Otherwise each element of a long list would get its
+ * own warning, and use up the limit of its event type.
+ */
 const withoutIndexes =
   (warn: Warn): Warn =>
   (warning) =>
@@ -101,7 +109,7 @@ const withoutIndexes =
 
 const exactValues = new WeakSet<AttributeValue>();
 
-function asExact(value: AttributeValue): AttributeValue {
+function markAsExact(value: AttributeValue): AttributeValue {
   exactValues.add(value);
   return value;
 }
@@ -125,23 +133,23 @@ const isElectroSet = (value: unknown): value is { readonly values: readonly unkn
 /** @see toItem */
 export function toSet(values: readonly unknown[], place: string, warn?: Warn): AttributeValue {
   const [first] = values;
-  const isNumber = (one: unknown) =>
-    typeof one === "number" || typeof one === "bigint" || isNumberValue(one);
+  const isNumber = (member: unknown) =>
+    typeof member === "number" || typeof member === "bigint" || isNumberValue(member);
   if (first !== undefined && values.every(types.isUint8Array)) {
     return { BS: [...values] };
   }
   // String() would store "undefined" or "[object Object]".
-  if (!values.every((one) => typeof one === "string" || isNumber(one))) {
+  if (!values.every((member) => typeof member === "string" || isNumber(member))) {
     throw faultAt(place, `is a set, which can hold only texts, only numbers or only bytes`);
   }
-  if (values.some((one) => typeof one === "string") && values.some(isNumber)) {
+  if (values.some((member) => typeof member === "string") && values.some(isNumber)) {
     warn?.({ code: "mixed_set", place });
   }
   if (typeof first === "string") return { SS: values.map(String) };
   if (isNumber(first)) {
     const set = { NS: values.map(String) };
-    const hasDoubles = values.some((one) => typeof one === "number");
-    return hasDoubles && !values.some(isNumberValue) ? set : asExact(set);
+    const hasDoubles = values.some((member) => typeof member === "number");
+    return hasDoubles && !values.some(isNumberValue) ? set : markAsExact(set);
   }
   throw faultAt(place, `is an empty set, which DynamoDB does not store; leave it out`);
 }
@@ -189,10 +197,10 @@ function valueBytes({ S, N, B, L, M, SS, NS, BS }: AttributeValue): number {
   if (S !== undefined) return utf8Bytes(S);
   if (N !== undefined) return 21;
   if (B) return B.byteLength;
-  if (L) return L.reduce((sum, one) => sum + 1 + valueBytes(one), 3);
+  if (L) return L.reduce((sum, element) => sum + 1 + valueBytes(element), 3);
   if (M) return 3 + Object.keys(M).length + itemBytes(M);
-  if (SS) return SS.reduce((sum, one) => sum + utf8Bytes(one), 0);
+  if (SS) return SS.reduce((sum, member) => sum + utf8Bytes(member), 0);
   if (NS) return 21 * NS.length;
-  if (BS) return BS.reduce((sum, one) => sum + one.byteLength, 0);
+  if (BS) return BS.reduce((sum, member) => sum + member.byteLength, 0);
   return 1;
 }

@@ -1,13 +1,14 @@
-// Parts of the updates that are built by hand. Their callers give the columns a type.
+// Pieces of the DynamoDB updates that are built by hand, without ElectroDB. The callers give the
+// columns a type.
 import { toItem } from "./attribute-value.ts";
 
 /** Adds to `count`, and sets the columns that are defined. */
 export function addToCount(delta: number, columns: object) {
-  const given = Object.entries(columns).filter(([, value]) => value !== undefined);
-  const assignments = given.map(([name]) => `#${name} = :${name}`).join(", ");
+  const defined = Object.entries(columns).filter(([, value]) => value !== undefined);
+  const assignments = defined.map(([name]) => `#${name} = :${name}`).join(", ");
   return {
     UpdateExpression: `ADD #count :count SET ${assignments}`,
-    ...bind({ ...Object.fromEntries(given), count: delta }),
+    ...bind({ ...Object.fromEntries(defined), count: delta }),
   };
 }
 

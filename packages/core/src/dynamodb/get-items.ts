@@ -58,14 +58,14 @@ export async function batchGet(
       new BatchGetItemCommand({ RequestItems }),
       abort && { abortSignal: abort() },
     );
-    const found = Responses?.[tableName] ?? [];
-    const left = UnprocessedKeys?.[tableName]?.Keys ?? [];
-    if (left.length === 0) return found;
-    if (left.length < Keys.length) return [...found, ...(await read(left, stalls))];
+    const items = Responses?.[tableName] ?? [];
+    const unprocessed = UnprocessedKeys?.[tableName]?.Keys ?? [];
+    if (unprocessed.length === 0) return items;
+    if (unprocessed.length < Keys.length) return [...items, ...(await read(unprocessed, stalls))];
     if (stalls + 1 === TRIES_WITHOUT_PROGRESS)
-      throw new KeysUnread(`DynamoDB left ${left.length} rows unread`);
+      throw new KeysUnread(`DynamoDB left ${unprocessed.length} rows unread`);
     await sleep(backoffMilliseconds(BACKOFF, stalls + 1, random));
-    return read(left, stalls + 1);
+    return read(unprocessed, stalls + 1);
   };
   // BatchGetItem refuses a key that is given twice.
   const distinct = [...new Map(keys.map((key) => [rowIdOf(tableName, key), key])).values()];

@@ -18,31 +18,31 @@ export type RowReading = Omit<TableClient, "tableName">;
 export function shareReads(client: RowReading, timeLeft: TimeLeft): ReadRow {
   const read = (tableName: string, keys: readonly Item[]) =>
     batchGet({ ...client, tableName }, keys, { abort: () => abortBefore(timeLeft, 1_000) });
-  const open = new Map<string, { readonly keys: Item[]; readonly items: Promise<Item[]> }>();
+  const openCalls = new Map<string, { readonly keys: Item[]; readonly items: Promise<Item[]> }>();
 
   function openCall(table: string) {
     const keys: Item[] = [];
-    const items = afterWaitingPromises().then(() => {
-      open.delete(table);
+    const items = waitForMicrotasks().then(() => {
+      openCalls.delete(table);
       return read(table, keys);
     });
-    open.set(table, { keys, items });
+    openCalls.set(table, { keys, items });
     return { keys, items };
   }
 
   return async (table, key) => {
-    const { keys, items } = open.get(table) ?? openCall(table);
+    const { keys, items } = openCalls.get(table) ?? openCall(table);
     keys.push(key);
-    const found = await items.catch((error: unknown) => {
+    const rows = await items.catch((error: unknown) => {
       // One invalid key fails the whole call. Single calls show whose key it is.
       if (keys.length > 1 && errorName(error) === "ValidationException") return read(table, [key]);
       throw error;
     });
     const wanted = rowIdOf(table, key);
-    return found.find((item) => rowIdOf(table, item, Object.keys(key)) === wanted);
+    return rows.find((item) => rowIdOf(table, item, Object.keys(key)) === wanted);
   };
 }
 
 /** Resolves when all code that waits only for other promises has run. */
-const afterWaitingPromises = (): Promise<void> =>
+const waitForMicrotasks = (): Promise<void> =>
   new Promise((resolve) => queueMicrotask(() => process.nextTick(resolve)));

@@ -1,4 +1,4 @@
-// Turns what an entity builds into input for the SDK. ADR 3 says why `.go()` is not used.
+// Turns what an ElectroDB entity builds into input for the SDK. ADR 3 says why `.go()` is not used.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { toItem } from "./attribute-value.ts";
 
@@ -27,7 +27,7 @@ interface Params {
  * The options of every request. Receipts, index entries and rows of other programs do not name their
  * entity. Without `ignoreOwnership`, ElectroDB would add a filter that hides them.
  */
-const inTable = (table: string) => ({ table, ignoreOwnership: true });
+const toParamsOptions = (table: string) => ({ table, ignoreOwnership: true });
 
 /** A read or a write of an entity, before `.params()`. */
 export interface Operation {
@@ -36,7 +36,7 @@ export interface Operation {
 
 /** The input of a request, with values in DynamoDB's format. */
 export function toInput(operation: Operation, table: string) {
-  const params = operation.params<Params>(inTable(table));
+  const params = operation.params<Params>(toParamsOptions(table));
   const { Key, Item, ExpressionAttributeValues: values } = params;
   return {
     ...params,
@@ -48,7 +48,8 @@ export function toInput(operation: Operation, table: string) {
 
 /**
  * The input of a put. ElectroDB adds the entity's name and version to each item, and has no option
- * against it. They are left out, because nothing reads them, and receipts and runs are many.
+ * to turn that off. They are left out, because nothing reads them, and there are many receipts and
+ * sweeper runs.
  */
 export function toPut(operation: Operation, table: string) {
   const input = toInput(operation, table);

@@ -29,15 +29,17 @@ export type TableKeys = Readonly<Record<string, readonly string[]>>;
 /**
  * For an error text: `Seats, whose key is hall and seat`.
  *
- * @param given the attributes of the key that was sent. If they are right, only the name is returned.
+ * @param sentNames the attributes of the key that was sent. If they are right, only the name is
+ * returned.
  */
 export function tableWithKey(
   table: string,
-  given: readonly string[],
+  sentNames: readonly string[],
   tableKeys: TableKeys = {},
 ): string {
   const names = Object.hasOwn(tableKeys, table) ? tableKeys[table] : undefined;
-  const isRight = names?.length === given.length && names.every((name) => given.includes(name));
+  const isRight =
+    names?.length === sentNames.length && names.every((name) => sentNames.includes(name));
   return names === undefined || isRight ? table : `${table}, whose key is ${names.join(" and ")}`;
 }
 
@@ -107,7 +109,10 @@ export const ownTables = {
   },
 } as const satisfies Tables;
 
-/** A subscriber's claims and receipts. Only version 0.1 set `ttl`. */
+/**
+ * A subscriber's claims and receipts. Receipts that version 0.1 wrote have a `ttl`; later ones have
+ * none.
+ */
 export const subscriberInbox = {
   fields: { event_id: "string" },
   primaryIndex: { hashKey: "event_id" },

@@ -38,7 +38,7 @@ export interface Contention {
 /** The request holds something that can never be stored, such as an empty key. */
 const INVALID_REQUEST = new Set(["ValidationException", "SerializationException"]);
 const INACCESSIBLE = new Set(["ResourceNotFoundException", "AccessDeniedException"]);
-/** On AWS a wrong name is denied, and locally it is not found. */
+/** Advice for both errors: on AWS a wrong table name is denied, and locally it is not found. */
 export const TABLE_NAME_ADVICE =
   "Take a table's name from Resource.NAME.name, and do not hard-code it";
 const INVALID_ITEM = new Set(["ValidationError", "ItemCollectionSizeLimitExceeded"]);
