@@ -1,6 +1,7 @@
-// A note is a free text in Ops: an operator's reason, an error, or an id that was guessed from a
-// body. Audit rows, jobs, their results, pauses, signals and retry rows have them. No index leads to them.
-// They span several kinds, so these requests are built by hand.
+// Finds and erases notes. A note is a free text in the Ops table, which can hold personal data: an
+// operator's reason, an error, or an id that was guessed from a body. Audit rows, jobs, their
+// results, pauses, signals and retry rows have notes. No index leads to them. They span several
+// kinds of row, so these requests are built by hand.
 
 import { ScanCommand, type TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { DeadLetterRow } from "../dead-letters/row.ts";
@@ -22,7 +23,7 @@ interface Text {
 }
 
 export function listNoteTexts(row: Item): Text[] {
-  const paths = isRetryKind(row.kind?.S) ? RETRY_PATHS : pathsOf(row);
+  const paths = isRetryKind(row.kind?.S) ? RETRY_PATHS : listNotePaths(row);
   return paths.flatMap((path) => {
     const [column, field] = path;
     const text = field === undefined ? row[column]?.S : row[column]?.M?.[field]?.S;
@@ -38,7 +39,7 @@ const RETRY_PATHS: readonly Path[] = [
   ["caused_by"],
 ];
 
-function pathsOf({ event_id_guessed, message_id, outcome }: Item): Path[] {
+function listNotePaths({ event_id_guessed, message_id, outcome }: Item): Path[] {
   const paths: Path[] = [["reason"], ["paused_reason"], ["error"], ["before", "last_error"]];
   const isGuessed = event_id_guessed?.BOOL ?? mayHaveGuessedId(message_id?.S, outcome?.S ?? "");
   return isGuessed ? [...paths, ["event_id"]] : paths;
@@ -73,10 +74,13 @@ export const findNotesOfDeadLetter = async (
   row: DeadLetterRow,
   table: OpsClient,
 ): Promise<Item[]> =>
-  (await Promise.all([findOpsItems(noteKeysOf(row), table), readRetryRows(row, table)])).flat();
+  (await Promise.all([findOpsItems(listNoteKeys(row), table), readRetryRows(row, table)])).flat();
 
-/** Its results in jobs, and the errors that its subscriber has reported. At most 43. */
-function noteKeysOf(row: DeadLetterRow): Item[] {
+/**
+ * The keys of a dead letter's results in jobs, and of the errors that its subscriber has reported.
+ * At most 43.
+ */
+function listNoteKeys(row: DeadLetterRow): Item[] {
   const jobs = [...row.history, ...(row.job ? [{ job_id: row.job.id, at: row.job.at }] : [])];
   const results = jobs.flatMap(({ job_id, at }) =>
     job_id === undefined ? [] : kinds.jobResult(job_id).row(at, row.position),
@@ -105,7 +109,8 @@ export function eraseNote(
   if (texts.length === 0) return [];
   const names = texts.flatMap(({ path }) => path);
   const paths = texts.map(({ path }) => path.map((name) => `#${name}`).join("."));
-  // These are not replaced, because rows with the same id or group belong together.
+  // These columns are removed, and not replaced with `…`. Rows with the same id or group belong
+  // together, so all erased rows would seem related.
   const removed: string[] = paths.filter(
     (path) => path === "#event_id" || path === "#message_group_id",
   );
