@@ -1,10 +1,10 @@
-// Work that an app's code starts and does not wait for: promises and timers.
+// Catches the errors of work that an app's code starts and does not wait for: promises and timers.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 type OnError = (error: unknown, origin: NodeJS.UncaughtExceptionOrigin) => void;
 
-let owner: AsyncLocalStorage<OnError> | undefined;
+let errorHandlers: AsyncLocalStorage<OnError> | undefined;
 let hasCaughtException = false;
 
 /**
@@ -14,8 +14,8 @@ let hasCaughtException = false;
  * @param onError must not throw
  */
 export function catchBackgroundErrors<Result>(run: () => Result, onError: OnError): Result {
-  owner ??= interceptErrors();
-  return owner.run(onError, run);
+  errorHandlers ??= interceptErrors();
+  return errorHandlers.run(onError, run);
 }
 
 /**
@@ -27,8 +27,8 @@ export const keepCatching = <Args extends unknown[], Result>(
 ): ((...args: Args) => Result) => AsyncLocalStorage.bind(later);
 
 /**
- * A listener would not be enough: Lambda's runtime has its own, which exits. Errors of all other
- * code still reach that listener.
+ * Wraps `process.emit`. A listener would not be enough: Lambda's runtime has its own, which exits.
+ * Errors of all other code still reach that listener.
  */
 function interceptErrors(): AsyncLocalStorage<OnError> {
   const storage = new AsyncLocalStorage<OnError>();
@@ -52,8 +52,8 @@ function interceptErrors(): AsyncLocalStorage<OnError> {
  * The exception can be harmless, such as that of a timer. It can also be the `error` event of a client
  * that the app has cached and that never reconnects. Then every later delivery fails, and only a new
  * process helps. So a function asks this when an invocation starts, and calls {@link endProcess} if
- * that invocation has a failure. The first invocation of a process always answers, so a message that
- * throws each time cannot keep the others of its batch in the queue.
+ * that invocation has a failure. The first invocation of a process always returns its response, so
+ * a message that throws each time cannot keep the others of its batch in the queue.
  */
 export const mayBeBroken = (): boolean => hasCaughtException;
 

@@ -1,4 +1,5 @@
-// `send` from `todoke/send` gets no argument that says which notification is being handled.
+// Tells `send` from `todoke/send` which notification is being handled. No argument of `send` says
+// that.
 import { AsyncLocalStorage } from "node:async_hooks";
 
 export interface CurrentHandler<Run> {

@@ -1,4 +1,5 @@
-// Calls to DynamoDB that an app's code makes with its own client. Todoke can see them, but not stop them.
+// Notices the calls to DynamoDB that an app's code makes with its own client, so that Todoke can
+// warn about them. It cannot stop them.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
 import type { ClientRequest } from "node:http";

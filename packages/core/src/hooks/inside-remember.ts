@@ -1,4 +1,5 @@
-// once() waits for each remember() of its handler. Inside one, it would wait for itself.
+// Tells whether code runs inside a subscriber's remember(). once() waits for each remember() of its
+// handler, so a once() inside a remember() would wait for itself.
 import { AsyncLocalStorage } from "node:async_hooks";
 
 const storage = new AsyncLocalStorage<object>();

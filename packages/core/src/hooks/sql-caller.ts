@@ -1,4 +1,5 @@
-// For @todoke/postgres. An app without Postgres does not import this file.
+// Lets @todoke/postgres find out which transaction a query or a socket belongs to. An app without
+// Postgres does not import this file.
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
 import type { Socket } from "node:net";

@@ -1,4 +1,5 @@
-// transaction() only builds a value. If the app then forgets to return it, nothing is written.
+// Finds Postgres transactions that never run. transaction() only builds a value. If the app then
+// forgets to return it, nothing is written.
 import { AsyncLocalStorage } from "node:async_hooks";
 
 const storage = new AsyncLocalStorage<Set<object>>();
@@ -17,7 +18,10 @@ export function noteTransactionUsed(transaction: object): void {
 
 const awaited = new WeakSet<object>();
 
-/** Code may build a transaction and not need it. But code that awaits one expects it to run. */
+/**
+ * Notes whether the app awaits this transaction. Code may build a transaction and not need it, but
+ * code that awaits one expects it to run.
+ */
 export function watchAwait<List extends readonly [object]>(list: List): List {
   // biome-ignore lint/suspicious/noThenProperty: `await` reads it. It is undefined, so the list is no promise.
   return Object.defineProperty(list, "then", { get: () => void awaited.add(list[0]) });
