@@ -19,12 +19,12 @@ export function claimToRepublish(
     .set({ status: "pending", pending_shard: shardOf(row.event_id), due_at, attempts })
     // `message_id` stays. It gives this republish its own deduplication id, also in the sweeper.
     .remove(["ttl", "sent_at", "sent_by", "parked_at"])
-    .where((is, { eq, notExists }) => {
+    .where((columns, { eq, notExists }) => {
       // Each publish has its own SNS message id.
       const name = row.status === "sent" ? "message_id" : "due_at";
       const value = row[name];
-      const asSeen = value === undefined ? notExists(is[name]) : eq(is[name], value);
-      return `${eq(is.status, row.status)} AND ${asSeen} AND ${notExists(is.erased_at)}`;
+      const asSeen = value === undefined ? notExists(columns[name]) : eq(columns[name], value);
+      return `${eq(columns.status, row.status)} AND ${asSeen} AND ${notExists(columns.erased_at)}`;
     });
   return { Update: { ...toInput(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
 }
@@ -38,13 +38,16 @@ export function restartStopped(
   const patch = Inbox.patch({ event_id })
     .set({ pending_shard: shardOf(event_id), due_at, attempts: 0 })
     .remove(["parked_at"])
-    .where((is, { eq }) => `${eq(is.status, "pending")} AND ${eq(is.parked_at, parked_at)}`);
+    .where(
+      (columns, { eq }) =>
+        `${eq(columns.status, "pending")} AND ${eq(columns.parked_at, parked_at)}`,
+    );
   return { Update: { ...toInput(patch, table), ReturnValuesOnConditionCheckFailure: "ALL_OLD" } };
 }
 
 /**
- * Removes the content from a row. The row stays, because some rows have no receipt: those of
- * version 0.1 at first, and those whose transaction had no room for one.
+ * Removes the content from a row. The row stays, because some rows have no receipt: those that
+ * version 0.1 wrote, until they get one, and those whose transaction had no room for one.
  *
  * A pending row becomes an event without a notification, which no version publishes. It gets no
  * TTL, because its receipt would then say that it was sent.
@@ -63,8 +66,8 @@ export function eraseContent(table: string, stored: Item, erased_at: string): Tr
     })
     // A republish can make a sent row pending in between.
     .where(
-      (is, { eq, ne, notExists }) =>
-        `${notExists(is.erased_at)} AND ${(isPending ? ne : eq)(is.status, "sent")}`,
+      (columns, { eq, ne, notExists }) =>
+        `${notExists(columns.erased_at)} AND ${(isPending ? ne : eq)(columns.status, "sent")}`,
     );
   return { Update: toInput(patch, table) };
 }
@@ -72,12 +75,15 @@ export function eraseContent(table: string, stored: Item, erased_at: string): Tr
 /**
  * Stores the receipt of an event that another program has applied. It fails if Todoke knows the id.
  *
- * Only Todoke's own inbox rows have a `shard`. One without a receipt never expires, or gets a receipt
- * with its fingerprint from the sweeper. Another program's row can expire without one, so it needs ours.
+ * Only Todoke's own inbox rows have a `shard`. Such a row without a receipt never expires, or gets
+ * a receipt with its fingerprint from the sweeper. Another program's row can expire without one, so
+ * it needs ours.
  */
 export function markApplied(table: string, event_id: string, at: string): TransactWriteItem[] {
   // ElectroDB's types have `check` only inside its own transactions. A delete has the same parameters.
-  const hasNoRow = Inbox.delete({ event_id }).where((is, { notExists }) => notExists(is.shard));
+  const hasNoRow = Inbox.delete({ event_id }).where((columns, { notExists }) =>
+    notExists(columns.shard),
+  );
   return [
     { ConditionCheck: toInput(hasNoRow, table) },
     { Put: toPut(Receipts.create(markedReceipt(event_id, at)), table) },
@@ -91,7 +97,7 @@ export const addReceipt = (table: string, row: InboxRow): WriteRequest => ({
 
 /**
  * Deletes an event's receipt and row, if they exist. Each delete fails if the event was recorded at
- * another time. That of the row also fails if the row is not sent.
+ * another time. The delete of the row also fails if the row is not sent.
  */
 export function forgetEvent(
   table: string,
@@ -99,11 +105,12 @@ export function forgetEvent(
   recordedAt: string,
 ): [receipt: TransactWriteItem, row: TransactWriteItem] {
   const receipt = Receipts.delete({ event_id: receiptKey(event_id) }).where(
-    (is, { eq, notExists }) => `${notExists(is.event_id)} OR ${eq(is.recorded_at, recordedAt)}`,
+    (columns, { eq, notExists }) =>
+      `${notExists(columns.event_id)} OR ${eq(columns.recorded_at, recordedAt)}`,
   );
   const row = Inbox.delete({ event_id }).where(
-    (is, { eq, notExists }) =>
-      `${notExists(is.event_id)} OR (${eq(is.status, "sent")} AND ${eq(is.recorded_at, recordedAt)})`,
+    (columns, { eq, notExists }) =>
+      `${notExists(columns.event_id)} OR (${eq(columns.status, "sent")} AND ${eq(columns.recorded_at, recordedAt)})`,
   );
   return [{ Delete: toInput(receipt, table) }, { Delete: toInput(row, table) }];
 }

@@ -1,4 +1,5 @@
-// The consumer imports only types from here: ElectroDB would add 250 KB to its bundle.
+// The ElectroDB entities of the inbox table, and of a subscriber's inbox. The consumer imports only
+// types from here: ElectroDB would add 250 KB to its bundle.
 import { Entity, type EntityItem } from "electrodb";
 import { senders } from "./row.ts";
 
@@ -30,7 +31,10 @@ export const Inbox = new Entity({
         attributes: { type: "any" },
       },
     },
-    /** The event has none. Its status is `sent` from the start, so that no version publishes it. */
+    /**
+     * The event has no notification. Its status is `sent` from the start, so that no version
+     * publishes it.
+     */
     no_notification: { type: "boolean" },
     recorded_at: { type: "string", required: true },
     due_at: { type: "string" },
@@ -50,7 +54,7 @@ export const Inbox = new Entity({
         group_id: { type: "string" },
         /** SQS's sequence number, on a FIFO queue. */
         sequence: { type: "string" },
-        /** Of the event in its message. It is left out for the first. */
+        /** The event's position in its message. It is left out for the first. */
         position: { type: "number" },
         receive_count: { type: "number" },
         received_at: { type: "string" },
@@ -61,7 +65,10 @@ export const Inbox = new Entity({
     },
     /** The keys of its business rows, so that the API can show them without the definition. */
     wrote: { type: "any" },
-    /** It wrote rows that `wrote` lacks: in Postgres, or in a table whose key is not known. */
+    /**
+     * The event also wrote rows that `wrote` lacks: in Postgres, or in a table whose key is not
+     * known.
+     */
     wrote_more: { type: "boolean" },
     /** The row gets no TTL: `keepForever` is set, or the transaction had no room for a receipt. */
     keep: { type: "boolean" },
@@ -127,7 +134,7 @@ export const SubscriberItems = new Entity({
     done_at: { type: "number" },
     remembered: { type: "string" },
     refusals: { type: "string" },
-    /** Only version 0.1 set it. */
+    /** Only receipts that version 0.1 wrote have it. */
     ttl: { type: "number" },
   },
   indexes: { byId },

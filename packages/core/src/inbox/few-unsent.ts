@@ -21,9 +21,12 @@ export async function readFewUnsent(
     .send(new ScanCommand({ ...scan, IndexName: index, Limit: limit }))
     .catch(() => undefined);
   if (!page || page.LastEvaluatedKey) return undefined;
-  const entriesOf = (partitions: readonly string[]) =>
+  const selectEntries = (partitions: readonly string[]) =>
     (page.Items ?? [])
       .filter((key) => partitions.includes(key[pk.field]?.S ?? ""))
       .map((key) => ({ id: key.event_id?.S ?? "", time: key[sk.field]?.S ?? "" }));
-  return { pending: entriesOf(allShards()), parked: entriesOf(allShards().map(stoppedPartition)) };
+  return {
+    pending: selectEntries(allShards()),
+    parked: selectEntries(allShards().map(stoppedPartition)),
+  };
 }

@@ -1,4 +1,5 @@
-// Queries of the inbox's two indexes. They hold only keys, and are eventually consistent.
+// Queries of the inbox's two indexes: `timeline` has the events by the time of recording, and
+// `pending` the unsent ones by due time. Both hold only keys, and are eventually consistent.
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { type CallOptions, type NamedTable, toInput } from "../dynamodb/requests.ts";
@@ -37,7 +38,7 @@ export interface IndexEntry {
 }
 
 export interface PageOptions {
-  /** The `lastKey` of the previous page, or {@link keyOfEntry}. */
+  /** The `lastKey` of the previous page, or {@link toStartKey}. */
   readonly startKey?: Item | undefined;
   /** @default as many as fit into 1 MB */
   readonly limit?: number | undefined;
@@ -53,7 +54,7 @@ export interface IndexPage {
   readonly count: number;
   /** Where DynamoDB stopped. Undefined after the last page. */
   readonly lastKey: Item | undefined;
-  /** The same place as an entry. */
+  /** The same place as `lastKey`, in the form of an entry. */
   readonly last: IndexEntry | undefined;
 }
 
@@ -64,12 +65,12 @@ export async function queryIndex(
   { startKey, limit, isNewestFirst, isCount, idTerms }: PageOptions = {},
   options: CallOptions = {},
 ): Promise<IndexPage> {
-  const all = queryOf(range);
+  const unfiltered = buildQuery(range);
   const query = idTerms
-    ? all.where(({ event_id }, { begins, contains }) =>
+    ? unfiltered.where(({ event_id }, { begins, contains }) =>
         idTerms.map((term, at) => (at === 0 ? begins : contains)(event_id, term)).join(" OR "),
       )
-    : all;
+    : unfiltered;
   const command = new QueryCommand({
     ...toInput(query, tableName),
     ScanIndexForward: !isNewestFirst,
@@ -83,11 +84,11 @@ export async function queryIndex(
     LastEvaluatedKey: lastKey,
   } = await dynamodb.send(command, options);
   const { sk } = Inbox.schema.indexes[range.index];
-  const entryOf = (key: Item) => ({ id: key.event_id?.S ?? "", time: key[sk.field]?.S ?? "" });
-  return { entries: Items.map(entryOf), count: Count, lastKey, last: lastKey && entryOf(lastKey) };
+  const toEntry = (key: Item) => ({ id: key.event_id?.S ?? "", time: key[sk.field]?.S ?? "" });
+  return { entries: Items.map(toEntry), count: Count, lastKey, last: lastKey && toEntry(lastKey) };
 }
 
-function queryOf(range: IndexRange) {
+function buildQuery(range: IndexRange) {
   const pending = () => Inbox.query.pending({ pending_shard: range.partition });
   if ("due" in range) {
     const { until, after } = range.due;
@@ -97,14 +98,14 @@ function queryOf(range: IndexRange) {
   // Every time sorts between "0" and "~". DynamoDB refuses a reversed range, so make it empty.
   const { from, to = "~" } = range.period;
   const first = from || "0";
-  const last = later(first, to);
+  const last = pickLater(first, to);
   if (range.index === "pending") return pending().between({ due_at: first }, { due_at: last });
   return Inbox.query
     .timeline({ shard: range.partition })
     .between({ recorded_at: first }, { recorded_at: last });
 }
 
-const later = (a: string, b: string): string => (a > b ? a : b);
+const pickLater = (a: string, b: string): string => (a > b ? a : b);
 
 /** Reads all pages, oldest first. @throws the error of DynamoDB */
 export async function queryWholeRange(inbox: NamedTable, range: IndexRange): Promise<IndexEntry[]> {

@@ -10,7 +10,7 @@ import { receivedAtOf, shardOf } from "./row.ts";
 /** Where and when the consumer has found an event. */
 export interface Arrival {
   readonly record: QueueRecord;
-  /** Of the event in its message, from 0. */
+  /** The event's position in its message, from 0. */
   readonly position: number;
   /** Epoch milliseconds. */
   readonly now: number;

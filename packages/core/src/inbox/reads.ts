@@ -57,7 +57,9 @@ export async function findReceipts(
   options?: ReadOptions,
 ): Promise<ReadonlyMap<string, Receipt>> {
   const items = await findItems(inbox, eventIds.map(receiptKey), options);
-  return new Map([...items.values()].map(readReceipt).map((one) => [one.event_id, one]));
+  return new Map(
+    [...items.values()].map(readReceipt).map((receipt) => [receipt.event_id, receipt]),
+  );
 }
 
 /** One row as it is stored, also with columns that Todoke does not know. */

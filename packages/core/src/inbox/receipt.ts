@@ -61,7 +61,8 @@ export function readReceipt(item: Item): Receipt {
 }
 
 /**
- * Remembers that an event is superseded. Its condition could pass later, when the row is deleted.
+ * Remembers that an event is superseded. Without this, a later copy could be applied: its condition
+ * could pass once the business row is deleted.
  *
  * @param row the inbox row that the event would have had
  * @returns false if its id already has a receipt
@@ -98,5 +99,7 @@ export async function getReceipts(
   timeLeft: TimeLeft,
 ): Promise<ReadonlyMap<string, Receipt>> {
   const items = await getItems(inbox, eventIds.map(receiptKey), timeLeft);
-  return new Map([...items.values()].map(readReceipt).map((one) => [one.event_id, one]));
+  return new Map(
+    [...items.values()].map(readReceipt).map((receipt) => [receipt.event_id, receipt]),
+  );
 }

@@ -63,7 +63,7 @@ export interface InboxRow {
     readonly caused_by?: string | undefined;
   };
   readonly wrote: readonly WrittenRow[];
-  /** It also wrote rows whose keys are not stored. */
+  /** The event also wrote rows whose keys are not stored. */
   readonly wrote_more?: true;
   readonly keep: boolean;
   readonly ttl: number | undefined;
@@ -80,46 +80,47 @@ export function readRow(item: Item): InboxRow {
   const row = toPlain(item);
   const source = isJsonObject(row.source) ? row.source : {};
   return {
-    event_id: text(row.event_id) ?? "",
+    event_id: asText(row.event_id) ?? "",
     status: row.status === "sent" ? "sent" : "pending",
-    event_type: text(row.event_type),
-    fingerprint: text(row.fingerprint),
-    digest: text(row.digest),
+    event_type: asText(row.event_type),
+    fingerprint: asText(row.fingerprint),
+    digest: asText(row.digest),
     notification: isNotification(row.notification) ? row.notification : undefined,
     no_notification: row.no_notification === true,
-    recorded_at: text(row.recorded_at),
-    due_at: text(row.due_at),
-    sent_at: text(row.sent_at),
-    parked_at: text(row.parked_at),
-    erased_at: text(row.erased_at),
-    attempts: number(row.attempts) ?? 0,
-    last_error: text(row.last_error),
+    recorded_at: asText(row.recorded_at),
+    due_at: asText(row.due_at),
+    sent_at: asText(row.sent_at),
+    parked_at: asText(row.parked_at),
+    erased_at: asText(row.erased_at),
+    attempts: asNumber(row.attempts) ?? 0,
+    last_error: asText(row.last_error),
     sent_by: senders.find((sender) => sender === row.sent_by),
-    message_id: text(row.message_id),
+    message_id: asText(row.message_id),
     source: {
-      envelope: text(source.envelope),
-      message_id: text(source.message_id),
-      group_id: text(source.group_id),
-      sequence: text(source.sequence),
-      position: number(source.position),
-      receive_count: number(source.receive_count),
-      received_at: text(source.received_at),
-      trace_id: text(source.trace_id),
-      caused_by: text(source.caused_by),
+      envelope: asText(source.envelope),
+      message_id: asText(source.message_id),
+      group_id: asText(source.group_id),
+      sequence: asText(source.sequence),
+      position: asNumber(source.position),
+      receive_count: asNumber(source.receive_count),
+      received_at: asText(source.received_at),
+      trace_id: asText(source.trace_id),
+      caused_by: asText(source.caused_by),
     },
     wrote: Array.isArray(row.wrote) ? row.wrote.filter(isWrittenRow) : [],
     ...(row.wrote_more === true && { wrote_more: true }),
-    // Another program's row is not in the timeline, so it never gets a receipt. It must stay.
+    // Another program's row is not in the timeline index, so it never gets a receipt. The row must
+    // therefore never expire.
     keep: row.keep === true || (row.shard === undefined && row.ttl === undefined),
-    ttl: number(row.ttl),
-    pending_shard: text(row.pending_shard),
+    ttl: asNumber(row.ttl),
+    pending_shard: asText(row.pending_shard),
   };
 }
 
-const text = (value: unknown): string | undefined =>
+const asText = (value: unknown): string | undefined =>
   typeof value === "string" ? value : undefined;
 
-const number = (value: unknown): number | undefined =>
+const asNumber = (value: unknown): number | undefined =>
   typeof value === "number" ? value : undefined;
 
 const isNotification = (value: unknown): value is Notification =>
@@ -128,7 +129,7 @@ const isNotification = (value: unknown): value is Notification =>
   (value.subject === undefined || typeof value.subject === "string") &&
   (value.attributes === undefined ||
     (isJsonObject(value.attributes) &&
-      Object.values(value.attributes).every((one) => typeof one === "string")));
+      Object.values(value.attributes).every((attribute) => typeof attribute === "string")));
 
 const isWrittenRow = (value: unknown): value is WrittenRow =>
   isJsonObject(value) && typeof value.table === "string" && isJsonObject(value.key);
@@ -139,13 +140,13 @@ const isWrittenRow = (value: unknown): value is WrittenRow =>
  *
  * @returns "00" to "15"
  */
-export const shardOf = (eventId: string): string => shardName(crc32(eventId) % limits.shardCount);
+export const shardOf = (eventId: string): string => formatShard(crc32(eventId) % limits.shardCount);
 
 /** All shards, in order. */
 export const allShards = (): readonly string[] =>
-  Array.from({ length: limits.shardCount }, (_, index) => shardName(index));
+  Array.from({ length: limits.shardCount }, (_, index) => formatShard(index));
 
-const shardName = (index: number): string => String(index).padStart(2, "0");
+const formatShard = (index: number): string => String(index).padStart(2, "0");
 
 /** The partition of the `pending` index for a shard's stopped rows. The sweeper only counts them. */
 export const stoppedPartition = (shard: string): string => `parked-${shard}`;

@@ -1,6 +1,7 @@
-// What the sweeper, the API and the commands do in a subscriber's inbox. The subscriber's own
-// writes are in subscriber/claim.ts, and subscriber/reopen.ts undoes its receipt for another run.
-// Each call throws the error of DynamoDB.
+// What the sweeper, the API and the commands do in a subscriber's inbox. Its items are claims (an
+// attempt has taken the notification) and receipts (it is handled). The subscriber's own writes are
+// in subscriber/claim.ts, and subscriber/reopen.ts undoes its receipt for another run. Each call
+// throws the error of DynamoDB.
 //
 // The updates are written by hand. ElectroDB would add two columns to a receipt, which is permanent.
 import {
@@ -39,7 +40,7 @@ export const sampleKeys = async (inbox: NamedTable, Limit: number): Promise<stri
 /** Reads one megabyte, strongly consistent. @returns the items that have a result of `remember` or refusals */
 export function scanContent(inbox: NamedTable, afterKey: string | undefined) {
   const scan = SubscriberItems.scan.where(
-    (is, { exists }) => `${exists(is.remembered)} OR ${exists(is.refusals)}`,
+    (columns, { exists }) => `${exists(columns.remembered)} OR ${exists(columns.refusals)}`,
   );
   const ExclusiveStartKey = afterKey === undefined ? undefined : { event_id: { S: afterKey } };
   return scanPage(inbox, scan, { ConsistentRead: true, ExclusiveStartKey });
@@ -106,7 +107,7 @@ export function forgetHandled(table: string, key: string, doneAt: number): Trans
 /** Reads 1,000 items. @returns the keys of the receipts that have a TTL */
 export function scanExpiring(inbox: NamedTable, startKey: Item | undefined, options: CallOptions) {
   const scan = SubscriberItems.scan.where(
-    (is, { exists }) => `${exists(is.done_at)} AND ${exists(is.ttl)}`,
+    (columns, { exists }) => `${exists(columns.done_at)} AND ${exists(columns.ttl)}`,
   );
   return scanPage(
     inbox,
