@@ -1,4 +1,4 @@
-// What event definitions import. The functions import the other modules of core directly.
+// What event definitions import. The Lambda functions import the other modules of core directly.
 
 export { GiveUp, NotYet, RetryAfter } from "./base/errors.ts";
 export type { Json, JsonObject } from "./base/json.ts";
