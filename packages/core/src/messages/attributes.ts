@@ -4,8 +4,8 @@ import { isJsonObject, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { printable, textFault, utf8Bytes } from "../base/text.ts";
 
-// A dead letter as an SQS message: its copy in the dead-letter queue, and its redrive. Both carry
-// the attribute `letter`, which names the row.
+// A dead letter as an SQS message: its copy in the dead-letter queue, and its redrive. Both carry a
+// label: the attribute `letter`, which names the dead letter's row.
 
 /** An SQS message attribute in Lambda's form. A binary value is base64. */
 export interface QueueAttribute {
@@ -26,13 +26,13 @@ export const ENCODING_ATTRIBUTE = "content_encoding";
 export const GZIP_BASE64 = "gzip+base64";
 
 const OWN_ATTRIBUTES: readonly string[] = ["reason", "detail", "letter"];
-/** Of an SQS message. */
+/** The most attributes that an SQS message can have. */
 export const MAX_ATTRIBUTES = 10;
 
 /** The JSON in the attribute `letter`. It is one attribute because SQS accepts only ten. */
 export interface Label {
   readonly source_message_id: string;
-  /** The id of the row. Version 0.1 stored no rows and wrote none. */
+  /** The id of the row. Messages that version 0.1 queued have none. */
   readonly message_id?: string | undefined;
   readonly event_id?: string | undefined;
   readonly event_type?: string | undefined;
@@ -42,7 +42,10 @@ export interface Label {
   readonly stored_body?: string | undefined;
   /** Set if the consumer may not write to the table of this name. Its sweeper stores the row. */
   readonly store_in?: string | undefined;
-  /** With `store_in`: the facts of the error, as JSON. Since 0.7. */
+  /**
+   * With `store_in`: the facts of the error, as JSON. Messages that 0.6 or earlier queued have
+   * none.
+   */
   readonly error_facts?: string | undefined;
   /** Set if a subscriber has thrown `GiveUp`: the ARN of its queue. The sweeper stores the row. */
   readonly given_up_in?: string | undefined;
@@ -85,13 +88,13 @@ export function producersAttributes(attributes: Attributes): Attributes {
 }
 
 function isAttribute(named: readonly [string, unknown]): named is [string, QueueAttribute] {
-  const [, one] = named;
-  if (!isJsonObject(one)) return false;
-  const { dataType, stringValue = "", binaryValue = "" } = one;
+  const [, attribute] = named;
+  if (!isJsonObject(attribute)) return false;
+  const { dataType, stringValue = "", binaryValue = "" } = attribute;
   return [dataType, stringValue, binaryValue].every((value) => typeof value === "string");
 }
 
-/** Each dead letter of an array asks for the body of its message. */
+/** A cache, because each dead letter of an array asks for the body of the same message. */
 const plainBodies = new WeakMap<QueueMessage, string>();
 
 /** @returns the uncompressed body, or undefined if it is marked as compressed and cannot be read */
@@ -99,7 +102,7 @@ export function plainBody(message: QueueMessage): string | undefined {
   const { body, messageAttributes } = message;
   if (messageAttributes[ENCODING_ATTRIBUTE]?.stringValue !== GZIP_BASE64) return body;
   try {
-    // Todoke compresses no longer body. The limit stops a zip bomb.
+    // Todoke never compresses a longer body than this. The limit stops a zip bomb.
     const limit = { maxOutputLength: limits.decodedBytes };
     const plain =
       plainBodies.get(message) ?? gunzipSync(Buffer.from(body, "base64"), limit).toString("utf8");
@@ -131,13 +134,13 @@ export interface Cause {
 /** Adds Todoke's attributes. Attributes of the producer that have no room go into the label. */
 export function withLabel(message: QueueMessage, label: Label, cause?: Cause): QueueMessage {
   const comesFirst = (name: string) => name === "event_type" || name === ENCODING_ATTRIBUTE;
-  const all = Object.entries(message.messageAttributes).toSorted(
+  const entries = Object.entries(message.messageAttributes).toSorted(
     ([a], [b]) => Number(comesFirst(b)) - Number(comesFirst(a)),
   );
   // One stays free for `content_encoding`.
   const room = MAX_ATTRIBUTES - OWN_ATTRIBUTES.length - 1;
-  const direct = all.filter(([name]) => !OWN_ATTRIBUTES.includes(name)).slice(0, room);
-  const overflow = all.filter((one) => !direct.includes(one));
+  const direct = entries.filter(([name]) => !OWN_ATTRIBUTES.includes(name)).slice(0, room);
+  const overflow = entries.filter((entry) => !direct.includes(entry));
   const attributes = overflow.length === 0 ? undefined : Object.fromEntries(overflow);
   return {
     body: message.body,
@@ -145,10 +148,10 @@ export function withLabel(message: QueueMessage, label: Label, cause?: Cause): Q
       ...Object.fromEntries(direct),
       // SQS refuses an empty attribute.
       ...(cause && {
-        reason: text(cause.reason),
-        detail: text(printable(cause.detail, 500) || "none"),
+        reason: toStringAttribute(cause.reason),
+        detail: toStringAttribute(printable(cause.detail, 500) || "none"),
       }),
-      letter: text(JSON.stringify({ ...label, attributes })),
+      letter: toStringAttribute(JSON.stringify({ ...label, attributes })),
     },
   };
 }
@@ -173,13 +176,17 @@ export function fitWithLabel(
   if (isReadable && plain.messageAttributes[ENCODING_ATTRIBUTE] === undefined) {
     const compressed = {
       body: gzipSync(plain.body).toString("base64"),
-      messageAttributes: { ...plain.messageAttributes, [ENCODING_ATTRIBUTE]: text(GZIP_BASE64) },
+      messageAttributes: {
+        ...plain.messageAttributes,
+        [ENCODING_ATTRIBUTE]: toStringAttribute(GZIP_BASE64),
+      },
     };
     if (messageBytes(compressed) <= maxBytes) return compressed;
   }
-  // Without a row, the body is stored nowhere else. SQS refuses this message, and nothing is lost.
+  // Without a row, the body is stored nowhere else, so it cannot be replaced by a reference. SQS
+  // refuses this message, and nothing is lost.
   if (label.store_in !== undefined) return plain;
-  const note = { body: noteFor(label), messageAttributes: {} };
+  const note = { body: formatReferenceBody(label), messageAttributes: {} };
   const reference = withLabel(note, { ...label, stored_body: bodyHash }, cause);
   if (messageBytes(reference) <= maxBytes) return reference;
   // A queue may take as little as 1 KiB.
@@ -187,15 +194,21 @@ export function fitWithLabel(
   return withLabel(note, short, cause && { ...cause, detail: "" });
 }
 
-/** Not JSON, so that it can never be recorded as an event. Queued messages hold this text. */
-const noteFor = ({ message_id }: Label): string =>
+/**
+ * The body that stands for a stored one. It is not JSON, so it can never be recorded as an event.
+ * Do not change the text, because queued messages hold it.
+ */
+const formatReferenceBody = ({ message_id }: Label): string =>
   `The body is too large for this message. See dead letter ${message_id}.`;
 
 /** Whether a body only stands for the stored one, and has not been edited since. */
 export const isReference = (body: string, label: Label | undefined): boolean =>
-  label !== undefined && body === noteFor(label);
+  label !== undefined && body === formatReferenceBody(label);
 
-const text = (stringValue: string): QueueAttribute => ({ dataType: "String", stringValue });
+const toStringAttribute = (stringValue: string): QueueAttribute => ({
+  dataType: "String",
+  stringValue,
+});
 
 /** The size that SQS counts: the body, and name, type and value of each attribute. */
 export function messageBytes({ body, messageAttributes }: QueueMessage): number {

@@ -1,6 +1,6 @@
-// An event that a subscriber sends names the event whose notification the subscriber was handling.
-// The inbox row and the row of a retrying event have that text. The message's attribute also has the
-// event's depth, and the subscriber's name.
+// A follow-up is an event that a subscriber sends. It names its cause: the event whose notification
+// the subscriber was handling. The inbox row and the retry row store that text. The message's
+// attribute also has the follow-up's depth in its chain, and the subscriber's name.
 import { escapeForQueue, isJsonObject, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { lineFault, utf8Bytes } from "../base/text.ts";
@@ -9,13 +9,13 @@ import { type Depth, FIRST, nextDepth, type PlaceInChain, readDepth } from "./de
 
 export const CAUSED_BY_ATTRIBUTE = "todoke_caused_by";
 
-/** It has the type, because another component can have another event with the same id. */
+/** The type is included, because another component can have another event with the same id. */
 export interface CausedBy {
   readonly event_id: string;
   readonly event_type: string;
 }
 
-/** @param depth of the follow-up, and not of its cause */
+/** @param depth the depth of the follow-up, and not of its cause */
 export const writeCausedBy = (
   { event_id, event_type }: CausedBy,
   depth?: Depth,
@@ -36,7 +36,7 @@ export function readCausedBy(text: string | undefined): CausedBy | undefined {
   return isName(event_id) && isName(event_type) ? { event_id, event_type } : undefined;
 }
 
-function depthIn(text: string): Depth | undefined {
+function parseDepth(text: string): Depth | undefined {
   const json = parseJson(text);
   return isJsonObject(json) ? readDepth(json.depth) : undefined;
 }
@@ -45,7 +45,7 @@ function depthIn(text: string): Depth | undefined {
 export function placeOfFollowUp(text: string | undefined): PlaceInChain | undefined {
   const causedBy = readCausedBy(text);
   if (text === undefined || causedBy === undefined) return undefined;
-  return { depth: depthIn(text) ?? nextDepth(FIRST), causeType: causedBy.event_type };
+  return { depth: parseDepth(text) ?? nextDepth(FIRST), causeType: causedBy.event_type };
 }
 
 /** @returns the `name` of the subscriber that has sent a follow-up. Versions up to 0.6 send none. */
@@ -60,7 +60,7 @@ export function senderOf({
 /** The attribute as version 0.6 sends it. */
 export function withoutDepth(text: string): string {
   const causedBy = readCausedBy(text);
-  return causedBy && depthIn(text) !== undefined ? writeCausedBy(causedBy) : text;
+  return causedBy && parseDepth(text) !== undefined ? writeCausedBy(causedBy) : text;
 }
 
 /** @returns the text for a row, if the message names a valid cause */

@@ -46,10 +46,10 @@ export function decodeBody(
     if (result === undefined || result === null) return undefined;
     const isEncoded = typeof result === "string" || ArrayBuffer.isView(result);
     const json = isEncoded ? result : toJsonText(result, "the result of decode()", warn);
-    if (typeof json === "string") return checked(json);
+    if (typeof json === "string") return checkDecodedJson(json);
     if (json.byteLength > limits.decodedBytes) return TOO_LARGE;
     const bytes = Buffer.from(json.buffer, json.byteOffset, json.byteLength);
-    if (isUtf8(bytes)) return checked(bytes.toString("utf8"));
+    if (isUtf8(bytes)) return checkDecodedJson(bytes.toString("utf8"));
     return { reason: "not_json", detail: "decode() returned bytes that are not UTF-8" };
   } catch (error) {
     if (asObject(error).code === "ERR_BUFFER_TOO_LARGE") return TOO_LARGE;
@@ -69,7 +69,7 @@ export function decodeBody(
   }
 }
 
-function checked(json: string): string | Refusal {
+function checkDecodedJson(json: string): string | Refusal {
   if (Buffer.byteLength(json) > limits.decodedBytes) return TOO_LARGE;
   if (parseJson(json) !== undefined) return json;
   return { reason: "not_json", detail: "decode() returned a text that is not JSON" };

@@ -1,5 +1,6 @@
-// Todoke counts the events of a chain itself. Lambda counts for each invocation, so a new order gets
-// the count of an old follow-up in its batch, and steady traffic looks like a loop.
+// In a chain, each event causes the next, and an event's depth is its place in the chain. Todoke
+// counts the depth itself, to end loops. Lambda keeps one count for each invocation, so a new event
+// gets the count of an old follow-up in its batch, and steady traffic looks like a loop.
 // docs/adr/0028-depth-of-a-chain.md has the design.
 import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
@@ -42,7 +43,7 @@ type Texts = Readonly<Record<string, string | undefined>>;
 export const depthOfNotification = (body: string, attributes: Texts): Depth =>
   readDepth(attributes[DEPTH_ATTRIBUTE]) ?? (hadRoom(body, attributes) ? FIRST : "unknown");
 
-/** For the attribute, and for a subject, which raw delivery leaves out. */
+/** The room needed for the depth's attribute, and for a subject, which raw delivery leaves out. */
 const ROOM_BYTES = 25 + 300;
 
 function hadRoom(body: string, attributes: Texts): boolean {

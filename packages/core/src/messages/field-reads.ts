@@ -1,3 +1,5 @@
+// Notes which fields of a message's envelope a definition reads. fingerprint.ts compares those
+// fields, as well as the payload, to decide whether a later message is a duplicate.
 import { errorText } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import type { Message, Reading } from "./message.ts";
@@ -17,17 +19,17 @@ export function watchReads({ message, payloadField }: Reading, reads: FieldReads
   const proxies = new WeakMap<object, object>();
 
   function watch<Target extends object>(target: Target, path: string, skipped: string[]): Target {
-    const counts = (key: string | symbol): key is string =>
+    const isCounted = (key: string | symbol): key is string =>
       typeof key === "string" && !skipped.includes(key);
     const notePresence = (key: string | symbol) => {
-      if (counts(key))
+      if (isCounted(key))
         note(`${path}?${JSON.stringify(key)}`, Object.hasOwn(target, key) || undefined);
     };
     return new Proxy(target, {
       get(_, key) {
         // The target is JSON, and inherits methods.
         const value = Reflect.get(target, key) as Json | undefined | (() => unknown);
-        if (!counts(key) || typeof value === "function") return value;
+        if (!isCounted(key) || typeof value === "function") return value;
         const place = `${path}.${JSON.stringify(key)}`;
         if (typeof value !== "object" || value === null) return note(place, value);
         note(place, Array.isArray(value) ? [] : {});
@@ -43,7 +45,7 @@ export function watchReads({ message, payloadField }: Reading, reads: FieldReads
         return Reflect.getOwnPropertyDescriptor(target, key);
       },
       ownKeys() {
-        note(`${path}*`, Object.keys(target).filter(counts).sort());
+        note(`${path}*`, Object.keys(target).filter(isCounted).sort());
         return Reflect.ownKeys(target);
       },
     });
@@ -90,7 +92,7 @@ export const failedOnProxy = (error: unknown): boolean =>
 
 /** Counts every field as read, for a definition that cannot work with a proxy. */
 export function allFields({ message, payloadField }: Reading): FieldReads {
-  const counts = (name: string) => name !== payloadField && !DELIVERY_FIELDS.includes(name);
-  const fields = Object.entries(message.body).filter(([name]) => counts(name));
+  const isCounted = (name: string) => name !== payloadField && !DELIVERY_FIELDS.includes(name);
+  const fields = Object.entries(message.body).filter(([name]) => isCounted(name));
   return new Map([["", Object.fromEntries(fields)]]);
 }

@@ -1,3 +1,4 @@
+// Hashes an event's content. The hashes show whether a later event with the same id is a duplicate.
 import { createHash, randomUUID } from "node:crypto";
 import canonicalize from "canonicalize";
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
@@ -15,7 +16,7 @@ export interface StoredContent {
 /** An event that can be compared with an earlier one of the same id. */
 export interface Fingerprinted {
   readonly eventType: string;
-  /** Of what `identity()` returned, or else of the payload. */
+  /** The hash of what `identity()` returned, or else of the payload. */
   readonly fingerprint: string;
   /** Short hashes: of the event's text, of its attributes, and of each field that was read. */
   readonly digest: string;
@@ -46,7 +47,7 @@ export function fingerprinted(content: Content): Fingerprinted {
   const { eventType, hasIdentity, reading, readsLater } = content;
   const text = shortHash(content.json);
   const attributes = hashValue(reading.message.attributes);
-  const fields = fieldsOf(content);
+  const fields = hashReadFields(content);
   return {
     eventType,
     fingerprint: content.fingerprint,
@@ -68,19 +69,19 @@ export function fingerprinted(content: Content): Fingerprinted {
       // payload, and an event whose identity has one more field would pass as a duplicate.
       const others = hasIdentity && rest.includes(OF_IDENTITY) ? [] : content.payloadFingerprints;
       if (!isSame && !others.includes(stored.fingerprint)) {
-        return differs(hasIdentity ? "what identity() returns" : "its payload");
+        return describeDifference(hasIdentity ? "what identity() returns" : "its payload");
       }
       if (stored.digest === undefined) return undefined;
       if (readsLater ? hasFields(reading, storedFields) : fieldsAgree(storedFields, fields))
         return undefined;
-      return differs("a field outside the payload that the definition reads");
+      return describeDifference("a field outside the payload that the definition reads");
     },
   };
 }
 
 /**
- * In a digest, it says that the fingerprint is of `identity()`. It has the form of a field without
- * a value, so version 0.2 can still compare such a digest after a rollback.
+ * In a digest, this marker says that the fingerprint is of `identity()`. It has the form of a field
+ * without a value, so version 0.2 can still compare such a digest after a rollback.
  */
 const OF_IDENTITY = "identity:";
 
@@ -112,13 +113,15 @@ export function payloadFingerprints(
     return typeNames.map((type) => (type === payload.type ? payload : { ...payload, type }));
   });
   const distinct = new Set([...payloads, ...payloads.map(withoutTracing)]);
-  return [...distinct].flatMap((payload) => (payload === known ? [] : (sha256Of(payload) ?? [])));
+  return [...distinct].flatMap((payload) =>
+    payload === known ? [] : (hashPayload(payload) ?? []),
+  );
 }
 
 const TWO_EVENTS =
   "If these are two events, make eventId() return a new id for this one only. Recorded events must keep their ids.";
 
-const differs = (where: string): string =>
+const describeDifference = (where: string): string =>
   `An earlier event with this id differs in ${where}. ${TWO_EVENTS} ` +
   'If the producer changes a field on each retry, leave it out with identity: see "Retries that differ" in docs/events.md';
 
@@ -135,7 +138,7 @@ const pathOf = (field: string) => field.split(":")[0];
 const hashTogether = (reads: FieldReads): string =>
   `${ALL_FIELDS}:${shortHash(hashFields(reads).join())}`;
 
-function fieldsOf({ reads, reading, readsLater }: Content): string[] {
+function hashReadFields({ reads, reading, readsLater }: Content): string[] {
   if (reads.size <= MAX_FIELDS) return hashFields(reads);
   return [hashTogether(readsLater ? allFields(reading) : reads)];
 }
@@ -143,12 +146,12 @@ function fieldsOf({ reads, reading, readsLater }: Content): string[] {
 /** Compares the fields that were read from the first message, without running the definition. */
 function hasFields(reading: Reading, stored: readonly string[]): boolean {
   if (stored.length === 0) return true;
-  const all = [
+  const possibleFields = [
     ...hashFields(possibleReads(reading, MAX_FIELDS)),
     ...hashFields(allFields(reading)),
     hashTogether(allFields(reading)),
   ];
-  const byPath = new Map(all.map((field) => [pathOf(field), field]));
+  const byPath = new Map(possibleFields.map((field) => [pathOf(field), field]));
   return stored.every((field) => field === (byPath.get(pathOf(field)) ?? `${pathOf(field)}:`));
 }
 
@@ -159,12 +162,12 @@ function hasFields(reading: Reading, stored: readonly string[]): boolean {
  * has read the first differing field from both, so that is found. If all shared fields agree, a
  * deploy has changed what the definition reads, and the event is still a duplicate.
  */
-function fieldsAgree(stored: readonly string[], own: readonly string[]): boolean {
-  if ([...stored, ...own].some((field) => pathOf(field) === ALL_FIELDS)) {
-    return stored.join() === own.join();
+function fieldsAgree(stored: readonly string[], current: readonly string[]): boolean {
+  if ([...stored, ...current].some((field) => pathOf(field) === ALL_FIELDS)) {
+    return stored.join() === current.join();
   }
-  return own.every((field) =>
-    stored.every((one) => one === field || pathOf(one) !== pathOf(field)),
+  return current.every((field) =>
+    stored.every((storedField) => storedField === field || pathOf(storedField) !== pathOf(field)),
   );
 }
 
@@ -173,14 +176,14 @@ const shortHash = (text: string): string => sha256(text).digest("base64url").sli
 
 function hashValue(value: Json | undefined): string {
   try {
-    return value === undefined ? "" : shortHash(JSON.stringify(normalForm(value)));
+    return value === undefined ? "" : shortHash(JSON.stringify(normalizeValue(value)));
   } catch {
     // Nested deeper than the stack. It cannot be compared, so it equals nothing.
     return shortHash(randomUUID());
   }
 }
 
-function sha256Of(payload: Json): string | undefined {
+function hashPayload(payload: Json): string | undefined {
   const result = fingerprint(payload);
   return result.kind === "fingerprint" ? result.sha256 : undefined;
 }
@@ -199,12 +202,12 @@ function sha256Of(payload: Json): string | undefined {
  */
 export function fingerprint(payload: Json): Fingerprint {
   try {
-    const canonical = canonicalize(normalForm(payload));
+    const canonical = canonicalize(normalizeValue(payload));
     return { kind: "fingerprint", sha256: sha256Hex(canonical ?? "null") };
   } catch (error) {
     if (error instanceof RangeError)
       return { kind: "fault", detail: "The payload is nested too deeply" };
-    // A lone surrogate.
+    // The payload has a lone surrogate.
     return { kind: "fault", detail: error instanceof Error ? error.message : String(error) };
   }
 }
@@ -215,20 +218,23 @@ export type Fingerprint =
 
 export const sha256Hex = (text: string): string => sha256(text).digest("hex");
 
-/** Not `hash()`: `send` also runs on Node 20, which has it only from 20.12 on. */
+/**
+ * Does not use Node's `hash()`, because `send` also runs on Node 20, which has it only from 20.12
+ * on.
+ */
 const sha256 = (text: string) => createHash("sha256").update(text);
 
-function normalForm(value: Json): Json {
+function normalizeValue(value: Json): Json {
   if (typeof value === "string") return value.normalize("NFC");
   // RFC 8785 has only doubles. An integer that a double cannot hold is hashed as text.
   if (typeof value === "bigint") {
     return BigInt(Number(value)) === value ? Number(value) : String(value);
   }
-  if (Array.isArray(value)) return value.map(normalForm);
-  return isJsonObject(value) ? normalKeys(value) : value;
+  if (Array.isArray(value)) return value.map(normalizeValue);
+  return isJsonObject(value) ? normalizeKeys(value) : value;
 }
 
-function normalKeys(object: JsonObject): JsonObject {
+function normalizeKeys(object: JsonObject): JsonObject {
   const result: Record<string, Json> = Object.create(null);
   for (const key of Object.keys(object).sort()) {
     const value = object[key];
@@ -236,7 +242,7 @@ function normalKeys(object: JsonObject): JsonObject {
     // Two keys that differ only in normal form must both count: one of them keeps its own form.
     const normal = key.normalize("NFC");
     const isTaken = normal in result || Object.hasOwn(object, normal);
-    result[isTaken ? key : normal] = normalForm(value);
+    result[isTaken ? key : normal] = normalizeValue(value);
   }
   return result;
 }

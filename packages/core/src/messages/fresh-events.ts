@@ -1,6 +1,9 @@
 import type { Unwrapped, UnwrappedEvent } from "./message.ts";
 
-/** Each holds a whole message in memory. An event that needs more attempts pays for its own parses. */
+/**
+ * Each kept parse holds a whole message in memory. An event that needs more attempts parses the
+ * message again each time.
+ */
 const KEPT_PARSES = 4;
 
 /**

@@ -1,10 +1,11 @@
-// Lambda keeps its count of a chain in the field `Lineage` of the trace header. The SDK copies the
-// invocation's header into each request, and SQS stores it with each message.
+// To stop loops, Lambda counts the invocations of a chain in the field `Lineage` of the trace
+// header. The SDK copies the invocation's header into each request, and SQS stores it with each
+// message. A message that carries Todoke's own count (see depth.ts) does not need Lambda's.
 // https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html
 import type { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { asObject } from "../base/object.ts";
 
-/** Only for this request. The other fields stay, so an X-Ray trace continues. */
+/** Removes `Lineage` from this request only. The other fields stay, so an X-Ray trace continues. */
 export function removeLineage(command: SendMessageBatchCommand): void {
   command.middlewareStack.add(
     (next) => (args) => {

@@ -13,7 +13,10 @@ export interface OutgoingMessage extends QueueMessage {
   readonly deduplicationId: string;
   /** Not for a FIFO queue. @default the queue's own delay */
   readonly delaySeconds?: number | undefined;
-  /** It carries the depth of its chain, so it does not need Lambda's count. */
+  /**
+   * The message carries the depth of its chain (see depth.ts), so it does not need Lambda's count
+   * of invocations.
+   */
   readonly hasDepth?: boolean;
 }
 
@@ -35,11 +38,11 @@ export async function sendToQueue(
   // Loaded here: a consumer that has no dead letters never needs the SQS client.
   const { SendMessageBatchCommand } = await import("@aws-sdk/client-sqs");
   const fifo = QueueUrl.endsWith(".fifo");
-  const unsent = (error: string): SendOutcome => ({ kind: "unsent", error });
+  const toUnsent = (error: string): SendOutcome => ({ kind: "unsent", error });
 
   async function sendBatch(batch: readonly OutgoingMessage[]): Promise<SendOutcome[]> {
     if (timeLeft() < limits.stopStartingMilliseconds) {
-      return batch.map(() => unsent("No time was left"));
+      return batch.map(() => toUnsent("No time was left"));
     }
     const Entries = batch.map(
       ({ body, messageAttributes, groupId, deduplicationId, delaySeconds }, index) => ({
@@ -61,10 +64,10 @@ export async function sendToQueue(
         const sent = Successful.find((entry) => entry.Id === Id);
         if (sent) return { kind: "sent", messageId: sent.MessageId ?? "" };
         const failed = Failed.find((entry) => entry.Id === Id);
-        return unsent(failed ? `${failed.Code}: ${failed.Message ?? ""}` : "SQS gave no result");
+        return toUnsent(failed ? `${failed.Code}: ${failed.Message ?? ""}` : "SQS gave no result");
       });
     } catch (error) {
-      return batch.map(() => unsent(errorText(error)));
+      return batch.map(() => toUnsent(errorText(error)));
     }
   }
 

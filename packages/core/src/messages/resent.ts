@@ -1,4 +1,5 @@
-// SQS counts an operator's resend as a first delivery. This attribute tells a subscriber that it is none.
+// When an operator sends a notification again, SQS counts that as a first delivery. This message
+// attribute tells the subscriber that the notification was sent before.
 import { limits } from "../base/limits.ts";
 import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "./attributes.ts";
 
@@ -7,7 +8,7 @@ export const RESENT_ATTRIBUTE = "todoke_resent";
 export const isResent = ({ messageAttributes }: QueueMessage): boolean =>
   RESENT_ATTRIBUTE in messageAttributes;
 
-/** A message that has no room for the attribute stays as it is. */
+/** Adds the attribute. A message that has no room for it is returned unchanged. */
 export function markResent(message: QueueMessage): QueueMessage {
   const messageAttributes = {
     ...message.messageAttributes,

@@ -1,3 +1,5 @@
+// The JSON envelope that SNS puts around a message, and the fields of it that the app gets as
+// `message.sns`.
 import type { Json, JsonObject } from "../base/json.ts";
 
 /** What SNS's envelope says about a message. */
@@ -6,8 +8,8 @@ export interface SnsFields {
   readonly subject: string | undefined;
   readonly topicArn: string;
   /**
-   * SNS keeps it when it repeats a delivery. A publisher's retry gets another one. So it is a safe
-   * event id only if each event is published once.
+   * SNS keeps this id when it repeats a delivery, but a publisher's retry gets a new one. So it is
+   * a safe event id only if each event is published once.
    */
   readonly messageId: string | undefined;
   /** When SNS accepted the message, in ISO 8601. */
@@ -24,21 +26,25 @@ export const isSnsEnvelope = (json: JsonObject): json is SnsEnvelope =>
   typeof json.Message === "string" &&
   typeof json.TopicArn === "string";
 
-/** Frozen, because all events of the message share it. In a Lambda record, no subject is null. */
+/**
+ * The result is frozen, because all events of the message share it. In a Lambda record, a missing
+ * subject is null.
+ */
 export const snsFieldsOf = (envelope: SnsEnvelope): SnsFields =>
   Object.freeze({
-    subject: onlyText(envelope.Subject),
+    subject: asString(envelope.Subject),
     topicArn: envelope.TopicArn,
-    messageId: onlyText(envelope.MessageId),
-    time: onlyText(envelope.Timestamp),
+    messageId: asString(envelope.MessageId),
+    time: asString(envelope.Timestamp),
   });
 
-const onlyText = (value: Json | undefined) => (typeof value === "string" ? value : undefined);
+const asString = (value: Json | undefined) => (typeof value === "string" ? value : undefined);
 
 /**
- * For the app's functions whose results become ids or are compared. They can read `sns`, but a copy of
- * the message and its JSON lack it. For example, `eventId` may hash the whole message. With `sns` in
- * that hash, recorded events would get new ids, and so would each retry of the publisher.
+ * Makes `sns` not enumerable, for the app's functions whose results become ids or are compared.
+ * Those functions can still read `sns`, but a copy of the message and its JSON lack it. For
+ * example, `eventId` may hash the whole message. With `sns` in that hash, recorded events would get
+ * new ids, and so would each retry of the publisher.
  */
 export function withUnlistedSns<Message extends { readonly sns?: SnsFields | undefined }>(
   message: Message,

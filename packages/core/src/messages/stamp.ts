@@ -1,11 +1,11 @@
-// A message that was sent inside a Postgres transaction has a stamp. It names a row that the same
-// transaction has inserted. The consumer handles the event only if that row is committed.
+// A message that was sent inside a Postgres transaction has a stamp. The stamp names a row that the
+// same transaction has inserted. The consumer handles the event only if that row is committed.
 import { isJsonObject, type Json, parseForCopy, stringifyJson } from "../base/json.ts";
 
 export interface Stamp {
-  /** Of the row. */
+  /** The key of that row. */
   readonly key: string;
-  /** Missing in a stamp of version 0.4. */
+  /** Stamps that version 0.4 wrote have no origin. */
   readonly origin?: StampOrigin | undefined;
 }
 
@@ -19,12 +19,16 @@ export interface StampOrigin {
   readonly at: string;
 }
 
-/** Any producer can write a key, and it goes into SQL. */
+/**
+ * A key is checked against this pattern, because any producer can write a key, and it goes into
+ * SQL.
+ */
 const UUID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 
 /**
- * An empty `Records` is a dead letter in every version, before any function of the app runs. So a
- * consumer that does not know stamps never records an event that was rolled back.
+ * Wraps a body in a stamp, with an empty `Records`. Every version makes a dead letter of an empty
+ * `Records`, before any function of the app runs. So a consumer that does not know stamps never
+ * records an event that was rolled back.
  *
  * @param body JSON
  */
@@ -35,20 +39,21 @@ export function withStamp(body: string, { key, origin }: Stamp): string {
 
 /** @returns the stamp and the body without it, or undefined if the text has none */
 export function readStamp(text: string): { stamp: Stamp; body: string } | undefined {
-  // Parsed, and not cut: an operator may have corrected the body of a dead letter.
+  // The text is parsed, and not cut at fixed positions, because an operator may have corrected the
+  // body of a dead letter.
   const json = text.includes('"todoke_tx"') ? parseForCopy(text) : undefined;
   if (!isJsonObject(json)) return undefined;
   const { todoke_tx: key, todoke_origin, event } = json;
   if (typeof key !== "string" || !UUID.test(key) || !event) return undefined;
-  return { stamp: { key, origin: readOrigin(todoke_origin) }, body: stringifyJson(event) };
+  return { stamp: { key, origin: parseOrigin(todoke_origin) }, body: stringifyJson(event) };
 }
 
-/** A damaged origin fits no table, so its event is never dropped. */
-function readOrigin(json: Json | undefined): StampOrigin | undefined {
+/** A damaged field becomes "". A damaged origin matches no table, so its event is never dropped. */
+function parseOrigin(json: Json | undefined): StampOrigin | undefined {
   if (json === undefined) return undefined;
-  const field = (name: keyof StampOrigin) => {
+  const getField = (name: keyof StampOrigin) => {
     const value = isJsonObject(json) ? json[name] : undefined;
     return typeof value === "string" && value.length <= 100 ? value : "";
   };
-  return { table: field("table"), transaction: field("transaction"), at: field("at") };
+  return { table: getField("table"), transaction: getField("transaction"), at: getField("at") };
 }

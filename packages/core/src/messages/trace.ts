@@ -10,24 +10,27 @@ export type Trace = { readonly traceparent: string; readonly tracestate?: string
 const TRACEPARENT =
   /^(?!ff)(?!00-.{53})[\da-f]{2}-(?!0{32})[\da-f]{32}-(?!0{16})[\da-f]{16}-[\da-f]{2}(-[!-~]{1,200})?$/;
 
-/** The standard allows dropping a longer one. SNS and SQS accept all these characters. */
+/** The standard allows dropping a longer `tracestate`. SNS and SQS accept all these characters. */
 const TRACESTATE = /^[ -~]{1,512}$/;
 
-/** HTTP libraries write `Traceparent`, and some producers copy their headers. */
-function fieldOf(carrier: object, name: keyof Trace): string {
-  const found = Object.keys(carrier).find(
+/**
+ * Ignores the case of the name: HTTP libraries write `Traceparent`, and some producers copy their
+ * headers.
+ */
+function findTraceField(carrier: object, name: keyof Trace): string {
+  const matchingKey = Object.keys(carrier).find(
     (key) => key.length === name.length && key.toLowerCase() === name,
   );
-  const value = found && asObject(carrier)[found];
+  const value = matchingKey && asObject(carrier)[matchingKey];
   return typeof value === "string" ? value.trim() : "";
 }
 
 /** @returns the trace of the first carrier that has a valid `traceparent` */
 export function readTrace(...carriers: readonly unknown[]): Trace | undefined {
   for (const carrier of carriers.filter(isJsonObject)) {
-    const traceparent = fieldOf(carrier, "traceparent");
+    const traceparent = findTraceField(carrier, "traceparent");
     if (!TRACEPARENT.test(traceparent)) continue;
-    const tracestate = fieldOf(carrier, "tracestate");
+    const tracestate = findTraceField(carrier, "tracestate");
     return TRACESTATE.test(tracestate) ? { traceparent, tracestate } : { traceparent };
   }
   return undefined;
@@ -46,8 +49,8 @@ export function traceAttributes(
   attributes: object,
   room: number,
 ): Readonly<Record<string, string>> {
-  const taken = Object.keys(attributes).map((name) => name.toLowerCase());
-  if (trace === undefined || taken.includes("traceparent")) return {};
-  const missing = Object.entries(trace).filter(([name]) => !taken.includes(name));
+  const takenNames = Object.keys(attributes).map((name) => name.toLowerCase());
+  if (trace === undefined || takenNames.includes("traceparent")) return {};
+  const missing = Object.entries(trace).filter(([name]) => !takenNames.includes(name));
   return Object.fromEntries(missing.slice(0, Math.max(0, room)));
 }

@@ -3,8 +3,9 @@ import { printable } from "../base/text.ts";
 import type { Reading } from "./message.ts";
 
 /**
- * The type of the message that holds a verified request which is no event. The app's route may only
- * send to the event queue, so the consumer makes the dead letter.
+ * The type of the message that a webhook sends when it has verified a request, but cannot read it
+ * as an event. The app's route may only send to the event queue, so the consumer makes the dead
+ * letter.
  */
 export const UNREADABLE_WEBHOOK = "todoke.unreadable_webhook";
 
