@@ -12,7 +12,7 @@ export const AlertsEntity = new Entity({
     version: { type: "number", required: true },
     /** The reported problems, as JSON. */
     problems: { type: "string", required: true },
-    /** A run is sending until then, in epoch milliseconds. */
+    /** A run of the sweeper is sending alerts until this time, in epoch milliseconds. */
     busy_until: { type: "number", required: true },
     /** Why an alert is still waiting. */
     error: { type: "string" },
@@ -25,10 +25,19 @@ export type Alerts = Row<EntityItem<typeof AlertsEntity>>;
 export const readAlerts = (table: OpsTable, options?: CallOptions): Promise<Alerts | undefined> =>
   sendGet(AlertsEntity.get({}), table, options);
 
-/** Replaces the version before `next`. @returns false if another run has written meanwhile */
-export function saveAlerts(next: Alerts, table: OpsTable, options?: CallOptions): Promise<boolean> {
-  const put = AlertsEntity.put(withoutUndefined(next)).where(
-    ({ version }, { eq, notExists }) => `${notExists(version)} OR ${eq(version, next.version - 1)}`,
+/**
+ * Saves `alerts` if the stored row has the previous `version`, or does not exist.
+ *
+ * @returns false if another run has written meanwhile
+ */
+export function saveAlerts(
+  alerts: Alerts,
+  table: OpsTable,
+  options?: CallOptions,
+): Promise<boolean> {
+  const put = AlertsEntity.put(withoutUndefined(alerts)).where(
+    ({ version }, { eq, notExists }) =>
+      `${notExists(version)} OR ${eq(version, alerts.version - 1)}`,
   );
   return isWritten(sendPut(put, table, options));
 }

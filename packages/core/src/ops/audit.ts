@@ -1,5 +1,5 @@
-// Each manual action has one audit entry. Its writes are returned, because they share the
-// transaction of the action.
+// Each manual action has one audit entry. The functions here return their writes instead of sending
+// them, because the writes share the transaction of the action.
 
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
@@ -40,7 +40,10 @@ export type AuditEntry = Row<EntityItem<typeof AuditEntity>>;
 const withTtl = (entry: AuditEntry) =>
   withoutUndefined({ ...entry, ttl: ttlAfter(limits.auditTtlDays, Date.parse(entry.at)) });
 
-/** It fails if the entry exists. That shows that an attempt whose response was lost has succeeded. */
+/**
+ * A write that fails if the entry exists. That failure shows that an earlier attempt has succeeded,
+ * although its response was lost.
+ */
 export const addAuditEntry = (table: string, entry: AuditEntry): TransactWriteItem => ({
   Put: toPut(AuditEntity.create(withTtl(entry)), table),
 });
@@ -50,7 +53,11 @@ export const putAuditEntry = (table: string, entry: AuditEntry): TransactWriteIt
   Put: toPut(AuditEntity.put(withTtl(entry)), table),
 });
 
-/** It fails if this caller has used the key before. @param now epoch milliseconds */
+/**
+ * A write that fails if this caller has used the key before.
+ *
+ * @param now epoch milliseconds
+ */
 export function useIdempotencyKey(
   table: string,
   actor: string,

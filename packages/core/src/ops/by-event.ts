@@ -1,5 +1,6 @@
-// The index `by_event`. It spans several kinds, so its query is built by hand. They are of two sorts:
-// audit rows, which include the results of jobs, and retry rows.
+// Finds the rows of Ops that are about one event, with the index `by_event`. The index spans
+// several kinds of row, so its query is built by hand. The rows are of two sorts: audit rows, which
+// include the results of jobs, and retry rows.
 
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
@@ -11,7 +12,10 @@ import { findOpsItems } from "./store.ts";
 import type { OpsClient } from "./table.ts";
 
 const MAX_ROWS = 50;
-/** The two sorts are mixed in the index. Many copies of an event must not hide its audit rows. */
+/**
+ * The two sorts are mixed in the index. So more keys than `MAX_ROWS` are read: the retry rows of
+ * many copies of an event must not hide its audit rows.
+ */
 const MAX_KEYS = 1_000;
 
 /** An audit entry, or the result of a job. */

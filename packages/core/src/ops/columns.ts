@@ -1,5 +1,6 @@
-// The columns of the kinds that have too many to stand in kinds.ts. Times are ISO 8601, unless a
-// comment says otherwise. Where the API or the dead letters define the values, a column is a string.
+// The columns of the rows in the Ops table, for the kinds that have too many to list in kinds.ts.
+// Times are ISO 8601, unless a comment says otherwise. Where the API or the dead letters define the
+// values, a column is a string.
 
 import type { StoredFacts } from "../base/error-facts.ts";
 import type { RetryReason } from "../base/errors.ts";
@@ -13,26 +14,32 @@ export interface RetryColumns extends Partial<WaitColumns> {
   readonly event_type?: string | undefined;
   /** Set if a subscriber has sent the event. See messages/caused-by.ts. */
   readonly caused_by?: string | undefined;
-  /** The message is the redrive of a dead letter, which stays open meanwhile. Since 0.6. */
+  /**
+   * The message is the redrive of a dead letter, which stays open meanwhile. Versions before 0.6 do
+   * not write it.
+   */
   readonly redriven?: true | undefined;
-  /** The name of a subscriber that had a handler for the type. An attempt without one keeps it. Since 0.7. */
+  /**
+   * The name of a subscriber that had a handler for the type. An attempt without a handler keeps
+   * the stored name. Versions before 0.7 do not write it.
+   */
   readonly wanted_by?: string | undefined;
   /** Only on a FIFO queue. The later messages of this group wait too. */
   readonly message_group_id?: string | undefined;
   /**
-   * Of the last attempt. Only a subscriber has `handler_failed`, and `claimed`: another process is
-   * handling a copy.
+   * Why the last attempt did not finish. Only a subscriber has `handler_failed`, and `claimed`:
+   * another process is handling a copy.
    */
   readonly reason: RetryReason | "handler_failed" | "claimed";
   /** Set if Postgres is what is `unavailable`. */
   readonly dependency?: "postgres" | undefined;
   /** The last error, without the event's values. An attempt that has no error keeps it. */
   readonly error?: string | undefined;
-  /** Of `error`. Read it with `readFacts`. Since 0.7. */
+  /** The facts of `error`. Read them with `readFacts`. Versions before 0.7 do not write them. */
   readonly error_facts?: StoredFacts | undefined;
   /** The text of `NotYet`, as the app wrote it. It can hold personal data: it is only for operators. */
   readonly waits_for?: string | undefined;
-  /** SQS's receives of the message. */
+  /** How often SQS has delivered the message. */
   readonly attempts: number;
   /** When SQS got the message. */
   readonly sent_at?: string | undefined;
@@ -43,9 +50,12 @@ export interface RetryColumns extends Partial<WaitColumns> {
   readonly last_at: string;
   /** When SQS can deliver it again. */
   readonly next_at: string;
-  /** The `next_at` of an attempt that has thrown `RetryAfter`. Read it with `hasAskedForPause`. Since 0.7. */
+  /**
+   * The `next_at` of an attempt that has thrown `RetryAfter`. Read it with `hasAskedForPause`.
+   * Versions before 0.7 do not write it.
+   */
   readonly paused_until?: string | undefined;
-  /** It becomes a dead letter, or undelivered, at about this time if nothing changes. */
+  /** The message becomes a dead letter, or undelivered, at about this time if nothing changes. */
   readonly deadline: string;
   /** The row counts only until then, unless another attempt renews it. */
   readonly expires_at: string;
@@ -54,7 +64,10 @@ export interface RetryColumns extends Partial<WaitColumns> {
 /** How long an event has waited for another one. Only the consumer counts it: see consumer/waits.ts. */
 export interface WaitColumns {
   readonly wait_reason: "row_missing" | "not_yet" | "commit_unknown";
-  /** Each reason that the event has had, and how long that lets it wait. Since 0.7. */
+  /**
+   * Each reason that the event has had, and how long that lets it wait. Versions before 0.7 do not
+   * write it.
+   */
   readonly wait_seconds: Readonly<Record<string, number>>;
   /** The tries that count. */
   readonly waits: number;
@@ -85,30 +98,39 @@ export interface Signal {
   readonly error: string;
 }
 
-/** Times are epoch milliseconds. Each is the last time that it happened. */
+/**
+ * The progress that the consumer or a subscriber reports. Times are epoch milliseconds, and each
+ * says when that last happened.
+ */
 export interface ProgressColumns {
   /** A subscriber's finished messages. Those of the last seconds before a pause can be missing. */
   readonly finished?: number;
   readonly finished_at?: number;
-  /** The part of `finished` that it gave up. */
+  /** The part of `finished` that the subscriber gave up. */
   readonly given_up?: number;
-  /** `finished_at` of the last batch in which it gave up all that it finished. */
+  /** `finished_at` of the last batch in which the subscriber gave up every message that it finished. */
   readonly gave_up_at?: number;
-  /** Only on a FIFO queue: it finished a message whose first attempt came too late. */
+  /** Only on a FIFO queue: when the subscriber finished a message whose first attempt came too late. */
   readonly late_at?: number;
   /** When an operator last sent the subscriber its undelivered notifications again. Only in the row of `resendId`. */
   readonly resent_at?: number;
   /** The event types for which a subscriber's code has a handler. Null if one handles all types. */
   readonly handlers?: readonly string[] | null;
-  /** When it reported them. After a rollback of Todoke, only `finished_at` is renewed. */
+  /**
+   * When the subscriber reported `handlers`. After a rollback of Todoke, only `finished_at` is
+   * renewed.
+   */
   readonly handlers_at?: number;
-  /** Each type that `handlers` has ever had. Since 0.7. */
+  /** Each type that `handlers` has ever had. Versions before 0.7 do not write it. */
   readonly all_handlers?: ReadonlySet<string>;
   /** `INBOX/NAME` of each `createSubscriber` that has read this queue. */
   readonly names?: ReadonlySet<string>;
   /** `finished_at`, or 0, when a name was last stored. Versions up to 0.4 renew only `finished_at`. */
   readonly names_as_of?: number;
-  /** `INBOX/NAME` of each subscriber that the function created at its latest start. Since 0.6. */
+  /**
+   * `INBOX/NAME` of each subscriber that the function created at its latest start. Versions before
+   * 0.6 do not write it.
+   */
   readonly created?: readonly string[];
 }
 
@@ -125,7 +147,7 @@ export interface ReopenedColumns {
 /** A warning that means lost or doubled work. Times are ISO 8601. */
 export interface LostWorkColumns {
   readonly code: string;
-  /** It holds no payload. */
+  /** The warning's text. It holds no payload. */
   readonly text: string;
   /** An error of the app, without the event's values. */
   readonly error?: string | undefined;
@@ -140,11 +162,11 @@ export interface LostWorkColumns {
   readonly parts?: Readonly<Record<string, string>>;
   /** How many warnings. An event counts once in each batch. */
   readonly count?: number;
-  /** A warning can be saved long after `first_at`. */
+  /** When the row was first saved. That can be long after `first_at`. */
   readonly first_saved_at?: string;
   /** The earliest warning, or when the oldest of their notifications was sent. 1970 if that is unknown. */
   readonly first_sent_at?: string;
-  /** Of a subscriber's first warnings. It has all of them if it is as long as `count`. */
+  /** The events of a subscriber's first warnings. The list is complete if its length is `count`. */
   readonly event_ids?: readonly string[];
   /** An operator has marked the warnings up to this time as fixed. */
   readonly fixed_up_to?: string;
@@ -158,7 +180,7 @@ export interface DefinedType {
 }
 
 export interface StoredDefinition extends DefinedType {
-  /** When the consumer first had it in this form, ISO 8601. */
+  /** When the consumer first had the definition in this form, ISO 8601. */
   readonly since: string;
 }
 
@@ -166,7 +188,7 @@ export interface StoredDefinition extends DefinedType {
 export interface DefinitionsColumns {
   /** Missing if others may publish to the consumer's topic. */
   readonly types?: readonly StoredDefinition[] | undefined;
-  /** When a process last stored them, ISO 8601. Since 0.7. */
+  /** When a process last stored the definitions, ISO 8601. Versions before 0.7 do not write it. */
   readonly reported_at?: string | undefined;
 }
 
@@ -206,24 +228,27 @@ export interface IgnoredType {
 }
 
 export interface TrackedType extends IgnoredType {
-  /** An alert needs two sweeps. So a new loss stays open for this many, even if it is fixed. */
+  /** How many more sweeps a new loss stays open, even if it is fixed. An alert needs two sweeps. */
   readonly sweeps_left: number;
   /** What `count` includes of each minute that may be read again, by the minute's start. */
   readonly minutes: Readonly<Record<string, number>>;
 }
 
-/** Every overview reads it, so its long lists hold hashes of types. Times are epoch milliseconds. */
+/**
+ * Every overview reads this row, so its long lists hold hashes of types. Times are epoch
+ * milliseconds.
+ */
 export interface IgnoredColumns {
   /** The types that were ever recorded. */
   readonly recorded: readonly string[];
-  /** Each of them had been recorded by this time. */
+  /** Each type in `recorded` had been recorded by this time. */
   readonly recorded_by: number;
   /** The ignored types that the sweeper has looked for in the hourly counters and the inbox. */
   readonly checked: readonly string[];
   readonly types: readonly TrackedType[];
   /** Earlier minutes are not read again. */
   readonly read_from: number;
-  /** When the sweeper last read all later ones, or 0. */
+  /** When the sweeper last read all minutes after `read_from`, or 0. */
   readonly read_at: number;
   /** The last probe. `question` is a hash of the deploy and the types. */
   readonly asked?: { readonly question: string; readonly again_at: number };
@@ -245,17 +270,17 @@ export interface RedriveResultColumns {
 
 /** A queue of dead letters, as the sweeper has last left it. */
 export interface LastImport {
-  /** Its messages. */
+  /** The messages that are left in the queue. */
   readonly left?: number;
-  /** When `left` was written, in epoch milliseconds. Since 0.6. */
+  /** When `left` was written, in epoch milliseconds. Versions before 0.6 do not write it. */
   readonly left_at?: number;
   /** The copies that were deleted just before that. SQS can count them for another minute. */
   readonly removed?: number;
-  /** Its messages less the open rows. A new dead letter with its copy does not change this. */
+  /** The queue's messages minus the open rows. A new dead letter with its copy does not change this. */
   readonly surplus?: number;
   /** The messages that other readers had hidden. */
   readonly in_flight?: number;
-  /** When the sweeper must read it again, in epoch milliseconds. */
+  /** When the sweeper must read the queue again, in epoch milliseconds. */
   readonly next_at?: number;
   /** When another program has last taken messages out, in epoch milliseconds. */
   readonly taken_at?: number;
@@ -279,15 +304,15 @@ export interface WebhookRefusals {
   readonly last_at: number;
   /** The webhook's last accepted request, or 0. */
   readonly accepted_at: number;
-  /** How many of these came after that. */
+  /** How many of the refusals came after `accepted_at`. */
   readonly since_accepted: number;
-  /** It has accepted a request between two of these. */
+  /** The webhook has accepted a request between two of the refusals. */
   readonly is_mixed: boolean;
-  /** An alert needs two sweeps. So a new refusal stays open for this many, even if it is fixed. */
+  /** How many more sweeps a new refusal stays open, even if it is fixed. An alert needs two sweeps. */
   readonly sweeps_left: number;
-  /** A further refusal is then counted from zero. */
+  /** The problem has ended. A further refusal is then counted from zero. */
   readonly is_over: boolean;
-  /** How often it has come back within a day of the last refusal. */
+  /** How often the refusals have started again within a day of the last one. */
   readonly returns: number;
   /** What `count` has of the minutes that will be read again. */
   readonly minutes: readonly { readonly at: number; readonly count: number }[];
@@ -308,17 +333,17 @@ export interface JobResultColumns {
   readonly detail?: string | undefined;
   /** With `conflict`: the job that has the result. */
   readonly other_job_id?: string | undefined;
-  /** Of the dead letter, as the request named it. */
+  /** The dead letter's id, as the request named it. */
   readonly message_id?: string | undefined;
   /** Set if the request named the dead letter by the id of a copy. */
   readonly copy_id?: string | undefined;
   /** `event_id` was taken from the body, so it is payload. */
   readonly event_id_guessed?: boolean | undefined;
-  /** The definition's `eventId()` took it from there, so it is no guess. */
+  /** The definition's `eventId()` took `event_id` from the body, so it is not a guess. */
   readonly event_id_by_definition?: true | undefined;
   /** In place of `event_id`, if a replay has not sent the event. Its timeline then has no step. */
   readonly unsent_event_id?: string | undefined;
-  /** With `came_back`. */
+  /** Set with the outcome `came_back`. */
   readonly error?: string | undefined;
 }
 

@@ -15,9 +15,12 @@ export const ConsumerPauseEntity = new Entity({
     by: { type: "string", required: true },
     at: { type: "string", required: true },
     reason: { type: "string", required: true },
-    /** Lambda accepted it. From then on the mapping's state counts, even if it is changed by hand. */
+    /**
+     * Lambda has accepted the request. From then on the state of the event source mapping counts,
+     * even if it is changed by hand.
+     */
     applied: { type: "boolean", required: true },
-    /** Why Lambda refused it last. */
+    /** Why Lambda last refused the request. */
     error: { type: "string" },
   },
   indexes: { byId: keyOfFlag("consumer") },

@@ -1,5 +1,6 @@
-// What the entities of Ops share. Each entity is in the module of its subject. The consumer and
-// subscribers must not import those, because ElectroDB would add 250 KB to their bundles.
+// What the ElectroDB entities of the Ops table share. Each entity is in the module of its subject.
+// The consumer and subscribers must not import those modules, because ElectroDB would add 250 KB to
+// their bundles.
 //
 // - An entity drops a column that it does not declare, without an error.
 // - Name no attribute `kind`, because the partition key would overwrite it.
@@ -47,7 +48,7 @@ export const withoutUndefined = <Columns extends object>(columns: Columns): Defi
     Object.entries(columns).filter(([, value]) => value !== undefined),
   ) as Defined<Columns>;
 
-/** @param get of one row */
+/** @param get an entity's `get` for one row */
 export const toKey = (get: Operation): Item => toInput(get, "Ops").Key ?? {};
 
 /** Removes what only the table needs. The `__edb_` columns are there once an entity has updated the row. */

@@ -14,7 +14,7 @@ export const readTypeSummary = (
 export const saveTypeSummary = (summary: KnownTypesColumns, table: OpsTable): Promise<void> =>
   putFlag(flags.knownTypes, summary, table);
 
-/** overview-flags.ts reads it. */
+/** overview-flags.ts reads this row. */
 export const saveIgnoredTypes = (
   ignored: IgnoredColumns,
   table: OpsTable,

@@ -1,5 +1,5 @@
 // What a job did with each event or dead letter, and how often it had each outcome. The consumer
-// writes the results of a redrive, so these are not entities.
+// writes the results of a redrive, so these rows are not ElectroDB entities.
 
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "../base/time.ts";
@@ -22,7 +22,7 @@ import type { OpsClient, OpsTable, Page, Paging, Stored } from "./table.ts";
 
 export type JobResultRow = Stored<JobResultColumns>;
 
-/** `id` is that of its job. */
+/** A result to count. Here `id` is the id of its job. */
 type CountedResult = Omit<JobResultRow, "job_id">;
 
 /** The `id` of a result. `kinds.jobResult` says what its parts are. */
@@ -36,7 +36,10 @@ const toResultItem = (result: JobResultRow): Item =>
 export const addJobResult = (table: string, result: JobResultRow): TransactWriteItem =>
   putIfNew(table, toResultItem(result));
 
-/** Creates a result, or updates it. One from {@link addJobResult} keeps its other columns, such as `before`. */
+/**
+ * Creates a result, or updates it. A result that {@link addJobResult} wrote keeps its other
+ * columns, such as `before`.
+ */
 export const saveJobResult = ({ id, ...result }: JobResultRow, table: OpsTable): Promise<void> =>
   updateOpsRow(kinds.jobResult(result.job_id).row(id), result, Date.parse(result.at), table);
 
@@ -65,12 +68,12 @@ export function outcomeWrites(
   TableName: string,
 ): TransactWriteItem[] {
   const counts = new Map<string, { job: CountedResult; delta: number }>();
-  const count = (job: CountedResult, delta: number) => {
-    const name = `${job.id} ${job.outcome} ${job.detail}`;
-    counts.set(name, { job, delta: delta + (counts.get(name)?.delta ?? 0) });
+  const count = (result: CountedResult, delta: number) => {
+    const name = `${result.id} ${result.outcome} ${result.detail}`;
+    counts.set(name, { job: result, delta: delta + (counts.get(name)?.delta ?? 0) });
   };
-  for (const job of added) count(job, 1);
-  for (const job of replaced) count(job, -1);
+  for (const result of added) count(result, 1);
+  for (const result of replaced) count(result, -1);
   return Array.from(counts.values(), ({ job, delta }) => {
     const { id, outcome, detail } = job;
     const row = kinds.jobOutcome(id).row(shard, outcome, detail);

@@ -55,7 +55,7 @@ export const JobEntity = new Entity({
     error: { type: "string" },
     /** Where the next worker continues. */
     cursor: { type: "string" },
-    /** How far the search has come for dead letters that others took first. */
+    /** The position of the search for dead letters that others took before this job. */
     missed: { type: CustomAttributeType<SearchPosition>("any") },
     /** Until then, no other worker takes the job. */
     lease_until: { type: "string" },
@@ -102,7 +102,10 @@ const removeFromOpen = (table: string, id: string): TransactWriteItem => ({
   Update: toInput(OpenJobsEntity.update({}).delete({ open: [id] }), table),
 });
 
-/** One worker's hold on a job. Its end time also tells it from the lease of another worker. */
+/**
+ * One worker's exclusive use of a job. The end time also distinguishes the lease from that of
+ * another worker.
+ */
 export interface JobLease {
   readonly id: string;
   readonly until: string;
@@ -131,7 +134,7 @@ export const saveJobProgress = (
   lease: JobLease,
   change: JobChange,
   table: OpsTable,
-): Promise<Job | undefined> => updateJob(changeUnderLease(lease, change), table);
+): Promise<Job | undefined> => updateJob(buildLeasedUpdate(lease, change), table);
 
 /** @throws if the lease is lost, the job was stopped, or DynamoDB fails */
 export async function endJob(
@@ -140,7 +143,7 @@ export async function endJob(
   timeLeft: TimeLeft,
   { dynamodb, tables }: OpsTable,
 ): Promise<void> {
-  const Update = toInput(changeUnderLease(lease, end), tables.Ops);
+  const Update = toInput(buildLeasedUpdate(lease, end), tables.Ops);
   const { kind } = await transact(
     dynamodb,
     [{ Update }, removeFromOpen(tables.Ops, lease.id)],
@@ -149,8 +152,11 @@ export async function endJob(
   if (kind !== "committed") throw new Error(`The job could not be ended: ${kind}`);
 }
 
-/** A stopped job keeps its state, but still gets the progress that was made until then. */
-const changeUnderLease = ({ id, until }: JobLease, change: JobChange): Operation =>
+/**
+ * An update that applies only while the lease is held. A stopped job keeps its state, but still
+ * gets the progress that was made until then.
+ */
+const buildLeasedUpdate = ({ id, until }: JobLease, change: JobChange): Operation =>
   JobEntity.update({ id })
     .set(withoutUndefined(change))
     .where(({ lease_until, ended_at }, { eq, notExists }) => {

@@ -1,5 +1,5 @@
-// The kinds of row in the Ops table that are not entities, with their keys, lifetimes and columns.
-// store.ts reads and writes the rows. Stored rows depend on the keys, so never change one.
+// The kinds of row in the Ops table that are not ElectroDB entities, with their keys, lifetimes and
+// columns. store.ts reads and writes the rows. Stored rows depend on the keys, so never change one.
 //
 // This package's storage.md lists all kinds, and says how to add one.
 import { limits } from "../base/limits.ts";
@@ -44,7 +44,7 @@ const columns = <Columns>(): Columns | undefined => undefined;
 type NoColumns = Record<never, never>;
 
 /** A kind with many rows. Its `row()` takes the arguments of `id`. */
-function many<Columns, Parts extends unknown[]>({
+function defineKind<Columns, Parts extends unknown[]>({
   id,
   ...kind
 }: OpsKind<Columns> & { readonly id: (...parts: Parts) => string }) {
@@ -61,10 +61,13 @@ export const eventInMessage = (
 export type QueueReader = "consumer" | { readonly queueArn: string };
 
 /** @param period such as `2026-05-20T17:23` for a minute, and `2026-05-20T17` for an hour */
-const periodAndType = (period: string, eventType?: string) =>
+const toCounterId = (period: string, eventType?: string) =>
   eventType === undefined ? period : `${period}#${eventType.slice(0, 200)}`;
 
-/** The overview can still show why a message failed when its queue is about to delete it. */
+/**
+ * One day longer than a queue keeps a message. So the overview can still show why a message failed
+ * when its queue is about to delete it.
+ */
 const SIGNAL_DAYS = limits.queueRetentionDays + 1;
 export const MINUTE_CHART_DAYS = 8;
 
@@ -75,7 +78,7 @@ export const kinds = {
    * write only the kinds that begin with `subscriber `.
    */
   retry: (reader: QueueReader, shard: number) =>
-    many({
+    defineKind({
       kind:
         reader === "consumer"
           ? `retry ${shard}`
@@ -95,14 +98,14 @@ export const kinds = {
   // The consumer
 
   /** How often a process crashed while it handled a message. */
-  crash: many({
+  crash: defineKind({
     kind: "crash",
     id: (messageId: string) => messageId,
     days: limits.queueRetentionDays,
     columns: columns<{ crashes: number }>(),
   }),
-  /** How many events of such a message are finished. */
-  crashProgress: many({
+  /** How many events are finished, in a message that has crashed a process. */
+  crashProgress: defineKind({
     kind: "crash_progress",
     id: (messageId: string) => messageId,
     days: limits.queueRetentionDays,
@@ -112,20 +115,23 @@ export const kinds = {
    * How often an event found a row missing. `since` is the first time, in epoch milliseconds. Only
    * versions up to 0.3 write it.
    */
-  missingRow: many({
+  missingRow: defineKind({
     kind: "missing_row",
     id: (eventInMessage: string) => eventInMessage,
     days: limits.queueRetentionDays,
     columns: columns<{ receives: number; since: number }>(),
   }),
-  /** The same for an event that threw `NotYet`. */
-  notYet: many({
+  /** Like `missingRow`, for an event that threw `NotYet`. */
+  notYet: defineKind({
     kind: "not_yet",
     id: (eventInMessage: string) => eventInMessage,
     days: limits.queueRetentionDays,
     columns: columns<{ receives: number; since: number }>(),
   }),
-  /** A loaded event was about to commit in Postgres. Each has its own partition, to spread writes. */
+  /**
+   * A loaded event was about to commit in Postgres. Each row has its own partition, to spread
+   * writes.
+   */
   sqlCommit: (eventId: string) => ({
     kind: `sql_commit ${eventId}`,
     id: "-",
@@ -133,7 +139,7 @@ export const kinds = {
     columns: columns<NoColumns>(),
   }),
   /** The last failure to publish, and since when. */
-  consumerSignal: many({
+  consumerSignal: defineKind({
     kind: "consumer signal",
     // Version 0.3 writes the same id, with its space.
     id: (service: "sns") => `${service} `,
@@ -144,28 +150,28 @@ export const kinds = {
   // Subscribers. IAM lets them write only the kinds that begin with `subscriber `.
 
   /** Why one message failed. Only subscribers up to version 0.3 write it. */
-  subscriberFailure: many({
+  subscriberFailure: defineKind({
     kind: "subscriber failure",
     id: (messageId: string) => messageId,
     days: SIGNAL_DAYS,
     columns: columns<Signal & { queue_arn: string }>(),
   }),
-  subscriberProgress: many({
+  subscriberProgress: defineKind({
     kind: "subscriber progress",
     id: (queueArn: string) => queueArn,
     columns: columns<ProgressColumns>(),
   }),
   /** The consumer writes this kind too, so that the overview needs only one query. */
-  lostWork: many({
+  lostWork: defineKind({
     kind: "subscriber or consumer warning",
     id: (subscriber: string | undefined, code: string, eventType: string) =>
       `${subscriber ?? "-"} ${code} ${eventType}`,
-    // The overview shows it for one day less.
+    // The overview shows a warning for one day less.
     days: 31,
     columns: columns<LostWorkColumns>(),
   }),
   /** A deploy writes one for each subscriber. */
-  subscriberInbox: many({
+  subscriberInbox: defineKind({
     kind: "subscriber_inbox",
     id: (tableName: string) => tableName,
     columns: columns<NoColumns>(),
@@ -173,22 +179,28 @@ export const kinds = {
 
   // Dead letters
 
-  /** Leads from the id that SQS gave a copy to its dead letter. Each has its own partition. */
+  /** Leads from the id that SQS gave a copy to its dead letter. Each row has its own partition. */
   copy: (copyId: string) => ({
     kind: `copy ${copyId}`,
     id: "-",
     days: limits.auditTtlDays,
     columns: columns<{ copy_id: string; row_id: string }>(),
   }),
-  /** Leads from a follow-up to the message whose id its dead letter has. Each has its own partition. */
+  /**
+   * Leads from a follow-up to the message whose id its dead letter has. Each row has its own
+   * partition.
+   */
   refusedFollowUp: (hash: string) => ({
     kind: `refused_follow_up ${hash}`,
     id: "-",
     days: limits.auditTtlDays,
     columns: columns<{ follow_up: string; message_id?: string }>(),
   }),
-  /** Waits for the sweeper, because the consumer's role may not use the table of dead letters. */
-  redriveResult: many({
+  /**
+   * The result of a redrive. It waits here for the sweeper, because the consumer's role may not use
+   * the table of dead letters.
+   */
+  redriveResult: defineKind({
     kind: "redrive_result",
     id: (at: string, rowId: string, bodyHash: string) => `${at} ${rowId} ${bodyHash}`,
     days: limits.queueRetentionDays,
@@ -201,13 +213,16 @@ export const kinds = {
    * How far the migration of receipts has come in an inbox. A restored inbox has another name, and so
    * gets a first pass of its own. `started_at` is epoch milliseconds, and `cursors` is JSON.
    */
-  migration: many({
+  migration: defineKind({
     kind: "migration",
     id: (tableName: string) => `receipts/${tableName}`,
     columns: columns<{ started_at: number; cursors: string }>(),
   }),
-  /** A job writes it before it reopens receipts. The sweeper deletes it when it has checked them. */
-  reopened: many({
+  /**
+   * A job writes this row before it reopens receipts. The sweeper deletes the row when it has
+   * checked those receipts.
+   */
+  reopened: defineKind({
     kind: "reopened",
     id: (subscriber: string, at: string, hash: string) => `${subscriber} ${at} ${hash}`,
     columns: columns<ReopenedColumns>(),
@@ -215,27 +230,27 @@ export const kinds = {
 
   // Charts
 
-  minute: many({
+  minute: defineKind({
     kind: "minute",
-    id: periodAndType,
+    id: toCounterId,
     days: MINUTE_CHART_DAYS,
     columns: columns<CounterColumns>(),
   }),
-  hour: many({
+  hour: defineKind({
     kind: "hour",
-    id: periodAndType,
+    id: toCounterId,
     days: limits.auditTtlDays,
     columns: columns<CounterColumns>(),
   }),
   /** How much waited in the pipeline at one run of the sweeper. */
-  waiting: many({
+  waiting: defineKind({
     kind: "waiting",
     id: (at: string) => at,
     days: MINUTE_CHART_DAYS,
     columns: columns<WaitingColumns>(),
   }),
   /** The consumer's code or configuration changed. */
-  deploy: many({
+  deploy: defineKind({
     kind: "deploy",
     id: (at: string) => at,
     days: limits.auditTtlDays,
@@ -245,14 +260,17 @@ export const kinds = {
   // Manual actions
 
   /** A caller has used an idempotency key. */
-  request: many({
+  request: defineKind({
     kind: "request",
     id: (hashOfCallerAndKey: string) => hashOfCallerAndKey,
     days: 7,
     columns: columns<NoColumns>(),
   }),
-  /** The API's `JobBody`. It can hold 5,000 ids. Here it is not rewritten with each progress. */
-  jobRequest: many({
+  /**
+   * The API's `JobBody`, which can hold 5,000 ids. It has a row of its own, so that it is not
+   * rewritten whenever the job saves its progress.
+   */
+  jobRequest: defineKind({
     kind: "choice",
     id: (jobId: string) => jobId,
     days: limits.auditTtlDays,
@@ -260,7 +278,7 @@ export const kinds = {
   }),
   /** One for each event or dead letter of a job. */
   jobResult: (jobId: string) =>
-    many({
+    defineKind({
       kind: `job ${jobId}`,
       // For a republished event: a `timeId`. For a dead letter: when the job took it, and its
       // position. For a replayed event: when the job was created, and its position.
@@ -270,7 +288,7 @@ export const kinds = {
     }),
   /** The results of a replay or a job on dead letters, counted by outcome. */
   jobOutcome: (jobId: string) =>
-    many({
+    defineKind({
       kind: `outcomes ${jobId}`,
       id: (shard: number, outcome: string, detail = "") => `${shard} ${outcome} ${detail}`,
       days: limits.auditTtlDays,
@@ -281,24 +299,28 @@ export const kinds = {
 /** Whether a partition key is one of `kinds.retry`. */
 export const isRetryKind = (kind = ""): boolean => /^(subscriber )?retry /.test(kind);
 
-const flag = <Columns>(id: string): OpsRow<Columns> => ({ kind: "flag", id, columns: undefined });
+const defineFlag = <Columns>(id: string): OpsRow<Columns> => ({
+  kind: "flag",
+  id,
+  columns: undefined,
+});
 
 /** Single rows that never expire. */
 export const flags = {
   /** Only for batches with retries. The counters have the time of the last ordinary batch. */
-  consumerProgress: flag<ProgressColumns>("consumer progress"),
+  consumerProgress: defineFlag<ProgressColumns>("consumer progress"),
   /** Whether the consumer's wrapper rejects a probe without a record. */
-  probe: flag<{ needs_record: boolean }>("probe"),
+  probe: defineFlag<{ needs_record: boolean }>("probe"),
   /** It exists once the app has recorded an event without a notification. */
-  noNotification: flag<NoColumns>("no notification"),
-  knownTypes: flag<KnownTypesColumns>("types"),
-  definitions: flag<DefinitionsColumns>("definitions"),
-  ignoredTypes: flag<IgnoredColumns>("ignored types"),
-  rollbacks: flag<RollbackColumns>("rollbacks"),
+  noNotification: defineFlag<NoColumns>("no notification"),
+  knownTypes: defineFlag<KnownTypesColumns>("types"),
+  definitions: defineFlag<DefinitionsColumns>("definitions"),
+  ignoredTypes: defineFlag<IgnoredColumns>("ignored types"),
+  rollbacks: defineFlag<RollbackColumns>("rollbacks"),
   /** The latest sample of each part of the pipeline, as JSON. `stages` does not mean SST's stages. */
-  watch: flag<{ stages: string }>("watch"),
-  webhooks: flag<WebhooksColumns>("webhooks"),
+  watch: defineFlag<{ stages: string }>("watch"),
+  webhooks: defineFlag<WebhooksColumns>("webhooks"),
   /** The position of the undelivered notification that was last compared with the receipts. */
-  handledCheck: flag<{ cursor?: string | undefined }>("handled check"),
-  lastImport: (queue: "dead_letter" | "undelivered") => flag<LastImport>(`import ${queue}`),
+  handledCheck: defineFlag<{ cursor?: string | undefined }>("handled check"),
+  lastImport: (queue: "dead_letter" | "undelivered") => defineFlag<LastImport>(`import ${queue}`),
 };

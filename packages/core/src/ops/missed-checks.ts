@@ -1,4 +1,6 @@
-// How far the sweeper has compared events with each subscriber's receipts. Times are epoch milliseconds.
+// The sweeper looks for notifications that a subscriber has missed, by comparing events with the
+// subscriber's receipts. One row for each subscriber says how far that check has come. Times are
+// epoch milliseconds.
 
 import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
 import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
@@ -7,11 +9,18 @@ import { toInput } from "../dynamodb/requests.ts";
 import { keyOfKind, type Row, sendPut, toRow, withoutUndefined } from "./entities.ts";
 import type { OpsTable, Stored } from "./table.ts";
 
+/**
+ * What the check knows about one event type. `on` and `types` are the subscriber's handlers and its
+ * filter.
+ */
 export interface CheckedType {
   readonly type: string;
   /** The first event that came before the handler. */
   readonly first_at?: number | undefined;
-  /** When `types` got it, if that was before the handler was reported. 0 if a later batch had no handler. */
+  /**
+   * When `types` got the type, if that was before the handler was reported. 0 if a later batch had
+   * no handler.
+   */
   readonly listed_at?: number | undefined;
   /** The earliest time at which the handler is known to have been deployed. */
   readonly since?: number;
@@ -19,9 +28,9 @@ export interface CheckedType {
   readonly is_behind_filter?: boolean;
   /** Whether `on` and `types` both have the type. Missing if they never had. */
   readonly is_wanted?: boolean;
-  /** The first event after `since` that was skipped because one of them lacks it. */
+  /** The first event after `since` that was skipped because `on` or `types` lacks the type. */
   readonly skipped_from?: number | undefined;
-  /** When both last had it again. */
+  /** When `on` and `types` last both got the type back. */
   readonly back_at?: number;
 }
 
@@ -35,7 +44,7 @@ export const MissedCheckEntity = new Entity({
     started_at: { type: "number", required: true },
     /** The events that were recorded before this time are checked. */
     checked_to: { type: "number", required: true },
-    /** Why the last run has stopped there. The API's `MissedCheck` explains the values. */
+    /** Why the last run has stopped at `checked_to`. The API's `MissedCheck` explains the values. */
     hold: { type: CustomAttributeType<Hold>("string") },
     filter_read_at: { type: "number" },
     /** Whether the subscriber has `types`. */

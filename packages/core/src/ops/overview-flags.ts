@@ -11,7 +11,10 @@ import type { OpsClient } from "./table.ts";
 
 export type OverviewFlags = Awaited<ReturnType<typeof readOverviewFlags>>;
 
-/** One call. It is strongly consistent, so a pause shows at once. A missing row is undefined. */
+/**
+ * Reads all these rows with one call. The read is strongly consistent, so a pause shows at once. A
+ * missing row is undefined.
+ */
 export async function readOverviewFlags(table: OpsClient) {
   const keys = {
     sweeper: toKey(SweeperStateEntity.get({})),
@@ -19,8 +22,8 @@ export async function readOverviewFlags(table: OpsClient) {
     alerts: toKey(AlertsEntity.get({})),
   };
   const { watch, consumerProgress, webhooks, ignoredTypes, rollbacks, definitions } = flags;
-  const others = [watch, consumerProgress, webhooks, ignoredTypes, rollbacks, definitions];
-  const items = await findOpsItems([...Object.values(keys), ...others.map(opsKey)], table);
+  const flagRows = [watch, consumerProgress, webhooks, ignoredTypes, rollbacks, definitions];
+  const items = await findOpsItems([...Object.values(keys), ...flagRows.map(opsKey)], table);
   const pick = <Columns>(key: Item) => {
     const item = items.find(({ id }) => id?.S === key.id?.S);
     return item && toRow<Columns>(item);

@@ -1,4 +1,5 @@
-// The notifications whose receipts a job has reopened, until the sweeper has checked them.
+// To make a subscriber handle notifications again, a job reopens their receipts. These rows list
+// those notifications until the sweeper has checked them.
 
 import { isoTime } from "../base/time.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";

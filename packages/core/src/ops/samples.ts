@@ -28,7 +28,7 @@ export async function addWaitingSample(
   );
 }
 
-/** The last ones of a range, oldest first. It makes one call. */
+/** The last `limit` samples of a range, oldest first. It makes one call. */
 export async function listWaitingSamples(
   { from, to }: TimeRange,
   limit: number,

@@ -4,7 +4,11 @@ import { toInput } from "../dynamodb/requests.ts";
 import { SweeperStateEntity } from "./sweeper-state.ts";
 import type { OpsTable } from "./table.ts";
 
-/** The `Date` header of DynamoDB's response to one read. @returns epoch milliseconds, or NaN without it */
+/**
+ * Reads the time at AWS: the `Date` header of DynamoDB's response to one read.
+ *
+ * @returns epoch milliseconds, or NaN without that header
+ */
 export async function readServerTime({ dynamodb, tables }: OpsTable): Promise<number> {
   const get = new GetItemCommand(toInput(SweeperStateEntity.get({}), tables.Ops));
   let sentAt = Number.NaN;

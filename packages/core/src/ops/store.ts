@@ -1,5 +1,5 @@
-// Reads and writes the rows that kinds.ts declares. Only core uses this. A subject with a condition
-// builds its own command, and takes the key and the TTL from here.
+// Reads and writes the rows of the Ops table that kinds.ts declares. Only core uses this file. A
+// module that needs a condition builds its own command, and takes the key and the TTL from here.
 import {
   DeleteItemCommand,
   GetItemCommand,

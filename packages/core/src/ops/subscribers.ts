@@ -13,14 +13,14 @@ import {
 } from "./store.ts";
 import type { GetOptions, OpsTable, Stored } from "./table.ts";
 
-/** The names of their tables. On AWS, a deploy writes and deletes these items. */
+/** The names of the subscribers' inbox tables. On AWS, a deploy writes and deletes these items. */
 export const listSubscriberInboxes = async (
   table: OpsTable,
   options?: GetOptions,
 ): Promise<string[]> =>
   (await queryOpsRows(kinds.subscriberInbox, table, options)).rows.map(({ id }) => id);
 
-/** For the local system, which has no deploy. It removes all others. */
+/** Stores these inboxes, and removes all others. It is for the local system, which has no deploy. */
 export async function setSubscriberInboxes(
   inboxes: readonly string[],
   table: OpsTable,
@@ -41,12 +41,16 @@ export const listSubscriberReports = (table: OpsTable): Promise<Stored<ProgressC
   queryAllOpsRows(kinds.subscriberProgress, table);
 
 /**
- * The id of the row of `subscriberProgress` that has `resent_at`. The subscriber's own row must not be
- * created for that: it means that the function reports its progress.
+ * The id of the row of `subscriberProgress` that has `resent_at`. That column is not in the
+ * subscriber's own row, because the existence of that row means that the function reports its
+ * progress.
  */
 export const resendId = (queueArn: string): string => `${queueArn} resent`;
 
-/** An operator sends the subscriber its undelivered notifications again. @param now epoch milliseconds */
+/**
+ * Saves when an operator sent the subscriber its undelivered notifications again. @param now epoch
+ * milliseconds
+ */
 export async function saveResendTime(
   queueArn: string,
   now: number,

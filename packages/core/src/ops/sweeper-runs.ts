@@ -33,7 +33,10 @@ export const SweepRunEntity = new Entity({
     scanned: { type: "number", required: true },
     claimed: { type: "number", required: true },
     sent: { type: "number", required: true },
-    /** The first few of `sent`. Missing if it sent none, and in the runs of older versions. */
+    /**
+     * The event ids of the first few rows in `sent`. Missing if the run sent none, and in the runs
+     * of older versions.
+     */
     sent_ids: { type: "list", items: { type: "string" } },
     /** Attempts that failed. These rows are retried. */
     failed: { type: "number", required: true },
@@ -71,23 +74,26 @@ export const listRuns = (paging: Paging, table: OpsTable): Promise<Page<SweepRun
 
 export const countRuns = (table: OpsTable): Promise<number> => countAll(SweepRunEntity, table);
 
-/** An id is a time and a suffix, and `~` sorts after every suffix. */
-const startedIn = ({ from, to }: TimeRange, { tables }: OpsTable) =>
+/**
+ * The query for the runs that have started in a range. An id is a time and a suffix, and `~` sorts
+ * after every suffix.
+ */
+const buildRunsQuery = ({ from, to }: TimeRange, { tables }: OpsTable) =>
   toInput(SweepRunEntity.query.byId({}).between({ id: from }, { id: `${to}~` }), tables.Ops);
 
 /** All runs that have started in a range, oldest first. It is eventually consistent. */
 export async function listRunsIn(range: TimeRange, table: OpsTable): Promise<SweepRun[]> {
-  const { items } = await queryAll(startedIn(range, table), table.dynamodb);
+  const { items } = await queryAll(buildRunsQuery(range, table), table.dynamodb);
   return items.map(toRow<SweepRun>);
 }
 
-/** The end of {@link listRunsIn}, with one call. */
+/** The last `limit` runs of {@link listRunsIn}, with one call. */
 export async function listLastRunsIn(
   range: TimeRange,
   limit: number,
   table: OpsTable,
 ): Promise<SweepRun[]> {
-  const query = { ...startedIn(range, table), ScanIndexForward: false, Limit: limit };
+  const query = { ...buildRunsQuery(range, table), ScanIndexForward: false, Limit: limit };
   const { Items = [] } = await table.dynamodb.send(new QueryCommand(query));
   return Items.map(toRow<SweepRun>).toReversed();
 }

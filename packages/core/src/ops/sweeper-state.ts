@@ -46,7 +46,7 @@ export const readSweeperState = (
 export const NO_END_TIME = "9999-12-31T23:59:59.999Z";
 
 /**
- * The sweeper obeys this, and the API shows it.
+ * The pause that applies now. The sweeper obeys it, and the API shows it.
  *
  * @param now epoch milliseconds
  * @returns undefined if the sweeper is not paused, or its pause has ended
