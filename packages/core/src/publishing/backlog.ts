@@ -1,3 +1,5 @@
+// The backlog is the inbox rows whose notifications are not sent yet. The sweeper uses this file to
+// find the due rows, claim them, and store the result of each attempt.
 import type { AttributeValue, BatchStatementRequest } from "@aws-sdk/client-dynamodb";
 import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
@@ -72,7 +74,7 @@ export interface Backlog extends Marks {
    * Claims rows that are unchanged since they were read. `condition-failed`: another process has
    * claimed or sent the row.
    *
-   * It removes `last_error`, and a failed attempt stores a new one. So a row that is due again
+   * A claim removes `last_error`, and a failed attempt stores a new one. So a row that is due again
    * without an error may have crashed the run that claimed it.
    */
   claim(claims: readonly Claim[], timeLeft: TimeLeft): Promise<readonly Change[]>;
@@ -96,7 +98,7 @@ const ERROR_LENGTH = 300;
 
 export function createBacklog(options: BacklogOptions): Backlog {
   const { tableName, clock } = options;
-  const change = createStatementRunner(options);
+  const runStatements = createStatementRunner(options);
 
   const query = (partition: string, due: DueTimes, page: PageOptions, timeLeft: TimeLeft) =>
     queryIndex(options, { index: "pending", partition, due }, page, abort(timeLeft));
@@ -105,7 +107,7 @@ export function createBacklog(options: BacklogOptions): Backlog {
     (await query(partition, times, { isCount: true, startKey: from }, timeLeft)).count;
 
   /** An update that applies only if the row is still pending and still has this `due_at`. */
-  const ifUnchanged = (
+  const buildUpdateIfUnchanged = (
     clauses: string,
     values: readonly AttributeValue[],
     eventId: string,
@@ -116,7 +118,7 @@ export function createBacklog(options: BacklogOptions): Backlog {
   });
 
   const dueAtOf = ({ due_at = "" }: InboxRow) => due_at;
-  const errorValue = (error: string) => ({ S: printable(error, ERROR_LENGTH) });
+  const toErrorValue = (error: string) => ({ S: printable(error, ERROR_LENGTH) });
 
   return {
     ...createMarks(options),
@@ -141,41 +143,46 @@ export function createBacklog(options: BacklogOptions): Backlog {
     },
 
     claim: (claims, timeLeft) =>
-      change(
+      runStatements(
         claims.map(({ row, nextDueAt }) => {
           const values = [{ N: String(row.attempts + 1) }, { S: nextDueAt }];
           const clauses = "SET attempts=? SET due_at=? REMOVE last_error";
-          return ifUnchanged(clauses, values, row.event_id, dueAtOf(row));
+          return buildUpdateIfUnchanged(clauses, values, row.event_id, dueAtOf(row));
         }),
         timeLeft,
       ),
 
     release: (claims, error, timeLeft) =>
-      change(
+      runStatements(
         claims.map(({ row, nextDueAt }) => {
-          const values = [{ N: String(row.attempts) }, { S: dueAtOf(row) }, errorValue(error)];
+          const values = [{ N: String(row.attempts) }, { S: dueAtOf(row) }, toErrorValue(error)];
           const clauses = "SET attempts=? SET due_at=? SET last_error=?";
-          return ifUnchanged(clauses, values, row.event_id, nextDueAt);
+          return buildUpdateIfUnchanged(clauses, values, row.event_id, nextDueAt);
         }),
         timeLeft,
       ),
 
     fail: (claims, error, timeLeft) =>
-      change(
+      runStatements(
         claims.map((claim) => {
-          const values = [errorValue(error(claim))];
-          return ifUnchanged("SET last_error=?", values, claim.row.event_id, claim.nextDueAt);
+          const values = [toErrorValue(error(claim))];
+          return buildUpdateIfUnchanged(
+            "SET last_error=?",
+            values,
+            claim.row.event_id,
+            claim.nextDueAt,
+          );
         }),
         timeLeft,
       ),
 
     stop: (rows, reason, timeLeft) =>
-      change(
+      runStatements(
         rows.map((row) => {
           const partition = stoppedPartition(shardOf(row.event_id));
-          const values = [{ S: partition }, { S: isoTime(clock()) }, errorValue(reason(row))];
+          const values = [{ S: partition }, { S: isoTime(clock()) }, toErrorValue(reason(row))];
           const clauses = "SET pending_shard=? SET parked_at=? SET last_error=?";
-          return ifUnchanged(clauses, values, row.event_id, dueAtOf(row));
+          return buildUpdateIfUnchanged(clauses, values, row.event_id, dueAtOf(row));
         }),
         timeLeft,
       ),

@@ -1,4 +1,5 @@
-// The part of the backlog that the consumer needs. It must not import an entity: see ADR 3.
+// Marks inbox rows as sent, after SNS has acknowledged their notifications. This is the only part
+// of backlog.ts that the consumer needs. It must not import an ElectroDB entity: see ADR 3.
 
 import { BatchExecuteStatementCommand, type BatchStatementRequest } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
@@ -57,11 +58,11 @@ export const abort = (timeLeft: TimeLeft) => ({
 
 export function createMarks(options: BacklogOptions): Marks {
   const { tableName, clock, retentionDays = limits.defaultRetentionDays } = options;
-  const change = createStatementRunner(options);
+  const runStatements = createStatementRunner(options);
   return {
     // The condition prevents any change to a row that is already sent.
     markSent: (marks, timeLeft) =>
-      change(
+      runStatements(
         marks.map(({ eventId, messageId, sentBy, attempts, keep }) => {
           const now = clock();
           const ttl = Math.floor(now / 1_000) + daysToSeconds(retentionDays);
@@ -97,7 +98,7 @@ export function createMarks(options: BacklogOptions): Marks {
  */
 export function createStatementRunner({ dynamodb, sleep, random }: TableClient) {
   const pause = (attempt: number) => sleep(backoffMilliseconds(RETRY, attempt, random));
-  const change = async (
+  const runStatements = async (
     statements: readonly BatchStatementRequest[],
     timeLeft: TimeLeft,
   ): Promise<readonly Change[]> => {
@@ -105,13 +106,15 @@ export function createStatementRunner({ dynamodb, sleep, random }: TableClient) 
     const executeChunk = async (chunk: readonly BatchStatementRequest[]) => {
       const outcomes = await execute(chunk, timeLeft);
       for (let attempt = 1; attempt < TRIES; attempt++) {
-        const failed = [...outcomes.keys()].filter((index) => outcomes[index]?.kind === "failed");
-        if (failed.length === 0) break;
+        const failedIndexes = [...outcomes.keys()].filter(
+          (index) => outcomes[index]?.kind === "failed",
+        );
+        if (failedIndexes.length === 0) break;
         await pause(attempt);
         if (timeLeft() < limits.stopStartingMilliseconds) break;
-        const again = failed.flatMap((index) => chunk[index] ?? []);
-        for (const [position, outcome] of (await execute(again, timeLeft)).entries()) {
-          outcomes[failed[position] ?? 0] = outcome;
+        const failedStatements = failedIndexes.flatMap((index) => chunk[index] ?? []);
+        for (const [position, outcome] of (await execute(failedStatements, timeLeft)).entries()) {
+          outcomes[failedIndexes[position] ?? 0] = outcome;
         }
       }
       return outcomes;
@@ -139,5 +142,5 @@ export function createStatementRunner({ dynamodb, sleep, random }: TableClient) 
     }
   }
 
-  return change;
+  return runStatements;
 }

@@ -1,3 +1,5 @@
+// Publishes notifications on SNS, and marks their inbox rows as sent. The consumer and the sweeper
+// both use it.
 import type { TimeLeft } from "../base/time.ts";
 import type { Sender } from "../inbox/row.ts";
 import type { Marks } from "./marks.ts";
@@ -64,35 +66,38 @@ export const createPublisher = ({
 
   async publish(groups, timeLeft, whileMarking) {
     const outcomes = new Map<PendingNotification, PublishOutcome>(
-      groups.flat().map((one) => [one, { kind: "behind" }]),
+      groups.flat().map((notification) => [notification, { kind: "behind" }]),
     );
     const acknowledged = new Map<PendingNotification, string>();
     // Each round takes one notification per group. SNS can refuse one entry of a request and accept
     // the next. If both were of one group, the second would reach subscribers before the first.
-    let active = groups.filter((group) => group.length > 0);
-    for (let position = 0; active.length > 0; position++) {
-      const round = active.flatMap((group) => group[position] ?? []);
+    let activeGroups = groups.filter((group) => group.length > 0);
+    for (let position = 0; activeGroups.length > 0; position++) {
+      const round = activeGroups.flatMap((group) => group[position] ?? []);
       const results = await topic.publish(round, timeLeft);
-      for (const [index, one] of round.entries()) {
+      for (const [index, notification] of round.entries()) {
         const result = results[index] ?? { kind: "not-started" };
         if (result.kind === "acknowledged") {
-          acknowledged.set(one, result.messageId);
-          onAcknowledged?.(one);
-        } else outcomes.set(one, result);
+          acknowledged.set(notification, result.messageId);
+          onAcknowledged?.(notification);
+        } else outcomes.set(notification, result);
       }
-      active = active.filter(
+      activeGroups = activeGroups.filter(
         (group, index) => position + 1 < group.length && results[index]?.kind === "acknowledged",
       );
     }
 
-    const marks = [...acknowledged].map(([one, messageId]) => ({ ...one, messageId }));
+    const marks = [...acknowledged].map(([notification, messageId]) => ({
+      ...notification,
+      messageId,
+    }));
     if (marks.length === 0) return outcomes;
     const [changes] = await Promise.all([backlog.markSent(marks, timeLeft), whileMarking?.(marks)]);
-    for (const [index, [one, messageId]] of [...acknowledged].entries()) {
+    for (const [index, [notification, messageId]] of [...acknowledged].entries()) {
       const change = changes[index];
       // A failed condition counts as sent: another process has marked the row.
       outcomes.set(
-        one,
+        notification,
         change?.kind === "failed"
           ? { kind: "unmarked", error: change.error }
           : { kind: "sent", messageId },

@@ -1,3 +1,5 @@
+// The calls to SNS: publishing in batches, and reading the topic's size limit. publisher.ts uses
+// them.
 import {
   GetTopicAttributesCommand,
   PublishBatchCommand,
@@ -57,62 +59,68 @@ export interface SizeLimit {
 }
 
 const SIZE_LIMIT_CACHE_MILLISECONDS = 60_000;
-/** Recording waits for this call, and must go on while SNS is down. */
+/**
+ * Short, because recording waits for the call that reads the limit, and must go on while SNS is
+ * down.
+ */
 const SIZE_LIMIT_TIMEOUT_MILLISECONDS = 2_000;
 
 const REQUEST = {
   maxEntries: limits.publishBatchEntries,
-  bytesOf: (one: TopicEntry) => notificationBytes(one, one.notification),
+  bytesOf: (entry: TopicEntry) => notificationBytes(entry, entry.notification),
 };
 
 export function createTopic(sns: SNSClient, topicArn: string, clock: Clock = Date.now): Topic {
-  const fifo = topicArn.endsWith(".fifo");
-  let known: (SizeLimit & { readonly readAt: number }) | undefined;
+  const isFifo = topicArn.endsWith(".fifo");
+  let cachedLimit: (SizeLimit & { readonly readAt: number }) | undefined;
   const readSizeLimit = async (timeLeft: TimeLeft): Promise<SizeLimit> => {
     try {
-      const shortly = () => Math.min(timeLeft(), SIZE_LIMIT_TIMEOUT_MILLISECONDS);
+      const cappedTimeLeft = () => Math.min(timeLeft(), SIZE_LIMIT_TIMEOUT_MILLISECONDS);
       const { Attributes } = await sns.send(new GetTopicAttributesCommand({ TopicArn: topicArn }), {
-        abortSignal: abortBefore(shortly, 0),
+        abortSignal: abortBefore(cappedTimeLeft, 0),
       });
       return { maxBytes: Number(Attributes?.MaximumMessageSize) || limits.notificationBytes };
     } catch (error) {
-      const maxBytes = known?.maxBytes ?? limits.notificationBytes;
+      const maxBytes = cachedLimit?.maxBytes ?? limits.notificationBytes;
       // A topic in another account may allow only Publish. Waiting would not change that.
       const isDenied = /Authorization|AccessDenied/.test(errorName(error));
       return isDenied ? { maxBytes } : { maxBytes, error: errorText(error) };
     }
   };
   const sizeLimit = async (timeLeft: TimeLeft): Promise<SizeLimit> => {
-    if (known === undefined || clock() - known.readAt >= SIZE_LIMIT_CACHE_MILLISECONDS) {
-      known = { ...(await readSizeLimit(timeLeft)), readAt: clock() };
+    if (
+      cachedLimit === undefined ||
+      clock() - cachedLimit.readAt >= SIZE_LIMIT_CACHE_MILLISECONDS
+    ) {
+      cachedLimit = { ...(await readSizeLimit(timeLeft)), readAt: clock() };
     }
-    return known;
+    return cachedLimit;
   };
-  const request = async (
+  const publishBatch = async (
     batch: readonly TopicEntry[],
     timeLeft: TimeLeft,
   ): Promise<EntryOutcome[]> => {
     if (timeLeft() < limits.stopStartingMilliseconds) {
       return batch.map(() => ({ kind: "not-started" }));
     }
-    const PublishBatchRequestEntries = batch.map((one, index) => toEntry(one, index, fifo));
+    const PublishBatchRequestEntries = batch.map((entry, index) => toEntry(entry, index, isFifo));
     try {
-      const answer = await sns.send(
+      const response = await sns.send(
         new PublishBatchCommand({ TopicArn: topicArn, PublishBatchRequestEntries }),
         { abortSignal: abortBefore(timeLeft, 1_000) },
       );
-      return batch.map((_, index) => readEntry(String(index), answer));
+      return batch.map((_, index) => parseEntryOutcome(String(index), response));
     } catch (error) {
       if (!blamesContent(error))
         return batch.map(() => ({ kind: "unknown", error: errorText(error) }));
       if (batch.length === 1)
         return [{ kind: "refused", error: errorText(error), permanent: true }];
-      // The topic's size limit also applies to a whole request, and this one was over it. Read the
-      // limit now, so that later calls pack their requests to fit.
+      // The topic's size limit also applies to a whole request, and this request was over it. Read
+      // the limit now, so that later calls pack their requests to fit.
       if (errorName(error).startsWith("BatchRequestTooLong")) await sizeLimit(timeLeft);
       const middle = Math.ceil(batch.length / 2);
-      const first = await request(batch.slice(0, middle), timeLeft);
-      return [...first, ...(await request(batch.slice(middle), timeLeft))];
+      const firstOutcomes = await publishBatch(batch.slice(0, middle), timeLeft);
+      return [...firstOutcomes, ...(await publishBatch(batch.slice(middle), timeLeft))];
     }
   };
   return {
@@ -120,9 +128,9 @@ export function createTopic(sns: SNSClient, topicArn: string, clock: Clock = Dat
     async publish(entries, timeLeft) {
       const batches = inBatches(entries, {
         ...REQUEST,
-        maxBytes: known?.maxBytes ?? limits.notificationBytes,
+        maxBytes: cachedLimit?.maxBytes ?? limits.notificationBytes,
       });
-      const outcomes = await pMap(batches, (batch) => request(batch, timeLeft), {
+      const outcomes = await pMap(batches, (batch) => publishBatch(batch, timeLeft), {
         concurrency: limits.concurrency,
       });
       return outcomes.flat();
@@ -145,9 +153,9 @@ const blamesContent = (error: unknown): boolean =>
   /InvalidParameter|ParameterValueInvalid|Validation|BatchRequestTooLong/.test(errorName(error)) &&
   !/TopicArn/i.test(errorText(error));
 
-function toEntry(one: TopicEntry, index: number, fifo: boolean) {
-  const attributes = Object.entries(messageAttributes(one, one.notification));
-  const { subject, body } = one.notification;
+function toEntry(entry: TopicEntry, index: number, isFifo: boolean) {
+  const attributes = Object.entries(messageAttributes(entry, entry.notification));
+  const { subject, body } = entry.notification;
   return {
     Id: String(index),
     Message: body,
@@ -156,11 +164,11 @@ function toEntry(one: TopicEntry, index: number, fifo: boolean) {
       attributes.map(([name, value]) => [name, { DataType: "String", StringValue: value }]),
     ),
     // A standard topic passes the group on to SQS subscribers, for fair queuing.
-    ...(one.groupId === undefined ? {} : { MessageGroupId: one.groupId }),
-    ...(fifo
+    ...(entry.groupId === undefined ? {} : { MessageGroupId: entry.groupId }),
+    ...(isFifo
       ? {
-          MessageGroupId: one.groupId ?? "none",
-          MessageDeduplicationId: deduplicationIdOf(one),
+          MessageGroupId: entry.groupId ?? "none",
+          MessageDeduplicationId: computeDeduplicationId(entry),
         }
       : {}),
   };
@@ -173,18 +181,18 @@ function toEntry(one: TopicEntry, index: number, fifo: boolean) {
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/fifo-message-dedup.html
  */
-function deduplicationIdOf({ eventType, eventId, earlierMessageId }: TopicEntry): string {
-  // With the type, because another component on this topic can have the same id.
+function computeDeduplicationId({ eventType, eventId, earlierMessageId }: TopicEntry): string {
+  // The type is included, because another component on this topic can have the same id.
   const event = `${eventType}\t${eventId}`;
   // Hashed, because an event id can be longer than the 128 characters of a deduplication id.
   return sha256Hex(earlierMessageId === undefined ? event : `${event}\t${earlierMessageId}`);
 }
 
 /** Looks up by id, because SNS returns failed and successful entries in separate lists. */
-function readEntry(id: string, answer: PublishBatchResponse): EntryOutcome {
-  const messageId = answer.Successful?.find((success) => success.Id === id)?.MessageId;
+function parseEntryOutcome(id: string, response: PublishBatchResponse): EntryOutcome {
+  const messageId = response.Successful?.find((success) => success.Id === id)?.MessageId;
   if (messageId !== undefined) return { kind: "acknowledged", messageId };
-  const failed = answer.Failed?.find((failure) => failure.Id === id);
+  const failed = response.Failed?.find((failure) => failure.Id === id);
   if (failed === undefined) return { kind: "unknown", error: "SNS did not answer for this entry" };
   const error = `${failed.Code}: ${failed.Message ?? ""}`;
   return { kind: "refused", error, permanent: failed.SenderFault === true && !isOutage(error) };
