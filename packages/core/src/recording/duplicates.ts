@@ -22,10 +22,11 @@ export async function findDuplicates(
   const ids = events.map(({ eventId }) => eventId);
   try {
     const items = await getInboxItems(inbox, [...ids, ...ids.map(receiptKey)], timeLeft);
-    // One call does not read all items at one moment. If another consumer records an event during
-    // it, we can see the receipt but not the row. That looks expired, although the row is pending.
-    const withoutRow = ids.filter((id) => items.has(receiptKey(id)) && !items.has(id));
-    const lateRows = await getInboxItems(inbox, withoutRow, timeLeft);
+    // One call does not read all items at the same moment. If another consumer records an event
+    // during the call, we can see the receipt but not the row. The row would look expired, although
+    // it is pending. So those rows are read a second time.
+    const idsWithoutRow = ids.filter((id) => items.has(receiptKey(id)) && !items.has(id));
+    const lateRows = await getInboxItems(inbox, idsWithoutRow, timeLeft);
     return events.map((event) => {
       const row = items.get(event.eventId) ?? lateRows.get(event.eventId);
       if (row) return duplicateVerdict(event, readRow(row));

@@ -62,7 +62,7 @@ export async function lookUpIds(
  * it can be killed at any point, be repeated, and run beside the consumer.
  *
  * @param ids each only once
- * @param audit is written with the first receipts, so that no id is marked without it
+ * @param audit is written with the first receipts, so that no id is marked without an audit entry
  * @throws Error if DynamoDB refuses the writes, or stays unavailable. Some ids may be marked.
  */
 export async function markIds(
@@ -70,36 +70,43 @@ export async function markIds(
   audit: TransactWriteItem,
   marking: Marking,
 ): Promise<ReadonlyMap<string, IdState>> {
-  const [first, ...others] = inBatches(ids, IDS_PER_CALL);
-  if (first === undefined) return new Map();
-  const states = await markBatch(first, [audit], marking);
-  const later = await pMap(others, (batch) => markBatch(batch, [], marking), CONCURRENCY);
-  return new Map([...states, ...later.flat()]);
+  const [firstBatch, ...otherBatches] = inBatches(ids, IDS_PER_CALL);
+  if (firstBatch === undefined) return new Map();
+  const states = await markBatch(firstBatch, [audit], marking);
+  const laterStates = await pMap(
+    otherBatches,
+    (batch) => markBatch(batch, [], marking),
+    CONCURRENCY,
+  );
+  return new Map([...states, ...laterStates.flat()]);
 }
 
 async function markBatch(
   ids: readonly string[],
-  extra: readonly TransactWriteItem[],
+  extraWrites: readonly TransactWriteItem[],
   marking: Marking,
 ): Promise<(readonly [string, IdState])[]> {
   let stored: ReadonlyMap<string, IdState> = new Map();
   for (let attempt = 1; ; attempt++) {
-    const open = ids.filter((id) => !stored.has(id));
+    const openIds = ids.filter((id) => !stored.has(id));
     const items = [
-      ...open.flatMap((id) => markApplied(marking.tableName, id, marking.at)),
-      ...extra,
+      ...openIds.flatMap((id) => markApplied(marking.tableName, id, marking.at)),
+      ...extraWrites,
     ];
     if (items.length === 0) break;
     const result = await transact(marking.dynamodb, items, timeLeft);
     if (result.kind === "committed") break;
 
     const reasons = result.kind === "cancelled" ? result.reasons : [result];
-    const refusal = reasons.find((one) => one.kind === "invalid" || one.kind === "inaccessible");
+    const refusal = reasons.find(
+      (reason) => reason.kind === "invalid" || reason.kind === "inaccessible",
+    );
     if (refusal && "error" in refusal) throw new Error(refusal.error);
-    const error = reasons.find((one) => "error" in one)?.error ?? "An id was stored meanwhile";
+    const error =
+      reasons.find((reason) => "error" in reason)?.error ?? "An id was stored meanwhile";
     await pauseOrGiveUp(error, attempt, marking);
-    // Since the lookup, the consumer or another run has stored one of these ids. Or our own
-    // transaction was committed, and its answer was lost.
+    // A failed condition has two causes. Since the lookup, the consumer or another run has stored
+    // one of these ids. Or our own transaction was committed, and its response was lost.
     if (reasons.some(({ kind }) => kind === "condition-failed"))
       stored = await readStates(ids, marking);
   }
@@ -112,7 +119,7 @@ async function readStates(
   ids: readonly string[],
   marking: Marking,
 ): Promise<ReadonlyMap<string, IdState>> {
-  const items = await readPatiently([...ids, ...ids.map(receiptKey)], marking);
+  const items = await readWithRetries([...ids, ...ids.map(receiptKey)], marking);
   const states = new Map<string, IdState>();
   for (const id of ids) {
     const item = items.get(receiptKey(id));
@@ -123,7 +130,7 @@ async function readStates(
   return states;
 }
 
-async function readPatiently(keys: readonly string[], marking: Marking) {
+async function readWithRetries(keys: readonly string[], marking: Marking) {
   for (let attempt = 1; ; attempt++) {
     try {
       return await findItems(marking, keys, readOptions(timeLeft));

@@ -21,8 +21,8 @@ export const isMarked = ({ prepared }: PreparedSlot): boolean =>
 
 /**
  * Fills one transaction with the first events that have a mergeable write. An event that is left
- * out holds back the rest of its group, and the later events with one of its rows. An inbox row is
- * such a row, so that covers the events with its id.
+ * out holds back the rest of its group, and the later events with one of its rows. Its inbox row is
+ * one of its rows, so it also holds back the later events with its id.
  *
  * @param mustGoAlone these events are left out
  * @returns undefined if no two of the events share a write
@@ -48,8 +48,8 @@ export function mergeEvents(
       else slots.push(slot);
     }
   }
-  const count = slots.flatMap(({ prepared }) => prepared.writes).length;
-  return rows.size < count ? { slots, writes: [...rows.values()] } : undefined;
+  const writeCount = slots.flatMap(({ prepared }) => prepared.writes).length;
+  return rows.size < writeCount ? { slots, writes: [...rows.values()] } : undefined;
 }
 
 /** Adds all writes of an event to a transaction, or none. @returns whether it did */
@@ -87,17 +87,18 @@ function toItem({ template, operands }: Mergeable): TransactWriteItem {
 }
 
 function mergeValues({ keep, value }: Operand, next: AttributeValue): AttributeValue | undefined {
-  if (keep === "sum") return add(value, next);
+  if (keep === "sum") return addAmounts(value, next);
   if (!isAlike(value, next)) return undefined;
   return keep === "first" ? value : next;
 }
 
 /**
- * Amounts must have one sign. Then each total on the way lies between the stored one and the last.
- * Otherwise +10 and -10 would pass for a total with 37 decimals, although +10 alone is refused.
+ * Only amounts with the same sign are added. Then each intermediate total lies between the stored
+ * total and the final one. Otherwise +10 and -10 together would succeed on a total with 37
+ * decimals, although DynamoDB refuses +10 alone.
  */
-function add(sum: AttributeValue, amount: AttributeValue): AttributeValue | undefined {
-  // A sum that has outgrown an amount takes no more. So it stays below 2e18.
+function addAmounts(sum: AttributeValue, amount: AttributeValue): AttributeValue | undefined {
+  // A sum that is larger than the largest valid amount is not added to. So a sum stays below 2e18.
   const a = toFixedPoint(sum.N, AMOUNT);
   const b = toFixedPoint(amount.N, AMOUNT);
   if (a === undefined || b === undefined || a * b < 0n) return undefined;
@@ -105,8 +106,8 @@ function add(sum: AttributeValue, amount: AttributeValue): AttributeValue | unde
 }
 
 /**
- * DynamoDB sees only one of two values, so the other must be as valid. For example, it refuses an
- * empty or a long text in the key of an index.
+ * A merged update sends only one of two values, so the other must be valid whenever that one is.
+ * For example, DynamoDB refuses an empty or a long text in the key of an index.
  */
 function isAlike(a: AttributeValue, b: AttributeValue): boolean {
   if (isDeepStrictEqual(a, b)) return true;

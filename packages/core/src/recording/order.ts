@@ -14,22 +14,29 @@ export interface Slot {
   readonly eventId: string | undefined;
   /** What is committed next. Undefined while the event waits for its turn, or for `load()`. */
   prepared: PreparedEvent | undefined;
-  /** Postgres needs nothing more for it. Only its inbox row is left to write. */
+  /** Postgres needs nothing more for this event. Only its inbox row is left to write. */
   isSqlDone: boolean;
   /**
-   * How its last transaction in Postgres has failed. Missing if none has got past its first statement.
-   * `rolled-back`: its function has run, so there was no receipt, and no earlier delivery has committed either.
+   * How the event's last transaction in Postgres has failed. Missing if none has got past its first
+   * statement. `rolled-back`: its function has run, so there was no receipt, and no earlier
+   * delivery has committed either.
    */
   sqlEnd?: "rolled-back" | "unknown";
-  /** Undefined while the event is open. */
+  /** Undefined while the event is open, which means that it still has a step to take. */
   outcome: SlotOutcome | undefined;
 }
 
 export type SlotOutcome =
   | RecordOutcome
-  /** It is refused, and its dead letter is stored. `isSent`: so is the copy for the dead-letter queue. */
+  /**
+   * The event is refused, and its dead letter is stored. `isSent`: the copy for the dead-letter
+   * queue is sent too.
+   */
   | (Refusal & { readonly kind: "dead-letter"; readonly isSent: boolean })
-  /** Today's definition refuses it. If an earlier one has recorded it, it is a duplicate. */
+  /**
+   * The current definition refuses the event. If an earlier definition has recorded it, it is a
+   * duplicate.
+   */
   | (Refusal & { readonly kind: "invalid" })
   | { readonly kind: "ignored"; readonly why: string };
 
@@ -87,8 +94,8 @@ export interface Order<Member> {
 export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Member> {
   const byId = Map.groupBy(groups.flat(), ({ eventId }) => eventId);
   const copiesOf = (eventId: Slot["eventId"]) => byId.get(eventId) ?? [];
-  const usesSql = (some: Groups<Slot>) =>
-    some.some((group) => group.some(({ prepared }) => prepared?.sql));
+  const usesSql = (groupsToCheck: Groups<Slot>) =>
+    groupsToCheck.some((group) => group.some(({ prepared }) => prepared?.sql));
   let hasSql = usesSql(groups);
   return {
     copiesOf,
@@ -103,7 +110,7 @@ export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Memb
       const ids = new Set(window.flat().map(({ eventId }) => eventId));
       const repeated = [...ids].map(copiesOf).filter((copies) => copies.length > 1);
       const waiting = new Set(
-        repeated.flatMap((copies) => waitingForAnotherDatabase(copies, isBehindFailure)),
+        repeated.flatMap((copies) => findCopiesThatMustWait(copies, isBehindFailure)),
       );
       if (waiting.size === 0) return next(window);
       return next(window.map((group) => before(group, (slot) => waiting.has(slot))));
@@ -151,13 +158,14 @@ export function next(
 }
 
 /**
- * A receipt in Postgres stops a copy only in that database. If a second event with the same id writes
- * to DynamoDB or to another Postgres, only the inbox row of the first can stop it. So it waits until the
- * first has an outcome. If that is a retry, it waits for the redelivery: the first may be committed.
+ * A receipt in Postgres stops a copy only in that database. If a second event with the same id
+ * writes to DynamoDB or to another Postgres, only the inbox row of the first can stop it. So the
+ * second event waits until the first has an outcome. If that outcome is a retry, the second waits
+ * for the redelivery, because the first may be committed.
  *
  * @param copies the slots of one id, in the order of the batch
  */
-function waitingForAnotherDatabase(
+function findCopiesThatMustWait(
   copies: readonly Slot[],
   isBehindFailure: (slot: Slot) => boolean,
 ): Slot[] {
@@ -172,7 +180,10 @@ function waitingForAnotherDatabase(
   });
 }
 
-/** After `NotYet` the transaction was rolled back. After any other retry, the answer may be lost. */
+/**
+ * After `NotYet` the transaction was rolled back. After any other retry, it may be committed, and
+ * only its response lost.
+ */
 const mayBeCommitted = ({ prepared, outcome }: Slot): boolean =>
   prepared !== undefined && outcome?.kind === "given-back" && outcome.why !== "not_yet";
 
@@ -187,26 +198,27 @@ export function independent<Member extends Slot>(
   rowIdsOf: (slot: Member) => readonly string[],
   mergeableIdsOf: (slot: Member) => readonly (string | undefined)[] = () => [],
 ): Groups<Member> {
-  const reserved = new Set<string | undefined>();
-  const shared = new Set<string | undefined>();
+  const reservedIds = new Set<string | undefined>();
+  const sharedIds = new Set<string | undefined>();
   return groups.map((group) =>
     before(group, (slot) => {
-      const used = [slot.eventId, ...rowIdsOf(slot)];
-      const mergeable = mergeableIdsOf(slot);
-      const mustWait = used.some(
-        (one) => reserved.has(one) || (shared.has(one) && !mergeable.includes(one)),
+      const usedIds = [slot.eventId, ...rowIdsOf(slot)];
+      const mergeableIds = mergeableIdsOf(slot);
+      const mustWait = usedIds.some(
+        (id) => reservedIds.has(id) || (sharedIds.has(id) && !mergeableIds.includes(id)),
       );
       // An event that waits reserves its rows too: a later one may change a row that it creates.
-      for (const one of used) (mustWait || !mergeable.includes(one) ? reserved : shared).add(one);
+      for (const id of usedIds)
+        (mustWait || !mergeableIds.includes(id) ? reservedIds : sharedIds).add(id);
       return mustWait;
     }),
   );
 }
 
 /**
- * The events that may be prepared together. One with `load()` goes alone in its group. It must see the
- * rows of the events before it. And it may be loaded again, so those after it must not share its
- * transaction.
+ * The events that may be prepared together. An event with `load()` goes alone in its group, because
+ * it must see the rows of the events before it. It may also be loaded again, so the events after it
+ * must not share its transaction.
  */
 export const nextToPrepare = <Member extends Slot>(
   groups: Groups<Member>,
@@ -215,9 +227,9 @@ export const nextToPrepare = <Member extends Slot>(
   next(groups, (slot, first) => slot === first || !(hasLoad(slot) || hasLoad(first)));
 
 /**
- * Of the groups in a batch with `load()`, those before the first one that must wait. That group's event
- * is loaded again, and may then write any row. For example, a second order takes the next number, and
- * creates the row that a third event looks for.
+ * For a batch with `load()`: keeps only the groups before the first group that must wait. That
+ * group's event is loaded again, and may then write any row. For example, a second order takes the
+ * next number, and creates the row that a third event looks for.
  *
  * @param groups a result of {@link independent}
  * @param isContended another process is changing an event's rows. Later groups then do not wait: that
@@ -229,8 +241,8 @@ export const inBatchOrder = <Member>(
 ): Groups<Member> => (isContended ? groups : before(groups, (group) => group.length === 0));
 
 /**
- * For a step that takes events singly. It reads each slot after the caller has handled it, and skips
- * the events that must now wait for that one.
+ * For a step that takes events singly. The generator checks each slot after the caller has handled
+ * it, and skips the events that must now wait for that slot.
  */
 export function* oneByOne<Member extends Slot>(groups: Groups<Member>): Generator<Member> {
   const idsLeft = new Set<Slot["eventId"]>();

@@ -16,16 +16,19 @@ export type NotRecorded = FinalVerdict | Retry;
 export type FinalVerdict =
   /** An earlier delivery recorded it. */
   | { readonly kind: "duplicate"; readonly stored: InboxRow }
-  /** It needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
+  /** The event needs no publishing: its inbox row has expired, or a copy in this batch was recorded. */
   | { readonly kind: "already-applied"; readonly warning?: Warning }
   /** The condition of an `unlessSuperseded` write failed: a later event was applied first. */
   | { readonly kind: "superseded" }
   | Refused;
 
-/** It cannot succeed as it is, and must become a dead letter. */
+/** The event cannot succeed as it is, and must become a dead letter. */
 export interface Refused extends Refusal {
   readonly kind: "refused";
-  /** Postgres has refused it by a rule of the app, such as a constraint. Not set for a wrong statement. */
+  /**
+   * Postgres has refused the event by a rule of the app, such as a constraint. Not set for a wrong
+   * statement.
+   */
   readonly isRule?: true;
   /** Only with `wantsFailedConditions`. They hold the app's rows, which must not reach the log. */
   readonly failedConditions?: readonly FailedCondition[];
@@ -37,7 +40,7 @@ export interface FailedCondition {
   readonly stored: Item | undefined;
 }
 
-/** SQS must redeliver the event. It may be recorded all the same, if an answer was lost. */
+/** SQS must redeliver the event. The event may still be recorded, if a response was lost. */
 export interface Retry {
   /** Users' log queries depend on this name. */
   readonly kind: "given-back";

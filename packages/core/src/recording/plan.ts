@@ -1,3 +1,5 @@
+// Builds the items of one event's DynamoDB transaction, and checks them against DynamoDB's limits.
+// A guard is a condition that a row which `load()` has read is still unchanged.
 import { daysToSeconds, limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { type BusinessWrite, isMarkedMergeable } from "../definition/business-write.ts";
@@ -57,33 +59,38 @@ export function planWrites(
 ): Plan | Quoting {
   const warnings: Warning[] = [];
   const warn = (warning: Warning) => warnings.push(warning);
-  const own = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
-  if (own.some((write) => isKeyedByTime(write, row))) warn({ code: "keyed_by_time" });
-  const marks = businessWrites.map(isMarkedMergeable);
-  const business = withGuards(own, guards)
+  const appWrites = businessWrites.map((write) => fromBusinessWrite(write, tableKeys, warn));
+  if (appWrites.some((write) => isKeyedByTime(write, row))) warn({ code: "keyed_by_time" });
+  const mergeableFlags = businessWrites.map(isMarkedMergeable);
+  const guardedWrites = withGuards(appWrites, guards)
     .map(keepDigits)
-    .map((write, index) => (marks[index] ? withMergeable(write, index, warn) : write));
+    .map((write, index) => (mergeableFlags[index] ? withMergeable(write, index, warn) : write));
   const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
-  const wrote = business.flatMap(({ table, key, item }) =>
+  const wrote = guardedWrites.flatMap(({ table, key, item }) =>
     key && !item.ConditionCheck ? [{ table, key }] : [],
   );
-  const create = (Item: object) =>
+  const buildPutIfNew = (Item: object) =>
     toWrite({ TableName: tableName, Item, ConditionExpression: IS_NEW }, ["event_id"]);
-  const inboxRow = (keep: boolean) =>
-    create({
+  const buildInboxWrite = (keep: boolean) =>
+    buildPutIfNew({
       ...row,
       ...ENTITY_COLUMNS,
       ...(wrote.length > 0 && { wrote }),
-      ...(business.some(({ key }) => key === undefined) && { wrote_more: true }),
+      ...(guardedWrites.some(({ key }) => key === undefined) && { wrote_more: true }),
       ...(keep ? { keep } : row.no_notification && { ttl }),
     });
 
-  const writes = [inboxRow(keepForever), create(receiptOf(row)), ...business];
+  const writes = [buildInboxWrite(keepForever), buildPutIfNew(receiptOf(row)), ...guardedWrites];
   const plan: Plan =
     writes.length <= limits.transactionItems && bytesOf(writes) <= limits.transactionBytes
       ? { writes, receipt: "included", keep: keepForever, warnings }
-      : { writes: [inboxRow(true), ...business], receipt: "no-room", keep: true, warnings };
-  return transactionFault(plan.writes) ?? plan;
+      : {
+          writes: [buildInboxWrite(true), ...guardedWrites],
+          receipt: "no-room",
+          keep: true,
+          warnings,
+        };
+  return findTransactionFault(plan.writes) ?? plan;
 }
 
 function withMergeable(write: GuardedWrite, index: number, warn: Warn): PlannedWrite {
@@ -119,10 +126,10 @@ export const bytesOf = (writes: readonly GuardedWrite[]): number =>
   writes.reduce((sum, { bytes, guard }) => sum + bytes + (guard?.bytes ?? 0), 0);
 
 /** Why DynamoDB would refuse the transaction of one event, if so. The first write is the inbox row. */
-function transactionFault(writes: readonly GuardedWrite[]): Quoting | undefined {
+function findTransactionFault(writes: readonly GuardedWrite[]): Quoting | undefined {
   if (writes.length > limits.transactionItems) {
-    const what = writes.some(({ guard }) => guard) ? "rows that it reads or writes" : "writes";
-    const detail = `The event has ${writes.length - 1} ${what}; the limit is ${limits.transactionItems - 1}`;
+    const noun = writes.some(({ guard }) => guard) ? "rows that it reads or writes" : "writes";
+    const detail = `The event has ${writes.length - 1} ${noun}; the limit is ${limits.transactionItems - 1}`;
     return { reason: "definition_failed", detail };
   }
   const repeated = repeatedRowRefusal(writes);
@@ -149,7 +156,8 @@ export function repeatedRowRefusal(writes: readonly Write[]): Quoting | undefine
   if (repeated === undefined) return undefined;
   const key = Object.entries(repeated.key ?? {}).map(([name, value]) => ({
     name,
-    // No valid key is longer. A shorter cut could leave a piece of a value that is not recognised.
+    // No valid key is longer than this. A shorter cut could leave a piece of a value that redaction
+    // does not recognise.
     quote: `"${printable(String(value), 2_048)}"`,
   }));
   // For example `table Seats, hall "A", seat "12"`.

@@ -1,3 +1,5 @@
+// An event as it is ready to be recorded. The consumer and subscribers build it, and record.ts and
+// the Postgres recorder commit it.
 import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Notification } from "../definition/notification.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -52,7 +54,7 @@ export interface SqlPart {
   /** The function reads `message.body` through a proxy, which `structuredClone` refuses. */
   readonly watchesMessage?: boolean;
   /**
-   * Call it between the function and COMMIT.
+   * Call it between the function of `transaction()` and COMMIT.
    *
    * @param result what the function returned
    * @returns the event with its notification and with the digest of all that the function has read,

@@ -40,9 +40,9 @@ export interface Recorder {
   ): Plan | Quoting;
   /**
    * Commits the events that can be committed at the same time, as many in one transaction as fit: ten
-   * events cost one round trip. It settles at least one slot, and never throws. Call it again with
-   * the slots that stay open, such as the second of two events that write one row. If both writes are
-   * `mergeable`, those events share a transaction.
+   * events cost one round trip. It gives at least one slot an outcome, and never throws. Call it
+   * again with the slots that stay open, such as the second of two events that write one row. If
+   * both writes are `mergeable`, those events share a transaction.
    *
    * @param groups a result of {@link next}
    */
@@ -69,7 +69,7 @@ export function createRecorder(inbox: RecorderOptions): Recorder {
 interface Context {
   readonly inbox: RecorderOptions;
   readonly timeLeft: TimeLeft;
-  /** The events that an earlier call of `record` has got. */
+  /** The events that an earlier call of `record` has received. */
   readonly seen: WeakSet<PreparedEvent>;
   /** The events that may have made a merged transaction fail. They are not merged again. */
   readonly alone: WeakSet<PreparedEvent>;
@@ -79,15 +79,21 @@ const CONCURRENCY = { concurrency: limits.concurrency };
 
 async function record(groups: Groups<PreparedSlot>, context: Context): Promise<void> {
   await lookUpReceipts(groups.flat(), context);
-  const open = next(groups);
+  const openGroups = next(groups);
   if (context.timeLeft() < limits.stopStartingMilliseconds)
-    return settle(open.flat(), retry("out_of_time"));
-  await commitMerged(open, context);
-  settleCopies(open.flat());
+    return settle(openGroups.flat(), retry("out_of_time"));
+  await commitMerged(openGroups, context);
+  settleCopies(openGroups.flat());
   // Without a merged transaction, all events are still open.
-  const rest = open.flat().every(isOpen) ? open : unmarkedStarts(open);
-  await pMap(packTransactions(rest), (transaction) => commit(transaction, context), CONCURRENCY);
-  settleCopies(open.flat());
+  const remainingGroups = openGroups.flat().every(isOpen)
+    ? openGroups
+    : selectUnmergeable(openGroups);
+  await pMap(
+    packTransactions(remainingGroups),
+    (transaction) => commit(transaction, context),
+    CONCURRENCY,
+  );
+  settleCopies(openGroups.flat());
 }
 
 /**
@@ -107,14 +113,17 @@ async function lookUpReceipts(
   const doubtful = unseen.filter(
     ({ prepared }) => prepared.receipt === "no-room" || (isLarge && prepared.redelivered),
   );
-  const found = await findDuplicates(eventsOf(doubtful), timeLeft, inbox);
-  for (const [index, slot] of doubtful.entries()) slot.outcome = found[index];
+  const duplicates = await findDuplicates(toPreparedEvents(doubtful), timeLeft, inbox);
+  for (const [index, slot] of doubtful.entries()) slot.outcome = duplicates[index];
 }
 
-const eventsOf = (slots: readonly PreparedSlot[]) => slots.map(({ prepared }) => prepared);
+const toPreparedEvents = (slots: readonly PreparedSlot[]) => slots.map(({ prepared }) => prepared);
 const rowIdsOf = ({ prepared }: PreparedSlot) => prepared.writes.map(({ rowId }) => rowId);
 
-/** Saves the transaction of each event whose id another event has just recorded or found. */
+/**
+ * Gives an outcome to each event whose id another event has just recorded, or found to be a
+ * duplicate. Such a copy then needs no transaction.
+ */
 function settleCopies(slots: readonly PreparedSlot[]): void {
   const settled = slots.filter((slot) => !isOpen(slot));
   const byId = Map.groupBy(settled, ({ eventId }) => eventId);
@@ -141,10 +150,10 @@ interface Packing {
  * the events that do not fit stay open.
  */
 function packTransactions(groups: Groups<PreparedSlot>): Groups<PreparedSlot>[] {
-  const empty = (): Packing => ({ transactions: [], freeItems: 0, freeBytes: 0 });
+  const createPacking = (): Packing => ({ transactions: [], freeItems: 0, freeBytes: 0 });
   // A redelivered event is probably a duplicate, which cancels its whole transaction. So new events
   // get transactions of their own.
-  const [fresh, redelivered] = [empty(), empty()];
+  const [fresh, redelivered] = [createPacking(), createPacking()];
   const starts = independent(groups, rowIdsOf);
   for (const [index, group] of groups.entries()) {
     const packing = group.some(({ prepared }) => prepared.redelivered) ? redelivered : fresh;
@@ -197,7 +206,7 @@ async function commit(
   if (timeLeft() < limits.stopStartingMilliseconds + reserve)
     return settle(slots, retry(contended?.why ?? "out_of_time", contended?.error));
 
-  const events = eventsOf(slots);
+  const events = toPreparedEvents(slots);
   const items = events.flatMap(({ writes }) => writes.map(({ item }) => item));
   const result = await transact(inbox.dynamodb, items, timeLeft);
   switch (result.kind) {
@@ -206,11 +215,11 @@ async function commit(
     case "unavailable":
       return settle(slots, retry("unavailable", result.error));
     case "cancelled":
-      return afterCancellation(groups, result.reasons, (contended?.count ?? 0) + 1, context);
+      return handleCancellation(groups, result.reasons, (contended?.count ?? 0) + 1, context);
     // These two errors name no item. Single transactions find the event that causes them.
     case "inaccessible": {
       if (slots.length > 1) return commitSingly(groups, context);
-      const advice = `Check that these exist, and that yours are in tables: ${tablesOf(events)}. ${TABLE_NAME_ADVICE}`;
+      const advice = `Check that these exist, and that yours are in tables: ${formatTableNames(events)}. ${TABLE_NAME_ADVICE}`;
       return settle(slots, retry("unavailable", `${result.error}. ${advice}`));
     }
     case "invalid": {
@@ -218,25 +227,27 @@ async function commit(
       // DynamoDB has checked no condition. So the event may be a duplicate, whose write has become
       // invalid with a later deploy. A subscriber needs no lookup: its claim shows that the id is new.
       const unclaimed = events.filter(({ receipt }) => receipt);
-      const [known] = await findDuplicates(unclaimed, timeLeft, inbox);
+      const [duplicate] = await findDuplicates(unclaimed, timeLeft, inbox);
       for (const slot of slots) {
         const { prepared } = slot;
-        const ofApp = prepared.writes.filter(({ table }) => table !== inbox.tableName);
-        slot.outcome = known ?? refusedByDynamoDb(prepared, result.error, ofApp, inbox.tableKeys);
+        const appWrites = prepared.writes.filter(({ table }) => table !== inbox.tableName);
+        slot.outcome =
+          duplicate ?? refusedByDynamoDb(prepared, result.error, appWrites, inbox.tableKeys);
       }
       return;
     }
   }
 }
 
-const tablesOf = (events: readonly PreparedEvent[]): string =>
+const formatTableNames = (events: readonly PreparedEvent[]): string =>
   [...new Set(events.flatMap(({ writes }) => writes.map(({ table }) => table)))].join(", ");
 
 /**
- * Nothing was written, and DynamoDB gives a reason for each item. This settles what the reasons decide,
- * commits the unaffected events together, and then the contended ones singly.
+ * A cancelled transaction has written nothing, and DynamoDB gives a reason for each item. This
+ * function settles the events that the reasons decide, commits the unaffected events together, and
+ * then the contended ones singly.
  */
-async function afterCancellation(
+async function handleCancellation(
   groups: Groups<PreparedSlot>,
   reasons: readonly Reason[],
   count: number,
@@ -244,10 +255,10 @@ async function afterCancellation(
 ): Promise<void> {
   const contended = new Map<PreparedSlot, Contended>();
   const superseded: PreparedSlot[] = [];
-  const unread = [...reasons];
+  const unreadReasons = [...reasons];
   for (const slot of groups.flat()) {
-    const own = unread.splice(0, slot.prepared.writes.length);
-    const verdict = verdictOf(slot.prepared, own, context.inbox.tableKeys);
+    const eventReasons = unreadReasons.splice(0, slot.prepared.writes.length);
+    const verdict = verdictOf(slot.prepared, eventReasons, context.inbox.tableKeys);
     if (verdict.kind === "contended") contended.set(slot, { ...verdict, count });
     else if (verdict.kind === "newly-superseded") superseded.push(slot);
     else if (verdict.kind !== "unaffected") settle([slot], verdict);
@@ -274,8 +285,8 @@ async function supersede(
     return retryAfterError(error);
   }
   // Another consumer has written a receipt meanwhile.
-  const [known] = await findDuplicates([event], timeLeft, inbox);
-  return known ?? retry("unavailable", "DynamoDB did not return the receipt");
+  const [duplicate] = await findDuplicates([event], timeLeft, inbox);
+  return duplicate ?? retry("unavailable", "DynamoDB did not return the receipt");
 }
 
 /** The groups share no row, so they run in parallel. */
@@ -315,8 +326,8 @@ async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Pro
     const reasons = new Map(writes.map(({ rowId }, index) => [rowId, result.reasons[index]]));
     let contention: Contention | undefined;
     for (const slot of slots) {
-      const own = slot.prepared.writes.map(({ rowId }) => reasons.get(rowId) ?? NO_REASON);
-      const verdict = verdictOf(slot.prepared, own);
+      const eventReasons = slot.prepared.writes.map(({ rowId }) => reasons.get(rowId) ?? NO_REASON);
+      const verdict = verdictOf(slot.prepared, eventReasons);
       if (verdict.kind === "duplicate") settle([slot], verdict);
       else if (verdict.kind === "contended") contention = verdict;
       else if (verdict.kind !== "unaffected") goAlone([slot]);
@@ -333,8 +344,9 @@ async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Pro
 const NO_REASON: Reason = { kind: "none" };
 
 /**
- * The events that go on after a merged transaction. Marked events wait for the next one. The others
- * must not wait for them: a long message on a busy row can take all the time.
+ * The events that go on after a merged transaction. Events with a mergeable write wait for the next
+ * merged transaction. The other events must not wait for them: a message with many events on a busy
+ * row can take all the time.
  */
-const unmarkedStarts = (groups: Groups<PreparedSlot>): Groups<PreparedSlot> =>
+const selectUnmergeable = (groups: Groups<PreparedSlot>): Groups<PreparedSlot> =>
   next(independent(next(groups), rowIdsOf), (slot) => !isMarked(slot));

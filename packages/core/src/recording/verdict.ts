@@ -1,3 +1,6 @@
+// Decides what became of an event, from the reasons of a cancelled transaction or from the items
+// that are stored under its id. A guard is a condition that a row which `load()` has read is
+// unchanged.
 import { isDeepStrictEqual } from "node:util";
 import { hasChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
@@ -21,7 +24,7 @@ export type Verdict =
   /** An `unlessSuperseded` condition failed. The caller must still store a receipt that says so. */
   | { readonly kind: "newly-superseded" }
   | typeof ROW_CHANGED
-  /** It can succeed after a pause. */
+  /** The event can succeed after a pause. */
   | Contention
   /** Another event cancelled the transaction. */
   | { readonly kind: "unaffected" };
@@ -42,8 +45,8 @@ export function verdictOf(
   if (inbox?.kind === "condition-failed") {
     return inbox.item ? duplicateVerdict(event, readRow(inbox.item)) : ITEM_NOT_RETURNED;
   }
-  // DynamoDB has not checked the inbox row, so try again. Going on could find the receipt and take
-  // the row for expired, although it may exist and still need publishing.
+  // DynamoDB has not checked the inbox row, so try again. Going on could find the receipt and treat
+  // the row as expired, although it may exist and still need publishing.
   if (inbox?.kind === "contended") return inbox;
   if (receipt?.kind === "condition-failed") {
     return receipt.item ? expiredVerdict(event, readReceipt(receipt.item)) : ITEM_NOT_RETURNED;
@@ -53,8 +56,8 @@ export function verdictOf(
   // Changed rows come before the app's own conditions. A write that was built from an old balance
   // may fail its condition too. That must not make a dead letter: the next load() may build another
   // write.
-  const stale = guardVerdict(event, reasons);
-  if (stale) return stale;
+  const guardOutcome = checkGuards(event, reasons);
+  if (guardOutcome) return guardOutcome;
 
   const invalid = reasons.find((reason) => reason.kind === "invalid");
   if (invalid) {
@@ -66,7 +69,7 @@ export function verdictOf(
     return write && reason.kind === "condition-failed" ? [{ write, stored: reason.item }] : [];
   });
   if (failed.length > 0) {
-    const verdict = businessVerdict(event, failed);
+    const verdict = classifyFailedConditions(event, failed);
     const isWanted = verdict.kind === "refused" && event.wantsFailedConditions;
     return isWanted ? { ...verdict, failedConditions: failed } : verdict;
   }
@@ -86,8 +89,8 @@ export function refusedByDynamoDb(
   const tables = new Set(
     suspects.map(({ table, key = {} }) => {
       // The key of a put has each name of the table's key, also one that the row lacks.
-      const given = Object.keys(key).filter((name) => key[name] !== undefined);
-      return `table ${tableWithKey(table, given, tableKeys)}`;
+      const keyNames = Object.keys(key).filter((name) => key[name] !== undefined);
+      return `table ${tableWithKey(table, keyNames, tableKeys)}`;
     }),
   );
   const place = tables.size > 0 ? ` (${[...tables].join(", or ")})` : "";
@@ -95,7 +98,7 @@ export function refusedByDynamoDb(
   return { kind: "refused", reason: "write_refused", detail };
 }
 
-/** A row that the event has read with `get` is no longer the same. It must be loaded again. */
+/** A row that the event has read with `get` is no longer the same. The event must be loaded again. */
 export const ROW_CHANGED = {
   kind: "given-back",
   why: "row_changed",
@@ -103,7 +106,7 @@ export const ROW_CHANGED = {
 } as const;
 
 /** @returns undefined if all guards hold */
-function guardVerdict({ writes }: PlannedEvent, reasons: readonly Reason[]): Verdict | undefined {
+function checkGuards({ writes }: PlannedEvent, reasons: readonly Reason[]): Verdict | undefined {
   let unchecked: Contention | undefined;
   for (const [index, { guard }] of writes.entries()) {
     const reason = guard && reasons[index];
@@ -125,27 +128,31 @@ const ITEM_NOT_RETURNED: Verdict = {
 
 /** For an event whose id has an inbox row. */
 export const duplicateVerdict = (event: IdentifiedEvent, stored: InboxRow): FinalVerdict =>
-  mismatchOf(event, { ...stored, eventType: stored.event_type }) ?? { kind: "duplicate", stored };
+  findMismatch(event, { ...stored, eventType: stored.event_type }) ?? { kind: "duplicate", stored };
 
 /** For an event whose id has only a receipt. Pending rows never expire, so nothing is unsent. */
 export function expiredVerdict(event: IdentifiedEvent, receipt: Receipt): FinalVerdict {
-  // An invalid event is otherwise a duplicate only if its content matches. A marked id has no content,
-  // and the old handler may have accepted what today's schema refuses.
+  // An invalid event is otherwise a duplicate only if its content matches. But the receipt of an id
+  // that was marked as applied has no content, and the old handler may have accepted what the
+  // current schema refuses.
   if (receipt.marked) return { kind: "already-applied" };
-  const mismatch = mismatchOf(event, { ...receipt, eventType: receipt.event_type });
+  const mismatch = findMismatch(event, { ...receipt, eventType: receipt.event_type });
   return mismatch ?? { kind: receipt.superseded ? "superseded" : "already-applied" };
 }
 
 /** For an event whose id was just recorded by another event of its batch. */
 export const copyVerdict = (event: IdentifiedEvent, recorded: StoredContent): FinalVerdict =>
-  mismatchOf(event, recorded) ?? { kind: "already-applied" };
+  findMismatch(event, recorded) ?? { kind: "already-applied" };
 
-function mismatchOf(event: IdentifiedEvent, stored: StoredContent): FinalVerdict | undefined {
+function findMismatch(event: IdentifiedEvent, stored: StoredContent): FinalVerdict | undefined {
   const detail = event.mismatch(stored);
   return detail === undefined ? undefined : { kind: "refused", reason: "payload_mismatch", detail };
 }
 
-function businessVerdict(event: PlannedEvent, failed: readonly FailedCondition[]): Verdict {
+function classifyFailedConditions(
+  event: PlannedEvent,
+  failed: readonly FailedCondition[],
+): Verdict {
   const { eventId, receipt } = event;
   const warning = appliedWithoutReceipt(eventId, failed);
   if (warning !== undefined) return { kind: "already-applied", warning };
@@ -158,7 +165,7 @@ function businessVerdict(event: PlannedEvent, failed: readonly FailedCondition[]
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
   if (conflict === undefined) {
     return (
-      compositeConflict(event, failed) ?? { kind: receipt ? "newly-superseded" : "superseded" }
+      findCompositeConflict(event, failed) ?? { kind: receipt ? "newly-superseded" : "superseded" }
     );
   }
   const detail = conflict.item.Put
@@ -177,11 +184,11 @@ function refuseWrite(
   // A subscriber's handler gets this text as `WriteRefused.message`, and may parse it.
   if (receipt === undefined) return { kind: "refused", reason, detail };
   // Without the inbox row, the receipt, and the checks of rows that load() has only read.
-  const ofApp = writes
+  const appWrites = writes
     .slice(receipt === "included" ? 2 : 1)
     .filter(({ item, guard }) => !item.ConditionCheck || guard?.isJoined !== false);
-  const isAmbiguous = ofApp.filter(({ table }) => table === write.table).length > 1;
-  const position = isAmbiguous ? ` (write number ${ofApp.indexOf(write) + 1})` : "";
+  const isAmbiguous = appWrites.filter(({ table }) => table === write.table).length > 1;
+  const position = isAmbiguous ? ` (write number ${appWrites.indexOf(write) + 1})` : "";
   return { kind: "refused", reason, detail: detail + position };
 }
 
@@ -189,17 +196,17 @@ function refuseWrite(
  * DynamoDB does not say which part of a condition has failed. If the part from `composite()` has, the
  * event may be the newest one, and must not be skipped.
  */
-function compositeConflict(
+function findCompositeConflict(
   event: PlannedEvent,
   failed: readonly FailedCondition[],
 ): Refused | undefined {
   for (const { write, stored } of failed) {
-    const other = write.composites?.find(({ field, values }) => {
-      const found = stored?.[field];
-      return !found || !values.some((value) => isSameValue(value, found));
+    const differing = write.composites?.find(({ field, values }) => {
+      const storedValue = stored?.[field];
+      return !storedValue || !values.some((value) => isSameValue(value, storedValue));
     });
-    if (other === undefined) continue;
-    const detail = `The row of ${write.table} that this event would change has another ${other.field} than its composite() states. So it is unknown whether the event is superseded`;
+    if (differing === undefined) continue;
+    const detail = `The row of ${write.table} that this event would change has another ${differing.field} than its composite() states. So it is unknown whether the event is superseded`;
     return refuseWrite(event, write, "business_conflict", detail);
   }
   return undefined;

@@ -1,19 +1,20 @@
-// Bounds the work of one turn. 2,000 events on one row take 2,000 turns, so a turn must not look at
-// all of them. It gets a window: the events that can go next, and those that can hold one of them back.
-// The rules of order.ts then choose the same events as from the whole batch.
+// Limits the work of one turn of the consumer's loop. 2,000 events on one row take 2,000 turns, so
+// a turn must not look at all events. A turn gets a window: the events that can go next, and those
+// that can hold one of them back. The rules of order.ts then choose the same events as from the
+// whole batch.
 import { limits } from "../base/limits.ts";
 import { type Groups, hasFailed, holdsBack, isOpen, type Slot } from "./order.ts";
 
 /**
- * The open events of one row or one message group in a window. They fill any transaction. And they are
- * more than `lookUpReceipts` needs to take a redelivery for a large one.
+ * How many open events of one row or one message group a window has. That many fill any
+ * transaction. They are also enough for `lookUpReceipts` to recognise a large redelivery.
  */
 export const WINDOW_EVENTS = limits.transactionItems + 20;
 
 export interface Rows<Member> {
   /** The rows that an event reads or writes, as far as they are known. */
   rowIdsOf(slot: Member): readonly string[];
-  /** Its rows are known only in its turn. */
+  /** The event has `load()`, so its rows are known only in its turn. */
   hasLoad(slot: Member): boolean;
 }
 
@@ -26,8 +27,8 @@ export function windowOf<Member extends Slot>(
   rows: Rows<Member>,
 ): () => Groups<Member> {
   return groups.every((group) => group.length === 1)
-    ? windowOfSingles(groups.flat().filter(isOpen), rows)
-    : windowOfGroups(groups, rows);
+    ? createWindowOfSingles(groups.flat().filter(isOpen), rows)
+    : createWindowOfGroups(groups, rows);
 }
 
 // A standard queue: the first events of each row
@@ -35,9 +36,9 @@ export function windowOf<Member extends Slot>(
 /** The events that share a row or an id, in the order of the batch. */
 interface Line<Member> {
   readonly places: Place<Member>[];
-  /** So many have entered the window. */
+  /** How many of `places` have entered the window. */
   entered: number;
-  /** So many of those are open. */
+  /** How many of those are still open. */
   open: number;
 }
 
@@ -47,19 +48,22 @@ interface Place<Member> {
   readonly lines: readonly Line<Member>[];
 }
 
-/** A batch with `load()` goes on from its start, a few events at a time. So all are in one line. */
+/**
+ * A batch with `load()` is recorded from its start, a few events at a time. So all its events are
+ * in one line, with this key.
+ */
 const WHOLE_BATCH = Symbol("whole batch");
 
 /**
- * The first events of the batch would not do. Ten busy rows share each transaction, and an event with
- * a row of its own does not wait for any of them.
+ * The window cannot simply be the first events of the batch. Ten busy rows share each transaction,
+ * and an event with a row of its own does not wait for any of them.
  */
-function windowOfSingles<Member extends Slot>(
+function createWindowOfSingles<Member extends Slot>(
   slots: readonly Member[],
   { rowIdsOf, hasLoad }: Rows<Member>,
 ): () => Groups<Member> {
   const lines = new Map<unknown, Line<Member>>();
-  const lineOf = (key: unknown) => {
+  const findOrAddLine = (key: unknown) => {
     const line = lines.get(key) ?? { places: [], entered: 0, open: 0 };
     lines.set(key, line);
     return line;
@@ -67,36 +71,36 @@ function windowOfSingles<Member extends Slot>(
   const isOneLine = slots.some(hasLoad);
   for (const [position, slot] of slots.entries()) {
     const keys = isOneLine ? [WHOLE_BATCH] : new Set([slot.eventId, ...rowIdsOf(slot)]);
-    const place = { slot, position, lines: [...keys].map(lineOf) };
+    const place = { slot, position, lines: [...keys].map(findOrAddLine) };
     for (const line of place.lines) line.places.push(place);
   }
 
   // An event enters after all earlier ones of its lines. Otherwise it could overtake one of them.
   const mayEnter = (place: Place<Member>) =>
     place.lines.every((line) => line.places[line.entered] === place && line.open < WINDOW_EVENTS);
-  const changed = new Set(lines.values());
-  let inside: Place<Member>[] = [];
+  const changedLines = new Set(lines.values());
+  let placesInWindow: Place<Member>[] = [];
   return () => {
-    for (const place of inside.filter(({ slot }) => !isOpen(slot))) {
+    for (const place of placesInWindow.filter(({ slot }) => !isOpen(slot))) {
       for (const line of place.lines) {
         line.open -= 1;
-        changed.add(line);
+        changedLines.add(line);
       }
     }
-    inside = inside.filter(({ slot }) => isOpen(slot));
+    placesInWindow = placesInWindow.filter(({ slot }) => isOpen(slot));
     // The loop also visits the lines that it adds.
-    for (const one of changed) {
-      changed.delete(one);
-      const place = one.places[one.entered];
+    for (const changedLine of changedLines) {
+      changedLines.delete(changedLine);
+      const place = changedLine.places[changedLine.entered];
       if (place === undefined || !mayEnter(place)) continue;
-      inside.push(place);
+      placesInWindow.push(place);
       for (const line of place.lines) {
         line.entered += 1;
         line.open += 1;
-        changed.add(line);
+        changedLines.add(line);
       }
     }
-    return inside.sort((a, b) => a.position - b.position).map(({ slot }) => [slot]);
+    return placesInWindow.sort((a, b) => a.position - b.position).map(({ slot }) => [slot]);
   };
 }
 
@@ -112,7 +116,7 @@ interface Rest<Member> {
   readonly lastSharedRow: number;
 }
 
-function windowOfGroups<Member extends Slot>(
+function createWindowOfGroups<Member extends Slot>(
   groups: Groups<Member>,
   rows: Rows<Member>,
 ): () => Groups<Member> {
@@ -135,7 +139,7 @@ function windowOfGroups<Member extends Slot>(
   return () =>
     rests.map((rest) => {
       while (isFinished(rest.group[rest.start])) rest.start += 1;
-      return rest.group.slice(rest.start, endOf(rest, rows));
+      return rest.group.slice(rest.start, findWindowEnd(rest, rows));
     });
 }
 
@@ -143,24 +147,25 @@ const isFinished = (slot: Slot | undefined): boolean =>
   slot !== undefined && !isOpen(slot) && !holdsBack(slot);
 
 /**
- * A window is longer than usual if an event further back can hold a later group: by its id, or by its
- * row while `independent` still reserves rows. That ends at the first `load()` or repeated row.
+ * A window is longer than usual if an event further back can hold back a later group: by its id, or
+ * by its row while `selectIndependent` still reserves rows. The reserving ends at the first
+ * `load()` or repeated row.
  */
-function endOf<Member extends Slot>(
+function findWindowEnd<Member extends Slot>(
   { group, start, lastSharedId, lastSharedRow }: Rest<Member>,
   { rowIdsOf, hasLoad }: Rows<Member>,
 ): number {
   const reserved = new Set<string>();
   let isReserving = true;
-  let open = 0;
+  let openCount = 0;
   for (let index = start; ; index++) {
     const slot = group[index];
     isReserving &&= index <= lastSharedRow;
-    const isNeeded = open < WINDOW_EVENTS || index <= lastSharedId || isReserving;
+    const isNeeded = openCount < WINDOW_EVENTS || index <= lastSharedId || isReserving;
     if (slot === undefined || !isNeeded) return index;
     if (hasFailed(slot)) return index + 1;
     if (!isOpen(slot)) continue;
-    open += 1;
+    openCount += 1;
     if (!isReserving) continue;
     const rowIds = rowIdsOf(slot);
     isReserving = !hasLoad(slot) && !rowIds.some((rowId) => reserved.has(rowId));
