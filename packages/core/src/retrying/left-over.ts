@@ -1,4 +1,5 @@
-// The rows that no attempt removes, because SQS has given up on the message or the queue was purged.
+// Finds and deletes the retry rows that no attempt removes, because SQS has given up on the message
+// or the queue was purged.
 
 import { DeleteItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { ignoreFailedCondition } from "../dynamodb/conditions.ts";
@@ -9,7 +10,7 @@ import type { OpsClient, OpsTable, Page, Paging } from "../ops/table.ts";
 
 export interface ExpiredRetry {
   readonly id: string;
-  /** It counts how long its event has waited. */
+  /** The row counts how long its event has waited. */
   readonly hasWaits: boolean;
 }
 
@@ -25,13 +26,16 @@ export async function listExpiredRetries(
   { limit, cursor }: Paging,
   table: OpsTable,
 ): Promise<Page<ExpiredRetry>> {
-  const all = opsQuery(shard, table);
+  const shardQuery = opsQuery(shard, table);
   const query = new QueryCommand({
-    ...all,
+    ...shardQuery,
     ConsistentRead: false,
     ProjectionExpression: "id, waits",
     FilterExpression: "expires_at < :before",
-    ExpressionAttributeValues: { ...all.ExpressionAttributeValues, ":before": { S: before } },
+    ExpressionAttributeValues: {
+      ...shardQuery.ExpressionAttributeValues,
+      ":before": { S: before },
+    },
     Limit: limit,
     ExclusiveStartKey: cursor === undefined ? undefined : opsKey({ ...shard, id: cursor }),
   });
@@ -64,7 +68,7 @@ interface LastError extends Pick<RetryColumns, "error" | "error_facts"> {
 /** Where a subscriber has stored the last error of a message: its `retryRow`, or a {@link failureNote}. */
 export type LastErrorRow = OpsRow<LastError>;
 
-/** Subscribers up to version 0.3 write this in place of a retry row. */
+/** Subscribers up to version 0.3 write this row in place of a retry row. */
 export const failureNote = (messageId: string): LastErrorRow =>
   kinds.subscriberFailure.row(messageId);
 
@@ -77,7 +81,10 @@ export async function findLastErrors(
   return rows.map((row) => pickOpsRow(row, items));
 }
 
-/** Call it when the undelivered notifications have these errors. It never throws: the rows also expire. */
+/**
+ * Call it after these errors are stored with the undelivered notifications. It never throws,
+ * because a row that is not deleted expires anyway.
+ */
 export async function deleteLastErrors(
   rows: readonly LastErrorRow[],
   table: OpsTable,

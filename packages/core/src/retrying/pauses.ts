@@ -32,9 +32,9 @@ interface Failures {
 
 /** Times are epoch milliseconds. */
 export interface Pauses {
-  /** When they were set. */
+  /** When the pauses were set. */
   readonly now: number;
-  /** For the later pauses. */
+  /** The policy for the later pauses. */
   readonly policy: RetryPolicy;
   /** When SQS can deliver the message again. */
   nextAt(record: QueueRecord): number;
@@ -46,12 +46,13 @@ interface Change {
 }
 
 const TIMEOUT_MILLISECONDS = 2_000;
-/** The function needs this time to answer. */
+/** The Lambda function needs this time to return its result. */
 const RESERVE_MILLISECONDS = 500;
 
 /**
- * It never throws. SQS delivers nothing of a FIFO group while one of its messages is hidden. So all
- * messages of a group get the same pause, and they return when the last of them is visible.
+ * Sets the pauses, and never throws. SQS delivers nothing of a FIFO group while one of its messages
+ * is hidden. So all messages of a group get the same pause, and they are redelivered when the last
+ * of them is visible.
  */
 export async function setPauses(
   { receivedAt, failed, requests }: Failures,
@@ -69,36 +70,38 @@ export async function setPauses(
   const unchangedAt = receivedAt + policy.pauseSeconds * 1_000;
 
   /** @returns undefined if the group keeps the queue's visibility timeout */
-  function secondsFor(group: readonly QueueRecord[]): number | undefined {
-    const quick = quickPauseSeconds(group[0] ? receiveCount(group[0]) : 0, policy, random);
-    if (queue === undefined) return quick;
+  function choosePauseSeconds(group: readonly QueueRecord[]): number | undefined {
+    const quickSeconds = quickPauseSeconds(group[0] ? receiveCount(group[0]) : 0, policy, random);
+    if (queue === undefined) return quickSeconds;
     const now = clock();
-    const requested = longestRequestSeconds(group, requests, now);
-    const usual = quick ?? Math.max(0, unchangedAt - now) / 1_000;
+    const requestedSeconds = findLongestRequestSeconds(group, requests, now);
+    const usualSeconds = quickSeconds ?? Math.max(0, unchangedAt - now) / 1_000;
     const isSafe = (record: QueueRecord) =>
-      outlastsReceives(record, now + requested * 1_000, policy, queue);
-    return requested > usual && group.every(isSafe) ? requested : quick;
+      outlastsReceives(record, now + requestedSeconds * 1_000, policy, queue);
+    return requestedSeconds > usualSeconds && group.every(isSafe) ? requestedSeconds : quickSeconds;
   }
 
   const byGroup = Map.groupBy(failed, (record) => messageGroupOf(record) ?? record);
   const groups = Array.from(byGroup.values(), (records) => ({
     records,
-    seconds: secondsFor(records),
+    seconds: choosePauseSeconds(records),
   }));
   const changes = groups.flatMap(({ records, seconds }): Change[] =>
     seconds === undefined ? [] : records.map((record) => ({ record, seconds })),
   );
   const batches = inBatches(changes, { maxEntries: limits.queueBatchEntries });
   const send = (batch: readonly Change[]) => changeVisibility(batch, callTime, pausing);
-  const made = (await pMap(batches, send, { concurrency: limits.concurrency })).flat();
+  const appliedChanges = (await pMap(batches, send, { concurrency: limits.concurrency })).flat();
 
   const now = clock();
-  const changedAt = new Map(made.map(({ record, seconds }) => [record, now + seconds * 1_000]));
-  const returns = groups.flatMap(({ records }) => {
+  const changedAt = new Map(
+    appliedChanges.map(({ record, seconds }) => [record, now + seconds * 1_000]),
+  );
+  const returnTimes = groups.flatMap(({ records }) => {
     const at = Math.max(...records.map((record) => changedAt.get(record) ?? unchangedAt));
     return records.map(({ messageId }) => [messageId, at] as const);
   });
-  const returnsAt = new Map(returns);
+  const returnsAt = new Map(returnTimes);
   return {
     now,
     policy,
@@ -106,7 +109,10 @@ export async function setPauses(
   };
 }
 
-/** With an assumed visibility timeout, a request could shorten the real one. */
+/**
+ * Replaces an assumed policy by the queue's settings. With an assumed visibility timeout, a
+ * requested pause could shorten the real timeout.
+ */
 function withSettings(policy: RetryPolicy, queue: QueueSettings | undefined): RetryPolicy {
   if (queue === undefined || !policy.isAssumed) return policy;
   const { visibilitySeconds: pauseSeconds, maxReceives: maxAttempts = policy.maxAttempts } = queue;
@@ -114,7 +120,7 @@ function withSettings(policy: RetryPolicy, queue: QueueSettings | undefined): Re
 }
 
 /** Whole seconds, rounded up and without jitter, so that no retry comes earlier than requested. */
-function longestRequestSeconds(
+function findLongestRequestSeconds(
   group: readonly QueueRecord[],
   requests: Failures["requests"],
   now: number,
@@ -126,7 +132,7 @@ function longestRequestSeconds(
   return Math.min(Math.ceil(longest), limits.maxRequestedPauseSeconds);
 }
 
-/** @returns the changes that SQS has made. It answers 200 also if some have failed. */
+/** @returns the changes that SQS has made. SQS responds with 200 even if some have failed. */
 async function changeVisibility(
   changes: readonly Change[],
   callTime: TimeLeft,

@@ -14,7 +14,7 @@ export interface RetryPolicy {
   readonly isAssumed?: true;
 }
 
-/** After the first receive, the second, and so on. */
+/** The quick pauses after the first receive, the second, and so on. */
 export const QUICK_PAUSES_SECONDS: readonly number[] = [2, 5, 15, 45];
 
 /** For a consumer that was not told its policy. */
@@ -44,9 +44,9 @@ export function quickPauseSeconds(
 /** The pauses that are left after the one that follows this attempt, until SQS gives up. */
 export function laterPausesSeconds(attempt: number, policy: RetryPolicy): number {
   const { isQuick, pauseSeconds, maxAttempts } = policy;
-  const quick = isQuick ? QUICK_PAUSES_SECONDS.slice(attempt, maxAttempts) : [];
-  const others = Math.max(0, maxAttempts - attempt - quick.length);
-  return quick.reduce((sum, seconds) => sum + seconds, others * pauseSeconds);
+  const quickPauses = isQuick ? QUICK_PAUSES_SECONDS.slice(attempt, maxAttempts) : [];
+  const usualPauseCount = Math.max(0, maxAttempts - attempt - quickPauses.length);
+  return quickPauses.reduce((sum, seconds) => sum + seconds, usualPauseCount * pauseSeconds);
 }
 
 /** For the variable `TODOKE_RETRIES`. It is short, because all variables of a function share 4 KB. */

@@ -1,5 +1,6 @@
-// Whether a queue keeps a message long enough for a longer pause. SQS deletes a message at the end of
-// the retention, and tells no one. So the receives must be used up before that: they make it a dead letter.
+// Whether a queue keeps a message long enough for a longer pause. At the end of the retention, SQS
+// deletes a message without any notice. So the message must use up its receives before then,
+// because that makes it a dead letter.
 import { isJsonObject, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
@@ -14,15 +15,15 @@ export interface QueueSettings {
 }
 
 /**
- * It asks SQS, because the app may have made the queue itself. Lambda needs the same permission to read
- * the queue, so every role has it.
+ * Reads the settings from SQS, because the app may have made the queue itself. Lambda needs the
+ * same permission to read the queue, so every role has it.
  *
- * @returns undefined if SQS does not tell. It never throws.
+ * @returns undefined if SQS does not return them. It never throws.
  */
 export async function readQueueSettings(
   queueArn: string,
   sqs: LazySqs,
-  abort: () => AbortSignal,
+  createAbortSignal: () => AbortSignal,
 ): Promise<QueueSettings | undefined> {
   try {
     const { client, commands } = await loadSqs(sqs);
@@ -30,7 +31,7 @@ export async function readQueueSettings(
       QueueUrl: queueUrlOf(queueArn),
       AttributeNames: ["VisibilityTimeout", "MessageRetentionPeriod", "RedrivePolicy"],
     });
-    const { Attributes = {} } = await client.send(command, { abortSignal: abort() });
+    const { Attributes = {} } = await client.send(command, { abortSignal: createAbortSignal() });
     const visibilitySeconds = Number(Attributes.VisibilityTimeout);
     const retentionSeconds = Number(Attributes.MessageRetentionPeriod);
     if (Number.isNaN(visibilitySeconds + retentionSeconds)) return undefined;
@@ -47,7 +48,8 @@ export async function readQueueSettings(
 const USABLE_RETENTION = (limits.queueRetentionDays - 1) / limits.queueRetentionDays;
 
 /**
- * Counts the later pauses as usual ones. That is enough, because each longer one is checked again.
+ * Whether the message uses up its receives before the retention ends. The later pauses count as
+ * usual ones. That is enough, because each longer pause is checked again.
  *
  * @param nextAt the end of this pause, in epoch milliseconds
  */
@@ -58,7 +60,10 @@ export function outlastsReceives(
   { retentionSeconds, maxReceives }: QueueSettings,
 ): boolean {
   if (maxReceives === undefined) return false;
-  const later = laterPausesSeconds(receiveCount(record), { ...policy, maxAttempts: maxReceives });
+  const laterPauseSeconds = laterPausesSeconds(receiveCount(record), {
+    ...policy,
+    maxAttempts: maxReceives,
+  });
   const ageSeconds = (nextAt - Number(record.attributes.SentTimestamp)) / 1_000;
-  return ageSeconds + later <= retentionSeconds * USABLE_RETENTION;
+  return ageSeconds + laterPauseSeconds <= retentionSeconds * USABLE_RETENTION;
 }

@@ -1,4 +1,5 @@
-// Reads the rows that rows.ts writes, also those that are no longer current.
+// Reads the retry rows that rows.ts writes, also those that are no longer current. A reader is the
+// consumer or a subscriber.
 
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
@@ -41,7 +42,11 @@ const COLUMNS = [
 ] as const;
 export type StoredRetry = Pick<Stored<RetryColumns>, (typeof COLUMNS)[number]>;
 
-/** It is eventually consistent. @returns `isCapped` if a shard has more rows */
+/**
+ * An eventually consistent read of one reader's rows.
+ *
+ * @returns `isCapped` if a shard has more rows
+ */
 export async function listRetryRows(
   reader: QueueReader,
   perShard: number,
@@ -56,7 +61,7 @@ export async function listRetryRows(
   };
 }
 
-async function readShard(kind: OpsKind<RetryColumns>, most: number, table: OpsTable) {
+async function readShard(kind: OpsKind<RetryColumns>, limit: number, table: OpsTable) {
   const rows: StoredRetry[] = [];
   let ExclusiveStartKey: Item | undefined;
   do {
@@ -65,13 +70,13 @@ async function readShard(kind: OpsKind<RetryColumns>, most: number, table: OpsTa
       ConsistentRead: false,
       ProjectionExpression: COLUMNS.map((name) => `#${name}`).join(", "),
       ExpressionAttributeNames: Object.fromEntries(COLUMNS.map((name) => [`#${name}`, name])),
-      Limit: most - rows.length,
+      Limit: limit - rows.length,
       ExclusiveStartKey,
     });
     const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
-    rows.push(...Items.map((item) => readOpsItem(kind, inColumnOrder(item))));
+    rows.push(...Items.map((item) => readOpsItem(kind, sortColumns(item))));
     ExclusiveStartKey = LastEvaluatedKey;
-  } while (ExclusiveStartKey && rows.length < most);
+  } while (ExclusiveStartKey && rows.length < limit);
   return { rows, isCapped: ExclusiveStartKey !== undefined };
 }
 
@@ -79,7 +84,7 @@ async function readShard(kind: OpsKind<RetryColumns>, most: number, table: OpsTa
  * DynamoDB promises no order of attributes, and the local engine shuffles them for each item. V8 then
  * gives each row a shape of its own, which makes every pass over thousands of rows much slower.
  */
-function inColumnOrder(item: Item): Item {
+function sortColumns(item: Item): Item {
   const ordered: Item = {};
   for (const name of COLUMNS) if (item[name]) ordered[name] = item[name];
   return ordered;
@@ -98,10 +103,10 @@ export async function findRetryRows(
 
 /** Reads all columns, for several readers at once. @returns a function that gives each row, if it exists */
 export async function findWholeRetryRows(
-  wanted: readonly { readonly reader: QueueReader; readonly id: string }[],
+  rowsToRead: readonly { readonly reader: QueueReader; readonly id: string }[],
   table: OpsClient,
 ): Promise<(reader: QueueReader, id: string) => Stored<RetryColumns> | undefined> {
-  const keys = wanted.map(({ reader, id }) => opsKey(retryRow(reader, id)));
+  const keys = rowsToRead.map(({ reader, id }) => opsKey(retryRow(reader, id)));
   const items = await findOpsItems(keys, table);
   return (reader, id) => pickOpsRow(retryRow(reader, id), items);
 }

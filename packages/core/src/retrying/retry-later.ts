@@ -33,7 +33,7 @@ export interface EndOfBatch {
   /** The messages that SQS must deliver again, in their order. */
   readonly failed: readonly QueueRecord[];
   readonly retrying: readonly RetryingEvent[];
-  /** Of events that an earlier delivery may have left retrying. */
+  /** The rows of finished events that an earlier delivery may have left retrying. */
   readonly finishedRows: readonly OpsRow[];
 }
 
@@ -42,7 +42,10 @@ export interface Retrying extends Pausing {
   readonly retryRows: RetryRows | undefined;
 }
 
-/** It never throws, and changes no result. An ordinary batch makes no call. */
+/**
+ * Sets the pauses, and updates the retry rows. It never throws, and changes no result. An ordinary
+ * batch makes no call.
+ */
 export async function retryLater(
   { receivedAt, failed, retrying, finishedRows }: EndOfBatch,
   timeLeft: TimeLeft,
@@ -50,8 +53,8 @@ export async function retryLater(
 ): Promise<void> {
   const { retryRows } = context;
   const pauseAndSave = async () => {
-    const failures = { receivedAt, failed, requests: retrying.flatMap(requestOf) };
-    // First, because a row must say when its event really returns.
+    const failures = { receivedAt, failed, requests: retrying.flatMap(findPauseRequest) };
+    // The pauses are set first, because a row must say when its event is really redelivered.
     const { now, nextAt, policy } = await setPauses(failures, timeLeft, context);
     const updates = retrying.map((event) => toUpdate(event, now, nextAt(event.record), policy));
     await retryRows?.save(updates, timeLeft);
@@ -59,13 +62,16 @@ export async function retryLater(
   await Promise.all([pauseAndSave(), retryRows?.remove(finishedRows, timeLeft)]);
 }
 
-/** An event that has thrown it in `write` is a dead letter, but can be behind a failure of its message. */
-function requestOf({ record, reason, thrown }: RetryingEvent) {
+/**
+ * An event that has thrown `RetryAfter` in `write` is a dead letter. It can still be retried behind
+ * a failure of its message, and then it requests no pause.
+ */
+function findPauseRequest({ record, reason, thrown }: RetryingEvent) {
   const pause = isUntried(reason) ? undefined : requestedPauseOf(thrown?.error);
   return pause ? [{ record, pause }] : [];
 }
 
-const isOfApp = (reason: RetryingEvent["reason"]): boolean =>
+const isAppFailure = (reason: RetryingEvent["reason"]): boolean =>
   reason === "load_failed" || reason === "handler_failed";
 
 function toUpdate(
@@ -80,8 +86,9 @@ function toUpdate(
   const endsSooner = wait?.columns.wait_reason === reason && wait.endsAt < movedAt;
   // The next attempt can start late, and can take the function's timeout: a sixth of the pause.
   const graceSeconds = 60 + policy.pauseSeconds / 2;
-  // Also if it gets only the usual pause: from the fifth attempt, that is longer than most requests.
-  const isPaused = thrown?.error instanceof RetryAfter && isOfApp(reason);
+  // True even if the message gets only the usual pause: from the fifth attempt on, that is longer
+  // than most requested pauses.
+  const isPaused = thrown?.error instanceof RetryAfter && isAppFailure(reason);
   const columns = {
     message_id: record.messageId,
     event_id: event.eventId,

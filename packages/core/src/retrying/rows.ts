@@ -23,7 +23,7 @@ const SHARDS = 4;
 export const retryKinds = (reader: QueueReader): OpsKind<RetryColumns>[] =>
   Array.from({ length: SHARDS }, (_, shard) => kinds.retry(reader, shard));
 
-/** @param id the message's id, or `eventInMessage` for one of its several events */
+/** @param id the message's id, or the result of `toEventInMessageId` for one of its several events */
 export const retryRow = (reader: QueueReader, id: string): OpsRow<RetryColumns> =>
   kinds.retry(reader, Number.parseInt(sha256Hex(id).slice(0, 2), 16) % SHARDS).row(id);
 
@@ -59,7 +59,7 @@ export const isConflict = (reason: RetryColumns["reason"]): boolean =>
 export interface RetryUpdate {
   readonly row: OpsRow<RetryColumns>;
   readonly columns: Omit<RetryColumns, "first_at" | "failing_since" | "error_facts">;
-  /** Of `columns.error`. */
+  /** The facts of `columns.error`. */
   readonly facts?: ErrorFacts | undefined;
 }
 
@@ -79,7 +79,7 @@ export interface RetryTable {
 /** In a large outage, the rows must not take the table's capacity, or much of the function's time. */
 const WRITES_PER_MINUTE = 3_000;
 const TIMEOUT_MILLISECONDS = 2_000;
-/** The function needs this time to answer. */
+/** The Lambda function needs this time to return its result. */
 const RESERVE_MILLISECONDS = 500;
 
 /** For one instance of a function. */
@@ -87,7 +87,8 @@ export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): Ret
   const table = opsTableOf(dynamodb, tableName);
   let budget = { minute: 0, writes: 0 };
   const mayWrite = ({ columns }: RetryUpdate): boolean => {
-    // Without its count, a wait would never end. Without its row, a wait or a pause looks like a stall.
+    // These rows ignore the budget. Without its count, a wait would never end. Without its row, a
+    // wait or a pause looks like a stall.
     if (isWait(columns.reason) || columns.waits !== undefined || hasAskedForPause(columns))
       return true;
     const minute = Math.floor(clock() / 60_000);
@@ -105,10 +106,10 @@ export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): Ret
 }
 
 /**
- * Whether the row says that this subscriber had a handler. Its role may not read Ops, so it asks with
- * an update that changes nothing.
+ * Whether the row says that this subscriber had a handler. A subscriber's role may not read Ops, so
+ * this uses a conditional update that changes nothing.
  *
- * @throws DynamoDB's error, if a later call may get an answer
+ * @throws DynamoDB's error, if a later call may succeed
  */
 export async function isWantedBy(
   name: string,
@@ -116,7 +117,7 @@ export async function isWantedBy(
   timeLeft: TimeLeft,
   { dynamodb, tableName }: RetryTable,
 ): Promise<boolean> {
-  const ask = new UpdateItemCommand({
+  const command = new UpdateItemCommand({
     TableName: tableName,
     Key: opsKey(row),
     UpdateExpression: "SET wanted_by = :name",
@@ -124,36 +125,40 @@ export async function isWantedBy(
     ExpressionAttributeValues: { ":name": { S: name } },
   });
   try {
-    await dynamodb.send(ask, { abortSignal: abortBefore(callTimeOf(timeLeft), 0) });
+    await dynamodb.send(command, { abortSignal: abortBefore(limitCallTime(timeLeft), 0) });
     return true;
   } catch (error) {
     if (errorName(error) === "ConditionalCheckFailedException") return false;
-    // The same call writes the rows, so this subscriber has none.
+    // The rows are written with the same kind of call. If that is not possible, this subscriber has
+    // no rows.
     if (isDenied(error) || errorName(error) === "ResourceNotFoundException") return false;
     throw error;
   }
 }
 
-const callTimeOf =
+const limitCallTime =
   (timeLeft: TimeLeft): TimeLeft =>
   () =>
     Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
 
-/** After one failure it starts no more writes: DynamoDB is probably why the events have failed. */
-export async function writeEach<One>(
-  all: readonly One[],
+/**
+ * Writes rows in parallel. After one failure it starts no more writes, because DynamoDB is probably
+ * why the events have failed.
+ */
+export async function writeEach<Row>(
+  rows: readonly Row[],
   timeLeft: TimeLeft,
-  write: (one: One, abortSignal: AbortSignal) => Promise<unknown>,
+  write: (row: Row, abortSignal: AbortSignal) => Promise<unknown>,
 ): Promise<void> {
   let hasFailed = false;
-  const callTime = callTimeOf(timeLeft);
-  const writeOne = async (one: One) => {
+  const callTime = limitCallTime(timeLeft);
+  const writeRow = async (row: Row) => {
     if (hasFailed || callTime() <= 0) return;
-    await write(one, abortBefore(callTime, 0)).catch(() => {
+    await write(row, abortBefore(callTime, 0)).catch(() => {
       hasFailed = true;
     });
   };
-  await pMap(all, writeOne, { concurrency: limits.batchSize });
+  await pMap(rows, writeRow, { concurrency: limits.batchSize });
 }
 
 /**
@@ -163,10 +168,10 @@ export async function writeEach<One>(
 function toCommand({ row, columns, facts }: RetryUpdate, TableName: string): UpdateItemCommand {
   const { reason, waits_for, event_type, last_at } = columns;
   const error = columns.error && printable(columns.error, 500);
-  const given = Object.entries({
+  const definedColumns = Object.entries({
     ...columns,
     // Notifications come from a topic, to which any program may have published.
-    event_id: isKey(columns.event_id) ? columns.event_id : undefined,
+    event_id: isValidKey(columns.event_id) ? columns.event_id : undefined,
     event_type: event_type && printable(event_type, 200),
     error,
     error_facts: toStoredFacts(facts, error),
@@ -175,7 +180,7 @@ function toCommand({ row, columns, facts }: RetryUpdate, TableName: string): Upd
   }).filter(([, value]) => value !== undefined);
   const isFailure = !isWait(reason) && !isUntried(reason);
   const set = [
-    ...given.map(([name]) => `#${name} = :${name}`),
+    ...definedColumns.map(([name]) => `#${name} = :${name}`),
     "first_at = if_not_exists(first_at, :last_at)",
     ...(isFailure ? ["failing_since = if_not_exists(failing_since, :last_at)"] : []),
   ];
@@ -189,13 +194,16 @@ function toCommand({ row, columns, facts }: RetryUpdate, TableName: string): Upd
     TableName,
     Key: opsKey(row),
     UpdateExpression: `SET ${set.join(", ")}${remove.length > 0 ? ` REMOVE ${remove.join(", ")}` : ""}`,
-    ExpressionAttributeNames: Object.fromEntries(given.map(([name]) => [`#${name}`, name])),
+    ExpressionAttributeNames: Object.fromEntries(
+      definedColumns.map(([name]) => [`#${name}`, name]),
+    ),
     ExpressionAttributeValues: toItem(
-      Object.fromEntries(given.map(([name, value]) => [`:${name}`, value])),
+      Object.fromEntries(definedColumns.map(([name, value]) => [`:${name}`, value])),
       "Ops",
     ),
   });
 }
 
 /** The event's id is the key of an index, so DynamoDB refuses the row if it is empty or too long. */
-const isKey = (text = ""): boolean => text !== "" && Buffer.byteLength(text) <= limits.eventIdBytes;
+const isValidKey = (text = ""): boolean =>
+  text !== "" && Buffer.byteLength(text) <= limits.eventIdBytes;

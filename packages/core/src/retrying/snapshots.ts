@@ -9,7 +9,10 @@ import { retryKinds } from "./rows.ts";
 
 export type SnapshotPart = OpsRow<RetrySnapshotColumns>;
 
-/** An item holds 400 KB, and a quarter of the longest list takes about half of that. */
+/**
+ * A snapshot has four parts, because an item holds 400 KB. A quarter of the longest list takes
+ * about half of that.
+ */
 export const snapshotParts = (reader: QueueReader): SnapshotPart[] =>
   retryKinds(reader).map(kinds.retrySnapshot);
 
@@ -22,7 +25,7 @@ export async function saveSnapshotPart(
   await putOpsItem(opsItem(part, columns, columns.read_at), table, options);
 }
 
-/** It is eventually consistent. */
+/** An eventually consistent read. */
 export const readSnapshotPart = (
   part: SnapshotPart,
   table: OpsTable,
