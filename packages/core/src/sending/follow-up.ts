@@ -11,7 +11,10 @@ import { type Trace, traceAttributes } from "../messages/trace.ts";
 export interface FollowUp {
   readonly event_id: string;
   readonly event_type: string;
-  /** SQS's id. It finds a dead letter whose event id the consumer could not read. */
+  /**
+   * SQS's id of the message. With it, a dead letter is found even if the consumer could not read
+   * its event id.
+   */
   readonly message_id: string;
   /** Only if it went to another component than the subscriber's. Versions up to 0.6 store none. */
   readonly component?: string;
@@ -22,7 +25,7 @@ export interface HandlerRun {
   readonly causedBy: CausedBy;
   /** The subscriber's `name`. */
   readonly sender: string;
-  /** Of the event whose notification it handles. */
+  /** The depth of the event whose notification is handled: its place in a chain of follow-ups. */
   readonly depth: Depth;
   readonly trace: Trace | undefined;
   readonly warn: Warn;
@@ -30,7 +33,10 @@ export interface HandlerRun {
   beforeSend(isStamped: boolean): Promise<unknown> | undefined;
   /** SQS has accepted this event. @param isStamped it was sent with `tx`, and may be rolled back */
   onSent(followUp: FollowUp, isStamped: boolean): void;
-  /** A timer that the handler has started can fire during a later notification. */
+  /**
+   * Whether the run has ended. A timer that the handler has started can fire during a later
+   * notification.
+   */
   isOver(): boolean;
 }
 
@@ -49,15 +55,15 @@ export function currentHandlerRun(): HandlerRun | undefined {
  * @returns undefined if the message has no room for them
  */
 export function followUpAttributes(
-  { body, messageAttributes: own }: QueueMessage,
+  { body, messageAttributes: appAttributes }: QueueMessage,
   { causedBy, sender, depth, trace }: HandlerRun,
 ): QueueMessage["messageAttributes"] | undefined {
-  const room = MAX_ATTRIBUTES - Object.keys(own).length;
+  const room = MAX_ATTRIBUTES - Object.keys(appAttributes).length;
   const added = Object.entries({
     [CAUSED_BY_ATTRIBUTE]: writeCausedBy(causedBy, nextDepth(depth), sender),
-    ...traceAttributes(trace, own, room - 1),
+    ...traceAttributes(trace, appAttributes, room - 1),
   }).map(([name, stringValue]) => [name, { dataType: "String", stringValue }] as const);
-  const messageAttributes = { ...own, ...Object.fromEntries(added) };
+  const messageAttributes = { ...appAttributes, ...Object.fromEntries(added) };
   const fits = room > 0 && messageBytes({ body, messageAttributes }) <= limits.queueMessageBytes;
   return fits ? messageAttributes : undefined;
 }

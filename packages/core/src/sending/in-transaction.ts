@@ -1,4 +1,6 @@
-// The producer's half of "sent with the commit". consumer/commits.ts is the other half.
+// The producer's half of `send` with `tx`: the events are handled only if the app's Postgres
+// transaction commits. Each event gets a stamp, which names a row that the transaction inserts.
+// consumer/commits.ts is the other half.
 import { limits } from "../base/limits.ts";
 import { messageBytes } from "../messages/attributes.ts";
 import { type Stamp, type StampOrigin, withStamp } from "../messages/stamp.ts";
@@ -31,7 +33,7 @@ export async function sendInTransaction(
     const events = toEvents();
     if (events[0] === undefined) return;
     const origin = await tx.insertStamp(key, events[0].eventType);
-    await send(events.map((event, index) => stamped(event, { key, origin }, index)));
+    await send(events.map((event, index) => stampEvent(event, { key, origin }, index)));
   } catch (error) {
     // An app that catches the error must not commit its rows without the events.
     await tx.abort(error);
@@ -39,7 +41,7 @@ export async function sendInTransaction(
   }
 }
 
-function stamped(event: OutgoingEvent, stamp: Stamp, index: number): OutgoingEvent {
+function stampEvent(event: OutgoingEvent, stamp: Stamp, index: number): OutgoingEvent {
   const message = { ...event, body: withStamp(event.body, stamp), isStamped: true };
   const bytes = messageBytes(message);
   if (bytes <= limits.queueMessageBytes) return message;

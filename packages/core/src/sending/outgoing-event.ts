@@ -1,3 +1,5 @@
+// The checks of `send`: turns payloads into SQS messages, and refuses what the consumer or SQS
+// would refuse. send.ts sends the result.
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { errorText } from "../base/errors.ts";
 import type { AllowUndefined } from "../base/in-call.ts";
@@ -89,7 +91,7 @@ export interface OutgoingEvent extends QueueMessage {
   readonly group: string;
   /** The group comes from the option, and is not the default. */
   readonly hasOwnGroup: boolean;
-  /** It is sent with `tx`. */
+  /** The event is sent with `tx`. */
   readonly isStamped?: boolean;
   readonly delaySeconds: number | undefined;
 }
@@ -99,7 +101,7 @@ type RefusalOptions<Missing> = ErrorOptions & { readonly indexes?: readonly numb
 /** A payload would become a dead letter, or SQS would refuse it. No event of the call was sent. */
 export class SendRefused extends Error {
   override readonly name = "SendRefused";
-  /** Of each refused payload in the call, from 0. Empty if the fault is not in a payload. */
+  /** The index of each refused payload in the call, from 0. Empty if the fault is not in a payload. */
   readonly indexes: readonly number[];
 
   constructor(message?: string, options?: RefusalOptions<undefined>);
@@ -129,23 +131,23 @@ const OPTIONS = {
  * @throws SendRefused
  */
 export function toOutgoingEvents<Payload, Output>(
-  given: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
+  definitionOrShape: EventType<string, unknown, Payload> | ShapeOf<Payload, Output>,
   payloads: unknown,
   options: SendInput<Payload> = {},
   warn?: Warn,
 ): OutgoingEvent[] {
-  const definition = toDefinition(given);
+  const definition = toDefinition(definitionOrShape);
   // The copy also has keys if a list or a text stands in place of the options.
-  const unknown = unknownNames({ ...options }, OPTIONS);
-  if (unknown.length > 0) {
-    warn?.({ code: "unknown_send_options", names: withNearestNames(unknown, OPTIONS) });
+  const unknownOptions = unknownNames({ ...options }, OPTIONS);
+  if (unknownOptions.length > 0) {
+    warn?.({ code: "unknown_send_options", names: withNearestNames(unknownOptions, OPTIONS) });
   }
-  const all: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
+  const payloadList: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
   const contentById = new Map<string, string>();
   const events: OutgoingEvent[] = [];
   const indexes: number[] = [];
   let cause: unknown;
-  for (const [index, payload] of all.entries()) {
+  for (const [index, payload] of payloadList.entries()) {
     try {
       const { event, content } = toOutgoingEvent(definition, payload, options, warn, events[0]);
       if ((contentById.get(event.eventId) ?? content) !== content) {
@@ -162,16 +164,16 @@ export function toOutgoingEvents<Payload, Output>(
   }
   if (indexes.length === 0) return events;
   const which = Array.isArray(payloads) ? `The payload at index ${indexes[0]}` : "The payload";
-  const more = indexes.length > 1 ? `, and ${indexes.length - 1} more` : "";
+  const moreText = indexes.length > 1 ? `, and ${indexes.length - 1} more` : "";
   const why = cause instanceof SendRefused ? cause.message : errorText(cause);
-  const text = `${which} of ${definition.type} is refused${more}, so nothing was sent. ${why}`;
+  const text = `${which} of ${definition.type} is refused${moreText}, so nothing was sent. ${why}`;
   throw quoting(new SendRefused(text, { cause, indexes }), ...(quotedBy(cause) ?? [why]));
 }
 
-function toDefinition(given: unknown): EventType {
-  const { read, type, schema, eventId, identity } = asObject(given);
+function toDefinition(definitionOrShape: unknown): EventType {
+  const { read, type, schema, eventId, identity } = asObject(definitionOrShape);
   // Only a result of defineEvent() has `read`.
-  if (typeof read === "function") return given as EventType;
+  if (typeof read === "function") return definitionOrShape as EventType;
   if (typeof type === "string" && schema && typeof eventId === "function") {
     if (!isStandardSchema(schema)) throw quoting(new SendRefused(notStandardSchema(type)));
     // The signature of send() has the types of these functions, which no check can see.
@@ -190,21 +192,24 @@ const RECEIVED = {
   attributes: { ApproximateReceiveCount: "1" },
 };
 
-function eventsIn({ body, messageAttributes }: QueueMessage) {
+function unwrapEvents({ body, messageAttributes }: QueueMessage) {
   const unwrapped = unwrap({ body, messageAttributes, ...RECEIVED });
   return unwrapped.kind === "events" ? unwrapped.events : [];
 }
 
-/** After JSON, as the schema gets it. */
-export const payloadOf = (event: OutgoingEvent): unknown => eventsIn(event)[0]?.payload;
+/** The payload after its conversion to JSON and back, as the schema gets it. */
+export const payloadOf = (event: OutgoingEvent): unknown => unwrapEvents(event)[0]?.payload;
 
-/** @param first of the call. Attributes that are the same for all payloads are shared with it. */
+/**
+ * @param firstEvent the first event of the call. Attributes that are the same for all payloads are
+ * shared with it.
+ */
 function toOutgoingEvent<Payload>(
   definition: EventType,
   data: Payload,
   options: SendInput<Payload>,
   warn: Warn | undefined,
-  first: OutgoingEvent | undefined,
+  firstEvent: OutgoingEvent | undefined,
 ): { readonly event: OutgoingEvent; readonly content: string } {
   const { envelope = {}, attributes = {}, group, delaySeconds } = options;
   const message = toMessage(
@@ -214,8 +219,8 @@ function toOutgoingEvent<Payload>(
     typeof attributes === "function" ? attributes(data) : attributes,
     warn,
   );
-  const [event, other] = eventsIn(message);
-  if (event?.message.type !== definition.type || event.payloadField !== "data" || other) {
+  const [event, secondEvent] = unwrapEvents(message);
+  if (event?.message.type !== definition.type || event.payloadField !== "data" || secondEvent) {
     throw quoting(
       new SendRefused("With this envelope or these attributes, it would arrive as another event"),
     );
@@ -238,7 +243,7 @@ function toOutgoingEvent<Payload>(
   if (content.kind === "fault") throw new SendRefused(content.detail);
   const outgoing = {
     body: message.body,
-    messageAttributes: (first && typeof attributes !== "function" ? first : message)
+    messageAttributes: (firstEvent && typeof attributes !== "function" ? firstEvent : message)
       .messageAttributes,
     eventId,
     eventType: definition.type,
@@ -299,7 +304,10 @@ export function toAttributes(attributes: Readonly<Record<string, unknown>>) {
   );
 }
 
-/** SQS accepts up to 128 ASCII characters without spaces. The hash of any other text groups alike. */
+/**
+ * SQS accepts up to 128 ASCII characters without spaces. Any other text is replaced by its hash,
+ * which forms the same groups.
+ */
 function toGroup(group: unknown): string {
   if (typeof group !== "string" || group === "") {
     throw quoting(new SendRefused("Its group must be a text that is not empty"));

@@ -31,7 +31,7 @@ export type Send = <Payload, Output = unknown, Use extends string = "call">(
 ) => Promise<void>;
 
 export interface UnsentEvent {
-  /** Of its payload in the call, from 0. */
+  /** The index of its payload in the call, from 0. */
   readonly index: number;
   readonly eventId: string;
   readonly error: string;
@@ -44,9 +44,9 @@ export class SendFailed extends Error {
 
   constructor(unsent: readonly UnsentEvent[], total: number) {
     const ids = unsent.slice(0, 5).map(({ eventId }) => eventId);
-    const more = unsent.length > ids.length ? ` and ${unsent.length - ids.length} more` : "";
+    const moreText = unsent.length > ids.length ? ` and ${unsent.length - ids.length} more` : "";
     super(
-      `${unsent.length} of ${total} events were not sent: ${ids.join(", ")}${more}. ${unsent[0]?.error}`,
+      `${unsent.length} of ${total} events were not sent: ${ids.join(", ")}${moreText}. ${unsent[0]?.error}`,
     );
     this.unsent = unsent;
   }
@@ -69,7 +69,10 @@ const RETRY = { baseMilliseconds: 200, capMilliseconds: 1_000 };
 const TOO_LONG = /^[^:]*(InvalidParameterValue|TooLong)/;
 const INVALID_CONTENT = /^[^:]*InvalidMessageContents/;
 
-/** If SQS accepts nothing in so many requests in a row, the fault is taken to be the queue's. */
+/**
+ * If SQS accepts nothing in this many requests in a row, the queue is assumed to be at fault, and
+ * not the events.
+ */
 const FAILED_REQUESTS_OF_AN_OUTAGE = 8;
 
 /** An event and its position in the call. */
@@ -78,11 +81,14 @@ type Entry = readonly [index: number, event: OutgoingEvent];
 interface Failure {
   readonly count: number;
   readonly error: string;
-  /** A queue can have a lower size limit. What Todoke has added must not be why it refuses again. */
+  /**
+   * A queue can have a lower size limit. The retry then leaves out the attributes that Todoke has
+   * added, so that they are not why SQS refuses it again.
+   */
   readonly wasTooLong: boolean;
 }
 
-/** One call. It can have 200,000 events, so a message is built only for its request. */
+/** One call of `send`. It can have 200,000 events, so a message is built only for its request. */
 interface Sending extends QueueSender {
   readonly id: string;
   readonly events: readonly OutgoingEvent[];
@@ -122,16 +128,16 @@ export async function sendEvents(
   const failures = new Map<number, Failure>();
   const id = randomUUID();
   const sending = { ...sender, id, events, fifo, timeLeft, handlerRun, isSent, failures };
-  const failuresOf = (index: number) => failures.get(index)?.count ?? 0;
+  const countFailures = (index: number) => failures.get(index)?.count ?? 0;
 
   // A round has one event per group: in one request, SQS can refuse an entry and accept the next.
-  const { firsts, followers } = orderOf(events, fifo);
+  const { firsts, followers } = chainByGroup(events, fifo);
   let round = firsts;
   /** The errors that have ended a round early, since SQS last accepted an event. */
   let outages: readonly string[] = [];
   while (round.length > 0 && outages.length < ATTEMPTS) {
-    const most = round.reduce((most, index) => Math.max(most, failuresOf(index)), 0);
-    const pauses = Math.max(most, outages.length);
+    const mostFailures = round.reduce((max, index) => Math.max(max, countFailures(index)), 0);
+    const pauses = Math.max(mostFailures, outages.length);
     if (pauses > 0) {
       await sender.sleep(backoffMilliseconds(RETRY, pauses, sender.random));
       // Another attempt would only replace the error of SQS by "No time was left".
@@ -142,7 +148,7 @@ export async function sendEvents(
     if (outage !== undefined) outages = [...outages, outage];
     round = round.flatMap((index) => {
       if (isSent[index]) return followers.get(index) ?? [];
-      return failuresOf(index) < ATTEMPTS ? index : [];
+      return countFailures(index) < ATTEMPTS ? index : [];
     });
   }
 
@@ -159,7 +165,7 @@ export async function sendEvents(
 const BEHIND_ANOTHER = "An earlier event of its group was not sent";
 
 /** @returns the indexes of the events that wait for no other, and the next index in each one's group */
-function orderOf(events: readonly OutgoingEvent[], fifo: boolean) {
+function chainByGroup(events: readonly OutgoingEvent[], fifo: boolean) {
   const firsts: number[] = [];
   const followers = new Map<number, number>();
   const lastOfGroup = new Map<string, number>();
@@ -185,7 +191,7 @@ async function sendRound(
 ): Promise<{ readonly hasSent: boolean; readonly outage: string | undefined }> {
   const { events, sqs, queueUrl, component, fifo, timeLeft, handlerRun, isSent, failures } =
     sending;
-  const entriesOf = (indexes: readonly number[]) =>
+  const toEntries = (indexes: readonly number[]) =>
     indexes.flatMap((index): Entry[] => (events[index] ? [[index, events[index]]] : []));
   let hasSent = false;
   let failedRequests = 0;
@@ -194,7 +200,7 @@ async function sendRound(
   /** @returns what the subscriber's handler must know */
   async function sendBatch(indexes: readonly number[]) {
     if (outage !== undefined) return [];
-    const entries = entriesOf(indexes);
+    const entries = toEntries(indexes);
     const messages = entries.map((entry) => toMessage(entry, sending));
     const outcomes = await sendToQueue(sqs, queueUrl, messages, timeLeft);
     const accepted: { readonly event: OutgoingEvent; readonly messageId: string }[] = [];
@@ -226,7 +232,8 @@ async function sendRound(
   });
   // A FIFO queue keeps the order in which the batches arrive.
   const accepted = await pMap(batches, sendBatch, { concurrency: fifo ? 1 : limits.concurrency });
-  // In the order of the call, not of the answers: a retry is compared with the first ones.
+  // Report in the order of the call, not of SQS's responses. Only the first follow-ups are stored,
+  // and those of a retry are compared with them.
   for (const { event, messageId: message_id } of accepted.flat()) {
     const { eventId: event_id, eventType: event_type, isStamped = false } = event;
     handlerRun?.onSent(
@@ -249,10 +256,12 @@ function toMessage(
     body: event.body,
     messageAttributes: withCause ?? event.messageAttributes,
     hasDepth: withCause !== undefined && handlerRun?.depth !== "unknown",
-    // On a standard queue a group is a tenant of fair queues. An event id is no tenant.
+    // On a standard queue, a group is a tenant of SQS's fair queues. The default group is the event
+    // id, which is not a tenant.
     groupId: fifo || event.hasOwnGroup ? event.group : undefined,
-    // Not the event id: SQS would drop other content under that id, which must become a dead
-    // letter. This id drops only the retries of this call. The consumer skips all other copies.
+    // This is not the event id: SQS would then drop a message with that id and other content, which
+    // must become a dead letter. This id drops only the retries of this call. The consumer skips
+    // all other copies.
     deduplicationId: `${id}-${index}`,
     delaySeconds: event.delaySeconds,
   };
