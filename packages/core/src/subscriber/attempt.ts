@@ -24,11 +24,14 @@ import {
 } from "./step-errors.ts";
 import { ERASED_TEXT, readRefusals, type StoredRefusal } from "./stored-refusal.ts";
 
-/** An attempt passes through each of them, in this order. */
+/** An attempt passes through each phase, in this order. */
 type Phase =
   /** The handler runs, and can catch the errors of its steps. */
   | "running"
-  /** It has returned or thrown. The steps that it did not await go on, and each error counts. */
+  /**
+   * The handler has returned or thrown. The steps that it did not await go on, and each error
+   * counts.
+   */
   | "returned"
   /** No step may start. Todoke writes the receipt, or releases the claim. */
   | "closing"
@@ -40,7 +43,7 @@ type StepName = "once" | "send" | "remember";
 /** How a `once` has succeeded. After `skipped`, the receipt follows when the handler returns. */
 export type Rows = "committed" | "skipped";
 
-/** The JSON of what `remember` has got. */
+/** The result of the function in `remember`, as JSON. */
 export interface Result {
   readonly text: string;
   /** `earlier`: an earlier attempt has stored it. */
@@ -61,11 +64,11 @@ export class Attempt {
 
   #phase: Phase = "running";
   readonly #end = Promise.withResolvers<{ readonly hasReceipt: boolean }>();
-  /** The first one decides the outcome. */
+  /** The first error decides the outcome. */
   readonly #errors: unknown[] = [];
   /** The steps that have not ended. None of these promises rejects. */
   readonly #steps = new Map<Promise<unknown>, StepName>();
-  /** Without these two, the attempt need not wait for a turn of the event loop. */
+  /** While these two flags are false, the attempt need not wait for a turn of the event loop. */
   #hasSendOrRemember = false;
   #hasFailedStep = false;
 
@@ -78,7 +81,7 @@ export class Attempt {
   #rollback: Error | undefined;
 
   readonly #history: HistoryEntry[] = [];
-  /** As the claim has them when `#storing` has resolved. */
+  /** The refusals as they are stored in the claim, once `#storing` has resolved. */
   #refusals: readonly StoredRefusal[];
   #storing: Promise<unknown> | undefined;
 
@@ -168,9 +171,10 @@ export class Attempt {
 
   /** Writes the rows of a `once`, when each `send` and `remember` has ended. @param work gets the call's number */
   async write(work: (call: number) => Promise<Rows>): Promise<void> {
-    // It would wait for itself until the timeout.
+    // A `once` inside `remember` waits for that `remember`, which waits for the `once`, until the
+    // timeout.
     if (isInsideRemember(this)) this.#forbid({ code: "once_inside_remember" });
-    // Lets steps start that stand behind it in one `Promise.all`.
+    // Lets the steps start that come after this `once` in the same `Promise.all`.
     await undefined;
     if (this.#hasSendOrRemember) await this.#waitFor(["send", "remember"]);
     this.#assertNotFailed();
@@ -187,7 +191,7 @@ export class Attempt {
   /** @returns what this call of `once` must throw, instead of writing */
   storedRefusal(call: number): StoredRefusal | undefined {
     if (this.#refusals.some(({ isErased }) => isErased)) throw new RefusalErased(ERASED_TEXT);
-    return this.#refusals.find((one) => one.call === call);
+    return this.#refusals.find((refusal) => refusal.call === call);
   }
 
   /** No transaction of `once` may start in Postgres unless this succeeds. */
@@ -207,7 +211,7 @@ export class Attempt {
 
   /** The call of `remember` may not be made unless this succeeds. */
   beforeRemember(): Promise<unknown> | undefined {
-    // It would get the result of the first call.
+    // A second call would get the stored result of the first.
     if (this.#history.some(({ kind }) => kind === "remember")) {
       throw quoting(
         new CalledTwice(
@@ -219,7 +223,10 @@ export class Attempt {
     return this.#store(refusalsBeforeAction(this.#refusals, this.#history));
   }
 
-  /** A SQL function that only runs to be rolled back must not send that its rows are written. */
+  /**
+   * Runs `work` with `send` blocked. A SQL function that only runs to be rolled back must not send
+   * an event that says that its rows are written.
+   */
   async withoutSending<Value>(rollback: Error, work: () => Promise<Value>): Promise<Value> {
     this.#rollback = rollback;
     try {
@@ -269,14 +276,14 @@ export class Attempt {
     throw quoting(new StepForbidden(warningText(warning)));
   }
 
-  /** The end of one step can start another. */
+  /** Waits in a loop, because the end of one step can start another. */
   async #waitFor(names: readonly StepName[]): Promise<void> {
-    const running = () =>
+    const listRunningSteps = () =>
       [...this.#steps].flatMap(([ended, name]) => (names.includes(name) ? ended : []));
     do {
-      await Promise.all(running());
+      await Promise.all(listRunningSteps());
       // Node also reports a rejection as unhandled only after all waiting promises have run.
       await setImmediate();
-    } while (running().length > 0);
+    } while (listRunningSteps().length > 0);
   }
 }

@@ -1,5 +1,6 @@
-// A subscriber's batch from its receive to its answer. Lambda and the lab's explorer both run
-// `createBatchHandler`. So add new work at the end of a batch here: the explorer then interrupts it too.
+// A subscriber's batch from its receive to its response to SQS. Lambda and the lab's explorer both
+// run `createBatchHandler`. So add new work at the end of a batch here: the explorer then
+// interrupts it too.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import type { InvocationTime, TimeLeft } from "../base/time.ts";
@@ -55,19 +56,19 @@ const CRASHED = {
 } as const;
 
 /**
- * Call it once in a process: the reports remember when they last wrote.
+ * Call this once in a process, because the reporters remember when they last wrote.
  *
  * @returns the function for each batch. Its `failed` has the messages that SQS must deliver again.
  */
-export function createBatchHandler(given: BatchContext) {
-  const { opsTable, clock, onError } = given;
-  const ops = opsTable === undefined ? undefined : { ...given, tableName: opsTable };
-  const name = { name: given.name, inbox: given.tableName };
+export function createBatchHandler(options: BatchContext) {
+  const { opsTable, clock, onError } = options;
+  const ops = opsTable === undefined ? undefined : { ...options, tableName: opsTable };
+  const name = { name: options.name, inbox: options.tableName };
   const reportProgress = ops && createProgressReporter(ops);
   const reportName = ops && createNameReporter(name, ops);
   const retryRows = ops && createRetryRows(ops);
-  const lostWork = ops && createLostWorkReporter(ops, given.functionName ?? given.name);
-  const context = { ...given, ...(lostWork && { warn: lostWork.beside(given.warn) }) };
+  const lostWork = ops && createLostWorkReporter(ops, options.functionName ?? options.name);
+  const context = { ...options, ...(lostWork && { warn: lostWork.beside(options.warn) }) };
   const { warn } = context;
   return async (records: readonly QueueRecord[], time: InvocationTime): Promise<EndOfBatch> => {
     const { timeLeft } = time;
@@ -83,12 +84,13 @@ export function createBatchHandler(given: BatchContext) {
     };
     const retrying = { ...context, retryPolicy, retryRows };
     const deliveries = records.map((record) => toDelivery(record, context));
-    lostWork?.beginBatch(sentTimesOf(deliveries));
+    lostWork?.beginBatch(collectSentTimes(deliveries));
     const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
-    const renamed = row && (await reportName?.(row, context.created?.(), timeLeft));
-    if (renamed) {
-      warn?.(renamed, { eventId: deliveries[0]?.notification?.eventId });
-      // No other process finds it, and a handler may end this one.
+    const renameWarning = row && (await reportName?.(row, context.created?.(), timeLeft));
+    if (renameWarning) {
+      warn?.(renameWarning, { eventId: deliveries[0]?.notification?.eventId });
+      // Save the warning now: no other process will notice the new name, and a handler may crash
+      // this process.
       await lostWork?.save(timeLeft);
     }
 
@@ -102,7 +104,7 @@ export function createBatchHandler(given: BatchContext) {
         isRepeated: receiveCount(record) > 1 || isResent(record),
         hadHandler:
           ops && receiveCount(record) > 1
-            ? () => isWantedBy(given.name, rowOf(record), timeLeft, ops)
+            ? () => isWantedBy(options.name, toRecordRetryRow(record), timeLeft, ops)
             : undefined,
         moveToUndelivered: (error, reason, facts) =>
           moveToUndelivered(record, error, timeLeft, context.sqs, reason, facts),
@@ -112,14 +114,19 @@ export function createBatchHandler(given: BatchContext) {
           await Promise.all([
             // The message keeps its pause, because its handler is about to run.
             retryLater({ ...crashed, failed: [] }, timeLeft, retrying),
-            noteUnstarted(wanted(behind(delivery, deliveries)), timeLeft, context),
+            noteUnstarted(
+              pickWantedNotifications(findLaterInGroup(delivery, deliveries)),
+              timeLeft,
+              context,
+            ),
           ]);
         },
       };
       const outcome = await dispatch(notification, carrier, time, context);
-      // Not at the end of the batch, which the message that really crashes would prevent.
+      // Remove the row now, and not at the end of the batch. If another message causes the crashes,
+      // the batch never reaches its end.
       if (hasCrashRow && outcome.kind !== "given-back")
-        await retryRows?.remove([rowOf(record)], timeLeft);
+        await retryRows?.remove([toRecordRetryRow(record)], timeLeft);
       if (outcome.kind === "done" && outcome.warning && notification) {
         const { eventId, eventType: type } = notification;
         lostWork?.noteUnlessExplained(outcome.warning, { type, eventId });
@@ -127,19 +134,22 @@ export function createBatchHandler(given: BatchContext) {
       return outcome;
     }
     const handled = await handleInGroups(deliveries, timeLeft, deliver);
-    for (const one of handled) if (one.outcome === POSTPONED) context.log(one);
+    for (const delivery of handled) if (delivery.outcome === POSTPONED) context.log(delivery);
 
     // The result is final. No task below may throw or use up the time: SQS would deliver the whole
     // batch again.
     const end = endOfBatch(handled, receivedAt);
-    const errors = handled.flatMap((one) =>
+    const errors = handled.flatMap((delivery) =>
       appErrorsOf(
-        one,
-        one.outcome.kind === "given-back" && receiveCount(one.record) < retryPolicy.maxAttempts,
+        delivery,
+        delivery.outcome.kind === "given-back" &&
+          receiveCount(delivery.record) < retryPolicy.maxAttempts,
       ),
     );
     const progress = {
-      finished: handled.flatMap((one) => (one.outcome.kind === "given-back" ? [] : one.record)),
+      finished: handled.flatMap((delivery) =>
+        delivery.outcome.kind === "given-back" ? [] : delivery.record,
+      ),
       givenUp: handled.filter(({ outcome }) => outcome.kind === "given-up").length,
       retrySeconds: visibilitySeconds,
       handlers: handledTypes(context.on) ?? null,
@@ -147,7 +157,7 @@ export function createBatchHandler(given: BatchContext) {
     };
     await Promise.all([
       retryLater(end, timeLeft, retrying),
-      noteUnstarted(wanted(handled.filter(isUnstarted)), timeLeft, context),
+      noteUnstarted(pickWantedNotifications(handled.filter(isUnstarted)), timeLeft, context),
       reportErrors(errors, onError, timeLeft, warn),
       row && reportProgress?.(row, progress, timeLeft),
       lostWork?.save(timeLeft),
@@ -156,8 +166,11 @@ export function createBatchHandler(given: BatchContext) {
   };
 }
 
-/** What an operator has sent again has a new time in SQS, and can be of any age. */
-const sentTimesOf = (deliveries: readonly Delivery[]): SentTimes =>
+/**
+ * A notification that an operator has sent again gets the time 0. It has a new time in SQS, but can
+ * be of any age.
+ */
+const collectSentTimes = (deliveries: readonly Delivery[]): SentTimes =>
   new Map(
     deliveries.map(({ record, notification }) => [
       notification?.eventId,
@@ -166,9 +179,9 @@ const sentTimesOf = (deliveries: readonly Delivery[]): SentTimes =>
   );
 
 function toDelivery(record: QueueRecord, { on, name }: Dispatcher): Delivery {
-  const texts = Object.entries(record.messageAttributes).map(([key, one]) => [
+  const texts = Object.entries(record.messageAttributes).map(([key, attribute]) => [
     key,
-    one.stringValue,
+    attribute.stringValue,
   ]);
   const { notification, depth } = readWithDepth(record.body, Object.fromEntries(texts)) ?? {};
   const hasHandler = notification && handlerOf(on, notification.eventType);
@@ -177,13 +190,15 @@ function toDelivery(record: QueueRecord, { on, name }: Dispatcher): Delivery {
 
 const groupOf = ({ record }: Delivery) => messageGroupOf(record) ?? record;
 
-const behind = (one: Delivery, all: readonly Delivery[]): Delivery[] =>
-  all.slice(all.indexOf(one) + 1).filter((other) => groupOf(other) === groupOf(one));
+const findLaterInGroup = (delivery: Delivery, deliveries: readonly Delivery[]): Delivery[] =>
+  deliveries
+    .slice(deliveries.indexOf(delivery) + 1)
+    .filter((other) => groupOf(other) === groupOf(delivery));
 
 const isUnstarted = ({ outcome }: Handled): boolean =>
   outcome.kind === "given-back" && ["behind_a_failure", "out_of_time"].includes(outcome.why);
 
-const wanted = (deliveries: readonly Delivery[]) =>
+const pickWantedNotifications = (deliveries: readonly Delivery[]) =>
   deliveries.flatMap(({ notification, wantedBy }) =>
     notification && wantedBy !== undefined ? [notification] : [],
   );
@@ -198,9 +213,12 @@ export async function handleInGroups(
   handle: (delivery: Delivery) => Promise<Handled["outcome"]>,
 ): Promise<(Delivery & Handled)[]> {
   const budget = createTimeBudget(timeLeft);
-  const outcomeOf = async (delivery: Delivery, before?: Handled): Promise<Handled["outcome"]> => {
+  const tryToHandle = async (
+    delivery: Delivery,
+    previous?: Handled,
+  ): Promise<Handled["outcome"]> => {
     // The rest of a FIFO group must not overtake a message that is retried.
-    if (before?.outcome.kind === "given-back")
+    if (previous?.outcome.kind === "given-back")
       return { kind: "given-back", why: "behind_a_failure" };
     if (!budget.hasTimeForNext()) return POSTPONED;
     return budget.spend(() => handle(delivery));
@@ -208,7 +226,7 @@ export async function handleInGroups(
   const handleInOrder = async (group: readonly Delivery[]) => {
     const handled: (Delivery & Handled)[] = [];
     for (const delivery of group)
-      handled.push({ ...delivery, outcome: await outcomeOf(delivery, handled.at(-1)) });
+      handled.push({ ...delivery, outcome: await tryToHandle(delivery, handled.at(-1)) });
     return handled;
   };
   const groups = Map.groupBy(deliveries, groupOf);
@@ -217,7 +235,7 @@ export async function handleInGroups(
   return (await pMap(groups.values(), handleInOrder, { concurrency: limits.batchSize })).flat();
 }
 
-const rowOf = ({ eventSourceARN, messageId }: QueueRecord) =>
+const toRecordRetryRow = ({ eventSourceARN, messageId }: QueueRecord) =>
   retryRow({ queueArn: eventSourceARN }, messageId);
 
 /** @param receivedAt epoch milliseconds */
@@ -225,13 +243,13 @@ export function endOfBatch(
   handled: readonly (Delivery & Handled)[],
   receivedAt: number,
 ): EndOfBatch {
-  const retrying = handled.flatMap((one): RetryingEvent | [] => {
-    const { record, notification, outcome, wantedBy } = one;
+  const retrying = handled.flatMap((delivery): RetryingEvent | [] => {
+    const { record, notification, outcome, wantedBy } = delivery;
     if (outcome.kind !== "given-back") return [];
     const { why: reason, error, thrown } = outcome;
     const facts = "facts" in outcome ? outcome.facts : undefined;
     return {
-      row: rowOf(record),
+      row: toRecordRetryRow(record),
       record,
       eventId: notification?.eventId,
       eventType: notification?.eventType,
@@ -250,6 +268,6 @@ export function endOfBatch(
     receivedAt,
     failed: retrying.map(({ record }) => record),
     retrying,
-    finishedRows: finished.map(({ record }) => rowOf(record)),
+    finishedRows: finished.map(({ record }) => toRecordRetryRow(record)),
   };
 }

@@ -1,4 +1,6 @@
-// The item of one notification in a subscriber's inbox: first a claim, then the receipt.
+// The item of one notification in a subscriber's inbox. While the handler runs, the item is a
+// claim, which keeps other deliveries out. When the handler is done, it becomes the permanent
+// receipt.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
@@ -28,13 +30,16 @@ export interface NotificationClaim {
   readonly key: string;
   /** The item, for messages to an operator. */
   readonly place: string;
-  /** What an earlier delivery has stored. */
+  /** The result of `remember` that an earlier delivery has stored. */
   readonly remembered: string | undefined;
-  /** The same. See refusals.ts. */
+  /** The refusals of `once` that an earlier delivery has stored. See refusals.ts. */
   readonly refusals: string | undefined;
   /** The events that earlier deliveries have sent. Those of a delivery that crashed are missing. */
   readonly sentBefore: FollowUps;
-  /** An earlier delivery has sent events and then waited on purpose. So this one may send others. */
+  /**
+   * An earlier delivery has sent events and then waited on purpose. So this delivery may send other
+   * events.
+   */
   readonly hasWaited: boolean;
   /** The delivery before this one has not released its claim: it crashed or timed out. */
   readonly followsCrash: boolean;
@@ -44,7 +49,7 @@ export interface NotificationClaim {
   addFollowUp(followUp: FollowUp): void;
   /** The handler has called this step, with any result. The receipt or the release stores that. */
   noteStep(name: "once" | "remember"): void;
-  /** For the transaction of `once`. */
+  /** The write of the receipt, for the transaction of `once`. */
   receipt(): Write;
   /** Stores the events that were sent after `receipt()`, as in a SQL function. Usually it makes no call. */
   storeLateFollowUps(): Promise<unknown>;
@@ -79,7 +84,8 @@ type ClaimOutcome =
 /**
  * Claims a notification until Lambda would end this invocation.
  *
- * @param options.onlyIfTried it creates no item. This stands for a read, which the role may not allow.
+ * @param options.onlyIfTried claims only an item that exists, and creates none. That replaces a
+ * read, which the role may not allow.
  * @throws DynamoDB's error
  */
 export async function claimNotification(
@@ -97,7 +103,10 @@ export async function claimNotification(
   throw new Error(`Events of other types have the items "${keys.join('" and "')}"`);
 }
 
-/** The text of an error of {@link claimNotification}. DynamoDB's own names neither table nor key. */
+/**
+ * The text for an error of {@link claimNotification}. DynamoDB's own text names neither the table
+ * nor the key.
+ */
 export function claimErrorText(error: unknown, { tableName }: Inbox): string {
   if (typeof tableName !== "string" || tableName === "")
     return "The subscriber's option inbox is not a table's name. Pass Resource.YourInbox.name";
@@ -111,7 +120,10 @@ const WRONG_INBOX = new Set([
   "ValidationException",
 ]);
 
-/** @returns undefined if the item belongs to another type. The first claim sets the type for good. */
+/**
+ * @returns undefined if the item belongs to another type. The first claim sets the type
+ * permanently.
+ */
 async function claimItem(
   key: string,
   eventType: string,
@@ -119,18 +131,18 @@ async function claimItem(
   timeLeft: TimeLeft,
   { dynamodb, tableName, clock, random }: Inbox,
 ): Promise<ClaimOutcome | undefined> {
-  const claim = random().toString(36).slice(2);
+  const claimId = random().toString(36).slice(2);
   const now = clock();
-  const change = (UpdateExpression: string, values: object, more: object = {}) =>
+  const buildUpdate = (UpdateExpression: string, values: object, overrides: object = {}) =>
     toWrite({
       TableName: tableName,
       Key: { event_id: key },
       UpdateExpression,
       ConditionExpression: "claim = :claim",
-      ExpressionAttributeValues: { ":claim": claim, ...values },
-      ...more,
+      ExpressionAttributeValues: { ":claim": claimId, ...values },
+      ...overrides,
     });
-  const update = ({ item: { Update } }: Write, ReturnValues?: "ALL_OLD") =>
+  const sendUpdate = ({ item: { Update } }: Write, ReturnValues?: "ALL_OLD") =>
     dynamodb.send(
       new UpdateItemCommand({ TableName: tableName, Key: {}, ...Update, ReturnValues }),
       {
@@ -140,9 +152,9 @@ async function claimItem(
 
   const isFree =
     "claimed_until < :now AND (attribute_not_exists(event_type) OR event_type = :type)";
-  // A put would erase what is remembered. The item must have no TTL, because a kept event can be
-  // republished at any time, and claims of version 0.1 have one.
-  const take = change(
+  // This is an update, because a put would erase the result of `remember`. The item must have no
+  // TTL, because a kept event can be republished at any time, and claims of version 0.1 have one.
+  const claimWrite = buildUpdate(
     "SET claim = :claim, claimed_until = :until, event_type = :type ADD attempts :one REMOVE #ttl",
     { ":until": now + timeLeft(), ":now": now, ":type": eventType, ":one": 1 },
     {
@@ -154,7 +166,7 @@ async function claimItem(
   let followsCrash = false;
   let earlierAttempts = 0;
   try {
-    item = (await update(take, "ALL_OLD")).Attributes;
+    item = (await sendUpdate(claimWrite, "ALL_OLD")).Attributes;
     followsCrash = Number(item?.claimed_until?.N) > 0;
     if (item?.claimed_until) earlierAttempts = Number(item.attempts?.N);
   } catch (error) {
@@ -162,39 +174,43 @@ async function claimItem(
     if (onlyIfTried && error.Item === undefined) return { kind: "untried" };
     if (error.Item && !isOfType(error.Item, eventType)) return undefined;
     if (error.Item?.done_at) return { kind: "done" };
-    // If the answer is lost, the SDK sends the request again, and that finds the first one's claim.
-    if (error.Item?.claim?.S !== claim) return { kind: "claimed-elsewhere" };
+    // If a response is lost, the SDK sends the request again. The second request then finds the
+    // claim of the first, which is ours.
+    if (error.Item?.claim?.S !== claimId) return { kind: "claimed-elsewhere" };
     item = error.Item;
     earlierAttempts = Number(item.attempts?.N) - 1;
   }
 
   let usedStep = usedBefore(item ?? {}, earlierAttempts);
-  const used = (write: "receipt" | "release") =>
+  const buildStepColumns = (write: "receipt" | "release") =>
     usedStepColumns(usedStep, earlierAttempts + 1, write);
   const sentBefore = readFollowUps(item);
   const followUps: FollowUp[] = [];
   let countInReceipt = 0;
   /** Sets these columns, and those of the follow-ups if there are any. */
-  const set = (columns: object, rest = "", more?: object) => {
-    const sent = followUps.length > 0 && mergeFollowUps(sentBefore, followUps);
-    const all = Object.entries({ ...columns, ...sent }).filter(([, value]) => value !== undefined);
-    const values = Object.fromEntries(all.map(([name, value]) => [`:${name}`, value]));
-    return change(
-      `SET ${all.map(([name]) => `${name} = :${name}`).join(", ")}${rest}`,
+  const buildSet = (columns: object, otherClauses = "", overrides?: object) => {
+    const followUpColumns = followUps.length > 0 && mergeFollowUps(sentBefore, followUps);
+    const definedColumns = Object.entries({ ...columns, ...followUpColumns }).filter(
+      ([, value]) => value !== undefined,
+    );
+    const values = Object.fromEntries(definedColumns.map(([name, value]) => [`:${name}`, value]));
+    return buildUpdate(
+      `SET ${definedColumns.map(([name]) => `${name} = :${name}`).join(", ")}${otherClauses}`,
       values,
-      more,
+      overrides,
     );
   };
   const receipt = () => {
     countInReceipt = followUps.length;
     // Without `claimed_until`, the condition of every later claim fails.
     const waited = item?.waited ? ", waited" : "";
-    return set(
-      { done_at: clock(), ...used("receipt") },
+    return buildSet(
+      { done_at: clock(), ...buildStepColumns("receipt") },
       ` REMOVE claim, claimed_until, remembered, refusals${waited}`,
     );
   };
-  // The receipt has removed the claim. DynamoDB refuses a value that no expression uses.
+  // The receipt has removed the claim, so this checks `done_at`. It still names `:claim`, because
+  // DynamoDB refuses a value that no expression uses.
   const HAS_RECEIPT = { ConditionExpression: "attribute_exists(done_at) OR claim = :claim" };
   return {
     kind: "claimed",
@@ -203,7 +219,8 @@ async function claimItem(
     remembered: item?.remembered?.S,
     refusals: item?.refusals?.S,
     sentBefore,
-    // Version 0.6 shows it only by a list from which `NotYet` has removed the refusals.
+    // Version 0.6 writes no `waited`. Its only sign of a wait is an empty list, from which `NotYet`
+    // has removed the refusals.
     hasWaited: item?.waited?.BOOL ?? item?.refusals?.S === "[]",
     followsCrash,
     givenUp: item?.given_up?.SS ?? [],
@@ -213,18 +230,20 @@ async function claimItem(
     },
     receipt,
     storeLateFollowUps: async () =>
-      followUps.length > countInReceipt && update(set({}, "", HAS_RECEIPT)),
+      followUps.length > countInReceipt && sendUpdate(buildSet({}, "", HAS_RECEIPT)),
     writeReceipt: () =>
-      update(receipt()).catch((error) => {
-        // After a lost answer, the SDK's second request finds the receipt that the first one wrote.
+      sendUpdate(receipt()).catch((error) => {
+        // After a lost response, the SDK's second request finds the receipt that the first one
+        // wrote.
         if (!(error instanceof ConditionalCheckFailedException))
           throw new ReceiptNotWritten(errorText(error));
         if (!error.Item?.done_at)
           throw quoting(new ReceiptNotWritten("Another delivery took over"));
       }),
-    store: (text) => update(change("SET remembered = :text", { ":text": text })),
-    storeRefusals: (text) => update(change("SET refusals = :text", { ":text": text })),
-    addGivenUp: (id) => update(change("ADD given_up :ids", { ":ids": new Set([id]) })),
-    release: (columns) => update(set({ claimed_until: 0, ...columns, ...used("release") })),
+    store: (text) => sendUpdate(buildUpdate("SET remembered = :text", { ":text": text })),
+    storeRefusals: (text) => sendUpdate(buildUpdate("SET refusals = :text", { ":text": text })),
+    addGivenUp: (id) => sendUpdate(buildUpdate("ADD given_up :ids", { ":ids": new Set([id]) })),
+    release: (columns) =>
+      sendUpdate(buildSet({ claimed_until: 0, ...columns, ...buildStepColumns("release") })),
   };
 }

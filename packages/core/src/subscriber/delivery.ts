@@ -25,7 +25,10 @@ const DEFAULT_ATTEMPTS = 200;
 /** Lambda's maximum. */
 const MAX_TIMEOUT_SECONDS = 15 * 60;
 
-/** A moved message keeps its age. The last day is for the sweeper, which stores it as a row. */
+/**
+ * A message that SQS moves to the undelivered queue keeps its age. The last day of the retention is
+ * for the sweeper, which stores the message as a row.
+ */
 const MAX_RETRY_SECONDS = daysToSeconds(limits.queueRetentionDays - 1);
 
 export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): DeliverySettings {
@@ -44,25 +47,25 @@ export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): De
  * Quick retries use up four attempts in about a minute. So a subscriber whose attempts the app has
  * limited gets them only if it asks for them: it would otherwise give up noticeably earlier.
  *
- * @param ofComponent the component's `quickRetries`
+ * @param componentDefault the component's `quickRetries`
  * @param receives what its queue allows, which a transform can change
  */
 export const hasQuickRetries = (
   { quickRetries, maxAttempts }: DeliveryOptions,
-  ofComponent = true,
+  componentDefault = true,
   receives = DEFAULT_ATTEMPTS,
 ): boolean =>
-  quickRetries ?? (ofComponent && maxAttempts === undefined && receives >= limits.minReceives);
+  quickRetries ?? (componentDefault && maxAttempts === undefined && receives >= limits.minReceives);
 
 /** For the component and for `subscribe`. @returns an error message, unless the argument is valid */
 export const quickRetriesFault = (value: unknown): string | undefined =>
   value === undefined || typeof value === "boolean"
     ? undefined
-    : `quickRetries is ${show(value)}. Use true or false.`;
+    : `quickRetries is ${formatValue(value)}. Use true or false.`;
 
 /**
- * Checks the arguments of `subscribe`. They are unknown, because SST runs a configuration without
- * checking its types.
+ * Checks the arguments of `subscribe`. Their type is `unknown`, because SST runs a configuration
+ * without checking its types.
  *
  * @returns the options, or an error message
  */
@@ -78,10 +81,10 @@ export function readDeliveryOptions(args: {
     timeoutSeconds !== undefined &&
     !isWholeBetween(timeoutSeconds, limits.minTimeoutSeconds, MAX_TIMEOUT_SECONDS)
   ) {
-    return `timeout is ${show(timeout)}. Use a text from "10 seconds" to "15 minutes", in whole seconds.`;
+    return `timeout is ${formatValue(timeout)}. Use a text from "10 seconds" to "15 minutes", in whole seconds.`;
   }
   if (maxAttempts !== undefined && !isWholeBetween(maxAttempts, 1, limits.maxReceives)) {
-    return `maxAttempts is ${show(maxAttempts)}. Use a whole number from 1 to ${limits.maxReceives}.`;
+    return `maxAttempts is ${formatValue(maxAttempts)}. Use a whole number from 1 to ${limits.maxReceives}.`;
   }
   const fault = quickRetriesFault(args.quickRetries);
   if (fault) return fault;
@@ -90,9 +93,9 @@ export function readDeliveryOptions(args: {
   if (typeof types === "string") return types;
   const options = { timeoutSeconds, maxAttempts, quickRetries, types };
   const delivery = deliveryOf(options);
-  const most = Math.floor(MAX_RETRY_SECONDS / delivery.visibilitySeconds);
-  if (delivery.maxAttempts <= most) return options;
-  return `with this timeout, attempts are ${delivery.visibilitySeconds} seconds apart. SQS deletes a message after ${limits.queueRetentionDays} days, so it could be lost before it is stored as undelivered. Set maxAttempts to ${most} or less.`;
+  const allowedAttempts = Math.floor(MAX_RETRY_SECONDS / delivery.visibilitySeconds);
+  if (delivery.maxAttempts <= allowedAttempts) return options;
+  return `with this timeout, attempts are ${delivery.visibilitySeconds} seconds apart. SQS deletes a message after ${limits.queueRetentionDays} days, so it could be lost before it is stored as undelivered. Set maxAttempts to ${allowedAttempts} or less.`;
 }
 
 /** @returns NaN if it is not a duration */
@@ -105,7 +108,7 @@ function toSeconds(timeout: unknown): number {
 const isWholeBetween = (value: unknown, min: number, max: number): value is number =>
   typeof value === "number" && Number.isInteger(value) && value >= min && value <= max;
 
-function show(value: unknown): string {
+function formatValue(value: unknown): string {
   if (typeof value === "string") return `"${value}"`;
   return typeof value === "number" ? String(value) : "not a plain value";
 }

@@ -1,4 +1,5 @@
-// From a received notification to the app's handler for its type.
+// Passes a received notification to the app's handler for its type. batch.ts calls this for each
+// message.
 import type { InvocationTime } from "../base/time.ts";
 import type { AppError } from "../diagnostics/on-error.ts";
 import { keepIfWanted } from "./removed-handler.ts";
@@ -50,7 +51,7 @@ const NOT_FROM_TODOKE: SubscriberOutcome = {
   error: "The message has no event_id or event_type attribute, so Todoke did not publish it",
 };
 
-/** It never throws. */
+/** Handles one notification, and logs its outcome. It never throws. */
 export async function dispatch(
   notification: Handled["notification"],
   carrier: Carrier,

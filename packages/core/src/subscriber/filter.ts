@@ -24,7 +24,7 @@ export function readTypes(types: unknown): readonly string[] | undefined | strin
     if (typeof type !== "string") return `types[${index}] is not a text. ${example}`;
     const fault = type === "" ? "is empty" : lineFault(type);
     if (fault) return `types[${index}] ${fault}. ${example}`;
-    // `ignore` of the consumer takes such patterns.
+    // The consumer's `ignore` accepts such patterns, but `types` does not.
     if (type === "*" || type.endsWith(".*"))
       return `types[${index}] is "${type}", but types has no wildcards. Name each event type.`;
   }
@@ -36,20 +36,24 @@ export function readTypes(types: unknown): readonly string[] | undefined | strin
 
 // SNS's documentation says that a filter needs `\` and `"` escaped twice: once more than JSON does.
 // https://docs.aws.amazon.com/sns/latest/dg/subscription-filter-policy-constraints.html
-const escaped = (attribute: string): string => attribute.replace(/[\\"]/g, "\\$&");
-const unescaped = (value: string): string => value.replace(/\\([\\"])/g, "$1");
-const isEscaped = (value: string): boolean => escaped(unescaped(value)) === value;
+const escapeForFilter = (attribute: string): string => attribute.replace(/[\\"]/g, "\\$&");
+const unescapeFromFilter = (value: string): string => value.replace(/\\([\\"])/g, "$1");
+const isEscaped = (value: string): boolean => escapeForFilter(unescapeFromFilter(value)) === value;
 
 /**
- * SNS compares with the attribute as it was published.
+ * Builds the filter policy. SNS compares its values with the attribute as it was published.
  *
  * AWS gives no example of the second escape, and a filter that does not match drops notifications
  * without an error. So a type such as `App\Paid` is also listed without it, if the filter has room.
- * `App\\Paid` is not, because SNS would read that as `App\Paid`, which is another type.
+ * `App\\Paid` is not listed without it, because SNS would read that as `App\Paid`, which is another
+ * type.
  */
 export function filterPolicyOf(types: readonly string[]): string {
   const attributes = types.map(asAttribute);
-  const values = [...attributes.map(escaped), ...attributes.filter((one) => !isEscaped(one))];
+  const values = [
+    ...attributes.map(escapeForFilter),
+    ...attributes.filter((attribute) => !isEscaped(attribute)),
+  ];
   return JSON.stringify({ event_type: values.slice(0, MAX_TYPES) });
 }
 
@@ -64,9 +68,12 @@ export function typesOfFilter(
   const policy = parseJson(attributes.FilterPolicy ?? "");
   const values = isJsonObject(policy) ? policy.event_type : undefined;
   // An app's `$transform` can set any filter, such as one with a prefix.
-  if (!Array.isArray(values) || !values.every((one) => typeof one === "string")) return undefined;
+  if (!Array.isArray(values) || !values.every((value) => typeof value === "string"))
+    return undefined;
   // A value without the second escape may match too, so a replay must not skip its type.
-  const types = values.map((one) => percentDecode(isEscaped(one) ? unescaped(one) : one));
+  const types = values.map((value) =>
+    percentDecode(isEscaped(value) ? unescapeFromFilter(value) : value),
+  );
   return [...new Set(types)].sort();
 }
 
@@ -77,11 +84,11 @@ export function isFilterOf(
 ): boolean {
   const types = typesOfFilter(attributes);
   if (types === undefined || typesTagOf(types) !== typesTag) return false;
-  const sorted = (policy = "") =>
+  const normalizePolicy = (policy = "") =>
     JSON.stringify(parseJson(policy), (_, value) =>
       Array.isArray(value) ? value.toSorted() : value,
     );
-  return sorted(attributes.FilterPolicy) === sorted(filterPolicyOf(types));
+  return normalizePolicy(attributes.FilterPolicy) === normalizePolicy(filterPolicyOf(types));
 }
 
 const shortHash = (text: string): string => sha256Hex(text).slice(0, 8);

@@ -15,7 +15,7 @@ export type GiveUpReason = Extract<UndeliveredReason, "subscriber_gave_up" | "ha
 
 export interface NotMoved {
   readonly cause: string;
-  /** No retry can change that. */
+  /** The queue has no dead-letter queue, so no retry can succeed. */
   readonly hasNoQueue?: true;
 }
 
@@ -37,11 +37,13 @@ export async function moveToUndelivered(
 ): Promise<NotMoved | undefined> {
   try {
     const { client, commands } = await loadSqs(sqs);
-    const read = new commands.GetQueueAttributesCommand({
+    const command = new commands.GetQueueAttributesCommand({
       QueueUrl: queueUrlOf(record.eventSourceARN),
       AttributeNames: ["RedrivePolicy"],
     });
-    const { Attributes } = await client.send(read, { abortSignal: abortBefore(timeLeft, 1_000) });
+    const { Attributes } = await client.send(command, {
+      abortSignal: abortBefore(timeLeft, 1_000),
+    });
     const policy = parseJson(Attributes?.RedrivePolicy ?? "");
     const target = isJsonObject(policy) ? policy.deadLetterTargetArn : undefined;
     if (typeof target !== "string")

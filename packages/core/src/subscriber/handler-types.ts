@@ -115,7 +115,7 @@ export type NotificationHandlers<
     | Missing;
 };
 
-// The names of version 0.1.
+// Apps that were written for version 0.1 import these names.
 export type {
   NotificationContext as NoticeContext,
   NotificationHandler as NoticeHandler,

@@ -29,28 +29,30 @@ export async function runHandler(
     const isOnlyLogged = !isLost || error instanceof StepForbidden;
     warn({ code: "handler_work_failed", cause: describe(error), isOnlyLogged });
   }
-  async function call(): Promise<void> {
+  async function callHandler(): Promise<void> {
     const result = await catchBackgroundErrors(async () => handler(), onError);
     if (isMeantToBeThrown(result)) throw result;
     if (!attempt.hasOnce && looksLikeWrites(result)) warn({ code: "handler_returned_writes" });
   }
-  const unused = new Set<SqlWrite>();
-  await watchTransactions(unused, async () => {
-    await call().catch((error: unknown) => attempt.fail(error));
+  const unusedTransactions = new Set<SqlWrite>();
+  await watchTransactions(unusedTransactions, async () => {
+    await callHandler().catch((error: unknown) => attempt.fail(error));
     await attempt.close();
   });
 
   const { failure, history } = attempt.state;
   if (failure) return;
-  if (unused.size > 0) warn({ code: "unused_transaction" });
-  // A fallback that an async function has built counts as awaited too.
+  if (unusedTransactions.size > 0) warn({ code: "unused_transaction" });
+  // An unused fallback transaction that an async function has built counts as awaited too. So this
+  // warning is only for a handler that has not called `once`.
   const hasCalledOnce = history.some(({ kind }) => kind === "once");
-  if (!hasCalledOnce && [...unused].some(wasAwaited)) warn({ code: "transaction_awaited" });
+  if (!hasCalledOnce && [...unusedTransactions].some(wasAwaited))
+    warn({ code: "transaction_awaited" });
 }
 
 const looksLikeWrites = (result: unknown): boolean =>
-  [result].flat().some((one) => {
-    const { params, Put, Update, Delete } = asObject(one);
+  [result].flat().some((element) => {
+    const { params, Put, Update, Delete } = asObject(element);
     return (
       typeof params === "function" || asObject(Put ?? Update ?? Delete).TableName !== undefined
     );

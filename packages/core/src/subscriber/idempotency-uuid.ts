@@ -10,7 +10,7 @@ const NAMESPACE = Buffer.from("7b0f6c1e-52d4-4a3b-9e86-d1c47a90f25b".replaceAll(
  */
 export function idempotencyUuidOf(idempotencyKey: string): string {
   const bytes = createHash("sha1").update(NAMESPACE).update(idempotencyKey).digest();
-  // The version, and the variant.
+  // Sets the bits of the UUID's version and variant.
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x50, 6);
   bytes.writeUInt8((bytes.readUInt8(8) & 0x3f) | 0x80, 8);
   return bytes.toString("hex", 0, 16).replace(/(.{8})(.{4})(.{4})(.{4})/, "$1-$2-$3-$4-");

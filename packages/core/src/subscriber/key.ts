@@ -1,6 +1,7 @@
-// Where a subscriber's inbox keeps an event. Two components can publish to one topic, and their ids
-// can be equal. Within one component an id has one type, so another type means another event.
-// So if a restored inbox records an event again after its type was renamed, subscribers handle it twice.
+// The key under which a subscriber's inbox keeps an event. Two components can publish to one topic,
+// and their ids can be equal. Within one component an id has one type, so another type means
+// another event. So if a restored inbox records an event again after its type was renamed,
+// subscribers handle it twice.
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 export interface EventName {
@@ -8,7 +9,7 @@ export interface EventName {
   readonly eventType: string;
 }
 
-const suffixOf = (eventType: string): string => `#type=${encodeURIComponent(eventType)}`;
+const toTypeSuffix = (eventType: string): string => `#type=${encodeURIComponent(eventType)}`;
 
 /**
  * @returns the key of the first event with this id, and the key that the event gets if another type
@@ -17,12 +18,12 @@ const suffixOf = (eventType: string): string => `#type=${encodeURIComponent(even
 export const subscriberKeys = (
   name: string,
   { eventId, eventType }: EventName,
-): readonly string[] => [`${name}/${eventId}`, `${name}/${eventId}${suffixOf(eventType)}`];
+): readonly string[] => [`${name}/${eventId}`, `${name}/${eventId}${toTypeSuffix(eventType)}`];
 
-/** For a subscriber whose name has no slash. */
+/** The event id in the key of an item. It works only for a subscriber whose name has no slash. */
 export function eventIdOf({ event_id, event_type }: Item): string {
   const id = event_id?.S?.replace(/^[^/]*\//, "") ?? "";
-  const suffix = suffixOf(event_type?.S ?? "");
+  const suffix = toTypeSuffix(event_type?.S ?? "");
   return event_type && id.endsWith(suffix) ? id.slice(0, -suffix.length) : id;
 }
 

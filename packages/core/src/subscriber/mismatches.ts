@@ -7,7 +7,7 @@ import type { DefinedType } from "../ops/columns.ts";
 export interface Wanted {
   /** The keys of `on`. */
   readonly handlers: readonly string[];
-  /** Of `subscribe`. Undefined without a filter. */
+  /** The option `types` of `subscribe`. Undefined without a filter. */
   readonly types?: readonly string[] | undefined;
 }
 
@@ -16,11 +16,11 @@ export interface MissedType {
   readonly kind: "alias" | "misspelled";
   readonly type: string;
   readonly wanted: string;
-  /** SNS drops it. Otherwise the subscriber skips it. */
+  /** SNS drops the notification. If false, the subscriber gets it and skips it. */
   readonly isFilteredOut: boolean;
 }
 
-/** Correct code has these too, for example between two deploys. */
+/** A difference that is only a hint. Correct code has these too, for example between two deploys. */
 export interface HandlerNote {
   readonly kind: "never_published" | "no_handler";
   readonly type: string;
@@ -52,34 +52,39 @@ export function compareHandlers(
   });
   const explained = new Set(missed.flatMap(({ type, wanted }) => [type, wanted]));
   // A stored notification keeps its old name, so a handler for an alias is still needed.
-  const sent = new Set(published.flatMap(({ type, aliases }) => [type, ...aliases]));
+  const publishedNames = new Set(published.flatMap(({ type, aliases }) => [type, ...aliases]));
   const notes = [
     ...handlers
-      .filter((type) => !sent.has(type))
+      .filter((type) => !publishedNames.has(type))
       .map((type): HandlerNote => ({ kind: "never_published", type })),
     ...(types ?? [])
-      .filter((type) => !handlers.includes(type) && published.some((one) => one.type === type))
+      .filter(
+        (type) =>
+          !handlers.includes(type) && published.some((definition) => definition.type === type),
+      )
       .map((type): HandlerNote => ({ kind: "no_handler", type })),
   ];
   return { missed, notes: notes.filter(({ type }) => !explained.has(type)) };
 }
 
 /**
- * It is strict, because a handler is deployed before its type. `user.unlocked` must not alert while
- * only `user.locked` is published, nor `order.packed` beside `order.placed`.
+ * The test is strict, because a correct handler is deployed before its type is published.
+ * `user.unlocked` must not alert while only `user.locked` is published, nor `order.packed` beside
+ * `order.placed`.
  */
 export function isMisspelling(typed: string, type: string): boolean {
   const simplify = (name: string) => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");
   const [a, b] = [simplify(typed), simplify(type)];
   if (a === b) return true;
   const isEqualBy = (part: (name: string) => string) => part(a) === part(b);
-  // Two versions differ in a digit. In Japanese, one character can be the opposite word.
+  // Only letters from a to z may differ. Two versions of a type differ in a digit, and in Japanese
+  // one character can make the opposite word.
   if (!isEqualBy((name) => name.replace(/[a-z]/g, ""))) return false;
   const distance = leven(a, b);
   if (distance === 1) return Math.min(a.length, b.length) > 4 && !hasOtherWord(typed, type);
   // `payed` for `paid`.
-  const consonants = (name: string) => name.replace(/[aeiouy]/g, "");
-  return distance === 2 && (isEqualBy(consonants) || hasSwappedLetters(a, b));
+  const removeVowels = (name: string) => name.replace(/[aeiouy]/g, "");
+  return distance === 2 && (isEqualBy(removeVowels) || hasSwappedLetters(a, b));
 }
 
 function hasSwappedLetters(a: string, b: string): boolean {
@@ -87,21 +92,27 @@ function hasSwappedLetters(a: string, b: string): boolean {
   return a.slice(0, at) + a.charAt(at + 1) + a.charAt(at) + a.slice(at + 2) === b;
 }
 
-/** A short part, as in `region.us` and `region.uk`, or another first letter, as in `locked` and `blocked`. */
+/**
+ * Whether the names differ by a word and not by a typo: in a short part, as in `region.us` and
+ * `region.uk`, or in a first letter, as in `locked` and `blocked`.
+ */
 function hasOtherWord(typed: string, type: string): boolean {
-  const partsOf = (name: string) => name.toLowerCase().split(/[^\p{L}\p{N}]/u);
-  const others = partsOf(typed);
-  return partsOf(type).some((part) =>
-    part.length < 4 ? !others.includes(part) : !others.some((other) => other[0] === part[0]),
+  const splitIntoParts = (name: string) => name.toLowerCase().split(/[^\p{L}\p{N}]/u);
+  const typedParts = splitIntoParts(typed);
+  return splitIntoParts(type).some((part) =>
+    part.length < 4
+      ? !typedParts.includes(part)
+      : !typedParts.some((other) => other[0] === part[0]),
   );
 }
 
 /** For the terminal. The dashboard has its own words. */
 export function describeMissed({ kind, type, wanted, isFilteredOut }: MissedType) {
-  const what = kind === "alias" ? `its alias ${wanted}` : `${wanted}, which no definition has`;
+  const wantedText =
+    kind === "alias" ? `its alias ${wanted}` : `${wanted}, which no definition has`;
   const places = isFilteredOut ? "types and on" : "on";
   return {
-    message: `It ${isFilteredOut ? "filters out" : "skips"} ${type}, and wants ${what}.`,
+    message: `It ${isFilteredOut ? "filters out" : "skips"} ${type}, and wants ${wantedText}.`,
     remedy: `${kind === "alias" ? `Add ${type} to` : "Correct the spelling in"} ${places}. Then send it the missed events: press Send again on the dashboard's Subscribers page.`,
   };
 }

@@ -53,19 +53,19 @@ export function createOnce(
   return (writes) => attempt.step("once", () => attempt.write((call) => once(writes, call)));
 
   async function once(writes: readonly WriteInput[], call: number): Promise<Rows> {
-    const given = toBusinessWrites(writes);
-    if (given.some(isMarkedMergeable))
+    const businessWrites = toBusinessWrites(writes);
+    if (businessWrites.some(isMarkedMergeable))
       warn({ code: "not_mergeable", write: "A write of once()", why: "only the consumer merges" });
-    const parts = splitWrites(given);
+    const parts = splitWrites(businessWrites);
     const stored = attempt.storedRefusal(call);
-    if (stored) return repeat(stored, parts);
+    if (stored) return repeatRefusal(stored, parts);
     let failedConditions: Refused["failedConditions"];
     try {
       const outcome = await commit(parts);
       if (outcome.kind === "refused") failedConditions = outcome.failedConditions;
-      return rowsOf(outcome, parts.sqlWrite !== undefined);
+      return toRowsOrThrow(outcome, parts.sqlWrite !== undefined);
     } catch (error) {
-      // The `params()` of a write can throw one too.
+      // The `params()` of a write can throw a final refusal too.
       if (!isFinalRefusal(error)) throw error;
       const refusal = toStoredRefusal(call, error, failedConditions);
       const database = parts.sqlWrite?.database;
@@ -74,7 +74,7 @@ export function createOnce(
     }
   }
 
-  async function repeat(
+  async function repeatRefusal(
     stored: StoredRefusal,
     { business, sqlWrite }: SplitWrites,
   ): Promise<never> {
@@ -83,7 +83,7 @@ export function createOnce(
     attempt.note({
       kind: "refused",
       refusal: withMissingRow(stored, () =>
-        business.map((one) => fromBusinessWrite(one, tableKeys)),
+        business.map((write) => fromBusinessWrite(write, tableKeys)),
       ),
       error,
       database: sqlWrite?.database,
@@ -108,7 +108,7 @@ export function createOnce(
       recordUnderFreeKey(event, subscriberKeys(name, notification), timeLeft, onlySql),
     );
     if (outcome.kind !== "refused" || outcome.thrown?.error === rollback) return undefined;
-    const error = errorOfRefusal(outcome, true);
+    const error = createRefusalError(outcome, true);
     if (!isFinalRefusal(error)) return undefined;
     if (error instanceof GiveUp) return stored.isGiveUp && error;
     return isSameRefusal(stored, error) ? error.cause : undefined;
@@ -152,7 +152,8 @@ export function createOnce(
       const { detail, quoted = [detail] } = repeated;
       throw quoting(new WriteRefused(detail, { isFinal: false }), ...quoted);
     }
-    // Postgres chooses its own key. After a restore, the inbox can have given this event the other one.
+    // Postgres chooses its own key. After a restore, the inbox can have given this event the other
+    // of its two keys.
     const keys = sql ? subscriberKeys(name, notification) : [claim.key];
     const database = sql?.write.database;
     if (database) await attempt.beforeSql(database);
@@ -163,7 +164,7 @@ export function createOnce(
   }
 
   /** @throws what the handler gets */
-  function rowsOf(outcome: SlotOutcome, isSql: boolean): Rows {
+  function toRowsOrThrow(outcome: SlotOutcome, isSql: boolean): Rows {
     switch (outcome.kind) {
       case "recorded":
         return "committed";
@@ -173,7 +174,7 @@ export function createOnce(
         if (outcome.warning) warn(outcome.warning);
         return "skipped";
       case "refused":
-        throw errorOfRefusal(outcome, isSql);
+        throw createRefusalError(outcome, isSql);
       case "duplicate": {
         const { rows, writing } = attempt.state;
         const warning: Warning =
@@ -196,13 +197,13 @@ export function createOnce(
 
 const NO_RESULT = retry("unavailable", "once() got no result from the database");
 
-/** Whether a SQL function has run, and has not committed. After a lost answer, that is unknown. */
+/** Whether a SQL function has run, and has not committed. After a lost response, that is unknown. */
 const isRolledBack = (outcome: SlotOutcome, sqlEnd: Slot["sqlEnd"]): boolean =>
   outcome.kind === "refused"
     ? outcome.isRule === true || outcome.thrown !== undefined
     : outcome.kind === "given-back" && sqlEnd === "rolled-back";
 
-function errorOfRefusal(refused: Refused, isSql: boolean): unknown {
+function createRefusalError(refused: Refused, isSql: boolean): unknown {
   const { reason, detail, thrown, isRule } = refused;
   if (reason === "given_up") return thrown?.error;
   // In DynamoDB, only a failed condition has these reasons. In Postgres, the reason does not tell.
@@ -211,7 +212,7 @@ function errorOfRefusal(refused: Refused, isSql: boolean): unknown {
     : reason === "business_conflict" || reason === "row_missing";
   const error = new WriteRefused(detail, {
     isFinal,
-    reason: reasonIn(thrown?.error) ?? (isFinal ? reasonOfRule(refused) : undefined),
+    reason: reasonIn(thrown?.error) ?? (isFinal ? findRuleReason(refused) : undefined),
     ...(thrown && { cause: thrown.error }),
   });
   const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
@@ -222,9 +223,10 @@ function errorOfRefusal(refused: Refused, isSql: boolean): unknown {
 }
 
 /** @returns undefined if the SQL function itself has refused, because only the app knows why */
-function reasonOfRule({ reason, thrown }: Refused): string | undefined {
+function findRuleReason({ reason, thrown }: Refused): string | undefined {
   if (reason !== "definition_failed") return reason;
-  // Kysely's NoResultError. The consumer has another reason for it, because it does not wait for that row.
+  // Kysely's NoResultError. The consumer gives this error another reason, because the consumer does
+  // not wait for that row.
   const { message, node } = asObject(thrown?.error);
   return message === "no result" && node !== undefined ? "row_missing" : undefined;
 }
@@ -251,6 +253,6 @@ async function recordUnderFreeKey(
 /** @returns a function that says whether the value has changed. A handler can put anything into it. */
 function watchChanges(value: unknown): () => boolean {
   const asText = () => inspect(value, { depth: null, maxArrayLength: null, maxStringLength: null });
-  const before = asText();
-  return () => asText() !== before;
+  const initialText = asText();
+  return () => asText() !== initialText;
 }

@@ -1,4 +1,4 @@
-// From the state of an attempt to its outcome: a receipt, a retry, or the undelivered queue.
+// Turns the state of an attempt into its outcome: a receipt, a retry, or the undelivered queue.
 import { isDeepStrictEqual } from "node:util";
 import { GiveUp, NotYet, type Thrown } from "../base/errors.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
@@ -19,7 +19,7 @@ import {
   ResultNotStored,
 } from "./step-errors.ts";
 
-/** All but `thrown` is logged. */
+/** All fields except `thrown` are logged. */
 export type SubscriberOutcome =
   /** `warning`: the handler failed after `once` had committed. */
   (
@@ -28,14 +28,20 @@ export type SubscriberOutcome =
     | { readonly kind: "skipped" }
     /** The message is now in the undelivered queue: the handler threw `GiveUp`, or was removed. */
     | { readonly kind: "given-up"; readonly error: string }
-    /** It must be redelivered: the handler threw, another process has claimed it, or AWS failed. */
+    /**
+     * The notification must be redelivered: the handler threw, another process has claimed it, or
+     * AWS failed.
+     */
     | {
         readonly kind: "given-back";
         readonly why: RetryColumns["reason"];
         readonly error: string;
         /** Another transaction wrote one of its rows at the same time. That is part of normal work. */
         readonly conflict?: true;
-        /** Another process has claimed it, so this copy waits. That is no failure of the subscriber. */
+        /**
+         * Another process has claimed the notification, so this copy waits. That is no failure of
+         * the subscriber.
+         */
         readonly claimed?: true;
       }
   ) & { readonly thrown?: Thrown | undefined } & Omit<Explanation, "error">;
@@ -45,7 +51,12 @@ export interface Carrier {
   readonly messageId: string;
   /** SQS's receive count. A function without a queue has none. @default 1 */
   readonly attempt?: number;
-  /** Not a field of the notification, which a handler may hash or copy into a follow-up. @default 1 */
+  /**
+   * The event's place in a chain of follow-ups. It is not a field of the notification, because a
+   * handler may hash that or copy it into a follow-up.
+   *
+   * @default 1
+   */
   readonly depth?: Depth | undefined;
   /** @returns why it could not be moved to the undelivered queue, if it could not */
   moveToUndelivered(
@@ -53,11 +64,17 @@ export interface Carrier {
     reason: GiveUpReason,
     facts?: Explanation["facts"],
   ): Promise<NotMoved | undefined>;
-  /** SQS has delivered it before, or an operator has sent it again. */
+  /** SQS has delivered the message before, or an operator has sent it again. */
   readonly isRepeated?: boolean;
-  /** Asks its retry row, and throws during an outage. Undefined if the message can have no row. */
+  /**
+   * Whether the message's retry row says that the subscriber had a handler for it. It throws during
+   * an outage. Undefined if the message can have no row.
+   */
   readonly hadHandler?: (() => Promise<boolean>) | undefined;
-  /** The last attempt has crashed. This one may too, and could then report nothing. It never throws. */
+  /**
+   * Reports that the last attempt has crashed. Call it before the handler: this attempt may crash
+   * too, and could then report nothing. It never throws.
+   */
   reportCrash?(): Promise<void>;
 }
 
@@ -82,20 +99,20 @@ export async function toOutcome(
         (error: unknown) => ({ error }),
       ));
     if (thrown)
-      return withoutReceipt(thrown, attempt, notification, carrier, logWarning).finally(() =>
+      return endWithoutReceipt(thrown, attempt, notification, carrier, logWarning).finally(() =>
         attempt.end(false),
       );
   }
   warnOfChangedIds(attempt);
   attempt.end(true);
-  // They are only for the dashboard, so a failure changes no result.
+  // The stored follow-ups are only for the dashboard, so a failure changes no result.
   if (rows === "committed") await claim.storeLateFollowUps().catch(() => undefined);
   if (failure === undefined) return { kind: "done" };
   const cause = describeError(failure.error, notification, attempt);
   return { kind: "done", warning: { code: "failed_after_once", cause }, thrown: failure };
 }
 
-async function withoutReceipt(
+async function endWithoutReceipt(
   thrown: Thrown,
   attempt: Attempt,
   notification: ReceivedNotification,
@@ -105,19 +122,19 @@ async function withoutReceipt(
   const { error } = thrown;
   const { claim } = attempt;
   const { result, refusals, history, sent } = attempt.state;
-  const kept = refusalsAfter(error, refusals, history);
-  const explanation = explainFailure(error, notification, attempt, kept);
+  const keptRefusals = refusalsAfter(error, refusals, history);
+  const explanation = explainFailure(error, notification, attempt, keptRefusals);
   const isGivenUp = error instanceof GiveUp && (await giveUp(explanation, attempt, carrier));
 
-  const isChanged = !isDeepStrictEqual(kept, refusals);
-  const triesRowsAgain = kept.filter(isActedOn).length < refusals.filter(isActedOn).length;
-  // Before the release, so that a crash cannot remove the refusal without this line.
+  const isChanged = !isDeepStrictEqual(keptRefusals, refusals);
+  const triesRowsAgain = keptRefusals.filter(isActedOn).length < refusals.filter(isActedOn).length;
+  // Log before the release, so that a crash cannot remove the refusal without this log line.
   if (triesRowsAgain) logWarning({ code: "refusal_removed" });
   const hasSent = sent.length > 0 || claim.sentBefore.sent_count > 0;
   const waited = claim.hasWaited || (hasSent && (isRequestToWait(error) || triesRowsAgain));
   const released = claim.release({
     remembered: result?.state === "unstored" ? result.text : undefined,
-    refusals: isChanged ? JSON.stringify(kept) : undefined,
+    refusals: isChanged ? JSON.stringify(keptRefusals) : undefined,
     // Without this column, an empty list would be read as a wait of version 0.6.
     waited: waited || isChanged ? waited : undefined,
   });
@@ -125,12 +142,13 @@ async function withoutReceipt(
   await released.catch(() => undefined);
 
   if (isGivenUp) return { kind: "given-up", ...explanation, thrown };
-  const why = reasonOf(error);
+  const why = classifyRetryReason(error);
   return {
     kind: "given-back",
     why,
     ...explanation,
-    // A failed step can be a mistake of the app, such as a misspelled table. The receipt cannot.
+    // A failed step can be a mistake of the app, such as a misspelled table, so its error is passed
+    // on. A failed receipt cannot be the app's mistake.
     ...(!(error instanceof ReceiptNotWritten) && { thrown }),
     ...(why === "transaction_conflict" && { conflict: true }),
   };
@@ -148,7 +166,7 @@ const isOwnFailure = (error: unknown): boolean =>
   error instanceof RefusalNotStored ||
   error instanceof SendFailed;
 
-function reasonOf(error: unknown): RetryColumns["reason"] {
+function classifyRetryReason(error: unknown): RetryColumns["reason"] {
   if (error instanceof OnceInterrupted) return error.why;
   if (isOwnFailure(error)) return "unavailable";
   return error instanceof NotYet ? "not_yet" : "handler_failed";

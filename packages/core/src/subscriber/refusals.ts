@@ -1,11 +1,14 @@
-// Which refusals of `once` are stored, and which are removed again. These are rules without state.
+// Which refusals of `once` are stored, and which are removed again. These are rules without state,
+// for attempt.ts and outcome.ts. An action is a `send` or a `remember`. A fallback is a further
+// `once` that the handler calls after a refusal.
 //
-// A handler may send "declined" after a failed charge, and then fail. If the customer tops up before
-// the retry, the same charge would succeed. So a refusal is stored before `send` or `remember` acts.
-// Other refusals are not stored, because a missing row may still arrive.
+// A handler may send "declined" after a failed charge, and then fail. If the customer tops up
+// before the retry, the same charge would succeed. So a refusal is stored before `send` or
+// `remember` acts. Other refusals are not stored, because a missing row may still arrive.
 //
 // But a handler may also send "out of stock", and want another try. So a refusal is removed on the
-// evidence in `refusalsAfter`, and on nothing weaker: a wrong removal charges a declined order.
+// evidence in `computeRefusalsAfter`, and on nothing weaker: a wrong removal charges a declined
+// order.
 import { NotYet } from "../base/errors.ts";
 import type { FailedCondition } from "../recording/outcome.ts";
 import type { FinalRefusal } from "./step-errors.ts";
@@ -21,9 +24,12 @@ export type HistoryEntry =
   | { readonly kind: "remember-failed" }
   /** The transaction of a `once` starts in Postgres. These refusals were stored for it. */
   | { readonly kind: "sql"; readonly added: readonly StoredRefusal[] }
-  /** Postgres could not be reached. An earlier attempt may still have committed it. */
+  /** Postgres could not be reached. An earlier attempt may still have committed the transaction. */
   | { readonly kind: "sql-not-begun" }
-  /** It is rolled back after its function has run. So no earlier attempt has committed it either. */
+  /**
+   * The transaction is rolled back after its function has run. So no earlier attempt has committed
+   * it either.
+   */
   | { readonly kind: "sql-rolled-back" }
   | RefusedCall;
 
@@ -31,7 +37,7 @@ export type HistoryEntry =
 export interface RefusedCall {
   readonly kind: "refused";
   readonly refusal: StoredRefusal;
-  /** What the handler has got. */
+  /** The error that the handler has received. */
   readonly error: FinalRefusal;
   /** Undefined for DynamoDB. */
   readonly database: object | undefined;
@@ -44,29 +50,32 @@ export interface RefusedCall {
 type Refusals = readonly StoredRefusal[];
 
 export const refusedCalls = (history: History): RefusedCall[] =>
-  history.filter((one) => one.kind === "refused");
+  history.filter((entry) => entry.kind === "refused");
 
-const refusalsIn = (history: History): Refusals => refusedCalls(history).map((one) => one.refusal);
+const listRefusals = (history: History): Refusals =>
+  refusedCalls(history).map((refused) => refused.refusal);
 
-const includes = (some: Refusals, { call }: StoredRefusal): boolean =>
-  some.some((one) => one.call === call);
+const includes = (refusals: Refusals, { call }: StoredRefusal): boolean =>
+  refusals.some((other) => other.call === call);
 
-const without = (all: Refusals, others: Refusals): Refusals =>
-  all.filter((one) => !includes(others, one));
+const excludeRefusals = (refusals: Refusals, others: Refusals): Refusals =>
+  refusals.filter((refusal) => !includes(others, refusal));
 
 const isAction = ({ kind }: HistoryEntry): boolean => kind === "send" || kind === "remember";
 
-export const isActedOn = (one: StoredRefusal): boolean =>
-  !one.isForFallback || one.isActedOn === true;
+export const isActedOn = (refusal: StoredRefusal): boolean =>
+  !refusal.isForFallback || refusal.isActedOn === true;
 
 /** @returns the list that must be stored before a `send` or `remember` */
 export function refusalsBeforeAction(stored: Refusals, history: History): Refusals {
-  const thrown = refusalsIn(history);
+  const thrown = listRefusals(history);
   const marked = stored.map(
-    (one): StoredRefusal =>
-      one.isForFallback && includes(thrown, one) ? { ...one, isActedOn: true } : one,
+    (refusal): StoredRefusal =>
+      refusal.isForFallback && includes(thrown, refusal)
+        ? { ...refusal, isActedOn: true }
+        : refusal,
   );
-  return [...afterFallback(marked, history), ...without(thrown, stored)];
+  return [...settleFallback(marked, history), ...excludeRefusals(thrown, stored)];
 }
 
 /**
@@ -77,62 +86,71 @@ export function refusalsBeforeAction(stored: Refusals, history: History): Refusa
  * @returns the refusals that must be added before a transaction in this database
  */
 export function refusalsForSql(stored: Refusals, history: History, database: object): Refusals {
-  const elsewhere = refusedCalls(history).filter((one) => one.database !== database);
-  const added = without(refusalsIn(elsewhere), stored);
-  return added.map((one) => ({ ...one, isForFallback: true }));
+  const elsewhere = refusedCalls(history).filter((refused) => refused.database !== database);
+  const added = excludeRefusals(listRefusals(elsewhere), stored);
+  return added.map((refusal) => ({ ...refusal, isForFallback: true }));
 }
 
 /** If the fallback has certainly not committed, only the refusals that the handler has acted on are needed. */
-function afterFallback(stored: Refusals, history: History): Refusals {
+function settleFallback(stored: Refusals, history: History): Refusals {
   const last = history.findLast(({ kind }) => kind.startsWith("sql"));
   if (last === undefined || last.kind === "sql") return stored;
-  const { added = [] } = history.findLast((one) => one.kind === "sql") ?? {};
-  return stored.flatMap((one) => {
-    if (last.kind === "sql-not-begun" && !includes(added, one)) return one;
-    const { isForFallback: _, isActedOn: __, ...plain } = one;
-    return isActedOn(one) ? plain : [];
+  const { added = [] } = history.findLast((entry) => entry.kind === "sql") ?? {};
+  return stored.flatMap((refusal) => {
+    if (last.kind === "sql-not-begun" && !includes(added, refusal)) return refusal;
+    const { isForFallback: _, isActedOn: __, ...plain } = refusal;
+    return isActedOn(refusal) ? plain : [];
   });
 }
 
 /** @returns the refusals that stay after the attempt has failed with this error */
 export function refusalsAfter(error: unknown, stored: Refusals, history: History): Refusals {
   const removed = [
-    ...waitedFor(error, stored, history),
-    ...thrownAgain(error, history),
-    ...createdMeanwhile(error, history),
+    ...findWaitedFor(error, stored, history),
+    ...findThrownAgain(error, history),
+    ...findOutdatedByRace(error, history),
   ];
-  // A handler may look at the stock in Postgres and wait, because its own fallback has taken the last piece.
-  return afterFallback(stored, history).filter(
-    (one) => one.isForFallback || !includes(removed, one),
+  // A refusal that was stored for a fallback always stays, because the fallback may have committed.
+  // A handler may look at the stock in Postgres and wait, only because its own fallback has taken
+  // the last piece.
+  return settleFallback(stored, history).filter(
+    (refusal) => refusal.isForFallback || !includes(removed, refusal),
   );
 }
 
-/** The handler has answered a refusal with `NotYet`. After a refused fallback, that is about all of them. */
-function waitedFor(error: unknown, stored: Refusals, history: History): Refusals {
-  // After any other entry, it waits for something else, such as a mail service that is down.
-  const last = history.findLast((one) => !isAction(one));
+/**
+ * The refusals that the handler has answered with `NotYet`. If the last refused call was a
+ * fallback, the wait is about all stored refusals.
+ */
+function findWaitedFor(error: unknown, stored: Refusals, history: History): Refusals {
+  // If the last entry other than an action is not a refusal, the handler waits for something else,
+  // such as a mail service that is down.
+  const last = history.findLast((entry) => !isAction(entry));
   if (!(error instanceof NotYet) || last?.kind !== "refused") return [];
   return last.refusal.call === 1 ? [last.refusal] : stored;
 }
 
 /**
- * The handler has thrown a refusal again. That includes the refusals with no action in between, as in
- * "this stock, or else that one". It does not include a decline before a refused fallback.
+ * The refusal that the handler has thrown again, and the refusals around it with no action in
+ * between, as in "this stock, or else that one". If the handler has sent a decline and then throws
+ * the refusal of its fallback, the first refusal is not included.
  */
-function thrownAgain(error: unknown, history: History): Refusals {
-  const thrown = refusedCalls(history).find((one) => one.error === error);
+function findThrownAgain(error: unknown, history: History): Refusals {
+  const thrown = refusedCalls(history).find((refused) => refused.error === error);
   if (thrown === undefined) return [];
   const index = history.indexOf(thrown);
   const [before, after] = [history.slice(0, index), history.slice(index)];
   if (after.some(({ kind }) => kind === "remember-failed")) return [];
   const nextAction = after.findIndex(isAction);
   if (nextAction >= 0)
-    return refusalsIn([
+    return listRefusals([
       ...before.slice(before.findLastIndex(isAction) + 1),
       ...after.slice(0, nextAction),
     ]);
-  // Only an earlier attempt has acted, and it may have declined. A handler may do that if
-  // `cause instanceof NoFunds`. After a top-up, it throws the error only because that class is lost.
+  // No action follows in this attempt. So only an earlier attempt has acted on the refusal, and it
+  // may have declined, for example if `cause instanceof NoFunds`. After a top-up, the cause is
+  // rebuilt without that class, and the handler throws the error only for that reason. So the
+  // refusal then stays.
   return thrown.isCauseRebuilt ? [] : [thrown.refusal];
 }
 
@@ -140,11 +158,11 @@ function thrownAgain(error: unknown, history: History): Refusals {
  * "Update, or else create" has lost a race: a refusal says that a row is missing, and the handler fails
  * because its fallback has found that row. Postgres does not say which row a refusal is about.
  */
-function createdMeanwhile(error: unknown, history: History): Refusals {
-  const fallback = refusedCalls(history).find((one) => isCausedBy(error, one.error));
+function findOutdatedByRace(error: unknown, history: History): Refusals {
+  const fallback = refusedCalls(history).find((refused) => isCausedBy(error, refused.error));
   if (fallback === undefined) return [];
-  const outdated = refusalsIn(history.slice(0, history.indexOf(fallback))).filter((one) =>
-    isRowFound(one, fallback.failedConditions ?? []),
+  const outdated = listRefusals(history.slice(0, history.indexOf(fallback))).filter((refusal) =>
+    isRowFound(refusal, fallback.failedConditions ?? []),
   );
   return outdated.length > 0 ? [...outdated, fallback.refusal] : [];
 }

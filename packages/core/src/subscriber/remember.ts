@@ -1,3 +1,5 @@
+// `remember`: makes a handler's slow or paid call, and stores the result in the claim. A retry then
+// gets the result without the call.
 import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { errorText, isMeantToBeThrown } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
@@ -43,7 +45,7 @@ export const ERASED_RESULT = JSON.stringify({ fault: "was erased" });
 /** An item can have 400 KB. The rest is for its key and the claim. */
 const MAX_RESULT_BYTES = 390 * 1_024;
 
-/** More than usual, because a lost result is paid for again. */
+/** More attempts than usual, because after a lost result the app pays for the call again. */
 const STORE_ATTEMPTS = 5;
 const RETRY = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 
@@ -89,7 +91,8 @@ export function createRemember(
     if (storing) await storing;
     const callOnce = async () => {
       const value = await call();
-      // Stored as the result, it would let the handler go on as if the call had succeeded.
+      // An error that is meant to be thrown was returned. If it were stored as the result, the
+      // handler would go on as if the call had succeeded.
       if (isMeantToBeThrown(value)) throw value;
       return encode(value, warn);
     };
@@ -116,12 +119,12 @@ export function createRemember(
 function encode(value: unknown, warn: Warn): string {
   let fault: string;
   try {
-    const json = toJsonText(value, "the result of remember()", warn, bigintChange);
+    const json = toJsonText(value, "the result of remember()", warn, checkBigint);
     const text = json === undefined ? "{}" : `{"value":${json}}`;
     if (utf8Bytes(text) <= MAX_RESULT_BYTES) return text;
     fault = `is ${utf8Bytes(text)} bytes, over ${MAX_RESULT_BYTES}`;
   } catch (error) {
-    // Not its message, which names a key of the result.
+    // The message of `ContentLost` is not used, because it names a key of the result.
     const why = error instanceof ContentLost ? `It holds ${error.what}` : errorText(error);
     fault = `is not JSON (${printable(why, 80)})`;
   }
@@ -129,7 +132,7 @@ function encode(value: unknown, warn: Warn): string {
 }
 
 /** The result is read with `JSON.parse`, which has no bigints. */
-const bigintChange: ChangeOf = ({ value, original }) => {
+const checkBigint: ChangeOf = ({ value, original }) => {
   if (typeof value === "bigint") throw new ContentLost("It", "a BigInt");
   // The app has defined BigInt.prototype.toJSON.
   return typeof original === "bigint" && typeof value === "number" && !Number.isSafeInteger(value)

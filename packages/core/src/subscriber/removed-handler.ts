@@ -22,7 +22,8 @@ export async function keepIfWanted(
   timeLeft: TimeLeft,
   subscriber: Subscriber,
 ): Promise<SubscriberOutcome | undefined> {
-  // Otherwise each notification of an unwanted type would cost a call.
+  // A first delivery is skipped without a check. Otherwise each notification of an unwanted type
+  // would cost a call.
   if (!carrier.isRepeated) return undefined;
   const claim = await claimIfWanted(notification, carrier, timeLeft, subscriber);
   if (claim.kind === "untried" || claim.kind === "skipped") return undefined;

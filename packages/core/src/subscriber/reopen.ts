@@ -1,5 +1,5 @@
-// A job that runs a handler again turns its receipt into a released claim. Every version of a
-// subscriber handles such a notification, with the same key.
+// To run a handler again, a job reopens the notification's receipt: it turns the receipt into a
+// released claim. Every version of a subscriber then handles the notification, with the same key.
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import type { CallOptions, NamedTable } from "../dynamodb/requests.ts";
@@ -8,7 +8,10 @@ import { USED_NO_STEP, USED_STEP_COLUMNS, usedBefore, usedStepOf } from "./used-
 export interface Rerun {
   /** Undefined in a preview. */
   readonly jobId?: string | undefined;
-  /** Epoch milliseconds. A later receipt is not the one that the admin has chosen. */
+  /**
+   * Epoch milliseconds. A receipt that is newer is not reopened, because it is not the one that the
+   * admin has chosen.
+   */
   readonly handledBy: number;
 }
 
@@ -23,7 +26,10 @@ const BY_STEP = { once: "used_once", remember: "used_remember", unknown: "steps_
 const isReopenedBy = (item: Item | undefined, jobId = ""): boolean =>
   item?.reopened_by?.SS?.includes(jobId) === true;
 
-/** @returns undefined if the job may reopen it, or has done so already */
+/**
+ * @returns why the receipt is not reopened; undefined if the job may reopen it, or has done so
+ * already
+ */
 export function whyNotReopened(item: Item | undefined, rerun: Rerun): NotReopened | undefined {
   if (isReopenedBy(item, rerun.jobId)) return undefined;
   if (item?.done_at === undefined) return "not_handled";
@@ -38,13 +44,17 @@ export function whyNotByEarlierName(item: Item): NotReopened | undefined {
   return used === "none" ? undefined : BY_STEP[used];
 }
 
-/** No delivery has claimed it since it was reopened. A receipt removes `claim`, and a release does not. */
+/**
+ * Whether no delivery has claimed the item since it was reopened. A receipt removes `claim`, and a
+ * release does not.
+ */
 export const waitsForRerun = ({ reopened_at, claim, done_at }: Item): boolean =>
   reopened_at !== undefined && claim === undefined && done_at === undefined;
 
 /**
- * One write removes the mark and stores the job's id. The ids are a set: a job that continues after a
- * crash must find its own, also if another job has reopened the receipt meanwhile.
+ * One write removes `done_at` and `used_step`, and stores the job's id. The ids are a set: a job
+ * that continues after a crash must find its own, also if another job has reopened the receipt
+ * meanwhile.
  *
  * @param rerun.at epoch milliseconds, just before the message is sent
  * @returns `waiting` if the message must be sent, and `started` if this job has reopened it before and
@@ -59,7 +69,7 @@ export async function reopenReceipt(
 ): Promise<"waiting" | "started" | NotReopened> {
   const { jobId, handledBy, at } = rerun;
   const isOwn = "contains(reopened_by, :job)";
-  const isMarked = `${USED_NO_STEP} AND done_at <= :by AND NOT ${isOwn}`;
+  const mayReopen = `${USED_NO_STEP} AND done_at <= :by AND NOT ${isOwn}`;
   const isWaiting = `${isOwn} AND attribute_not_exists(done_at) AND attribute_not_exists(claim)`;
   const values = { ":job": jobId, ":jobs": new Set([jobId]), ":at": at, ":by": handledBy };
   const update = new UpdateItemCommand({
@@ -67,7 +77,7 @@ export async function reopenReceipt(
     Key: { event_id: { S: key } },
     UpdateExpression:
       "SET claimed_until = :released, reopened_at = :at ADD reopened_by :jobs REMOVE done_at, used_step",
-    ConditionExpression: `(${isMarked}) OR (${isWaiting})`,
+    ConditionExpression: `(${mayReopen}) OR (${isWaiting})`,
     ExpressionAttributeValues: toItem({ ...values, ":released": 0, ":none": "none" }, tableName),
     ReturnValuesOnConditionCheckFailure: "ALL_OLD",
   });

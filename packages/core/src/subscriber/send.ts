@@ -30,6 +30,7 @@ export const createSend =
       const events = toOutgoingEvents(definition, payloads, options, attempt.warn);
       if (!sendEvents) throw quoting(new SendRefused("This subscriber has no queue to send to"));
       if (events.length > 0) await attempt.beforeSend(false);
-      // A queue of tasks that several handlers share can call this from the context of another one.
+      // Sets this handler's context again. An app's queue of tasks that several handlers share can
+      // call `send` from the context of another handler.
       await runInHandler(handlerRun, () => sendEvents(events, timeLeft, options?.to));
     });

@@ -1,9 +1,13 @@
-// The errors of a handler's steps, beside those that apps throw too, which are in base/errors.ts.
+// The errors of a handler's steps: `once`, `send` and `remember`. The errors that apps can throw
+// too are in base/errors.ts.
 import { GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
 import { quoting } from "../base/quoting.ts";
 import type { Retry } from "../recording/outcome.ts";
 
-/** A handler may catch these, and still finish. A `GiveUp` is from its own SQL function. */
+/**
+ * A handler may catch these, and still finish. A `GiveUp` here comes from the handler's own SQL
+ * function.
+ */
 export type FinalRefusal = WriteRefused | GiveUp;
 
 export const isFinalRefusal = (error: unknown): error is FinalRefusal =>
@@ -16,8 +20,8 @@ export const isRequestToWait = (error: unknown): error is NotYet | RetryAfter =>
 export const ofSqlFunction = new WeakSet<WriteRefused>();
 
 /**
- * A database has asked for a retry, or the claim is lost. The writes may be committed all the same, if
- * an answer was lost.
+ * A database has asked for a retry, or the claim is lost. The writes may still be committed, if a
+ * response was lost.
  */
 export class OnceInterrupted extends Error {
   readonly why: Retry["why"];
@@ -38,7 +42,10 @@ export class RefusalNotStored extends Error {
   override readonly name = "RefusalNotStored";
 }
 
-/** It is no `WriteRefused`, which a handler would take for a reason to decline or to wait. */
+/**
+ * An admin has erased the stored refusal. This is not a `WriteRefused`, because a handler would
+ * treat that as a reason to decline or to wait.
+ */
 export class RefusalErased extends Error {
   override readonly name = "RefusalErased";
 }
@@ -46,12 +53,18 @@ export class RefusalErased extends Error {
 /** A step was called at the wrong time, and has had its own warning. */
 export class StepForbidden extends Error {}
 
-/** The call has succeeded, but DynamoDB has not stored its result. The handler must not go on. */
+/**
+ * The call inside `remember` has succeeded, but DynamoDB has not stored its result. The handler
+ * must not go on.
+ */
 export class ResultNotStored extends Error {
   override readonly name = "ResultNotStored";
 }
 
-/** The call has succeeded, but its result can never be stored. It is not made again. */
+/**
+ * The call inside `remember` has succeeded, but its result can never be stored. The call is not
+ * made again.
+ */
 export class ResultRefused extends Error {
   override readonly name = "ResultRefused";
 }

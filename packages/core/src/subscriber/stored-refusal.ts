@@ -20,32 +20,38 @@ export interface StoredRefusal {
   readonly reason?: string | undefined;
   /** The rows in DynamoDB that did not exist. */
   readonly missing?: readonly MissingRow[] | undefined;
-  /** It was stored before a fallback in Postgres, which may have committed. No error of the handler removes it. */
+  /**
+   * The refusal was stored before a fallback in Postgres, which may have committed. No error of the
+   * handler removes it.
+   */
   readonly isForFallback?: true;
   /** Only with `isForFallback`: a `send` or `remember` has followed since. */
   readonly isActedOn?: true;
   readonly isErased?: true;
 }
 
-/** A key can be long, and can be personal data. */
+/** The row is stored as a hash, because a key can be long, and can be personal data. */
 interface MissingRow {
-  /** The names of its attributes. A hand-written put does not say which they are. */
+  /** The names of the key's attributes. A hand-written put does not say which they are. */
   readonly key: readonly string[];
   readonly hash: string;
 }
 
-/** What a handler tells errors of Postgres apart by. Not the message, in which Drizzle lists the values. */
+/**
+ * The fields by which a handler tells errors of Postgres apart. The message is left out, because
+ * Drizzle lists the values in it.
+ */
 interface StoredCause {
   readonly className?: string | undefined;
   readonly name?: string | undefined;
   readonly code?: string | undefined;
   readonly constraint?: string | undefined;
-  /** The same for postgres.js. */
+  /** `constraint` as postgres.js names it. */
   readonly constraint_name?: string | undefined;
   readonly cause?: StoredCause | undefined;
 }
 
-/** The item also has a result of `remember`, and may have 400 KB. */
+/** The claim's item may have 400 KB, and also holds the result of `remember`. */
 const MAX_MESSAGE_CHARACTERS = 1_000;
 const MAX_REASON_CHARACTERS = 200;
 /** Drizzle and Prisma wrap the driver's error. */
@@ -72,7 +78,10 @@ export function toStoredRefusal(
 export const ERASED_TEXT =
   "The stored refusal of once() was erased, so the handler cannot tell what it had decided. Finish the work by hand, and discard the notification";
 
-/** If it were removed, the retry could write the declined rows. Version 0.6 throws it as `GiveUp`. */
+/**
+ * An erased refusal stays in the list: if it were removed, the retry could write the declined rows.
+ * Version 0.6 throws it as `GiveUp`.
+ */
 export const toErased = ({ call }: StoredRefusal): StoredRefusal => ({
   call,
   message: ERASED_TEXT,
@@ -80,17 +89,20 @@ export const toErased = ({ call }: StoredRefusal): StoredRefusal => ({
   isErased: true,
 });
 
-/** Also the first attempt gets the cut reason, so that each attempt decides alike. */
+/**
+ * The reason is cut to its stored length. The first attempt gets the cut reason too, so that every
+ * attempt decides alike.
+ */
 export const reasonIn = (error: unknown): string | undefined =>
   error instanceof WriteRefused && typeof error.reason === "string"
     ? error.reason.slice(0, MAX_REASON_CHARACTERS)
     : undefined;
 
-const hashOf = (rowId: string): string => sha256Hex(rowId).slice(0, 16);
+const hashRowId = (rowId: string): string => sha256Hex(rowId).slice(0, 16);
 
 const toMissingRow = ({ key = {}, rowId }: Write): MissingRow => ({
   key: Object.keys(key),
-  hash: hashOf(rowId),
+  hash: hashRowId(rowId),
 });
 
 /** Adds the missing row to a refusal of version 0.6, if its text tells. */
@@ -108,49 +120,57 @@ export const isRowFound = (
   failed: readonly FailedCondition[],
 ): boolean =>
   failed.some(({ write, stored }) =>
-    missing.some(({ key, hash }) => stored && hashOf(rowIdOf(write.table, stored, key)) === hash),
+    missing.some(
+      ({ key, hash }) => stored && hashRowId(rowIdOf(write.table, stored, key)) === hash,
+    ),
   );
 
 function toStoredCause(error: unknown, depth: number): StoredCause | undefined {
   if (error === undefined || depth === 0) return undefined;
   const { name, code, constraint, constraint_name, cause } = asObject(error);
-  const text = (value: unknown) => (typeof value === "string" ? value.slice(0, 100) : undefined);
+  const toShortText = (value: unknown) =>
+    typeof value === "string" ? value.slice(0, 100) : undefined;
   return {
-    className: text(asObject(error).constructor?.name),
-    name: text(name),
-    code: text(code),
-    constraint: text(constraint),
-    constraint_name: text(constraint_name),
+    className: toShortText(asObject(error).constructor?.name),
+    name: toShortText(name),
+    code: toShortText(code),
+    constraint: toShortText(constraint),
+    constraint_name: toShortText(constraint_name),
     cause: toStoredCause(cause, depth - 1),
   };
 }
 
 /**
  * Whether a SQL function that has run again was refused for the stored reason. A handler that got the
- * cause of another refusal could take its decline for a wait.
+ * cause of another refusal could mistake a decline for a reason to wait.
  */
 export function isSameRefusal(
   stored: StoredRefusal,
   { message, reason, cause }: WriteRefused,
 ): boolean {
   if (stored.reason !== undefined && stored.reason !== reason) return false;
-  const now = toStoredCause(cause, MAX_CAUSES);
-  if (JSON.stringify(now) !== JSON.stringify(stored.cause)) return false;
-  return !hasOnlyText(now) || message.slice(0, MAX_MESSAGE_CHARACTERS) === stored.message;
+  const currentCause = toStoredCause(cause, MAX_CAUSES);
+  if (JSON.stringify(currentCause) !== JSON.stringify(stored.cause)) return false;
+  return !hasOnlyText(currentCause) || message.slice(0, MAX_MESSAGE_CHARACTERS) === stored.message;
 }
 
 /** Nothing but its message tells a plain `WriteRefused` or a plain RAISE from another. */
-const hasOnlyText = (one: StoredCause | undefined): boolean =>
-  one?.cause ? hasOnlyText(one.cause) : one?.code === "P0001" || one?.className === "WriteRefused";
+const hasOnlyText = (cause: StoredCause | undefined): boolean =>
+  cause?.cause
+    ? hasOnlyText(cause.cause)
+    : cause?.code === "P0001" || cause?.className === "WriteRefused";
 
-/** @param cause of the same refusal in this attempt. Unlike the stored one, it has its class. */
+/**
+ * @param cause the cause of the same refusal in this attempt. Unlike the stored one, it has its
+ * class.
+ */
 export function errorOfStored(refusal: StoredRefusal, cause: unknown): FinalRefusal {
   const { message, isGiveUp } = refusal;
   if (isGiveUp && cause instanceof GiveUp && cause.message === message) return cause;
   const toError = ({ className: _, cause: inner, ...fields }: StoredCause): Error =>
     Object.assign(new Error(message), fields, { cause: inner && toError(inner) });
-  const known = cause ?? (refusal.cause && toError(refusal.cause));
-  const options = known === undefined ? {} : { cause: known };
+  const errorCause = cause ?? (refusal.cause && toError(refusal.cause));
+  const options = errorCause === undefined ? {} : { cause: errorCause };
   if (isGiveUp) return new GiveUp(message, options);
   const reason = refusal.reason ?? reasonIn(cause) ?? reasonOfOldText(message, refusal.cause?.code);
   const error = new WriteRefused(message, { ...options, reason });

@@ -1,3 +1,5 @@
+// Handles one notification in a subscriber: reads it, claims it, and runs the handler with its
+// steps. dispatch.ts calls this file.
 import { WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
@@ -105,8 +107,9 @@ export async function claimOrOutcome(
   if (claim.kind === "done") return { kind: "skipped" };
   if (claim.kind === "claimed-elsewhere")
     return { kind: "given-back", why: "claimed", error: CLAIMED_ELSEWHERE, claimed: true };
-  // The message was given up, a later one of its FIFO group was handled, and the process died. Tried
-  // again, it could now succeed: out of order, and while it is listed as undelivered.
+  // Suppose that this message was given up, a later one of its FIFO group was handled, and the
+  // process died. If the message were tried again, it could now succeed: out of order, and while it
+  // is listed as undelivered.
   if (claim.kind === "claimed" && carrier && claim.givenUp.includes(carrier.messageId)) {
     await claim.release().catch(() => undefined);
     return { kind: "skipped" };
@@ -138,11 +141,14 @@ export function readWithDepth(
   const json = parseStructure(text);
   if (isJsonObject(json) && json.Type === "Notification" && typeof json.Message === "string") {
     const wrapped = isJsonObject(json.MessageAttributes) ? json.MessageAttributes : {};
-    const textIn = (one: Json) =>
-      isJsonObject(one) && typeof one.Value === "string" ? one.Value : undefined;
-    const values = Object.entries(wrapped).map(([name, one]) => [name, textIn(one)]);
-    const title = typeof json.Subject === "string" ? json.Subject : undefined;
-    const inner = readWithDepth(json.Message, Object.fromEntries(values), title);
+    const getAttributeText = (attribute: Json) =>
+      isJsonObject(attribute) && typeof attribute.Value === "string" ? attribute.Value : undefined;
+    const values = Object.entries(wrapped).map(([name, attribute]) => [
+      name,
+      getAttributeText(attribute),
+    ]);
+    const innerSubject = typeof json.Subject === "string" ? json.Subject : undefined;
+    const inner = readWithDepth(json.Message, Object.fromEntries(values), innerSubject);
     // A notification's own body may be an envelope that the definition passes on.
     if (event_id === undefined || inner?.notification.eventId === decode(event_id)) return inner;
   }

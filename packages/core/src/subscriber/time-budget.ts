@@ -11,9 +11,12 @@ export interface TimeBudget {
   spend<Result>(handle: () => Promise<Result>): Promise<Result>;
 }
 
-/** Quick notifications, such as duplicates, say nothing about how long the next one takes. */
+/**
+ * A notification starts only while this share of the timeout is left. Quick ones, such as
+ * duplicates, say nothing about how long the next one takes.
+ */
 const MIN_SHARE_OF_TIMEOUT = 1 / 3;
-/** The next one can take longer than all before it. */
+/** The next notification can take longer than all before it. */
 const MARGIN = 1.5;
 
 /** Call it at the start of an invocation. */
@@ -22,9 +25,9 @@ export function createTimeBudget(timeLeft: TimeLeft): TimeBudget {
   return {
     hasTimeForNext: () => timeLeft() >= neededMilliseconds,
     async spend(handle) {
-      const before = timeLeft();
+      const timeLeftBefore = timeLeft();
       const result = await handle();
-      neededMilliseconds = Math.max(neededMilliseconds, (before - timeLeft()) * MARGIN);
+      neededMilliseconds = Math.max(neededMilliseconds, (timeLeftBefore - timeLeft()) * MARGIN);
       return result;
     },
   };

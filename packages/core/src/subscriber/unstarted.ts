@@ -7,7 +7,7 @@ import { writeEach } from "../retrying/rows.ts";
 import { type EventName, isOfType, subscriberKeys } from "./key.ts";
 import type { Subscriber } from "./subscriber.ts";
 
-/** It changes no item that exists, and never throws. */
+/** Creates a released claim for each event. It changes no item that exists, and never throws. */
 export const noteUnstarted = (
   events: readonly EventName[],
   timeLeft: TimeLeft,
@@ -15,7 +15,7 @@ export const noteUnstarted = (
 ): Promise<void> =>
   writeEach(events, timeLeft, async (event, abortSignal) => {
     for (const key of subscriberKeys(name, event)) {
-      const create = new UpdateItemCommand({
+      const command = new UpdateItemCommand({
         TableName: tableName,
         Key: { event_id: { S: key } },
         UpdateExpression: "SET claimed_until = :zero, attempts = :zero, event_type = :type",
@@ -24,7 +24,7 @@ export const noteUnstarted = (
         ReturnValuesOnConditionCheckFailure: "ALL_OLD",
       });
       try {
-        await dynamodb.send(create, { abortSignal });
+        await dynamodb.send(command, { abortSignal });
         return;
       } catch (error) {
         if (!(error instanceof ConditionalCheckFailedException)) throw error;

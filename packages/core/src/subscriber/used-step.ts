@@ -1,10 +1,12 @@
-// Whether a handler has called `once` or `remember` for a notification, in any attempt. An admin may
-// run it again only if it has called neither. The notification's item has two columns for that:
+// Whether a handler has called `once` or `remember` for a notification, in any attempt. An admin
+// may run it again only if it has called neither. The notification's item has two columns for that.
 //
-// - `used_step` is `once` or `remember`. Only a receipt can have `none`, which is the mark that allows
-//   another run. Version 0.6 would keep that of a claim, and could then call `once`.
-// - `plain_attempts` counts the attempts that are known to have called neither. An attempt that crashes
-//   or has older code only adds to `attempts`. The two then differ, and the answer is unknown.
+// `used_step` is `once` or `remember`. Only a receipt can have `none`, which allows another run. If
+// a claim had `none`, version 0.6 would keep it, and could then call `once`.
+//
+// `plain_attempts` counts the attempts that are known to have called neither. An attempt that
+// crashes or has older code only adds to `attempts`. The two then differ, and the answer is
+// unknown.
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 export const usedSteps = ["none", "once", "remember", "unknown"] as const;
@@ -12,7 +14,10 @@ export type UsedStep = (typeof usedSteps)[number];
 
 export const USED_STEP_COLUMNS = ["used_step", "attempts", "plain_attempts"];
 
-/** In a condition, with the value `:none`. It says the same as {@link usedStepOf}. */
+/**
+ * Part of a condition, which needs the value `:none`. It is true if {@link findUsedStep} returns
+ * `none`.
+ */
 export const USED_NO_STEP = "used_step = :none AND plain_attempts = attempts";
 
 /** @param receipt an item with `done_at` */
@@ -28,7 +33,7 @@ export function usedBefore(item: Item, attempts: number): UsedStep {
   return Number(item.plain_attempts?.N ?? 0) === attempts ? "none" : "unknown";
 }
 
-/** @param attempts with the one that now ends */
+/** @param attempts how many have ended, including the one that ends now */
 export function usedStepColumns(used: UsedStep, attempts: number, write: "receipt" | "release") {
   if (used === "unknown") return {};
   if (used !== "none") return { used_step: used };
