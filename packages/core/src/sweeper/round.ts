@@ -1,3 +1,5 @@
+// One round of a sweep: reads some due rows, claims them, publishes them, and stores each result.
+// sweep.ts chooses the rows. A suspect is a row that may have crashed earlier runs.
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type Random, type TimeLeft } from "../base/time.ts";
@@ -69,23 +71,25 @@ export async function publishRound(
   const loaded = await backlog.load(keys, timeLeft);
   const due = loaded.filter((row) => isDue(row.due_at ?? "", context));
   tally.loaded(due);
-  const found = new Set(due.map((row) => row.event_id));
-  tally.settled(keys.map(({ eventId }) => eventId).filter((id) => !found.has(id)));
+  const dueIds = new Set(due.map((row) => row.event_id));
+  tally.settled(keys.map(({ eventId }) => eventId).filter((id) => !dueIds.has(id)));
   const suspects = round.isAlone ? [] : due.filter(isSuspect);
-  const rows = due.filter((row) => !suspects.includes(row)).map(toNotificationOrReason);
+  const candidates = due.filter((row) => !suspects.includes(row)).map(toNotificationOrReason);
 
   const now = clock();
-  const wanted = rows.flatMap((one) => {
-    if (!("notification" in one)) return [];
-    const lease = leaseMilliseconds(one.row.attempts, random);
-    return [{ ...one, nextDueAt: isoTime(now + lease) }];
+  const wantedClaims = candidates.flatMap((candidate) => {
+    if (!("notification" in candidate)) return [];
+    const lease = chooseLeaseMilliseconds(candidate.row.attempts, random);
+    return [{ ...candidate, nextDueAt: isoTime(now + lease) }];
   });
-  const claimed = await backlog.claim(wanted, timeLeft);
-  const claims = wanted.filter((_, index) => claimed[index]?.kind === "done");
+  const claimResults = await backlog.claim(wantedClaims, timeLeft);
+  const claims = wantedClaims.filter((_, index) => claimResults[index]?.kind === "done");
   tally.claimed(claims.length);
-  const taken = wanted.filter((_, index) => claimed[index]?.kind === "condition-failed");
-  tally.settled(taken.map(({ row }) => row.event_id));
-  const unclaimed = claimed.filter((change) => change.kind === "failed");
+  const takenByOthers = wantedClaims.filter(
+    (_, index) => claimResults[index]?.kind === "condition-failed",
+  );
+  tally.settled(takenByOthers.map(({ row }) => row.event_id));
+  const unclaimed = claimResults.filter((change) => change.kind === "failed");
   tally.failed(unclaimed.length, unclaimed[0]?.error ?? "");
 
   const outcomes = await publisher.publish(
@@ -95,50 +99,52 @@ export async function publishRound(
   const attempts = claims.map((claim): Attempt => {
     return { claim, outcome: outcomes.get(claim.notification) ?? { kind: "not-started" } };
   });
-  const having = (...kinds: PublishOutcome["kind"][]) =>
+  const withOutcome = (...kinds: PublishOutcome["kind"][]) =>
     attempts.filter(({ outcome }) => kinds.includes(outcome.kind));
-  const idsOf = (some: readonly Attempt[]) => some.map(({ claim }) => claim.row.event_id);
-  tally.sent(idsOf(having("sent")));
-  // These are published a second time after their lease.
-  tally.failed(having("unmarked").length, "Published, but not marked as sent");
+  const toEventIds = (attemptList: readonly Attempt[]) =>
+    attemptList.map(({ claim }) => claim.row.event_id);
+  tally.sent(toEventIds(withOutcome("sent")));
+  // Unmarked rows are published a second time after their lease.
+  tally.failed(withOutcome("unmarked").length, "Published, but not marked as sent");
 
   // A few failures after earlier successes are caused by the rows. Ten failures are an outage.
   const topicAccepts =
-    having("sent", "unmarked").length > 0 || (round.topicAccepts && claims.length < PROBE_ROWS);
+    withOutcome("sent", "unmarked").length > 0 ||
+    (round.topicAccepts && claims.length < PROBE_ROWS);
   const withResult = (result: AttemptResult) =>
-    attempts.filter(({ outcome }) => resultOf(outcome, topicAccepts) === result);
+    attempts.filter(({ outcome }) => classifyAttempt(outcome, topicAccepts) === result);
   const [refused, released, failed] = [
     withResult("refused"),
     withResult("released"),
     withResult("failed"),
   ];
-  const error = errorOf(released) ?? "The run ended before it could be published";
+  const error = findFirstError(released) ?? "The run ended before it could be published";
   await backlog.release(
     released.map(({ claim }) => claim),
     error,
     timeLeft,
   );
   tally.failed(released.length, error);
-  const errors = new Map(failed.map((one) => [one.claim, errorOf([one]) ?? ""]));
+  const errors = new Map(failed.map((attempt) => [attempt.claim, findFirstError([attempt]) ?? ""]));
   await backlog.fail([...errors.keys()], (claim) => errors.get(claim) ?? "", timeLeft);
-  tally.failed(failed.length, errorOf(failed) ?? "");
+  tally.failed(failed.length, findFirstError(failed) ?? "");
 
-  const stopped = await stop(
+  const stopped = await stopRows(
     [
-      ...rows.flatMap((one) => ("reason" in one ? one : [])),
+      ...candidates.flatMap((candidate) => ("reason" in candidate ? candidate : [])),
       // The claim changed `due_at`, which the condition compares.
       ...refused.map(({ claim, outcome }) => ({
         row: { ...claim.row, due_at: claim.nextDueAt },
-        reason: errorOf([{ claim, outcome }]) ?? "",
+        reason: findFirstError([{ claim, outcome }]) ?? "",
       })),
     ],
     context,
   );
   return {
     topicAccepts: topicAccepts || refused.length > 0,
-    topicFault: topicAccepts || refused.length > 0 ? undefined : errorOf(released),
-    ranOutOfTime: having("not-started").length > 0,
-    cleared: new Set([...idsOf(having("sent", "unmarked")), ...stopped]),
+    topicFault: topicAccepts || refused.length > 0 ? undefined : findFirstError(released),
+    ranOutOfTime: withOutcome("not-started").length > 0,
+    cleared: new Set([...toEventIds(withOutcome("sent", "unmarked")), ...stopped]),
     suspects: new Map(suspects.map((row) => [row.event_id, row.attempts])),
   };
 }
@@ -158,19 +164,19 @@ interface Attempt {
 type AttemptResult = "published" | "refused" | "released" | "failed";
 
 /** @param topicAccepts true if SNS accepted another entry in this run */
-function resultOf(outcome: PublishOutcome, topicAccepts: boolean): AttemptResult {
+function classifyAttempt(outcome: PublishOutcome, topicAccepts: boolean): AttemptResult {
   if (outcome.kind === "sent" || outcome.kind === "unmarked") return "published";
   if (outcome.kind === "refused" && outcome.permanent) return "refused";
   const isCausedByRow = "error" in outcome && topicAccepts && !isOutage(outcome.error);
   return isCausedByRow ? "failed" : "released";
 }
 
-const errorOf = (attempts: readonly Attempt[]): string | undefined =>
+const findFirstError = (attempts: readonly Attempt[]): string | undefined =>
   attempts.flatMap(({ outcome }) => ("error" in outcome ? outcome.error : []))[0];
 
 /**
- * A failed attempt stores its error. A row that two runs claimed and left without one may have
- * crashed them.
+ * A failed attempt stores its error. So if two runs have claimed a row and left it without an
+ * error, the row may have crashed those runs.
  */
 const isSuspect = ({ attempts, last_error }: InboxRow): boolean =>
   last_error === undefined && attempts > 2 && attempts < limits.maxAttempts;
@@ -182,7 +188,7 @@ const isSuspect = ({ attempts, last_error }: InboxRow): boolean =>
  *
  * @param attempts publish attempts before this claim; the consumer's is the first
  */
-function leaseMilliseconds(attempts: number, random: Random): number {
+function chooseLeaseMilliseconds(attempts: number, random: Random): number {
   const lease = limits.sweepLeaseSeconds * 1_000 * 2 ** Math.max(0, Math.min(attempts - 1, 10));
   return Math.min(lease, limits.sweepBackoffCapSeconds * 1_000) * (1 + random() / 4);
 }
@@ -220,11 +226,12 @@ function toNotificationOrReason(
 }
 
 /**
- * The flag is set first. Later runs count stopped rows, and raise the alarm, only if it is set.
+ * Stops rows, after it has set the flag `mayHaveStopped`. Later runs count stopped rows, and raise
+ * the alarm, only if that flag is set.
  *
  * @returns the ids of the events that were stopped
  */
-async function stop(
+async function stopRows(
   unpublishable: readonly { readonly row: InboxRow; readonly reason: string }[],
   { backlog, runs, clock, tally, timeLeft }: RoundContext,
 ): Promise<readonly string[]> {
@@ -242,10 +249,10 @@ async function stop(
   const reasons = new Map(unpublishable.map(({ row, reason }) => [row, reason]));
   const rows = [...reasons.keys()];
   const changes = await backlog.stop(rows, (row) => reasons.get(row) ?? "", timeLeft);
-  const having = (kind: string) =>
+  const filterIdsByChange = (kind: string) =>
     rows.filter((_, index) => changes[index]?.kind === kind).map((row) => row.event_id);
-  tally.stopped(having("done"), first.reason);
-  tally.settled(having("condition-failed"));
-  tally.failed(having("failed").length, "A row could not be stopped");
-  return having("done");
+  tally.stopped(filterIdsByChange("done"), first.reason);
+  tally.settled(filterIdsByChange("condition-failed"));
+  tally.failed(filterIdsByChange("failed").length, "A row could not be stopped");
+  return filterIdsByChange("done");
 }

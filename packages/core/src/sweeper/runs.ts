@@ -1,3 +1,5 @@
+// What a sweep keeps about itself: its run and its flags in the Ops table, and its counts in
+// memory.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type Clock, isoTime, type TimeLeft } from "../base/time.ts";
@@ -12,7 +14,7 @@ import {
 import { opsTableOf } from "../ops/table.ts";
 import type { DueKey } from "../publishing/backlog.ts";
 
-// Clones import these from here.
+// Users' clones of this repository import these from here.
 export type { SweepEnd, SweepRun } from "../ops/sweeper-runs.ts";
 export { NO_END_TIME, pauseOf } from "../ops/sweeper-state.ts";
 
@@ -38,27 +40,28 @@ export interface SweepRuns {
 const RESERVE_MILLISECONDS = 500;
 
 export function createSweepRuns(dynamodb: DynamoDBClient, tableName: string): SweepRuns {
-  const abort = (timeLeft: TimeLeft) => ({
+  const createAbortOptions = (timeLeft: TimeLeft) => ({
     abortSignal: abortBefore(timeLeft, RESERVE_MILLISECONDS),
   });
   const table = opsTableOf(dynamodb, tableName);
   return {
     async readFlags(timeLeft, now) {
-      const stored = await readSweeperState(table, abort(timeLeft));
+      const stored = await readSweeperState(table, createAbortOptions(timeLeft));
       return {
         paused: pauseOf(stored, now) !== undefined,
         mayHaveStopped: stored?.may_have_parked === true,
         stoppedNotedAt: stored?.parked_noted_at,
       };
     },
-    setStoppedFlag: (timeLeft, now) => setStoppedFlag(isoTime(now), table, abort(timeLeft)),
+    setStoppedFlag: (timeLeft, now) =>
+      setStoppedFlag(isoTime(now), table, createAbortOptions(timeLeft)),
     clearStoppedFlag: ({ stoppedNotedAt }, timeLeft) =>
-      clearStoppedFlag(stoppedNotedAt, table, abort(timeLeft)),
-    write: (run, timeLeft, now) => saveRun(run, now, table, abort(timeLeft)),
+      clearStoppedFlag(stoppedNotedAt, table, createAbortOptions(timeLeft)),
+    write: (run, timeLeft, now) => saveRun(run, now, table, createAbortOptions(timeLeft)),
   };
 }
 
-/** A run names so many of the events that it has sent. An id can be 1 KB long. */
+/** A run lists at most this many of the events that it has sent, because an id can be 1 KB long. */
 const NAMED_EVENTS = 10;
 
 export type Tally = ReturnType<typeof createTally>;

@@ -1,3 +1,5 @@
+// One run of the sweeper: finds the pending rows that are due, and publishes them in rounds
+// (round.ts).
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { errorText } from "../base/errors.ts";
@@ -191,18 +193,18 @@ async function sweepInOrder(pass: Pass): Promise<PassEnd> {
   // because another run claimed it, the next row of its group would overtake it.
   const rows = await pMap(
     inBatches(keys, { maxEntries: ROUND_ROWS }),
-    async (chunk) => (await backlog.load(chunk, timeLeft)).map(positionInGroup),
+    async (chunk) => (await backlog.load(chunk, timeLeft)).map(toPositionInGroup),
     { concurrency: limits.concurrency },
   );
   const groups = Map.groupBy(rows.flat(), ({ group }) => group);
   return publishGroups(
-    [...groups.values()].map((group) => group.toSorted(inOrder)),
+    [...groups.values()].map((group) => group.toSorted(compareInGroup)),
     pass,
   );
 }
 
 /** Keeps only what sorting needs. The notification is read again when it is published. */
-const positionInGroup = (row: InboxRow) => ({
+const toPositionInGroup = (row: InboxRow) => ({
   eventId: row.event_id,
   dueAt: row.due_at ?? "",
   shard: row.pending_shard ?? "",
@@ -214,9 +216,9 @@ const positionInGroup = (row: InboxRow) => ({
 });
 
 /** Sequence numbers are decimal texts, so a longer one is later. The events of a message share one. */
-function inOrder(
-  a: ReturnType<typeof positionInGroup>,
-  b: ReturnType<typeof positionInGroup>,
+function compareInGroup(
+  a: ReturnType<typeof toPositionInGroup>,
+  b: ReturnType<typeof toPositionInGroup>,
 ): number {
   if (a.sequence.length !== b.sequence.length) return a.sequence.length - b.sequence.length;
   return (
@@ -240,14 +242,14 @@ type MessageGroup = readonly DueKey[];
  */
 async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promise<PassEnd> {
   const positions = new Map(groups.map((group) => [group, 0]));
-  const headOf = (group: MessageGroup) => group[positions.get(group) ?? 0];
+  const getHead = (group: MessageGroup) => group[positions.get(group) ?? 0];
   /** The groups whose next row may crash the process, with that row's attempts. */
   const suspects = new Map<MessageGroup, number>();
   let topicAccepts = false;
   if (groups.length > 0) await pass.saveProgress();
   for (;;) {
     // A group waits until its next row is due.
-    const open = [...positions.keys()].filter((group) => isDue(headOf(group)?.dueAt ?? "", pass));
+    const open = [...positions.keys()].filter((group) => isDue(getHead(group)?.dueAt ?? "", pass));
     if (open.length === 0) return DONE;
     if (pass.mustStop()) return { status: "out_of_time" };
     const notSuspect = open.filter((group) => !suspects.has(group));
@@ -258,7 +260,7 @@ async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promi
       ? open.toSorted(byAttempts).slice(0, 1)
       : notSuspect.slice(0, topicAccepts ? ROUND_ROWS : PROBE_ROWS);
 
-    const heads = round.flatMap((group) => headOf(group) ?? []);
+    const heads = round.flatMap((group) => getHead(group) ?? []);
     const result = await publishRound(heads, { isAlone, topicAccepts }, pass);
     await pass.saveProgress();
     if (result.topicFault !== undefined) return { status: "topic_fault", error: result.topicFault };
@@ -266,7 +268,7 @@ async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promi
     topicAccepts ||= result.topicAccepts;
 
     for (const group of round) {
-      const eventId = headOf(group)?.eventId ?? "";
+      const eventId = getHead(group)?.eventId ?? "";
       const attempts = result.suspects.get(eventId);
       const position = (positions.get(group) ?? 0) + 1;
       if (attempts !== undefined) suspects.set(group, attempts);
