@@ -19,7 +19,10 @@ export interface CounterQuery {
   readonly rowsPerPage?: number;
 }
 
-/** The items as they are stored, because their columns vary. It is eventually consistent. */
+/**
+ * Returns the items as they are stored, because their columns vary. The read is eventually
+ * consistent.
+ */
 export async function readCounterItems(
   { step, from, to, isNewestFirst, mostPages = Infinity, rowsPerPage }: CounterQuery,
   table: OpsTable,

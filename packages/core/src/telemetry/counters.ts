@@ -1,3 +1,5 @@
+// The counts behind the dashboard's charts. Each process collects them in memory, and adds them to
+// one row of Ops for each minute and hour.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
@@ -113,13 +115,19 @@ export const STEPS = {
 } as const;
 export type Step = keyof typeof STEPS;
 
-/** A column of a minute's row that is no count: the consumer's last progress, in epoch milliseconds. */
+/**
+ * A column of a minute's row that is not a count: the consumer's last progress, in epoch
+ * milliseconds.
+ */
 export const FINISHED_AT = "finished_at";
 
 /** The flushes that a process may make without a pause. It regains one in each `REGAIN_MILLISECONDS`. */
 const BURST_FLUSHES = 50;
 const REGAIN_MILLISECONDS = 10_000;
-/** Under load. Both are per event type, so that many types do not cause more writes than one. */
+/**
+ * Under load, a flush needs this many counts and this much time. Both are per event type, so that
+ * many types do not cause more writes than one.
+ */
 const FLUSH_EARLY_COUNTS = 20;
 const FLUSH_EARLY_MILLISECONDS = 1_000;
 const FLUSH_TIMEOUT_MILLISECONDS = 1_000;
@@ -127,7 +135,7 @@ const FLUSH_TIMEOUT_MILLISECONDS = 1_000;
 const RETRY_MILLISECONDS = 10_000;
 /** An update expression may be 4 KB long. */
 const COLUMNS_PER_UPDATE = 250;
-/** With the columns of types. So even a full update has room for two. */
+/** The limit including the columns of event types. So even a full update has room for two types. */
 const ALL_COLUMNS_PER_UPDATE = COLUMNS_PER_UPDATE + 2 * COLUMNS_PER_TYPE;
 /** How many full rows a process remembers. */
 const FULL_ROWS = 200;
@@ -161,8 +169,8 @@ interface Update {
  * Counters that a process collects in memory and adds to rows of Ops.
  *
  * They are approximate: the last counts of a long burst wait for the process's next invocation,
- * and an update whose answer was lost is made twice. Counting in each batch's transaction would be
- * exact, but all consumers would then conflict on one row.
+ * and an update whose response was lost is made twice. Counting in each batch's transaction would
+ * be exact, but all consumers would then conflict on one row.
  */
 export function createCounters(options: CountersOptions): Counters {
   const { clock } = options;
@@ -177,7 +185,7 @@ export function createCounters(options: CountersOptions): Counters {
   /** What was left of the burst after the last flush. */
   let flushesLeft = BURST_FLUSHES;
 
-  function minuteAt(now: number): Minute {
+  function findOrAddMinute(now: number): Minute {
     const start = now - (now % STEPS.minute.milliseconds);
     const minute = minutes.get(start) ?? {
       counts: new Map(),
@@ -190,10 +198,10 @@ export function createCounters(options: CountersOptions): Counters {
     return minute;
   }
 
-  function isDue(sinceLastFlush: number, allowed: number): boolean {
+  function isDue(sinceLastFlush: number, allowedFlushes: number): boolean {
     if (failed.length > 0) return sinceLastFlush >= RETRY_MILLISECONDS;
     if (minutes.size === 0) return false;
-    if (allowed >= 1 || isUrgent) return true;
+    if (allowedFlushes >= 1 || isUrgent) return true;
     let types = 1;
     for (const { latencies } of minutes.values()) types = Math.max(types, latencies.size);
     return (
@@ -204,21 +212,21 @@ export function createCounters(options: CountersOptions): Counters {
   return {
     add(counts, options) {
       const now = clock();
-      const sum = Object.values(counts).reduce((all, count) => all + count, 0);
-      if (sum > 0) addTo(minuteAt(now).counts, Object.entries(counts));
-      if (sum > 0 && options?.isProgress) minuteAt(now).finishedAt = now;
+      const sum = Object.values(counts).reduce((total, count) => total + count, 0);
+      if (sum > 0) addTo(findOrAddMinute(now).counts, Object.entries(counts));
+      if (sum > 0 && options?.isProgress) findOrAddMinute(now).finishedAt = now;
       for (const { eventType, as } of options?.typed ?? []) {
-        const minute = minuteAt(now);
+        const minute = findOrAddMinute(now);
         addTo(minute.counts, [[TYPED[as], 1]]);
         addToType(minute.types, eventType, {
           [as]: 1,
           recordedAt: as === "recorded" ? now : 0,
         });
       }
-      for (const one of options?.ignored ?? []) {
-        const eventType = typeLabel(one.eventType);
-        addIgnored(minuteAt(now).ignored, {
-          ...one,
+      for (const event of options?.ignored ?? []) {
+        const eventType = typeLabel(event.eventType);
+        addIgnored(findOrAddMinute(now).ignored, {
+          ...event,
           eventType,
           count: 1,
           firstAt: now,
@@ -234,7 +242,7 @@ export function createCounters(options: CountersOptions): Counters {
       const recorded = Date.parse(recordedAt);
       if (Number.isNaN(recorded)) return;
       const now = clock();
-      const { latencies } = minuteAt(now);
+      const { latencies } = findOrAddMinute(now);
       const buckets = [
         [bucketOf("recorded", now - recorded), 1],
         [bucketOf("received", now - (Date.parse(receivedAt) || recorded)), 1],
@@ -245,22 +253,26 @@ export function createCounters(options: CountersOptions): Counters {
     async flushIfDue(timeLeft) {
       const now = clock();
       // A reset of the sandbox moves the clock back.
-      const since = Math.abs(now - lastFlush);
-      const allowed = Math.min(BURST_FLUSHES, flushesLeft + since / REGAIN_MILLISECONDS);
-      if (!isDue(since, allowed) || timeLeft() < limits.stopStartingMilliseconds) return undefined;
+      const sinceLastFlush = Math.abs(now - lastFlush);
+      const allowedFlushes = Math.min(
+        BURST_FLUSHES,
+        flushesLeft + sinceLastFlush / REGAIN_MILLISECONDS,
+      );
+      if (!isDue(sinceLastFlush, allowedFlushes) || timeLeft() < limits.stopStartingMilliseconds)
+        return undefined;
       // Cleared before the calls: what is added meanwhile belongs to the next flush.
-      const updates = merge([...failed, ...[...minutes].flatMap(updatesOf)]);
+      const updates = mergeUpdates([...failed, ...[...minutes].flatMap(buildUpdates)]);
       minutes.clear();
       failed = [];
       counted = 0;
       isUrgent = false;
       for (const id of [...fullRows.keys()].slice(0, -FULL_ROWS)) fullRows.delete(id);
       lastFlush = now;
-      flushesLeft = Math.max(0, allowed - 1);
+      flushesLeft = Math.max(0, allowedFlushes - 1);
       let error: string | undefined;
       await Promise.all(
         updates.map((update) =>
-          write(update, fullRows, options).catch((thrown: unknown) => {
+          writeUpdate(update, fullRows, options).catch((thrown: unknown) => {
             // A row that has reached 400 KB would refuse this update forever.
             if (asObject(thrown).name !== "ValidationException") failed.push(update);
             error = errorText(thrown);
@@ -272,16 +284,17 @@ export function createCounters(options: CountersOptions): Counters {
   };
 }
 
-function updatesOf([start, { counts, latencies, types, ignored, finishedAt }]: readonly [
+function buildUpdates([start, { counts, latencies, types, ignored, finishedAt }]: readonly [
   number,
   Minute,
 ]): Update[] {
-  // Always the first by name, so that few rows collect the columns of other types.
-  const [shared] = [...latencies.keys()].toSorted();
-  const typesByRow = Map.groupBy(types, ([name]) => (latencies.has(name) ? name : shared));
+  // The counts of the whole period go to the row of one type. That is always the first type by
+  // name, so that few rows collect the columns of other types.
+  const [sharedType] = [...latencies.keys()].toSorted();
+  const typesByRow = Map.groupBy(types, ([name]) => (latencies.has(name) ? name : sharedType));
   const rows = [
     ...[...latencies].map(([eventType, sums]) => ({ eventType, sums })),
-    { eventType: shared, sums: counts },
+    { eventType: sharedType, sums: counts },
   ];
   return (["minute", "hour"] as const).flatMap((step) => {
     const period = isoTime(start).slice(0, STEPS[step].idLength);
@@ -289,26 +302,29 @@ function updatesOf([start, { counts, latencies, types, ignored, finishedAt }]: r
       row: kinds[step].row(period, eventType),
       counts: [...sums],
       // The shared row can be in the list twice.
-      types: new Map(eventType !== shared || sums === counts ? typesByRow.get(eventType) : []),
+      types: new Map(eventType !== sharedType || sums === counts ? typesByRow.get(eventType) : []),
       ignored: sums === counts ? ignored : new Map(),
       finishedAt: step === "minute" ? finishedAt : 0,
     }));
   });
 }
 
-/** As few updates per row as DynamoDB accepts. The types never cause a further one. */
-function merge(updates: readonly Update[]): Update[] {
-  return [...Map.groupBy(updates, ({ row }) => row.id).values()].flatMap((ofRow) => {
+/**
+ * Combines the updates into as few per row as DynamoDB accepts. The columns of event types never
+ * cause a further update.
+ */
+function mergeUpdates(updates: readonly Update[]): Update[] {
+  return [...Map.groupBy(updates, ({ row }) => row.id).values()].flatMap((rowUpdates) => {
     const sums: Sums = new Map();
     const types = new Map<string, TypeCounts>();
     const ignored: IgnoredCounts = new Map();
-    for (const update of ofRow) {
-      for (const one of update.ignored.values()) addIgnored(ignored, one);
+    for (const update of rowUpdates) {
+      for (const ignoredCount of update.ignored.values()) addIgnored(ignored, ignoredCount);
       addTo(sums, update.counts);
       for (const [name, counts] of update.types) addToType(types, typeLabel(name), counts);
     }
-    const [{ row }] = ofRow as [Update]; // A group is never empty.
-    const finishedAt = Math.max(...ofRow.map((update) => update.finishedAt));
+    const [{ row }] = rowUpdates as [Update]; // A group is never empty.
+    const finishedAt = Math.max(...rowUpdates.map((update) => update.finishedAt));
     const batches = inBatches([...sums], { maxEntries: COLUMNS_PER_UPDATE });
     return batches.map((counts) => {
       const room = Math.floor((ALL_COLUMNS_PER_UPDATE - counts.length) / COLUMNS_PER_TYPE);
@@ -324,15 +340,20 @@ function merge(updates: readonly Update[]): Update[] {
   });
 }
 
-/** One call. A process learns that a row is full from a refusal, so it repeats that one update. */
-async function write(
+/**
+ * Usually one call. A process learns that a row is full only when DynamoDB refuses an update, and
+ * then repeats that update.
+ */
+async function writeUpdate(
   update: Update,
   fullRows: Map<string, Item>,
   options: CountersOptions,
 ): Promise<void> {
   const abortSignal = AbortSignal.timeout(FLUSH_TIMEOUT_MILLISECONDS);
   const send = () =>
-    options.dynamodb.send(commandOf(update, fullRows.get(update.row.id), options), { abortSignal });
+    options.dynamodb.send(buildUpdateCommand(update, fullRows.get(update.row.id), options), {
+      abortSignal,
+    });
   try {
     await send();
   } catch (error) {
@@ -342,7 +363,7 @@ async function write(
   }
 }
 
-function commandOf(
+function buildUpdateCommand(
   { row, counts, types, ignored, finishedAt }: Update,
   fullRow: Item | undefined,
   { tableName, clock }: CountersOptions,
@@ -355,7 +376,8 @@ function commandOf(
     ...(finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : []),
     ...typeColumns(types, "recordedAt"),
   ];
-  // The ignored types are first: their clauses are the longest, and so get the shortest numbers.
+  // The ignored types are first, because their clauses are the longest. So they get the
+  // placeholders with the shortest numbers.
   const changes = [
     ...ignoredChanges(ignored, row.kind === kinds.minute.kind, fullRow),
     ...added.map(([name, value]): Change => ["add", name, { N: String(value) }]),

@@ -1,5 +1,6 @@
 // The consumer stores its definitions, and the overview compares them with the subscribers' handlers.
-// The sweeper must not ask for them: an app's wrapper may fail on a probe, and that fires ConsumerErrors.
+// The sweeper must not ask for them with a probe, an invocation of the consumer: an app's wrapper
+// may fail on a probe, and that fires ConsumerErrors.
 import { isDeepStrictEqual } from "node:util";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { DefinedType, DefinitionsColumns } from "../ops/columns.ts";
@@ -20,8 +21,8 @@ const RETRY_MILLISECONDS = 10_000;
 const CONFIRM_AFTER_MILLISECONDS = 60_000;
 
 /**
- * A process stores them at once, and one more time after a minute. Each takes one call, or two if the
- * definitions have changed.
+ * A process stores the definitions at once, and one more time after a minute. Each time takes one
+ * call, or two if the definitions have changed.
  *
  * @param types undefined if others may publish to the topic, because no comparison is possible then
  * @returns a function that stores them if that is due. It never throws.
@@ -35,13 +36,13 @@ export function createDefinitionsReporter(
   return async (timeLeft: TimeLeft): Promise<void> => {
     if (table.clock() < dueAt) return;
     await throttle(timeLeft, async (now) => {
-      await save(table, types, isoTime(now));
+      await saveDefinitions(table, types, isoTime(now));
       dueAt = dueAt === 0 ? now + CONFIRM_AFTER_MILLISECONDS : Infinity;
     });
   };
 }
 
-async function save(
+async function saveDefinitions(
   table: ReportTable,
   types: readonly DefinedType[] | undefined,
   since: string,
@@ -67,16 +68,21 @@ async function save(
     "SET #types = if_not_exists(#types, :types), reported_at = :now",
     {
       ":now": since,
-      ":types": types.map((one) => ({ ...one, since })),
+      ":types": types.map((definition) => ({ ...definition, since })),
     },
   );
   const stored = readOpsItem(flags.definitions, Attributes).types;
-  // An unchanged definition keeps its time. With a new one, its open problem would seem to be over.
-  const next = types.map(
-    (one) =>
-      stored?.find(({ since: _, ...old }) => isDeepStrictEqual(old, one)) ?? { ...one, since },
+  // An unchanged definition keeps its `since`. With a new time, its open problem would seem to be
+  // over.
+  const updated = types.map(
+    (definition) =>
+      stored?.find(({ since: _, ...old }) => isDeepStrictEqual(old, definition)) ?? {
+        ...definition,
+        since,
+      },
   );
-  if (!isDeepStrictEqual(next, stored)) await update("SET #types = :types", { ":types": next });
+  if (!isDeepStrictEqual(updated, stored))
+    await update("SET #types = :types", { ":types": updated });
 }
 
 export const readDefinitions = (

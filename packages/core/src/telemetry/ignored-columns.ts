@@ -1,6 +1,7 @@
 // Ignored events by type, as columns of the counter rows. A producer can invent these types, and each
 // write pays for the whole row. A limit in each process would not be enough, because many processes
-// write one row. So a row lists its taken places, and a condition refuses new types when it is full.
+// write one row. So a row has a fixed number of places for types. It lists the taken ones, and a
+// condition refuses new types when it is full.
 import { createHash } from "node:crypto";
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
 import { utf8Bytes } from "../base/text.ts";
@@ -9,9 +10,9 @@ import { NO_TYPE } from "./type-columns.ts";
 
 export interface IgnoredEvent {
   readonly eventType: string;
-  /** Otherwise `ignore` names the type, or is a function. */
+  /** A wildcard has matched the type. If false, `ignore` names the type, or is a function. */
   readonly byWildcard: boolean;
-  /** It resembles a defined type, so it may have been recorded before a bad deploy. */
+  /** The type resembles a defined type, so it may have been recorded before a bad deploy. */
   readonly isSuspect?: boolean;
 }
 
@@ -33,7 +34,10 @@ const PLACES_PER_UPDATE = 16;
 const BYTES_PER_PLACE = 56;
 /** While DynamoDB is down, a process must not collect types without end. */
 const TYPES_IN_MEMORY = 200;
-/** For suspects, and again for the others. */
+/**
+ * How many columns keep a sample of the types that have no place. Suspects get this many, and so do
+ * the other types.
+ */
 const SAMPLES = 4;
 
 /** A set with one member for each taken place. */
@@ -51,24 +55,24 @@ const PREFIXES = {
 export const shortHash = (text: string): string =>
   createHash("sha256").update(text).digest("base64url").slice(0, 6);
 
-const columnOf = ({ eventType, byWildcard }: IgnoredEvent): string =>
+const toColumnName = ({ eventType, byWildcard }: IgnoredEvent): string =>
   (byWildcard ? PREFIXES.wildcard : PREFIXES.named) + eventType;
 
-const placesOf = (one: IgnoredEvent): string[] =>
-  Array.from({ length: Math.ceil(utf8Bytes(one.eventType) / BYTES_PER_PLACE) }, (_, index) =>
-    shortHash(index + columnOf(one)),
+const computePlaces = (event: IgnoredEvent): string[] =>
+  Array.from({ length: Math.ceil(utf8Bytes(event.eventType) / BYTES_PER_PLACE) }, (_, index) =>
+    shortHash(index + toColumnName(event)),
   );
 
 export function addIgnored(counts: IgnoredCounts, added: IgnoredCount): void {
   const hasRoom =
-    counts.has(columnOf(added)) || counts.size < TYPES_IN_MEMORY * (added.isSuspect ? 2 : 1);
-  const one = hasRoom ? added : { ...added, eventType: NO_TYPE };
-  const before = counts.get(columnOf(one)) ?? { ...one, count: 0 };
-  counts.set(columnOf(one), {
-    ...one,
-    count: before.count + one.count,
-    firstAt: Math.min(before.firstAt, one.firstAt),
-    lastAt: Math.max(before.lastAt, one.lastAt),
+    counts.has(toColumnName(added)) || counts.size < TYPES_IN_MEMORY * (added.isSuspect ? 2 : 1);
+  const counted = hasRoom ? added : { ...added, eventType: NO_TYPE };
+  const previous = counts.get(toColumnName(counted)) ?? { ...counted, count: 0 };
+  counts.set(toColumnName(counted), {
+    ...counted,
+    count: previous.count + counted.count,
+    firstAt: Math.min(previous.firstAt, counted.firstAt),
+    lastAt: Math.max(previous.lastAt, counted.lastAt),
   });
 }
 
@@ -88,23 +92,24 @@ export function ignoredChanges(
   fullRow: Item | undefined,
 ): Change[] {
   // A type that this row has counted as recorded is the app's own, so it needs no free place.
-  const wasRecorded = (one: IgnoredEvent) => fullRow?.[`r#${one.eventType}`] !== undefined;
-  const rank = (one: IgnoredEvent) => (one.isSuspect || wasRecorded(one) ? 2 : +one.byWildcard);
+  const wasRecorded = (event: IgnoredEvent) => fullRow?.[`r#${event.eventType}`] !== undefined;
+  const rank = (event: IgnoredEvent) =>
+    event.isSuspect || wasRecorded(event) ? 2 : +event.byWildcard;
   const fitting: IgnoredCounts = new Map();
   const places: string[] = [];
   const samples = new Map<string, string>();
-  for (const one of [...counts.values()].toSorted((a, b) => rank(b) - rank(a))) {
-    const needed = placesOf(one);
+  for (const ignored of [...counts.values()].toSorted((a, b) => rank(b) - rank(a))) {
+    const neededPlaces = computePlaces(ignored);
     const fits =
-      places.length + needed.length <= PLACES_PER_UPDATE &&
-      (!fullRow || columnOf(one) in fullRow || wasRecorded(one));
-    addIgnored(fitting, fits ? one : { ...one, eventType: NO_TYPE });
-    if (fits) places.push(...needed);
-    else if (isMinute && one.byWildcard && needed.length === 1) {
+      places.length + neededPlaces.length <= PLACES_PER_UPDATE &&
+      (!fullRow || toColumnName(ignored) in fullRow || wasRecorded(ignored));
+    addIgnored(fitting, fits ? ignored : { ...ignored, eventType: NO_TYPE });
+    if (fits) places.push(...neededPlaces);
+    else if (isMinute && ignored.byWildcard && neededPlaces.length === 1) {
       // A few columns keep the latest types without a place, so that the overview can still notice
       // them. With the time in the hash, two types do not overwrite each other every time.
-      const sample = `${one.lastAt} ${one.eventType}`;
-      const slot = (shortHash(sample).charCodeAt(0) % SAMPLES) + (one.isSuspect ? SAMPLES : 0);
+      const sample = `${ignored.lastAt} ${ignored.eventType}`;
+      const slot = (shortHash(sample).charCodeAt(0) % SAMPLES) + (ignored.isSuspect ? SAMPLES : 0);
       samples.set(PREFIXES.sample + slot, sample);
     }
   }

@@ -3,7 +3,10 @@ import { coarseBucket } from "../upgrades/coarse-latency.ts";
 // Latencies are counted in histograms, because counts of many processes and minutes can be added
 // and percentiles cannot. A bucket is a column of a counter row, such as `q17`.
 
-/** The first letter of a bucket's column says where its time starts. It ends when SNS acknowledges. */
+/**
+ * The first letter of a bucket's column says where its latency starts. Each latency ends when SNS
+ * acknowledges.
+ */
 const PREFIXES = { received: "q", recorded: "r" } as const;
 export type LatencyStart = keyof typeof PREFIXES;
 

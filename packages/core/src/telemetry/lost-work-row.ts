@@ -1,4 +1,5 @@
-// The row of one problem of lost work. Several processes add their warnings to it, in any order.
+// Lost work is a warning that a mistake in the app has lost or doubled some work. This file has the
+// row in Ops for one such problem. Several processes add their warnings to it, in any order.
 import {
   ConditionalCheckFailedException,
   type TransactWriteItem,
@@ -27,13 +28,17 @@ export interface LostWorkRow extends LostWorkColumns {
   readonly ttl: number;
 }
 
-/** When the problem ends without a mark, in epoch milliseconds. */
+/** When the problem ends if no operator marks it as fixed, in epoch milliseconds. */
 export const endsAt = ({ ttl }: LostWorkRow): number => (ttl - EXPIRY_MARGIN_SECONDS) * 1_000;
 
 export const isMarked = ({ last_at, fixed_up_to = "" }: LostWorkColumns): boolean =>
   last_at <= fixed_up_to;
 
-/** Whether the overview shows it. @param now epoch milliseconds */
+/**
+ * Whether the overview shows the problem.
+ *
+ * @param now epoch milliseconds
+ */
 export const isOpen = (row: LostWorkRow, now: number): boolean =>
   !isMarked(row) && endsAt(row) > now;
 
@@ -47,8 +52,9 @@ export type NewWarnings = LostWorkColumns &
 const IS_OPEN = "#ttl > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < #last_at)";
 
 /**
- * An open problem keeps its first event. Otherwise a later warning begins a new one. This usually
- * takes one call, and a second for a subscriber's first events. It throws the error of DynamoDB.
+ * An open problem keeps its first event. If the problem has ended, a later warning begins a new
+ * one. This usually takes one call, and a second for a subscriber's first events. It throws the
+ * error of DynamoDB.
  */
 export async function addWarnings(
   row: OpsRow<LostWorkColumns>,
@@ -59,38 +65,43 @@ export async function addWarnings(
   const now = table.clock();
   const { count, first_sent_at } = warnings;
   const columns = { ...warnings, first_saved_at: isoTime(now), ttl: opsTtl(row, now) };
-  const all = Object.entries(columns).filter(([, value]) => value);
+  const definedColumns = Object.entries(columns).filter(([, value]) => value);
 
   /** @returns undefined if its condition fails */
   const update = (input: Parameters<typeof updateReport>[2]): Promise<Updated | undefined> =>
     updateReport(table, row, { ...input, ReturnValues: "ALL_NEW" }, abortSignal).catch((error) => {
       if (error instanceof ConditionalCheckFailedException) return undefined;
-      // An operator's mark is a transaction on this row, and the SDK does not retry after that.
+      // An operator's "mark as fixed" is a transaction on this row, and the SDK does not retry
+      // after a conflict with it.
       if (errorName(error) === "TransactionConflictException") return update(input);
       throw error;
     });
-  const withAll = {
-    ExpressionAttributeNames: Object.fromEntries(all.map(([name]) => [`#${name}`, name])),
+  const sharedInput = {
+    ExpressionAttributeNames: Object.fromEntries(
+      definedColumns.map(([name]) => [`#${name}`, name]),
+    ),
     values: {
-      ...Object.fromEntries(all.map(([name, value]) => [`:${name}`, value])),
+      ...Object.fromEntries(definedColumns.map(([name, value]) => [`:${name}`, value])),
       ":ended": Math.floor(now / 1_000) + EXPIRY_MARGIN_SECONDS,
     },
   };
-  const names = all.map(([name]) => name);
-  const set = (name: string) => `#${name} = :${name}`;
-  const keepingFirst = names
+  const names = definedColumns.map(([name]) => name);
+  const toSetClause = (name: string) => `#${name} = :${name}`;
+  const clausesKeepingFirst = names
     .filter((name) => name !== "count")
     .map((name) =>
-      name.startsWith("first_") ? `#${name} = if_not_exists(#${name}, :${name})` : set(name),
+      name.startsWith("first_")
+        ? `#${name} = if_not_exists(#${name}, :${name})`
+        : toSetClause(name),
     );
   const extend = {
-    ...withAll,
-    UpdateExpression: `SET ${keepingFirst.join(", ")} ADD #count :count`,
+    ...sharedInput,
+    UpdateExpression: `SET ${clausesKeepingFirst.join(", ")} ADD #count :count`,
     ConditionExpression: `attribute_not_exists(id) OR (${IS_OPEN} AND #last_at <= :last_at)`,
   };
   const beginAnew = {
-    ...withAll,
-    UpdateExpression: `SET ${names.map(set).join(", ")} REMOVE event_ids`,
+    ...sharedInput,
+    UpdateExpression: `SET ${names.map(toSetClause).join(", ")} REMOVE event_ids`,
     ConditionExpression: `NOT (${IS_OPEN}) AND #last_at < :last_at`,
   };
   const onlyCount = {
@@ -101,7 +112,8 @@ export async function addWarnings(
   };
 
   let saved: Updated | undefined;
-  // One condition is always true. All fail only if the row changes in between, and the signal ends that.
+  // One of the three conditions is always true. All fail only if the row changes between the calls,
+  // and `abortSignal` limits the loop.
   while (saved === undefined)
     saved = (await update(extend)) ?? (await update(beginAnew)) ?? (await update(onlyCount));
   if ((saved.Attributes?.first_sent_at?.S ?? "") > first_sent_at) {

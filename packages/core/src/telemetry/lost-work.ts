@@ -18,9 +18,12 @@ import { addWarnings, ID_BYTES, MOST_IDS, type NewWarnings } from "./lost-work-r
 import { type ReportTable, TIMEOUT_MILLISECONDS } from "./reporting.ts";
 import { typeLabel } from "./type-columns.ts";
 
-/** After a failed write, so that a table that throttles does not slow each batch. */
+/** The pause after a failed write, so that a table that throttles does not slow each batch. */
 const RETRY_MILLISECONDS = 5_000;
-/** A subscriber can get any type that another program publishes. */
+/**
+ * The rows in memory are limited, because a subscriber can get any type that another program
+ * publishes.
+ */
 const MOST_ROWS = 200;
 
 /** The warnings of one row that are not saved yet. */
@@ -38,7 +41,7 @@ interface Unsaved {
 /** By event id, when its notification was first sent, in epoch milliseconds. 0 if that is unknown. */
 export type SentTimes = ReadonlyMap<string | undefined, number>;
 
-const join = (first: Unsaved, later: Unsaved): Unsaved => ({
+const joinUnsaved = (first: Unsaved, later: Unsaved): Unsaved => ({
   ...first,
   lastAt: later.lastAt,
   sentAt: Math.min(first.sentAt, later.sentAt),
@@ -47,8 +50,9 @@ const join = (first: Unsaved, later: Unsaved): Unsaved => ({
 });
 
 /**
- * For one process. It makes no call without such a warning. Each batch saves its own, because the
- * deploy of a fix ends the process, and the list of affected events would lack the last ones.
+ * Create one for each process. It makes no call without a warning of lost work. Each batch saves
+ * its own warnings, because the deploy of a fix ends the process, and the list of affected events
+ * would lack the last ones.
  *
  * @param subscriber undefined for the consumer
  */
@@ -60,28 +64,33 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
   const warned = new Map<string | undefined, Set<string>>();
   let sentTimes: readonly SentTimes[] = [];
 
-  const rowOf = ({ code }: Warning, { type = "" }: WarningSource) =>
+  const toLostWorkRow = ({ code }: Warning, { type = "" }: WarningSource) =>
     kinds.lostWork.row(subscriber, code, typeLabel(type));
 
   function note(warning: Warning, source: WarningSource = {}): void {
     if (!LOST_WORK.has(warning.code) || warning.isOnlyLogged) return;
-    const { id } = rowOf(warning, source);
+    const { id } = toLostWorkRow(warning, source);
     const now = clock();
     const { eventId } = source;
     const codes = warned.get(eventId) ?? new Set();
     const sentAt = Math.min(now, ...sentTimes.flatMap((times) => times.get(eventId) ?? []));
-    const first = unsaved.get(id);
-    const count = first && codes.has(warning.code) ? 0 : 1;
+    const earlier = unsaved.get(id);
+    const count = earlier && codes.has(warning.code) ? 0 : 1;
     const eventIds = count > 0 && eventId && utf8Bytes(eventId) <= ID_BYTES ? [eventId] : [];
-    const next = { warning, source, firstAt: now, lastAt: now, sentAt, count, eventIds };
-    if (first || unsaved.size < MOST_ROWS) unsaved.set(id, first ? join(first, next) : next);
+    const added = { warning, source, firstAt: now, lastAt: now, sentAt, count, eventIds };
+    if (earlier || unsaved.size < MOST_ROWS)
+      unsaved.set(id, earlier ? joinUnsaved(earlier, added) : added);
     warned.set(eventId, codes.add(warning.code));
   }
 
   return {
-    /** A subscriber can get a notification hours after its event was recorded. */
+    /**
+     * Notes when the batch's notifications were sent. A subscriber can get one hours after its
+     * event was recorded.
+     */
     beginBatch(times: SentTimes): void {
-      // Work that a handler has not awaited warns during the next batch.
+      // The previous batch is kept too, because work that a handler has not awaited warns during
+      // the next batch.
       sentTimes = [times, ...sentTimes.slice(0, 1)];
     },
     /** @returns a function that logs each warning with `log`, and notes those that mean lost work */
@@ -95,7 +104,10 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     noteUnlessExplained(warning: Warning, source: WarningSource): void {
       if (!warned.has(source.eventId)) note(warning, source);
     },
-    /** It never throws. What it has not saved waits for a later batch. */
+    /**
+     * Saves the noted warnings, and never throws. Warnings that are not saved wait for a later
+     * batch.
+     */
     async save(timeLeft: TimeLeft): Promise<void> {
       warned.clear();
       // A reset of the sandbox moves the clock back.
@@ -104,17 +116,17 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
       const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
       const due = [...unsaved];
       unsaved.clear();
-      async function saveOne([id, one]: readonly [string, Unsaved]): Promise<void> {
+      async function saveRow([id, pending]: readonly [string, Unsaved]): Promise<void> {
         try {
-          const row = rowOf(one.warning, one.source);
-          await addWarnings(row, toColumns(one, subscriber), table, abortSignal);
+          const row = toLostWorkRow(pending.warning, pending.source);
+          await addWarnings(row, toColumns(pending, subscriber), table, abortSignal);
         } catch {
           failedAt = clock();
           const later = unsaved.get(id);
-          unsaved.set(id, later ? join(one, later) : one);
+          unsaved.set(id, later ? joinUnsaved(pending, later) : pending);
         }
       }
-      await pMap(due, saveOne, { concurrency: limits.batchSize });
+      await pMap(due, saveRow, { concurrency: limits.batchSize });
     },
   };
 }
@@ -135,7 +147,7 @@ function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarning
     error: error && printable(error, 500),
     subscriber,
     event_type: source.type && typeLabel(source.type),
-    // Not `event_id`, which is the key of an index.
+    // This column is not named `event_id`, because that is the key of an index.
     first_event_id: source.eventId && printable(source.eventId, limits.eventIdBytes),
     first_at: isoTime(firstAt),
     last_at: isoTime(lastAt),

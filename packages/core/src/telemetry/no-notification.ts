@@ -4,8 +4,9 @@ import { flags } from "../ops/kinds.ts";
 import { findOpsItems, opsKey, putOpsItem } from "../ops/store.ts";
 import { type OpsClient, opsTableOf } from "../ops/table.ts";
 
-// A flag in Ops exists once the app has recorded an event without a notification. No index tells
-// those from sent events, so the API must then read rows to count them. Other apps keep the fast count.
+// A flag in Ops exists once the app has recorded an event without a notification. No index
+// distinguishes such events from sent ones, so the API must then read rows to count them. Other
+// apps keep the fast count.
 
 /** @returns a function that writes the flag, once in each process. It never throws. */
 export function createNoNotificationFlag(dynamodb: DynamoDBClient, opsTable: string) {

@@ -11,9 +11,9 @@ import { flags } from "../ops/kinds.ts";
 import { getOpsRow, opsKey } from "../ops/store.ts";
 import { opsTableOf } from "../ops/table.ts";
 
-// The API invokes the consumer with a probe to learn what no signal can say: that the consumer
-// cannot start, that DynamoDB refuses every write, or that an outage is over before SQS retries.
-// `todoke check` probes every function.
+// A probe is a test invocation of a Lambda function. The API invokes the consumer with a probe to
+// learn what no stored report can say: that the consumer cannot start, that DynamoDB refuses every
+// write, or that an outage is over before SQS retries. `todoke check` probes every function.
 
 /** What a probe asks of the function. */
 export interface Probe {
@@ -30,7 +30,10 @@ export interface Probe {
   readonly remember?: boolean | undefined;
   /** Event types that a wildcard has ignored. The consumer answers with `handledTypes`. */
   readonly types?: readonly string[] | undefined;
-  /** The consumer answers only with its definitions, and tests no database. The sweeper of 0.6 asks this. */
+  /**
+   * The consumer answers only with its definitions, and tests no database. The sweeper of version
+   * 0.6 sends such probes.
+   */
   readonly definitions?: boolean | undefined;
 }
 
@@ -57,7 +60,7 @@ const PROBE_MESSAGE_ID = "todoke-probe";
  */
 export function probeEvent(todokeProbe: Probe, withRecord: boolean): object {
   const record = {
-    // Here too, because a wrapper may pass on only the records.
+    // The record has the probe too, because a wrapper may pass on only the records.
     todokeProbe,
     messageId: PROBE_MESSAGE_ID,
     receiptHandle: PROBE_MESSAGE_ID,
@@ -97,7 +100,10 @@ export const needsRecord = (dynamodb: DynamoDBClient, opsTable: string): Promise
     .then((flag) => flag?.needs_record === true)
     .catch(() => false);
 
-/** It never throws: the next probe finds it out again. */
+/**
+ * Stores whether the consumer's wrapper needs a record. It never throws: after a failure, the next
+ * probe finds that out again.
+ */
 export async function saveNeedsRecord(
   dynamodb: DynamoDBClient,
   opsTable: string,
@@ -123,7 +129,7 @@ export interface Reach {
   /** Such as `the table NAME`. */
   readonly resource: string;
   readonly error?: string | undefined;
-  /** The guarantees hold without it. */
+  /** The guarantees hold without this resource. */
   readonly isOptional?: boolean | undefined;
 }
 
@@ -136,9 +142,9 @@ export interface ProbeAnswer {
   readonly handledTypes?: readonly string[] | undefined;
   /** The event types for which a subscriber has a handler, unless one handles all types. */
   readonly handlers?: readonly string[] | undefined;
-  /** The same for all subscribers that its function creates. */
+  /** Like `handlers`, for all subscribers that the function creates. */
   readonly allHandlers?: readonly string[] | undefined;
-  /** Of the consumer, if the probe has `check` or `definitions`. */
+  /** The consumer's definitions, if the probe has `check` or `definitions`. */
   readonly definitions?: readonly DefinedType[] | undefined;
   readonly topicUse?: TopicUse | undefined;
 }

@@ -30,8 +30,9 @@ export interface BatchProgress {
 export const REPEAT_MILLISECONDS = 2_000;
 
 /**
- * Whether a message of a FIFO queue had its first attempt too late. While one group waits, only this
- * shows that the others are behind. Only on a standard queue can a message have its own delay.
+ * Whether a message of a FIFO queue had its first attempt too late. While one group waits, only a
+ * late first attempt shows that the other groups are behind. On a standard queue it would show
+ * nothing, because a message there can have its own delay.
  *
  * @param now epoch milliseconds
  */
@@ -48,7 +49,7 @@ export function createProgressReporter(table: ReportTable) {
   const throttle = createThrottle(table.clock, TIMEOUT_MILLISECONDS + 200, REPEAT_MILLISECONDS);
   let lastWasLate = false;
   let lastGaveUp = false;
-  let unsaved = 0;
+  let unsavedFinished = 0;
   let unsavedGivenUp = 0;
   return async (
     row: OpsRow<ProgressColumns>,
@@ -57,21 +58,22 @@ export function createProgressReporter(table: ReportTable) {
   ): Promise<void> => {
     const { finished, givenUp = 0, handlers, name } = batch;
     if (finished.length === 0) return;
-    unsaved += finished.length;
+    unsavedFinished += finished.length;
     unsavedGivenUp += givenUp;
     const wasLate = isLate(batch, table.clock());
     const gaveUp = givenUp === finished.length;
-    // Without the first success after it, the subscriber would still seem to give up everything.
+    // The first success after a batch that was all given up is urgent. Without it, the subscriber
+    // would still seem to give up everything.
     const isUrgent = (wasLate && !lastWasLate) || (lastGaveUp && !gaveUp);
     const save = (now: number) => {
-      const set = [
+      const setClauses = [
         "finished_at = :now",
         ...(wasLate ? ["late_at = :now"] : []),
         ...(handlers === undefined ? [] : ["handlers = :handlers, handlers_at = :now"]),
         ...(name ? ["names_as_of = :now"] : []),
         ...(gaveUp ? ["gave_up_at = :now"] : []),
       ];
-      const add = [
+      const addClauses = [
         "finished :finished",
         ...(unsavedGivenUp > 0 ? ["given_up :givenUp"] : []),
         ...(name ? ["#names :name"] : []),
@@ -79,7 +81,7 @@ export function createProgressReporter(table: ReportTable) {
       ];
       const values = {
         ":now": now,
-        ":finished": unsaved,
+        ":finished": unsavedFinished,
         ":givenUp": unsavedGivenUp || undefined,
         ":handlers": handlers,
         ":allHandlers": handlers?.length ? new Set(handlers) : undefined,
@@ -87,10 +89,10 @@ export function createProgressReporter(table: ReportTable) {
       };
       lastWasLate = wasLate;
       lastGaveUp = gaveUp;
-      unsaved = 0;
+      unsavedFinished = 0;
       unsavedGivenUp = 0;
       return updateReport(table, row, {
-        UpdateExpression: `SET ${set.join(", ")} ADD ${add.join(", ")}`,
+        UpdateExpression: `SET ${setClauses.join(", ")} ADD ${addClauses.join(", ")}`,
         ExpressionAttributeNames: name && { "#names": "names" },
         values,
       });

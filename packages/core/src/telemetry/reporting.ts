@@ -21,7 +21,8 @@ export interface ReportTable {
 /**
  * Limits one kind of report in one process.
  *
- * @param neededMilliseconds with less time left, a report is skipped, so that SQS still gets its answer
+ * @param neededMilliseconds with less time left, a report is skipped, so that the function can
+ * still respond to SQS
  * @param repeatMilliseconds a report is skipped this long after the last one began, unless it is urgent
  * @returns the function that runs or skips a report. It never throws.
  */

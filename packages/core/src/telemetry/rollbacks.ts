@@ -1,6 +1,7 @@
-// A physical copy of a server, such as a branch, looks like the original. A consumer that is connected to
-// one finds no commit, and drops every event that was sent with `tx`. One event cannot show that. So a row
-// in Ops counts the rollbacks since the last commit.
+// Notices a consumer that is connected to the wrong Postgres. A physical copy of a server, such as
+// a branch, looks like the original. A consumer that is connected to such a copy finds no commit,
+// and drops every event that was sent with `tx`. One event cannot show that. So a row in Ops counts
+// the rollbacks since the last commit.
 import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { RollbackColumns } from "../ops/columns.ts";
@@ -14,7 +15,7 @@ import {
   updateReport,
 } from "./reporting.ts";
 
-/** So many transactions in a row. An app can roll back a few times before it commits. */
+/** This many rollbacks in a row are a problem. An app can roll back a few times before it commits. */
 const MANY = 5;
 /** An instance saves at most one commit in this time. */
 const REPEAT_MILLISECONDS = 10_000;
@@ -52,14 +53,17 @@ export function createRollbackCounter(table: ReportTable) {
       : throttleRollbacks(timeLeft, (now) => saveRollbacks(rolledBack, now, table));
 }
 
-/** Shortly after a saved commit, a rollback does not count: a later commit may not be saved. */
+/**
+ * Shortly after a saved commit, a rollback does not count. Commits are throttled, so a later commit
+ * may not have been saved.
+ */
 async function saveRollbacks(
   transactions: readonly string[],
   now: number,
   table: ReportTable,
 ): Promise<void> {
   if (transactions.length === 0) return;
-  await update(table, {
+  await updateRollbacks(table, {
     change:
       "ADD stamps :stamps SET since = if_not_exists(since, :now), committed_at = if_not_exists(committed_at, :never)",
     condition: `(attribute_not_exists(committed_at) OR committed_at < :earlier) AND ${HAS_FEW}`,
@@ -73,15 +77,18 @@ async function saveRollbacks(
   });
 }
 
-/** After many rollbacks, the same write asks for the second check. So the problem never ends without it. */
+/**
+ * If many rollbacks came before this commit, the write that ends the problem also asks the sweeper
+ * to check the dropped events again. So the problem never ends without that recheck.
+ */
 async function saveCommit(now: number, table: ReportTable): Promise<void> {
-  const hadFew = await update(table, {
+  const hadFew = await updateRollbacks(table, {
     change: "SET committed_at = :now REMOVE stamps, since",
     condition: HAS_FEW,
     values: { ":now": isoTime(now), ":many": MANY },
   });
   if (hadFew) return;
-  await update(table, {
+  await updateRollbacks(table, {
     change:
       "SET recheck_from = if_not_exists(recheck_from, committed_at), recheck_to = :to, committed_at = :now REMOVE stamps, since",
     condition: "attribute_exists(stamps)",
@@ -89,10 +96,14 @@ async function saveCommit(now: number, table: ReportTable): Promise<void> {
   });
 }
 
-/** @param to as it was read. If more events were dropped since, the request stays. */
+/**
+ * Removes the request for a recheck.
+ *
+ * @param to `recheck_to` as it was read. If more events were dropped since, the request stays.
+ */
 export async function endRecheck(to: string, { dynamodb, tables }: OpsTable): Promise<void> {
   const table = { dynamodb, tableName: tables.Ops };
-  await update(table, {
+  await updateRollbacks(table, {
     change: "REMOVE recheck_from, recheck_to",
     condition: "recheck_to = :to",
     values: { ":to": to },
@@ -106,7 +117,7 @@ interface Update {
 }
 
 /** @returns false if the condition has failed */
-async function update(
+async function updateRollbacks(
   table: Omit<ReportTable, "clock">,
   { change, condition, values }: Update,
 ): Promise<boolean> {

@@ -24,10 +24,10 @@ const REPEAT_MILLISECONDS = 3_000;
 export function createSnsSignal(table: ReportTable) {
   const throttle = createThrottle(table.clock, 2 * TIMEOUT_MILLISECONDS, REPEAT_MILLISECONDS);
   return (error: string, timeLeft: TimeLeft): Promise<void> =>
-    throttle(timeLeft, (now) => save(error, now, table));
+    throttle(timeLeft, (now) => saveSignal(error, now, table));
 }
 
-async function save(error: string, now: number, table: ReportTable) {
+async function saveSignal(error: string, now: number, table: ReportTable) {
   const row = kinds.consumerSignal.row("sns");
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const values = {

@@ -1,7 +1,8 @@
-// A subscriber's receipts begin with its name, which only its code knows. Other functions can use the
-// same inbox, so no key shows whose it is. The subscriber therefore stores its name in its progress row.
+// The keys of a subscriber's receipts begin with its name, which only its code knows. Other
+// functions can use the same inbox, so a key alone does not show which function it belongs to. The
+// subscriber therefore stores its name in its progress row.
 //
-// `names` only grows, because old receipts stay. `created` has the subscribers of today's code.
+// `names` only grows, because old receipts stay. `created` has the subscribers of the current code.
 import type { TimeLeft } from "../base/time.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
@@ -26,19 +27,19 @@ export const toNameSet = (name: SubscriberName) => new Set([toText(name)]);
 const toText = ({ name, inbox }: SubscriberName): string => `${inbox}/${name}`;
 
 /** A table's name has no slash, and a subscriber's can have one. */
-function fromText(text: string): SubscriberName {
+function parseName(text: string): SubscriberName {
   const slash = text.indexOf("/");
   return { inbox: text.slice(0, slash), name: text.slice(slash + 1) };
 }
 
 export const storedNames = ({ names }: ProgressColumns): SubscriberName[] =>
-  [...(names ?? [])].map(fromText);
+  [...(names ?? [])].map(parseName);
 
 /** If the function calls several subscribers, its report has the handlers of only one. */
 export const isOneSubscriber = (report: ProgressColumns): boolean =>
   report.created ? report.created.length === 1 : storedNames(report).length <= 1;
 
-/** False if none is stored, or if code that stores no name has finished a message since. */
+/** False if no name is stored, or if code that stores no name has finished a message since. */
 export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): boolean =>
   names_as_of === finished_at;
 
@@ -50,7 +51,7 @@ export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): 
  *   has changed a name. It never throws: the next batch tries again.
  */
 export function createNameReporter(name: SubscriberName, table: ReportTable) {
-  // With less time left, the handlers need it more.
+  // With less time left than this, the report is skipped, because the handlers need the time more.
   const throttle = createThrottle(table.clock, 4 * TIMEOUT_MILLISECONDS);
   const stored = new Set<string>();
   return async (
@@ -61,15 +62,15 @@ export function createNameReporter(name: SubscriberName, table: ReportTable) {
     if (stored.has(row.id)) return undefined;
     let warning: Warning | undefined;
     await throttle(timeLeft, async () => {
-      const ofCreated = created ? ", created = :created" : " REMOVE created";
+      const createdClause = created ? ", created = :created" : " REMOVE created";
       const { Attributes = {} } = await updateReport(table, row, {
-        UpdateExpression: `SET names_as_of = if_not_exists(finished_at, :never)${ofCreated} ADD #names :name`,
+        UpdateExpression: `SET names_as_of = if_not_exists(finished_at, :never)${createdClause} ADD #names :name`,
         ExpressionAttributeNames: { "#names": "names" },
         values: { ":never": 0, ":name": toNameSet(name), ":created": created?.map(toText) },
         ReturnValues: "ALL_OLD",
       });
       stored.add(row.id);
-      warning = created && renamingOf(readOpsItem(row, Attributes), created, name.inbox);
+      warning = created && findRenaming(readOpsItem(row, Attributes), created, name.inbox);
     });
     return warning;
   };
@@ -79,17 +80,24 @@ export function createNameReporter(name: SubscriberName, table: ReportTable) {
  * A file can also create the subscribers of other functions. So the old name must have read this
  * queue, and the new one must have the inbox of the subscriber that reads it now.
  */
-function renamingOf(
-  before: ProgressColumns,
+function findRenaming(
+  previousReport: ProgressColumns,
   created: readonly SubscriberName[],
   inbox: string,
 ): Warning | undefined {
-  const earlier = (before.created ?? []).map(fromText);
-  const isIn = (all: readonly SubscriberName[], { name }: SubscriberName) =>
-    all.some((one) => one.name === name);
-  const gone = earlier.find((one) => !isIn(created, one) && isIn(storedNames(before), one));
-  // A name that it had before is not new. Changing back is what the warning advises.
-  const known = [...earlier, ...storedNames(before)];
-  const added = created.find((one) => one.inbox === inbox && !isIn(known, one));
-  return gone && added && { code: "subscriber_renamed", before: gone.name, after: added.name };
+  const earlier = (previousReport.created ?? []).map(parseName);
+  const isIn = (names: readonly SubscriberName[], { name }: SubscriberName) =>
+    names.some((other) => other.name === name);
+  const removed = earlier.find(
+    (subscriber) => !isIn(created, subscriber) && isIn(storedNames(previousReport), subscriber),
+  );
+  // A name that the subscriber had before is not new. So changing back, which the warning advises,
+  // gives no new warning.
+  const knownNames = [...earlier, ...storedNames(previousReport)];
+  const added = created.find(
+    (subscriber) => subscriber.inbox === inbox && !isIn(knownNames, subscriber),
+  );
+  return (
+    removed && added && { code: "subscriber_renamed", before: removed.name, after: added.name }
+  );
 }

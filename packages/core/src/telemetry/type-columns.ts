@@ -23,7 +23,10 @@ export const NO_TYPE = "";
 /** These columns say how many of `recorded` and `duplicates` were also counted by type. */
 export const TYPED = { recorded: "typed_recorded", duplicates: "typed_duplicates" } as const;
 
-/** A column's name is its prefix and the type. They are short, because each write pays for the whole row. */
+/**
+ * A column's name is its prefix and the type. The prefixes are short, because each write pays for
+ * the whole row.
+ */
 const PREFIXES = { recorded: "r#", duplicates: "d#", recordedAt: "t#" } as const;
 export const COLUMNS_PER_TYPE = Object.keys(PREFIXES).length;
 
@@ -34,11 +37,11 @@ export function addToType(
   eventType: string,
   { recorded = 0, duplicates = 0, recordedAt = 0 }: Partial<TypeCounts>,
 ): void {
-  const before = types.get(eventType) ?? NO_COUNTS;
+  const previous = types.get(eventType) ?? NO_COUNTS;
   types.set(eventType, {
-    recorded: before.recorded + recorded,
-    duplicates: before.duplicates + duplicates,
-    recordedAt: Math.max(before.recordedAt, recordedAt),
+    recorded: previous.recorded + recorded,
+    duplicates: previous.duplicates + duplicates,
+    recordedAt: Math.max(previous.recordedAt, recordedAt),
   });
 }
 
