@@ -6,7 +6,7 @@ import type { Item } from "../dynamodb/attribute-value.ts";
 import { getItems, type TableClient } from "../dynamodb/get-items.ts";
 import { transact } from "../dynamodb/transaction.ts";
 
-// An app can give the consumer a role of its own. One that was written for version 0.1 has no
+// An app can give the consumer a role of its own. A role that was written for version 0.1 has no
 // access to the table of dead letters, and no BatchGetItem on the inbox.
 
 /** Whether a permission is missing. Unlike an outage, that does not end by itself. */
@@ -33,7 +33,7 @@ async function getByCondition(
   ids: readonly string[],
   timeLeft: TimeLeft,
 ): Promise<ReadonlyMap<string, Item>> {
-  const found = new Map<string, Item>();
+  const items = new Map<string, Item>();
   for (const batch of inBatches(ids, { maxEntries: limits.transactionItems })) {
     const puts = batch.map((id) => ({
       Put: {
@@ -49,8 +49,8 @@ async function getByCondition(
       if (reason.kind !== "condition-failed") {
         throw new Error("error" in reason ? reason.error : "DynamoDB did not check every item");
       }
-      if (reason.item) found.set(reason.item.event_id?.S ?? "", reason.item);
+      if (reason.item) items.set(reason.item.event_id?.S ?? "", reason.item);
     }
   }
-  return found;
+  return items;
 }

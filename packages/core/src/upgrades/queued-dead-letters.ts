@@ -1,4 +1,5 @@
-// Version 0.1 kept dead letters only in their queue. They had no rows.
+// Version 0.1 kept dead letters only in their queue, without rows. These checks recognise the
+// messages and the job results that it has left.
 
 /** Whether version 0.1 wrote a dead letter's label. Later labels name a row. */
 export const isLabelWithoutRow = (label: { readonly message_id?: string | undefined }): boolean =>

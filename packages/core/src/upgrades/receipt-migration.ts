@@ -57,8 +57,12 @@ export async function migrateReceipts(
     errors.push(errorText(error));
   };
   const migrateSubscribers = async () =>
-    pMap(await listSubscriberInboxes(opsOf(run), { isConsistent: false, ...abort(run) }), (table) =>
-      migrateSubscriberInbox(table, run).catch(keepError),
+    pMap(
+      await listSubscriberInboxes(getOpsTable(run), {
+        isConsistent: false,
+        ...createAbortOptions(run),
+      }),
+      (table) => migrateSubscriberInbox(table, run).catch(keepError),
     );
   await Promise.all([migrateInbox(run).catch(keepError), migrateSubscribers().catch(keepError)]);
   const [error] = errors;
@@ -79,15 +83,18 @@ const INBOX_PASS_INTERVAL = 60 * MINUTE;
 const SUBSCRIBER_PASS_INTERVAL = 30 * DAY;
 /** A row appears in the index some time after its `recorded_at`, so passes overlap by this much. */
 const OVERLAP = 15 * MINUTE;
-/** Version 0.1 set a TTL of 30 days, and DynamoDB deletes a few days later. Older rows are mostly kept. */
+/**
+ * Version 0.1 set a TTL of 30 days, and DynamoDB deletes a few days later. Rows that are older
+ * mostly have no TTL.
+ */
 const EXPIRING_AGE = 35 * DAY;
 
 const BACKOFF = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 const CONCURRENCY = { concurrency: limits.concurrency };
 
 const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 2 * limits.stopStartingMilliseconds;
-const opsOf = ({ dynamodb, ops }: Run) => opsTableOf(dynamodb, ops);
-const abort = ({ timeLeft }: Run) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
+const getOpsTable = ({ dynamodb, ops }: Run) => opsTableOf(dynamodb, ops);
+const createAbortOptions = ({ timeLeft }: Run) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
 
 /** A stretch of one shard of the `timeline` index. Times are ISO 8601. */
 interface Range {
@@ -99,18 +106,18 @@ interface Range {
 
 async function migrateInbox(run: Run): Promise<void> {
   const inbox = { ...run, tableName: run.inbox };
-  const ranges = (from: number, to: number) =>
+  const buildRanges = (from: number, to: number) =>
     allShards().map((shard): Range => ({ shard, from: isoTime(from), to: isoTime(to) }));
   await continuePass<Range>(run.inbox, INBOX_PASS_INTERVAL, run, {
     // The first pass starts with the rows that expire next. Later passes read only new rows.
     start: (now, previous) =>
       previous === undefined
-        ? [...ranges(now - EXPIRING_AGE, now + MINUTE), ...ranges(0, now - EXPIRING_AGE)]
-        : ranges(previous - OVERLAP, now + MINUTE),
+        ? [...buildRanges(now - EXPIRING_AGE, now + MINUTE), ...buildRanges(0, now - EXPIRING_AGE)]
+        : buildRanges(previous - OVERLAP, now + MINUTE),
     async step(range) {
       const timeline = timelineOf(range.shard, range);
       const page = { startKey: range.lastKey, limit: limits.batchGetKeys };
-      const { entries, lastKey } = await queryIndex(inbox, timeline, page, abort(run));
+      const { entries, lastKey } = await queryIndex(inbox, timeline, page, createAbortOptions(run));
       await addMissingReceipts(
         entries.map(({ id }) => id),
         run,
@@ -137,7 +144,9 @@ async function addMissingReceipts(eventIds: readonly string[], run: Run): Promis
         await run.sleep(backoffMilliseconds(BACKOFF, attempt, run.random));
       }
       const write = new BatchWriteItemCommand({ RequestItems: { [run.inbox]: unwritten } });
-      unwritten = (await run.dynamodb.send(write, abort(run))).UnprocessedItems?.[run.inbox] ?? [];
+      unwritten =
+        (await run.dynamodb.send(write, createAbortOptions(run))).UnprocessedItems?.[run.inbox] ??
+        [];
     }
     run.written += rows.size;
   }
@@ -146,12 +155,12 @@ async function addMissingReceipts(eventIds: readonly string[], run: Run): Promis
 async function migrateSubscriberInbox(tableName: string, run: Run): Promise<void> {
   const inbox = { ...run, tableName };
   const removeTtl = async (key: string) => {
-    if (await makePermanent(inbox, key, abort(run))) run.written += 1;
+    if (await makePermanent(inbox, key, createAbortOptions(run))) run.written += 1;
   };
   await continuePass<{ readonly lastKey?: Item }>(tableName, SUBSCRIBER_PASS_INTERVAL, run, {
     start: () => [{}],
     async step(cursor) {
-      const { keys, lastKey } = await scanExpiring(inbox, cursor.lastKey, abort(run));
+      const { keys, lastKey } = await scanExpiring(inbox, cursor.lastKey, createAbortOptions(run));
       await pMap(keys, removeTtl, CONCURRENCY);
       return lastKey && { lastKey };
     },
@@ -174,7 +183,7 @@ async function continuePass<Cursor>(
   pass: Pass<Cursor>,
 ): Promise<void> {
   const row = kinds.migration.row(table);
-  const saved = await getOpsRow(row, opsOf(run), abort(run));
+  const saved = await getOpsRow(row, getOpsTable(run), createAbortOptions(run));
   let startedAt = saved?.started_at;
   let cursors: readonly Cursor[] = JSON.parse(saved?.cursors ?? "[]");
   while (hasTime(run)) {
@@ -184,9 +193,16 @@ async function continuePass<Cursor>(
       cursors = pass.start(now, startedAt);
       startedAt = now;
     }
-    const next = await pMap(cursors.slice(0, limits.shardCount), pass.step, CONCURRENCY);
-    cursors = [...next.filter((one) => one !== undefined), ...cursors.slice(limits.shardCount)];
+    const nextCursors = await pMap(cursors.slice(0, limits.shardCount), pass.step, CONCURRENCY);
+    cursors = [
+      ...nextCursors.filter((cursor) => cursor !== undefined),
+      ...cursors.slice(limits.shardCount),
+    ];
     const progress = { started_at: startedAt, cursors: JSON.stringify(cursors) };
-    await putOpsItem(opsItem(row, progress, run.clock()), opsOf(run), abort(run));
+    await putOpsItem(
+      opsItem(row, progress, run.clock()),
+      getOpsTable(run),
+      createAbortOptions(run),
+    );
   }
 }

@@ -1,4 +1,5 @@
-// A local state folder of an earlier version has one inbox for all components.
+// In a local state folder of an earlier version, all components share one inbox. This copies its
+// receipts to the inboxes of the other components.
 
 import { BatchWriteItemCommand } from "@aws-sdk/client-dynamodb";
 import { inBatches } from "../base/batches.ts";

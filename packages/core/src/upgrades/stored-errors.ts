@@ -3,7 +3,7 @@
 import { type ErrorFacts, factsOfThrown, type StoredFacts } from "../base/error-facts.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 
-const hashOf = (text: string): string => sha256Hex(text).slice(0, 8);
+const hashErrorText = (text: string): string => sha256Hex(text).slice(0, 8);
 
 /**
  * After a rollback, version 0.6 replaces the text of a row, and keeps the columns that it does not
@@ -14,7 +14,8 @@ const hashOf = (text: string): string => sha256Hex(text).slice(0, 8);
 export const toStoredFacts = (
   facts: ErrorFacts | undefined,
   text: string | undefined,
-): StoredFacts | undefined => (facts && text ? { ...facts, text_hash: hashOf(text) } : undefined);
+): StoredFacts | undefined =>
+  facts && text ? { ...facts, text_hash: hashErrorText(text) } : undefined;
 
 /** The facts of a row's error, whichever version has written it. */
 export function readFacts(
@@ -23,10 +24,10 @@ export function readFacts(
 ): ErrorFacts {
   if (text === undefined) return {};
   const { text_hash, ...facts } = row.error_facts ?? {};
-  return text_hash === hashOf(text) ? facts : factsOfOldText(row.reason, text);
+  return text_hash === hashErrorText(text) ? facts : parseFactsFromOldText(row.reason, text);
 }
 
-// The ids of stored groups are hashes of these two texts, so today's rows are grouped by them too.
+// The ids of stored groups are hashes of these two texts, so current rows are grouped by them too.
 export const OLD_MAY_BE_COMMITTED =
   "An earlier delivery has probably committed its rows in Postgres, so do not discard it. Decide inside transaction(), then redrive. ";
 export const OLD_CRASHED =
@@ -34,7 +35,7 @@ export const OLD_CRASHED =
 
 const FUNCTION = /^(An earlier delivery [^:]* redrive\. )?([\w ]+\(\)) (?:failed|threw):? ?/;
 
-function factsOfOldText(reason: string, text: string): ErrorFacts {
+function parseFactsFromOldText(reason: string, text: string): ErrorFacts {
   if (text === OLD_CRASHED) return { case: "crashed" };
   if (text.startsWith("SNS subscription is not confirmed"))
     return { case: "unconfirmed_subscription" };
@@ -45,9 +46,9 @@ function factsOfOldText(reason: string, text: string): ErrorFacts {
   if (reason === "unknown_type")
     return { unknown_type: /^"([^"]+)" is not registered/.exec(text)?.[1] };
   // The text of `NotYet` is all the app's own, also if it looks like a function.
-  const start = reason === "not_yet" ? null : FUNCTION.exec(text);
-  if (start === null) return factsOfThrown(text);
-  const [prefix, earlierDelivery, appFunction] = start;
+  const match = reason === "not_yet" ? null : FUNCTION.exec(text);
+  if (match === null) return factsOfThrown(text);
+  const [prefix, earlierDelivery, appFunction] = match;
   const rest = text.slice(prefix.length);
   const facts = factsOfThrown(rest, appFunction);
   return {

@@ -5,7 +5,10 @@ import type { Write } from "../definition/write.ts";
 const MISSING_ROW = /^The row of (\S+) that this event would (?:change|check) does not exist$/;
 const MISSING_IN_PRISMA = ["P2025", "RUNTIME.NO_ROWS", "ORM.RELATION_ROW_MISSING"];
 
-/** @param code of the refusal's cause. @returns undefined for a rule in the app's own SQL function */
+/**
+ * @param code the code of the refusal's cause
+ * @returns undefined for a rule in the app's own SQL function
+ */
 export function reasonOfOldText(message: string, code = ""): string | undefined {
   if (MISSING_ROW.test(message) || message.startsWith("Postgres 23503: ")) return "row_missing";
   if (message === "Error: no result" || MISSING_IN_PRISMA.includes(code)) return "row_missing";
@@ -15,9 +18,10 @@ export function reasonOfOldText(message: string, code = ""): string | undefined 
 }
 
 /**
- * The text names only the table. That names the row if the call has one condition on that table.
+ * The text names only the table. That identifies the row if the call has one condition on that
+ * table.
  *
- * @param writesOfCall those that the refused call has in this attempt
+ * @param writesOfCall the writes that the refused call has in this attempt
  */
 export function missingWriteOfOldText(
   message: string,

@@ -3,11 +3,13 @@ import type { Warning } from "../diagnostics/warnings.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 /**
- * An event whose inbox row expired under version 0.1 has no receipt. One row with its id is proof
- * enough: all its rows were written together, and later events may have replaced the others.
+ * An event whose inbox row expired under version 0.1 has no receipt. One business row with its id
+ * is proof enough that it was applied: all its rows were written together, and later events may
+ * have replaced the others.
  *
  * @param failed the event's writes whose condition failed
- * @returns a warning if the event counts as applied, because a row that was imported looks the same
+ * @returns a warning if the event counts as applied, because a row that the app has imported looks
+ * the same
  */
 export function appliedWithoutReceipt(
   eventId: string,
