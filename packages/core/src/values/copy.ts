@@ -17,13 +17,14 @@ export function copyOf<Value>(value: Value): Value {
  * An object that appears twice gets two copies. With `{ from: EMPTY, to: EMPTY }`, a change of `from`
  * must not change `to`.
  *
- * @param copies of the objects that contain this value, so that a circular reference ends
+ * @param copies the copies of the objects that contain this value, so that a circular reference
+ * ends
  */
 function copy(value: unknown, copies: Map<object, object>): unknown {
   if (typeof value !== "object" || value === null) return value;
-  const known = copies.get(value);
-  if (known) return known;
-  const target = emptyCopyOf(value);
+  const existingCopy = copies.get(value);
+  if (existingCopy) return existingCopy;
+  const target = createEmptyCopy(value);
   if (target === undefined) return value;
   if (types.isUint8Array(target)) return target;
   const copyPart = (part: unknown) => {
@@ -32,7 +33,8 @@ function copy(value: unknown, copies: Map<object, object>): unknown {
     copies.delete(value);
     return copied;
   };
-  // The keys of a watched array of `message.body` would be one more read in the digest.
+  // An array of `message.body` can be a proxy that records each read in the digest. Listing its
+  // keys would be one more such read.
   if (Array.isArray(value) && types.isProxy(value))
     return Object.assign(target, value.map(copyPart));
 
@@ -44,14 +46,14 @@ function copy(value: unknown, copies: Map<object, object>): unknown {
   }
   for (const key of Reflect.ownKeys(value)) {
     if (key === "length" && Array.isArray(value)) continue;
-    Object.defineProperty(target, key, fieldOf(value, key, copyPart));
+    Object.defineProperty(target, key, copyField(value, key, copyPart));
   }
   if (kindOf(value) === "object") return target;
   return Object.setPrototypeOf(target, Object.getPrototypeOf(value));
 }
 
 /** @returns undefined if the value must be shared. Bytes have no parts, so their copy is complete. */
-function emptyCopyOf(value: object): object | undefined {
+function createEmptyCopy(value: object): object | undefined {
   const kind = kindOf(value);
   if (kind === "object") return {};
   if (kind === "instance" || kind === "promise" || hasPrivateFields(value)) return undefined;
@@ -69,7 +71,7 @@ function hasPrivateFields(value: object): boolean {
 }
 
 /** A hidden field is not read, because its getter can throw or be slow. */
-function fieldOf(
+function copyField(
   value: object,
   key: string | symbol,
   copyPart: (part: unknown) => unknown,

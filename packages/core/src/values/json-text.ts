@@ -8,7 +8,7 @@ import { checkOwnFields, kindOf } from "./plain-data.ts";
 
 /** The warning about a value, without the value's place. */
 type Change = WithoutPlace<Warning>;
-type WithoutPlace<One> = One extends { place: string } ? Omit<One, "place"> : never;
+type WithoutPlace<Variant> = Variant extends { place: string } ? Omit<Variant, "place"> : never;
 
 /** @returns how a value changes, or undefined if it does not */
 export type ChangeOf = (entry: JsonEntry) => Change | undefined;
@@ -28,20 +28,23 @@ export const toJsonText = (
   readersChange?: ChangeOf,
 ): string =>
   stringifyJson(value, (entry) => {
-    const change = changeOf(entry) ?? readersChange?.(entry);
-    if (change !== undefined) warn?.({ ...change, place: placeOf(entry, name) });
+    const change = findChange(entry) ?? readersChange?.(entry);
+    if (change !== undefined) warn?.({ ...change, place: describePlace(entry, name) });
     // JSON writes `new Number(1)` as 1.
     if (kindOf(entry.value) === "primitive" || types.isBoxedPrimitive(entry.value)) return;
-    checkOwnFields(entry.value, placeOf(entry, name), warn);
+    checkOwnFields(entry.value, describePlace(entry, name), warn);
   });
 
-/** Without an index: a long array would use up the warnings of its event type. */
-function placeOf({ key, isElement }: JsonEntry, name: string): string {
+/**
+ * The text has no array index. With one, each element of a long array would get its own warning,
+ * and use up the warnings of its event type.
+ */
+function describePlace({ key, isElement }: JsonEntry, name: string): string {
   if (isElement) return `An element of an array in ${name}`;
   return key === "" ? name : `"${printable(shownKey(key), 50)}" in ${name}`;
 }
 
-const changeOf: ChangeOf = ({ value, original, isElement }) => {
+const findChange: ChangeOf = ({ value, original, isElement }) => {
   if (typeof value === "function") return { code: "function_left_out" };
   if (typeof value === "symbol") return { code: "symbol_left_out" };
   if (value === undefined && isElement) return { code: "undefined_as_null" };

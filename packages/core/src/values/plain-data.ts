@@ -1,4 +1,5 @@
-// What plain data is. Rows, notifications, `send`, `remember` and copies all ask this file.
+// Decides whether a value of the app is plain data, which can be stored or sent without loss. Rows,
+// notifications, `send`, `remember` and copies all use this file.
 import { types } from "node:util";
 import { DefinitionFault } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
@@ -13,7 +14,7 @@ import type { Warn, Warning } from "../diagnostics/warnings.ts";
 export type Kind =
   "primitive" | "array" | "object" | "date" | "bytes" | "set" | "map" | "promise" | "instance";
 
-/** It reads no field of a proxy: each read of the watched `message.body` would be stored in the digest. */
+/** Reads no field of a proxy. `message.body` can be a proxy that records each read in the digest. */
 export function kindOf(value: unknown): Kind {
   if (typeof value !== "object" || value === null) return "primitive";
   if (Array.isArray(value)) return "array";
@@ -53,9 +54,9 @@ export class ContentLost extends DefinitionFault {
  * @throws ContentLost if nothing of it would be left
  */
 export function checkOwnFields(value: unknown, place: string, warn?: Warn): void {
-  const what = opaqueName(value);
-  if (what !== undefined)
-    throw new ContentLost(place, what, kindOf(value) === "promise" ? AWAIT_IT : undefined);
+  const description = opaqueName(value);
+  if (description !== undefined)
+    throw new ContentLost(place, description, kindOf(value) === "promise" ? AWAIT_IT : undefined);
   const loss = warn && partialLoss(value, place);
   if (loss) warn(loss);
 }
@@ -85,7 +86,7 @@ export function partialLoss(value: unknown, place: string): Warning | undefined 
     return hasNamedField(value) ? { code: "array_with_fields", place } : undefined;
   if (kind === "bytes") return { code: "bytes_as_object", place };
   if (kind !== "object") return { code: "class_instance", place, name: classOf(value) };
-  const hidden = types.isProxy(value) ? undefined : hiddenField(asObject(value));
+  const hidden = types.isProxy(value) ? undefined : findHiddenField(asObject(value));
   return hidden ? { code: "hidden_field", place, field: printable(hidden, 50) } : undefined;
 }
 
@@ -100,8 +101,8 @@ const hasNamedField = (array: readonly unknown[]): boolean =>
 export const isReadAsBigint = (value: unknown): boolean =>
   typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21;
 
-/** A hidden method is no content. */
-const hiddenField = (object: object): string | undefined =>
+/** Finds a field that is not enumerable. A hidden method does not count, because it is not content. */
+const findHiddenField = (object: object): string | undefined =>
   Object.getOwnPropertyNames(object).find((name) => {
     const field = Object.getOwnPropertyDescriptor(object, name);
     return !field?.enumerable && typeof field?.value !== "function";
