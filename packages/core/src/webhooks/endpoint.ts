@@ -1,3 +1,5 @@
+// Checks the options of a webhook, and turns them into the `Endpoint` with which receive.ts
+// verifies requests.
 import { asObject } from "../base/object.ts";
 import {
   type KnownProvider,
@@ -72,7 +74,8 @@ export function toEndpoint(
 
 /**
  * The options that have an effect, for the warning about the others. Beside a `secret`, `token` has
- * none. That is no error, because an app may pass all its settings for Slack, with the bot's token.
+ * none. That is not an error, because an app may pass all its settings for Slack, with the bot's
+ * token.
  */
 export function endpointOptionNames(options: Credentials | undefined): object {
   const hasBoth = options?.secret !== undefined && options.token !== undefined;
@@ -89,9 +92,10 @@ function toSignedEndpoint(
       `The provider of the webhook ${name} signs its requests, and a token cannot replace the signature. Pass the signing secret as the option secret, and remove the option token`,
     );
   }
-  const known = Object.values(providers).find((one) => one === provider);
+  const known = Object.values(providers).find((knownProvider) => knownProvider === provider);
   const secrets = [options.secret ?? []].flat();
-  const [first, ...others] = known === providers.standard ? secrets.flatMap(spellings) : secrets;
+  const [first, ...others] =
+    known === providers.standard ? secrets.flatMap(listSecretSpellings) : secrets;
   const toKey = (secret: unknown) => {
     const isText = typeof secret === "string" && secret.trim() !== "";
     const key = isText ? (provider.key?.(secret) ?? Buffer.from(secret)) : undefined;
@@ -120,9 +124,9 @@ function toTokenEndpoint(
       `The provider of the webhook ${name} sends a fixed token, which does not protect the body as a signature does. To accept that, pass the option token, and remove the option secret`,
     );
   }
-  const toToken = (given: unknown) => {
+  const toToken = (value: unknown) => {
     // HTTP removes white space around a header's value, so that is never part of the token.
-    const token = typeof given === "string" ? given.trim() : "";
+    const token = typeof value === "string" ? value.trim() : "";
     if (token === "") {
       throw new TypeError(
         `The webhook ${name} has no token, or an empty one. Anyone could send that. Pass the provider's token as the option token`,
@@ -133,17 +137,18 @@ function toTokenEndpoint(
       `A token of the webhook ${name} has a line break or another character that is not printable ASCII. A header cannot carry that safely. Copy the token again, or choose another one`,
     );
   };
-  const known = Object.values(tokenProviders).find((one) => one === provider);
+  const known = Object.values(tokenProviders).find((knownProvider) => knownProvider === provider);
   const [first, ...others] = [options.token].flat();
   return { kind: "token", name, provider, known, tokens: [toToken(first), ...others.map(toToken)] };
 }
 
 /** Some dashboards show `v1,whsec_…`. A sender that decodes this whole text is accepted too. */
-const spellings = (secret: string): string[] =>
+const listSecretSpellings = (secret: string): string[] =>
   /^v1,whsec_[\w+/-]{2}/.test(secret) ? [secret.slice("v1,".length), secret] : [secret];
 
 /**
- * Asked only after no signature or token was right: a real secret can have a strange form.
+ * Call it only after no signature or token was right, because a real secret can have a strange
+ * form.
  *
  * @returns what to change, without any part of a secret or a token
  */
@@ -165,14 +170,14 @@ type Provider = WebhookProvider<undefined> | TokenProvider;
 const isSigning = (provider: Provider): provider is WebhookProvider<undefined> =>
   asObject(provider).signed !== undefined;
 
-const byName = new Map(Object.entries({ ...providers, ...tokenProviders }));
+const providersByName = new Map(Object.entries({ ...providers, ...tokenProviders }));
 
 function toProvider(name: string, chosen: string | Provider): Provider {
   if (typeof chosen === "string") {
-    const known = byName.get(chosen);
+    const known = providersByName.get(chosen);
     if (known) return known;
     throw new TypeError(
-      `The webhook ${name} has no known provider. Set the option provider to an object, or to one of: ${[...byName.keys()].join(", ")}`,
+      `The webhook ${name} has no known provider. Set the option provider to an object, or to one of: ${[...providersByName.keys()].join(", ")}`,
     );
   }
   const canVerify = isSigning(chosen)

@@ -29,37 +29,40 @@ export interface RequestContent {
   readonly answer?: string;
 }
 
-/** It never throws, because some providers do not retry. */
+/** Finds the events of a request. It never throws, because some providers do not retry. */
 export function readRequest(endpoint: Endpoint, request: VerifiedRequest): RequestContent {
-  const unreadable = (fault: string) => toDeadLetter(endpoint, request, fault);
+  const toUnreadable = (fault: string) => toDeadLetter(endpoint, request, fault);
   const { formField, formatAdvice = SEND_JSON } = endpoint.known ?? {};
   if (!isUtf8(request.body)) {
-    return { events: [unreadable(`Its body is not UTF-8. ${formatAdvice}`)] };
+    return { events: [toUnreadable(`Its body is not UTF-8. ${formatAdvice}`)] };
   }
   const text = request.body.toString();
-  const body = parseJson(fieldOfForm(text, formField) ?? text);
+  const body = parseJson(parseFormField(text, formField) ?? text);
   if (!isJsonObject(body)) {
-    return { events: [unreadable(`Its body is not a JSON object. ${formatAdvice}`)] };
+    return { events: [toUnreadable(`Its body is not a JSON object. ${formatAdvice}`)] };
   }
   try {
-    const found = endpoint.provider.read(body, request.header);
-    if (typeof found === "string") return { events: [], answer: found };
-    const results = found.map((event) => toEvent(endpoint, request, event));
+    const content = endpoint.provider.read(body, request.header);
+    if (typeof content === "string") return { events: [], answer: content };
+    const results = content.map((event) => toEvent(endpoint, request, event));
     const events = results.filter((result) => typeof result !== "string");
     const faults = results.filter((result) => typeof result === "string");
     if (faults.length === 0) return { events };
     const others = events.length > 0 ? [`Its other events (${events.length}) were sent`] : [];
-    return { events: [...events, unreadable([...new Set(faults), ...others].join(". "))] };
+    return { events: [...events, toUnreadable([...new Set(faults), ...others].join(". "))] };
   } catch (error) {
-    return { events: [unreadable(`Reading it failed: ${definitionErrorText(error, body)}`)] };
+    return { events: [toUnreadable(`Reading it failed: ${definitionErrorText(error, body)}`)] };
   }
 }
 
 const SEND_JSON =
   "At the provider, set the webhook's content type to application/json, with one object in each request";
 
-/** Not by the content type, which is not signed. `URLSearchParams` would replace invalid UTF-8. */
-function fieldOfForm(text: string, field: string | undefined): string | undefined {
+/**
+ * A form is not recognised by its content type, because that header is not signed.
+ * `URLSearchParams` is not used, because it would replace invalid UTF-8.
+ */
+function parseFormField(text: string, field: string | undefined): string | undefined {
   if (field === undefined || !text.startsWith(`${field}=`)) return undefined;
   try {
     return decodeURIComponent(text.slice(field.length + 1).replaceAll("+", " "));
@@ -68,7 +71,7 @@ function fieldOfForm(text: string, field: string | undefined): string | undefine
   }
 }
 
-/** @returns the event, or why it is none */
+/** @returns the event, or why it cannot be one */
 function toEvent(
   endpoint: Endpoint,
   request: VerifiedRequest,
@@ -82,10 +85,10 @@ function toEvent(
   const idAdvice = known?.idAdvice ? `. ${known.idAdvice}` : "";
   if (ownId === "") return `An event has no id${idAdvice}${advice}`;
   const eventId = `${name}/${ownId}`;
-  const named = `The event ${printable(eventId, 100)}`;
+  const eventLabel = `The event ${printable(eventId, 100)}`;
   const hasType = typeof type === "string" && type !== "";
-  if (!hasType && known?.hasTypeHeader) return `${named} has no type${advice}`;
-  if (!isJsonObject(data)) return `${named} has no object as its data`;
+  if (!hasType && known?.hasTypeHeader) return `${eventLabel} has no type${advice}`;
+  if (!isJsonObject(data)) return `${eventLabel} has no object as its data`;
   // The provider's JSON stays inside `data`, where it cannot pose as another envelope, type or id.
   const envelope = {
     id: eventId,
@@ -94,7 +97,9 @@ function toEvent(
     source: source || undefined,
     data,
   };
-  return toOutgoing(envelope, attributesOf(endpoint, request)) ?? `${named} is too large for SQS`;
+  return (
+    toOutgoing(envelope, buildAttributes(endpoint, request)) ?? `${eventLabel} is too large for SQS`
+  );
 }
 
 type Attributes = QueueMessage["messageAttributes"];
@@ -102,10 +107,10 @@ type Attributes = QueueMessage["messageAttributes"];
 /** Far more than an id or a time needs. It leaves room for the body. */
 const MAX_ATTRIBUTE_LENGTH = 1_000;
 
-function attributesOf({ known }: Endpoint, { header }: VerifiedRequest): Attributes {
+function buildAttributes({ known }: Endpoint, { header }: VerifiedRequest): Attributes {
   return Object.fromEntries(
     Object.entries(known?.attributes?.(header) ?? {})
-      // SQS would refuse the whole message.
+      // SQS would refuse the whole message for an invalid attribute.
       .filter(
         ([, value]) => value !== "" && value.length <= MAX_ATTRIBUTE_LENGTH && !textFault(value),
       )
@@ -120,20 +125,22 @@ function toDeadLetter(endpoint: Endpoint, request: VerifiedRequest, fault: strin
   const id = `${name}/${sha256Hex(body.toString("base64"))}`;
   // Never all headers: they can hold credentials.
   const headers = Object.fromEntries(
-    (provider.eventHeaders ?? []).filter(header).map((one) => [one, printable(header(one), 500)]),
+    (provider.eventHeaders ?? [])
+      .filter(header)
+      .map((headerName) => [headerName, printable(header(headerName), 500)]),
   );
   // As text if possible, so that a search for a person's data finds it.
   const field = isUtf8(body) ? "body" : "body_base64";
   const text = body.toString(field === "body" ? "utf8" : "base64");
-  const what = endpoint.kind === "token" ? "a request" : "a signed request";
+  const requestText = endpoint.kind === "token" ? "a request" : "a signed request";
   for (let length = text.length; ; length = Math.floor(length * 0.8)) {
-    const kept = length === text.length ? "the whole body" : "only the start of the body";
-    const why = `The webhook ${name} got ${what} of ${body.length} bytes. ${printable(fault, 500)}. This dead letter has ${kept}`;
+    const keptText = length === text.length ? "the whole body" : "only the start of the body";
+    const why = `The webhook ${name} got ${requestText} of ${body.length} bytes. ${printable(fault, 500)}. This dead letter has ${keptText}`;
     const data = { why, headers, [field]: text.slice(0, length) };
     // A corrected body is redriven with these attributes.
     const event = toOutgoing(
       { id, type: UNREADABLE_WEBHOOK, data },
-      attributesOf(endpoint, request),
+      buildAttributes(endpoint, request),
     );
     if (event) return event;
   }
@@ -161,13 +168,16 @@ function toOutgoing(envelope: Envelope, attributes: Attributes): OutgoingEvent |
   };
 }
 
-/** The dashboard gets a dead letter's body from Lambda: escaped twice, in an answer of 6 MB. */
+/**
+ * The dashboard gets a dead letter's body from Lambda: escaped twice, in a response of at most 6
+ * MB.
+ */
 const MAX_SHOWN_BYTES = 5.5 * 1_024 * 1_024;
 
 function fitForQueue(body: string, attributes: Attributes): QueueMessage | undefined {
   const plain = { body, messageAttributes: attributes };
   if (messageBytes(plain) <= limits.queueMessageBytes) return plain;
-  // The consumer decompresses no more.
+  // The consumer does not decompress a larger body.
   if (utf8Bytes(body) > limits.decodedBytes) return undefined;
   if (utf8Bytes(JSON.stringify(JSON.stringify(body))) > MAX_SHOWN_BYTES) return undefined;
   const compressed = {

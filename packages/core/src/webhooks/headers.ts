@@ -9,7 +9,7 @@ export interface HeaderReading {
 }
 
 interface Found {
-  /** Each has a signature. */
+  /** Each reading has a signature. */
   readonly readings: readonly HeaderReading[];
   /** Also true if the header holds nothing that the provider can read. */
   readonly hasSignatureHeader: boolean;
@@ -22,16 +22,17 @@ const ORDINARY_HEADER =
   /^(host|authorization|date|via|origin|referer|user-agent|forwarded|content-(type|length|encoding)|x-(request-id|real-ip)|(accept|cloudfront-|x-forwarded-|x-original-|x-amzn-|x-amz-cf-).*)$/i;
 
 export function findSignature({ provider, known }: SignedEndpoint, headers: Headers): Found {
-  const asked = new Set<string>();
+  const requestedNames = new Set<string>();
   const asSent: Header = (name) => {
-    asked.add(name);
+    requestedNames.add(name);
     return headers.get(name) ?? "";
   };
   const tidied: Header = (name) => tidy(asSent(name));
   const readings: HeaderReading[] = [];
   let thrown: Found["thrown"];
-  // Other requests are first read as they are: a recorded id must not change, even one such as `a, a`.
-  // And an app's provider may need the spaces, as in a date.
+  // Only a request whose signature header was rewritten is first read tidied. Others are first read
+  // as they are, because a recorded id must not change, even one such as `a, a`. And an app's
+  // provider may need the spaces, as in a date.
   const isRewritten = known?.signatureHeaders.some((name) => tidied(name) !== asSent(name));
   for (const header of isRewritten ? [tidied, asSent] : [asSent, tidied]) {
     try {
@@ -42,18 +43,21 @@ export function findSignature({ provider, known }: SignedEndpoint, headers: Head
       thrown ??= { error };
     }
   }
-  const names = known?.signatureHeaders ?? [...asked].filter((one) => !ORDINARY_HEADER.test(one));
+  const names =
+    known?.signatureHeaders ?? [...requestedNames].filter((name) => !ORDINARY_HEADER.test(name));
   const hasSignatureHeader = readings.length > 0 || hasAny(headers, names);
   return { readings, hasSignatureHeader, thrown };
 }
 
 /** @returns the name of a known provider whose signature header is there */
 export const signingProvider = (headers: Headers): string | undefined =>
-  Object.entries(providers).find(([, one]) => hasAny(headers, one.signatureHeaders))?.[0];
+  Object.entries(providers).find(([, provider]) => hasAny(headers, provider.signatureHeaders))?.[0];
 
 /** @returns the name of a known provider whose token header is there */
 export const tokenProvider = (headers: Headers): string | undefined =>
-  Object.entries(tokenProviders).find(([, one]) => hasAny(headers, [one.tokenHeader]))?.[0];
+  Object.entries(tokenProviders).find(([, provider]) =>
+    hasAny(headers, [provider.tokenHeader]),
+  )?.[0];
 
 export const hasAny = (headers: Headers, names: readonly string[]): boolean =>
   names.some((name) => typeof headers.get(name) === "string");

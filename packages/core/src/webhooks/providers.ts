@@ -1,3 +1,4 @@
+// The webhook providers that Todoke knows, and the types with which an app describes another one.
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
 import { toEventId } from "../definition/event-id.ts";
 
@@ -73,7 +74,10 @@ interface KnownDetails {
   readonly formField?: string;
   /** The body cannot tell the type, so the app could not name an event without one. */
   readonly hasTypeHeader?: true;
-  /** Not part of the message's body, because a copy of a recorded event must have the same body. */
+  /**
+   * The message attributes. They are not part of the message's body, because a copy of a recorded
+   * event must have the same body.
+   */
   attributes?(header: Header): Readonly<Record<string, string>>;
 }
 
@@ -92,15 +96,15 @@ export function pastingFault(secret: string): string | undefined {
   return /^["'`“‘].*["'`”’]$/s.test(secret) ? "is in quotes. Remove them" : undefined;
 }
 
-/** For another credential that the provider shows near the right one. */
-const mistakenFor = (form: RegExp, fault: string) => (secret: string) =>
+/** A check for another credential, which the provider shows near the right one. */
+const createSecretCheck = (form: RegExp, fault: string) => (secret: string) =>
   form.test(secret) ? fault : pastingFault(secret);
 
-const fieldsOf = (header: string): string[] => header.split(/[\s,]+/);
+const splitFields = (header: string): string[] => header.split(/[\s,]+/);
 
-/** The rest of each text that has this start. */
-const after = (start: string, texts: readonly string[]): string[] =>
-  texts.filter((text) => text.startsWith(start)).map((text) => text.slice(start.length));
+/** Keeps only the texts that have this prefix, and returns them without it. */
+const stripPrefix = (prefix: string, texts: readonly string[]): string[] =>
+  texts.filter((text) => text.startsWith(prefix)).map((text) => text.slice(prefix.length));
 
 // Not confirmed with the live services: that Shopify's and Slack's retries have the same body, and that
 // only `pending_webhooks` changes in Stripe's. If more changes, a retry becomes a `payload_mismatch`.
@@ -115,9 +119,9 @@ const stripe: KnownProvider = {
       ? undefined
       : "is not a signing secret, which starts with whsec_. Pass that of the endpoint, and not an API key"),
   signed(header) {
-    const fields = fieldsOf(header("stripe-signature"));
-    const [seconds = ""] = after("t=", fields);
-    return { signatures: after("v1=", fields), prefix: `${seconds}.`, seconds };
+    const fields = splitFields(header("stripe-signature"));
+    const [seconds = ""] = stripPrefix("t=", fields);
+    return { signatures: stripPrefix("v1=", fields), prefix: `${seconds}.`, seconds };
   },
   // `pending_webhooks` counts the endpoints that have not answered yet.
   read: ({ pending_webhooks: _, ...data }) => [{ id: data.id, type: data.type, data }],
@@ -126,16 +130,18 @@ const stripe: KnownProvider = {
 /** https://docs.github.com/en/webhooks/using-webhooks/validating-webhook-deliveries */
 const github: KnownProvider = {
   encoding: "hex",
-  // The second is of SHA-1, which is refused.
+  // The second header has a SHA-1 signature, which is refused.
   signatureHeaders: ["x-hub-signature-256", "x-hub-signature"],
-  secretFault: mistakenFor(
+  secretFault: createSecretCheck(
     /^(gh[pousr]_|github_pat_|-----BEGIN)/,
     "is an access token or a private key. Pass the text of the webhook's field Secret",
   ),
   formField: "payload",
   formatAdvice: "At GitHub, set the webhook's Content type to application/json",
   hasTypeHeader: true,
-  signed: (header) => ({ signatures: after("sha256=", fieldsOf(header("x-hub-signature-256"))) }),
+  signed: (header) => ({
+    signatures: stripPrefix("sha256=", splitFields(header("x-hub-signature-256"))),
+  }),
   read(data, header) {
     const event = header("x-github-event");
     if (event === "ping") return [];
@@ -145,43 +151,43 @@ const github: KnownProvider = {
   eventHeaders: ["x-github-delivery", "x-github-event"],
 };
 
-const shopifyNames = (name: string): string[] => [`x-shopify-${name}`, `shopify-${name}`];
+const toShopifyHeaderNames = (name: string): string[] => [`x-shopify-${name}`, `shopify-${name}`];
 
-const shopifyHeader = (header: Header, name: string): string =>
-  shopifyNames(name).map(header).find(Boolean) ?? "";
+const getShopifyHeader = (header: Header, name: string): string =>
+  toShopifyHeaderNames(name).map(header).find(Boolean) ?? "";
 
 /** https://shopify.dev/docs/apps/build/webhooks/subscribe/https */
 const shopify: KnownProvider = {
   encoding: "base64",
-  signatureHeaders: shopifyNames("hmac-sha256"),
-  secretFault: mistakenFor(
+  signatureHeaders: toShopifyHeaderNames("hmac-sha256"),
+  secretFault: createSecretCheck(
     /^shp(at|ca|pa|ua)_/,
     "is an access token. Pass the app's client secret, or the key on the shop's page Webhooks",
   ),
   formatAdvice: "At Shopify, set the subscription's format to JSON",
   hasTypeHeader: true,
-  signed: (header) => ({ signatures: fieldsOf(shopifyHeader(header, "hmac-sha256")) }),
+  signed: (header) => ({ signatures: splitFields(getShopifyHeader(header, "hmac-sha256")) }),
   read: (data, header) => [
     {
-      id: shopifyHeader(header, "webhook-id"),
-      type: shopifyHeader(header, "topic"),
-      source: shopifyHeader(header, "shop-domain"),
+      id: getShopifyHeader(header, "webhook-id"),
+      type: getShopifyHeader(header, "topic"),
+      source: getShopifyHeader(header, "shop-domain"),
       data,
     },
   ],
   attributes: (header) => ({
-    "X-Shopify-Event-Id": shopifyHeader(header, "event-id"),
-    "X-Shopify-Triggered-At": shopifyHeader(header, "triggered-at"),
-    "X-Shopify-Test": shopifyHeader(header, "test"),
+    "X-Shopify-Event-Id": getShopifyHeader(header, "event-id"),
+    "X-Shopify-Triggered-At": getShopifyHeader(header, "triggered-at"),
+    "X-Shopify-Test": getShopifyHeader(header, "test"),
   }),
-  eventHeaders: ["webhook-id", "topic", "shop-domain"].flatMap(shopifyNames),
+  eventHeaders: ["webhook-id", "topic", "shop-domain"].flatMap(toShopifyHeaderNames),
 };
 
 /** https://docs.slack.dev/authentication/verifying-requests-from-slack */
 const slack: KnownProvider = {
   encoding: "hex",
   signatureHeaders: ["x-slack-signature"],
-  secretFault: mistakenFor(
+  secretFault: createSecretCheck(
     /^(xox[a-z][-.]|xapp-|https:)/,
     "is a token or a URL. Pass the app's Signing Secret",
   ),
@@ -189,14 +195,14 @@ const slack: KnownProvider = {
     "At Slack, use this Request URL only for Event Subscriptions. Give Slash Commands and Interactivity a route of your own",
   signed(header) {
     const seconds = header("x-slack-request-timestamp");
-    const signatures = after("v0=", fieldsOf(header("x-slack-signature")));
+    const signatures = stripPrefix("v0=", splitFields(header("x-slack-signature")));
     return { signatures, prefix: `v0:${seconds}:`, seconds };
   },
   read(data) {
     const { type, challenge, event, event_id } = data;
     if (type === "url_verification" && typeof challenge === "string") return challenge;
     if (type === "app_rate_limited") {
-      // It has no id. Slack sends one for each app, workspace and minute.
+      // This event has no id. Slack sends one for each app, workspace and minute.
       const parts = [type, data.api_app_id, data.team_id, data.minute_rate_limited].map(toEventId);
       return [{ id: parts.every(Boolean) ? parts.join("/") : undefined, type, data }];
     }
@@ -208,11 +214,11 @@ const slack: KnownProvider = {
 const line: KnownProvider = {
   encoding: "base64",
   signatureHeaders: ["x-line-signature"],
-  secretFault: mistakenFor(
+  secretFault: createSecretCheck(
     /^(\d{10}|\S{100,})$/,
     "is a channel's id or access token. Pass the Channel secret",
   ),
-  signed: (header) => ({ signatures: fieldsOf(header("x-line-signature")) }),
+  signed: (header) => ({ signatures: splitFields(header("x-line-signature")) }),
   read({ events, destination }) {
     if (!Array.isArray(events)) throw new TypeError("The body has no list of events");
     return events.map((event: Json) => {
@@ -224,7 +230,7 @@ const line: KnownProvider = {
 };
 
 /** Svix sends the same headers under its own name. */
-const standardHeader = (header: Header, name: string): string =>
+const getStandardHeader = (header: Header, name: string): string =>
   header(`webhook-${name}`) || header(`svix-${name}`);
 
 /** https://github.com/standard-webhooks/standard-webhooks/blob/main/spec/standard-webhooks.md */
@@ -241,17 +247,17 @@ const standard: KnownProvider = {
   },
   key: (secret) => Buffer.from(secret.replace(/^whsec_/, ""), "base64"),
   signed(header) {
-    const seconds = standardHeader(header, "timestamp");
-    const fields = fieldsOf(standardHeader(header, "signature"));
+    const seconds = getStandardHeader(header, "timestamp");
+    const fields = splitFields(getStandardHeader(header, "signature"));
     const signatures = fields.filter((_, at) => fields[at - 1] === "v1");
-    return { signatures, prefix: `${standardHeader(header, "id")}.${seconds}.`, seconds };
+    return { signatures, prefix: `${getStandardHeader(header, "id")}.${seconds}.`, seconds };
   },
   read(data, header) {
     // Svix leaves the body to each sender.
     const type = [data.type, data.event_type, data.eventType].find(
-      (one) => typeof one === "string" && one !== "",
+      (candidate) => typeof candidate === "string" && candidate !== "",
     );
-    return [{ id: standardHeader(header, "id"), type, data }];
+    return [{ id: getStandardHeader(header, "id"), type, data }];
   },
   eventHeaders: ["webhook-id", "svix-id"],
 };
@@ -263,7 +269,7 @@ export type ProviderName = keyof typeof providers;
 /** https://docs.pay.jp/v2/guide/developers/event-webhook */
 const payjp: KnownTokenProvider = {
   tokenHeader: "x-payjp-webhook-token",
-  secretFault: mistakenFor(
+  secretFault: createSecretCheck(
     /^[sp]k_(live|test)_/,
     "is an API key. Pass the token from PAY.JP's webhook settings",
   ),
@@ -277,7 +283,7 @@ const payjp: KnownTokenProvider = {
 /** https://docs.gitlab.com/user/project/integrations/webhooks/#delivery-headers */
 const gitlab: KnownTokenProvider = {
   tokenHeader: "x-gitlab-token",
-  secretFault: mistakenFor(
+  secretFault: createSecretCheck(
     /^(glpat-|whsec_)/,
     "is an access token or a signing token. Pass the text of the webhook's field Secret token",
   ),

@@ -1,3 +1,5 @@
+// Handles one HTTP request of a webhook: verifies its signature or token, sends its events to SQS,
+// and chooses the response.
 import { errorText } from "../base/errors.ts";
 import type { Clock } from "../base/time.ts";
 import type { OutgoingEvent } from "../sending/outgoing-event.ts";
@@ -41,7 +43,7 @@ export interface Receiving {
   readonly clock: Clock;
   /** @throws if SQS has not accepted all events */
   send(events: readonly OutgoingEvent[]): Promise<void>;
-  /** The answer waits for it, because Lambda freezes a function that has answered. */
+  /** The response waits for this report, because Lambda freezes a function that has responded. */
   report(notAccepted: NotAccepted): void | Promise<void>;
 }
 
@@ -54,7 +56,7 @@ const STATUS: Readonly<Record<NotAccepted["why"], number>> = {
   wrong_provider: 401,
   wrong_time: 401,
   too_large: 413,
-  // If the handler throws, the app's framework gives this answer.
+  // If the handler throws, the app's framework sends this status.
   body_read: 500,
   not_sent: 503,
 };
@@ -119,14 +121,14 @@ async function verifySignature(
   const { readings, hasSignatureHeader, thrown } = findSignature(endpoint, request.headers);
   if (readings.length === 0) {
     if (hasSignatureHeader) return { refusal: UNREADABLE_HEADER, thrown };
-    return { refusal: wrongProvider(request) ?? { why: "no_signature" }, thrown };
+    return { refusal: detectWrongProvider(request) ?? { why: "no_signature" }, thrown };
   }
   const body = await readBody(request);
   if (body === undefined) return { refusal: { why: "too_large" } };
-  const right = readings.find(({ signed }) => hasRightSignature(endpoint, signed, body));
-  if (!right) return { refusal: whyWrong(endpoint, readings, request, body) };
-  if (!hasRightTime(right.signed, clock())) return { refusal: { why: "wrong_time" } };
-  return { body, header: right.header };
+  const validReading = readings.find(({ signed }) => hasRightSignature(endpoint, signed, body));
+  if (!validReading) return { refusal: explainWrongSignature(endpoint, readings, request, body) };
+  if (!hasRightTime(validReading.signed, clock())) return { refusal: { why: "wrong_time" } };
+  return { body, header: validReading.header };
 }
 
 async function verifyToken(
@@ -134,7 +136,7 @@ async function verifyToken(
   endpoint: TokenEndpoint,
 ): Promise<VerifiedRequest | Refused> {
   if (!hasAny(request.headers, [endpoint.provider.tokenHeader])) {
-    return { refusal: wrongProvider(request) ?? { why: "no_token" } };
+    return { refusal: detectWrongProvider(request) ?? { why: "no_token" } };
   }
   const header = checkToken(endpoint, request.headers);
   if (!header) {
@@ -163,10 +165,10 @@ function isFromProvider(endpoint: Endpoint, request: Request): boolean {
     endpoint.kind === "token"
       ? hasAny(request.headers, [endpoint.provider.tokenHeader])
       : findSignature(endpoint, request.headers).hasSignatureHeader;
-  return hasOwnHeader || wrongProvider(request) !== undefined;
+  return hasOwnHeader || detectWrongProvider(request) !== undefined;
 }
 
-/** Not `instanceof`: frameworks have their own classes. */
+/** This does not use `instanceof`, because frameworks have their own classes. */
 function assertRequest(request: Request, { name }: Endpoint): void {
   if (typeof request?.headers?.get !== "function") {
     throw new TypeError(
@@ -185,7 +187,7 @@ const UNREADABLE_HEADER: NotAccepted = {
 };
 
 /** For a request without this webhook's own header. @returns undefined if it has no known one either */
-function wrongProvider({ headers }: Request): NotAccepted | undefined {
+function detectWrongProvider({ headers }: Request): NotAccepted | undefined {
   const signer = signingProvider(headers);
   if (signer !== undefined) {
     const advice = `The request has the signature header of the provider "${signer}". Set the option provider to that, or give the sender the URL of its own route`;
@@ -197,14 +199,14 @@ function wrongProvider({ headers }: Request): NotAccepted | undefined {
   return { why: "wrong_provider", advice };
 }
 
-function whyWrong(
+function explainWrongSignature(
   endpoint: SignedEndpoint,
   readings: readonly HeaderReading[],
   { headers }: Request,
   body: Buffer,
 ): NotAccepted {
-  const ofSecret = secretAdvice(endpoint);
-  if (ofSecret) return { why: "invalid_secret", advice: ofSecret };
+  const secretAdviceText = secretAdvice(endpoint);
+  if (secretAdviceText) return { why: "invalid_secret", advice: secretAdviceText };
 
   // Some of Polar's secrets look like whsec_ and base64, but must not be decoded.
   const signsAsText = (secret: string) =>
@@ -227,7 +229,7 @@ async function readBody({ headers, body }: Request): Promise<Buffer | undefined>
   if (Number(headers.get("content-length")) > MAX_BODY_BYTES) return undefined;
   const chunks: Uint8Array[] = [];
   let bytes = 0;
-  // Cancelling could close the connection before the answer is written.
+  // Cancelling could close the connection before the response is written.
   for await (const chunk of body?.values({ preventCancel: true }) ?? []) {
     bytes += chunk.length;
     if (bytes > MAX_BODY_BYTES) return undefined;

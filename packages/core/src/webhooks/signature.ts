@@ -1,3 +1,4 @@
+// Checks the HMAC signature and the timestamp of a webhook request.
 import { createHmac, timingSafeEqual } from "node:crypto";
 import type { SignedEndpoint } from "./endpoint.ts";
 import type { Signed, WebhookProvider } from "./providers.ts";
@@ -13,19 +14,24 @@ export const signatureOf = (
   body: Uint8Array,
 ): string => createHmac(algorithm, key).update(prefix).update(body).digest(encoding);
 
-/** Compares in constant time, so the time of an answer tells nothing about the right signature. */
+/**
+ * Compares in constant time, so the time of a response tells an attacker nothing about the right
+ * signature.
+ */
 export function hasRightSignature(
   { provider, keys }: SignedEndpoint,
   signed: Signed,
   body: Uint8Array,
 ): boolean {
-  const given = signed.signatures.map((signature) =>
+  const received = signed.signatures.map((signature) =>
     Buffer.from(provider.encoding === "hex" ? signature.toLowerCase() : signature),
   );
   return keys.some((key) => {
-    const right = Buffer.from(signatureOf(provider, key, signed, body));
-    // The length is no secret, and timingSafeEqual() throws for another one.
-    return given.some((one) => one.length === right.length && timingSafeEqual(one, right));
+    const expected = Buffer.from(signatureOf(provider, key, signed, body));
+    // The length is no secret, and timingSafeEqual() throws if the two lengths differ.
+    return received.some(
+      (signature) => signature.length === expected.length && timingSafeEqual(signature, expected),
+    );
   });
 }
 
