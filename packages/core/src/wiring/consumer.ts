@@ -29,7 +29,7 @@ export interface ConsumerHost
 }
 
 export interface Consumer extends BatchContext {
-  /** A whole batch. Lambda and the lab call this. */
+  /** Handles a whole SQS batch. Lambda and the lab call this. */
   readonly handle: BatchHandler;
   /** Only the part of `handle` that decides the result, without reports and clean-up. For tests. */
   readonly process: BatchHandler;

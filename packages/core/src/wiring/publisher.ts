@@ -1,4 +1,5 @@
-// The consumer's bundle has this file and not publishing.ts, which imports ElectroDB.
+// Builds the publisher and the counters from a host's clients. This is separate from publishing.ts,
+// which imports ElectroDB, so that the consumer's bundle does not contain that library.
 
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { TableNames } from "../dynamodb/tables.ts";
@@ -24,11 +25,11 @@ export interface Publishing extends Host, Pick<Sweeper, "publisher" | "fifo"> {
   readonly counters: Counters;
 }
 
-export function wirePublisher<Given extends Host>(
-  host: Given,
+export function wirePublisher<FullHost extends Host>(
+  host: FullHost,
   backlog: Marks = createMarks({ ...host, tableName: host.tables.ProcessedEvents }),
   decorate: Decorate<"topic"> = (_, real) => real,
-): Given & Publishing {
+): FullHost & Publishing {
   const { dynamodb, sns, topicArn, tables, clock } = host;
   const counters = createCounters({ dynamodb, tableName: tables.Ops, clock });
   const topic = decorate("topic", createTopic(sns, topicArn, clock));
@@ -39,8 +40,8 @@ export function wirePublisher<Given extends Host>(
       topic,
       backlog,
       // Only the first notification of an event is measured, whichever function sends a later one.
-      onAcknowledged(one) {
-        if (one.earlierMessageId === undefined) counters.addLatency(one);
+      onAcknowledged(acknowledged) {
+        if (acknowledged.earlierMessageId === undefined) counters.addLatency(acknowledged);
       },
     }),
     fifo: topicArn.endsWith(".fifo"),

@@ -5,14 +5,14 @@ import { type Decorate, type Host, type Publishing, wirePublisher } from "./publ
 
 export type { Decorate, Host, Publishing };
 
-/** What the sweeper and the API share. It is all that a sweep needs. */
+/** What the sweeper and the API share: everything that a sweep needs. */
 export interface Sweeping extends Publishing, Sweeper {}
 
-/** The publisher, and what finds and claims pending rows for it. */
-export function wirePublishing<Given extends Host>(
-  host: Given,
+/** Builds the publisher, and the backlog that finds and claims pending rows for it. */
+export function wirePublishing<FullHost extends Host>(
+  host: FullHost,
   decorate: Decorate<"topic" | "backlog"> = (_, real) => real,
-): Given & Sweeping {
+): FullHost & Sweeping {
   const { dynamodb, tables } = host;
   const backlog = decorate(
     "backlog",
