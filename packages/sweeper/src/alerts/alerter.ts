@@ -1,3 +1,5 @@
+// The sweeper's task "alerts": loads the known problems from Ops, lets plan.ts choose the alerts,
+// delivers them, and saves the new state.
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { type Alerts, readAlerts, saveAlerts } from "@todoke/core/ops/alerts";
@@ -40,7 +42,8 @@ const ALERTS_PER_RUN = 5;
 const TIMEOUT_MILLISECONDS = 2_000;
 
 /**
- * Sends an alert before it records that, so a crash in between repeats it and cannot lose it.
+ * The alerter sends an alert first, and then records it as sent. So a crash in between repeats the
+ * alert and cannot lose it.
  *
  * @returns the function for one run of the sweeper. It resolves to the error of a failed alert.
  */
@@ -51,15 +54,16 @@ export function createAlerter(
 ) {
   const { clock } = context;
   const format = formatOf(settings, clock);
-  const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+  const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   /**
-   * What DynamoDB has refused to store. That outage needs an alert too, and only one. If Lambda
-   * replaces this instance meanwhile, an alert can be repeated, or its "over" can be missing.
+   * The state that DynamoDB has refused to store. An outage of DynamoDB needs an alert too, and
+   * only one, so the state is kept in memory. If Lambda replaces this instance meanwhile, an alert
+   * can be repeated, or its "over" can be missing.
    */
   let unsaved: AlertState | undefined;
 
-  async function read(): Promise<AlertState> {
-    const flag = await readAlerts(context, abort());
+  async function readState(): Promise<AlertState> {
+    const flag = await readAlerts(context, withTimeout());
     const version = flag?.version ?? 0;
     if (unsaved?.version === version) return unsaved;
     const problems: KnownCauses = JSON.parse(flag?.problems ?? "{}");
@@ -67,7 +71,7 @@ export function createAlerter(
   }
 
   /** @returns the version that is now stored; undefined if another run has written meanwhile */
-  async function write(next: AlertState): Promise<number | undefined> {
+  async function writeState(next: AlertState): Promise<number | undefined> {
     const { version, problems, busyUntil: busy_until, error } = next;
     const row: Alerts = {
       version: version + 1,
@@ -77,40 +81,41 @@ export function createAlerter(
     };
     unsaved = undefined;
     try {
-      return (await saveAlerts(row, context, abort())) ? row.version : undefined;
+      return (await saveAlerts(row, context, withTimeout())) ? row.version : undefined;
     } catch {
       unsaved = next;
       return version;
     }
   }
 
-  async function plan(known: KnownCauses, reading: Reading): Promise<Plan> {
+  async function plan(knownProblems: KnownCauses, reading: Reading): Promise<Plan> {
     if (reading === undefined) {
       const cards = (await readTaskCauses(context)).map((cause) => taskCard(cause, format));
-      return planWithoutOverview(known, cards, clock());
+      return planWithoutOverview(knownProblems, cards, clock());
     }
     const { overview, facts } = reading;
-    const groups = await readGroupStates(reportedGroups(known), reading, context);
+    const groups = await readGroupStates(reportedGroups(knownProblems), reading, context);
     // An alert leaves the AWS account, and an event id can hold personal data.
     const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
     const cards = cardsOf({ ...overview, causes }, format);
     const unread = unreadOf(facts, context.queues.deadLettersSupplied);
     const marked = describeMarked(facts);
-    return planAlerts(known, { overview, cards, ...groups, unread, marked, now: clock() });
+    return planAlerts(knownProblems, { overview, cards, ...groups, unread, marked, now: clock() });
   }
 
   return async (reading: Reading, timeLeft: TimeLeft): Promise<string | undefined> => {
-    const stored = await read();
+    const stored = await readState();
     if (stored.busyUntil > clock()) return undefined;
     let { problems, alerts } = await plan(stored.problems, reading);
     if (alerts.length === 0) {
       const isSame = JSON.stringify(problems) === JSON.stringify(stored.problems);
       // Without an overview, an alert that has failed may still wait.
       const error = reading ? undefined : stored.error;
-      if (!isSame || error !== stored.error || unsaved) await write({ ...stored, problems, error });
+      if (!isSame || error !== stored.error || unsaved)
+        await writeState({ ...stored, problems, error });
       return undefined;
     }
-    const version = await write({ ...stored, problems, busyUntil: clock() + timeLeft() });
+    const version = await writeState({ ...stored, problems, busyUntil: clock() + timeLeft() });
     if (version === undefined) return undefined;
     let error: string | undefined;
     for (const alert of alerts.slice(0, ALERTS_PER_RUN)) {
@@ -121,7 +126,7 @@ export function createAlerter(
       if (error !== undefined) break;
       problems = withSent(problems, alert);
     }
-    await write({ version, problems, busyUntil: 0, error });
+    await writeState({ version, problems, busyUntil: 0, error });
     return error;
   };
 }

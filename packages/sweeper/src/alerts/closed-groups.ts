@@ -1,5 +1,6 @@
-// A group of dead letters also closes when its work only moves: to a subscriber's queue after Send
-// again, or to another group after a redrive that fails with another error. Its alert must go on then.
+// Checks whether the alert for a group of dead letters can end, once the group has no open rows.
+// A group also closes when its work only moves: to a subscriber's queue after Send again, or to
+// another group after a redrive that fails with another error. The alert must stay open then.
 import { isoTime } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import {
@@ -20,7 +21,10 @@ export interface ClosedGroup {
   /** Its first and its latest failure. */
   readonly since: number;
   readonly lastAt: number;
-  /** Its reason is `missed`. `lastAt` is then the latest find that an alert has counted. */
+  /**
+   * The group's reason is `missed`. `lastAt` is then the time of the latest missed notification
+   * that an alert has counted.
+   */
   readonly isMissed?: boolean | undefined;
   /** Its rows were sent again and missed. They have kept their positions, which can be of any age. */
   readonly isReopened?: boolean | undefined;
@@ -30,9 +34,12 @@ export interface ClosedGroup {
 
 /** What has become of the rows of a closed group. */
 export interface Followed {
-  /** Some are open in another group, may still be in a subscriber's queue, or are not checked yet. */
+  /**
+   * Some rows are open in another group, may still be in a subscriber's queue, or are not checked
+   * yet.
+   */
   readonly isOpen: boolean;
-  /** Some were sent again, and nothing shows that the subscriber has handled them. */
+  /** Some rows were sent again, and nothing shows that the subscriber has handled them. */
   readonly hasUnconfirmed: boolean;
   /** The rows up to this position need no second check. */
   readonly cursor?: string | undefined;
@@ -49,7 +56,7 @@ const ARRIVAL_MILLISECONDS = 2 * 60_000;
 /** A queue that flows without failures has delivered a message after this time. */
 const DELIVERY_MILLISECONDS = 15 * 60_000;
 
-/** @returns the time before which it has no rows, if that is known */
+/** @returns the time before which the group has no rows, if that is known */
 export const earliestPosition = ({ isReopened, since }: ClosedGroup): string | undefined =>
   isReopened ? undefined : isoTime(since - MARGIN_MILLISECONDS);
 
@@ -77,7 +84,7 @@ export async function followClosedGroup(
     const { isReadable, missing } = await findWithoutReceipt(sent, context);
     for (const row of missing) {
       if (context.clock() > end) return { isOpen: true, hasUnconfirmed, cursor };
-      const result = isReadable ? await resultOf(row, overview, context) : "unconfirmed";
+      const result = isReadable ? await checkResentRow(row, overview, context) : "unconfirmed";
       if (result === "open") return { isOpen: true, hasUnconfirmed, cursor };
       hasUnconfirmed ||= result === "unconfirmed";
       cursor = row.position;
@@ -150,7 +157,7 @@ async function findWithoutReceipt(
 }
 
 /** For a notification that was sent again, and has no receipt. If it fails again, it gets a new row. */
-async function resultOf(
+async function checkResentRow(
   row: DeadLetterRow,
   overview: c.Overview,
   context: OperationsContext,
@@ -165,7 +172,8 @@ async function resultOf(
   if (latest.status === "open") return "open";
   if (!wasSentAgain(latest)) return "closed";
   const sinceSent = context.clock() - Date.parse(latest.closed_at ?? "");
-  // A subscriber without a handler skips it, and an operator can purge the queue. No receipt comes then.
+  // No receipt is ever written if the subscriber has no handler and skips the notification, or if
+  // an operator purges the queue.
   return mayBeQueued(row.subscriber, sinceSent, overview) ? "open" : "unconfirmed";
 }
 
@@ -174,7 +182,7 @@ function mayBeQueued(
   sinceSentMilliseconds: number,
   { subscribers }: c.Overview,
 ): boolean {
-  const { progress } = subscribers?.find((one) => one.name === name) ?? {};
+  const { progress } = subscribers?.find((subscriber) => subscriber.name === name) ?? {};
   if (progress?.waiting === undefined || sinceSentMilliseconds < ARRIVAL_MILLISECONDS) return true;
   if (progress.waiting === 0) return false;
   const flows = progress.state === "flowing" && progress.caught_up && !progress.retrying;

@@ -1,4 +1,5 @@
-// An alert in words. They are those of the overview, as a viewer sees it: without payload.
+// Builds the text of an alert. It uses the overview's texts, as the role `viewer` sees them:
+// without payloads.
 import { printable } from "@todoke/core/base/text";
 import type { Clock } from "@todoke/core/base/time";
 import { createFormat, type Format } from "@todoke/i18n/format/format";
@@ -13,11 +14,11 @@ export interface AlertMessage {
   /** One line. */
   readonly heading: string;
   readonly lines: readonly string[];
-  /** Of the dashboard's page with the details. */
+  /** The path of the dashboard's page with the details. */
   readonly path: string;
 }
 
-const zoneOf = ({ language, timeZone }: AlertSettings): string =>
+const chooseTimeZone = ({ language, timeZone }: AlertSettings): string =>
   timeZone ?? (language === "ja" ? "Asia/Tokyo" : "UTC");
 
 export function formatOf(settings: AlertSettings, now: Clock): Format {
@@ -25,7 +26,7 @@ export function formatOf(settings: AlertSettings, now: Clock): Format {
   return createFormat({
     t: () => ({ en, ja })[language],
     language: () => language,
-    zone: () => zoneOf(settings),
+    zone: () => chooseTimeZone(settings),
     now,
   });
 }
@@ -33,28 +34,32 @@ export function formatOf(settings: AlertSettings, now: Clock): Format {
 const LINE_CHARACTERS = 500;
 
 /** A line break in an event type must not start a line of its own. */
-const oneLine = (text: string): string =>
+const toOneLine = (text: string): string =>
   printable(text.replace(/[\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, " "), LINE_CHARACTERS).trim();
 
 export function messageOf(alert: Alert, settings: AlertSettings, format: Format): AlertMessage {
   const { state, alerts } = format.t().overview;
-  const zone = alerts.zone(zoneOf(settings));
-  const message = (sentence: string, lines: readonly (string | undefined)[], path: string) => ({
-    heading: oneLine(`[${settings.name}] ${sentence}`),
-    lines: lines.flatMap((line) => (line ? oneLine(line) : [])),
+  const zone = alerts.zone(chooseTimeZone(settings));
+  const toMessage = (sentence: string, lines: readonly (string | undefined)[], path: string) => ({
+    heading: toOneLine(`[${settings.name}] ${sentence}`),
+    lines: lines.flatMap((line) => (line ? toOneLine(line) : [])),
     path,
   });
-  const startOf = ({ since, isMissed }: Known) =>
+  const describeStart = ({ since, isMissed }: Known) =>
     (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
     const { title, href, afterwards, followed } = alert.known;
-    const began = `${startOf(alert.known)} · ${zone}`;
+    const began = `${describeStart(alert.known)} · ${zone}`;
     if (followed?.hasUnconfirmed)
-      return message(alerts.unconfirmed + state.sentence(title), [alerts.noReceipts, began], href);
+      return toMessage(
+        alerts.unconfirmed + state.sentence(title),
+        [alerts.noReceipts, began],
+        href,
+      );
     const isFixed = readSubject(alert.subject).endsWith !== "silence";
     if (alert.isMarked)
-      return message(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
-    return message(
+      return toMessage(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
+    return toMessage(
       (isFixed ? alerts.over : alerts.silent) + state.sentence(title),
       [afterwards, began],
       href,
@@ -62,8 +67,8 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
   }
   const { title, effect, error, errorHint, advice, notes, sinceNote, href } = alert.card;
   const others = notes.filter((note) => note !== sinceNote);
-  const facts = [startOf(alert.reported), ...others, zone];
-  return message(
+  const facts = [describeStart(alert.reported), ...others, zone];
+  return toMessage(
     state.actOn(title),
     [effect, error ?? errorHint, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],
     href,

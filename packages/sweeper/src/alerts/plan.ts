@@ -1,4 +1,7 @@
-// Decides which alerts to send: one when a problem needs action, and one when it is over.
+// Decides which alerts to send: one when a problem needs action, and one when it is over. It
+// compares the overview's cards with the problems that earlier runs of the sweeper have stored.
+// A "subject" is the key of a problem (see subject.ts). A "mark" is an operator's statement that
+// lost work is fixed up to a certain time.
 
 import { limits } from "@todoke/core/base/limits";
 import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
@@ -17,16 +20,19 @@ export interface Known {
   readonly title: string;
   readonly href: string;
   readonly since: number;
-  /** The last run saw it as critical, and it was reported as a warning. Or it has come back. */
+  /**
+   * The problem was reported as a warning, and the last run saw it as critical. Or it has come
+   * back.
+   */
   readonly isWorse?: boolean | undefined;
   /**
    * The latest failure of a group of dead letters, or the latest warning of lost work. With `isMissed`,
-   * the latest find that an alert has counted.
+   * the latest missed notification that an alert has counted.
    */
   readonly lastAt?: number | undefined;
   /** Of lost work: the operator's last mark. */
   readonly fixedUpTo?: string | undefined;
-  /** Its group has the reason `missed`, so `since` is when that was found. */
+  /** The problem's group has the reason `missed`, so `since` is when the loss was found. */
   readonly isMissed?: boolean | undefined;
   /** See {@link ClosedGroup.isReopened}. */
   readonly isReopened?: boolean | undefined;
@@ -51,7 +57,7 @@ export type Alert = { readonly subject: string } & (
 );
 
 export interface Plan {
-  /** As they are while none of the alerts is sent. */
+  /** The problems as they are while none of the alerts has been sent. */
   readonly problems: KnownCauses;
   readonly alerts: readonly Alert[];
 }
@@ -71,17 +77,20 @@ export interface Seen extends GroupStates {
  */
 const CALM_MILLISECONDS = 15 * 60_000;
 
-/** The check has usually found the rest of a loss by then, so one more alert names all of it. */
+/**
+ * The check for missed notifications has usually found the rest of a loss by then, so one more
+ * alert names all of it.
+ */
 const COLLECT_MILLISECONDS = limits.missedAfterSeconds * 1_000 + 5 * 60_000;
 
 /**
- * Two runs in a row must agree, so that a single wrong figure wakes no one. A problem gets one alert
- * however many events it concerns, and its count is not updated. A second alert follows only if a
- * warning becomes critical, if the problem returns after a pause or an operator's mark, or if the check
- * finds more missed notifications.
+ * Two runs in a row must agree, so that a single wrong figure sends no alert. A problem gets one
+ * alert however many events it concerns, and its count is not updated. A second alert follows only
+ * if a warning becomes critical, if the problem returns after a pause or an operator's mark, or if
+ * the check finds more missed notifications.
  */
 export function planAlerts(stored: KnownCauses, seen: Seen): Plan {
-  const urgent = urgentCards(seen.cards);
+  const urgent = findUrgentCards(seen.cards);
   const before = withContinued(stored, urgent);
   const current = planProblems(before, urgent, seen.now, seen.missedGroups);
   const ends = planEnds(before, urgent, seen);
@@ -97,7 +106,7 @@ export function planWithoutOverview(
   cards: readonly Card[],
   now: number,
 ): Plan {
-  const { problems, alerts } = planProblems(stored, urgentCards(cards), now);
+  const { problems, alerts } = planProblems(stored, findUrgentCards(cards), now);
   return { problems: { ...stored, ...problems }, alerts };
 }
 
@@ -111,11 +120,11 @@ function planProblems(
   const alerts: Alert[] = [];
   for (const [subject, card] of urgent) {
     const { title, href, cause, group, afterwards } = card;
-    const known = before[subject];
+    const previous = before[subject];
     const lost = cause.code === "lost_work" ? cause : undefined;
     const lastAt = group ? Date.parse(group.last_at) : lost && Date.parse(lost.failed_at ?? "");
     const began = Date.parse(group?.first_at ?? cause.since ?? "") || now;
-    const since = lost ? began : (known?.since ?? began);
+    const since = lost ? began : (previous?.since ?? began);
     const current = {
       severity: cause.severity,
       title,
@@ -127,35 +136,36 @@ function planProblems(
       isMissed: group?.reason === "missed" || undefined,
       isReopened: group?.error_case === "missed_again" || undefined,
     };
-    if (known === undefined) {
+    if (previous === undefined) {
       problems[subject] = { ...current, state: "seen" };
       continue;
     }
     // An alert that only lacks the evidence of its end must not hide the next problem.
-    const areSameFailures = !cause.past_half && Date.parse(cause.since ?? "") < (known.calmAt ?? 0);
+    const areSameFailures =
+      !cause.past_half && Date.parse(cause.since ?? "") < (previous.calmAt ?? 0);
     const isBack =
-      !group && !areSameFailures && now - (known.calmAt ?? Infinity) > CALM_MILLISECONDS;
-    const isWorse = isBack || (cause.severity === "critical" && known.severity !== "critical");
+      !group && !areSameFailures && now - (previous.calmAt ?? Infinity) > CALM_MILLISECONDS;
+    const isWorse = isBack || (cause.severity === "critical" && previous.severity !== "critical");
     // A mark and the next warning can both come between two runs.
-    const isAfterMark = (cause.fixed_up_to ?? "") > (known.fixedUpTo ?? "");
+    const isAfterMark = (cause.fixed_up_to ?? "") > (previous.fixedUpTo ?? "");
     const hasMoreMissed =
       missedGroups?.get(group?.id ?? "") === "refilled" &&
-      now - (known.lastAt ?? 0) >= COLLECT_MILLISECONDS;
+      now - (previous.lastAt ?? 0) >= COLLECT_MILLISECONDS;
     const hasReturned =
       isAfterMark ||
       hasMoreMissed ||
-      (lastAt ?? 0) - (known.lastAt ?? Infinity) > QUIET_MILLISECONDS;
+      (lastAt ?? 0) - (previous.lastAt ?? Infinity) > QUIET_MILLISECONDS;
     // A webhook that accepts again can stay open for hours. Its next outage needs an alert.
-    const severity = cause.accepted_at ? cause.severity : known.severity;
-    const calmAt = isBack ? known.calmAt : undefined;
-    if (known.state === "seen" || (isWorse && known.isWorse) || hasReturned) {
-      problems[subject] = known;
+    const severity = cause.accepted_at ? cause.severity : previous.severity;
+    const calmAt = isBack ? previous.calmAt : undefined;
+    if (previous.state === "seen" || (isWorse && previous.isWorse) || hasReturned) {
+      problems[subject] = previous;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
     } else
       problems[subject] = {
-        ...known,
+        ...previous,
         severity,
-        lastAt: known.isMissed ? known.lastAt : lastAt,
+        lastAt: previous.isMissed ? previous.lastAt : lastAt,
         isWorse,
         calmAt,
         afterwards,
@@ -176,8 +186,8 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
     const calm = {
       ...known,
       calmAt: known.calmAt ?? seen.now,
-      groups: endedIn(subject, known, seen),
-      followed: seen.closedGroups.get(groupIdOf(subject) ?? ""),
+      groups: findResultingGroups(subject, known, seen),
+      followed: seen.closedGroups.get(parseGroupId(subject) ?? ""),
     };
     const hasEnded = isOver(subject, calm, hasOthers, seen);
     problems[subject] = { ...calm, isWorse: false, state: hasEnded ? "ending" : "reported" };
@@ -188,7 +198,7 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
   return { problems, alerts };
 }
 
-function groupIdOf(subject: string): string | undefined {
+function parseGroupId(subject: string): string | undefined {
   const { endsWith, owner } = readSubject(subject);
   return endsWith === "closing" ? owner : undefined;
 }
@@ -196,7 +206,7 @@ function groupIdOf(subject: string): string | undefined {
 /** The groups of dead letters that have an alert. */
 export const reportedGroups = (problems: KnownCauses): ClosedGroup[] =>
   Object.entries(problems).flatMap(([subject, known]) => {
-    const id = groupIdOf(subject);
+    const id = parseGroupId(subject);
     const { since, lastAt = since, followed, isMissed, isReopened } = known;
     return id !== undefined && isReported(known)
       ? { id, since, lastAt, followed, isMissed, isReopened }
@@ -204,7 +214,7 @@ export const reportedGroups = (problems: KnownCauses): ClosedGroup[] =>
   });
 
 /** The most urgent card of each subject that needs action. */
-function urgentCards(cards: readonly Card[]): Map<string, Card> {
+function findUrgentCards(cards: readonly Card[]): Map<string, Card> {
   const urgent = new Map<string, Card>();
   for (const severity of ["critical", "warning"]) {
     for (const card of cards.filter(({ cause }) => cause.severity === severity)) {
@@ -237,7 +247,7 @@ function withContinued(stored: KnownCauses, urgent: ReadonlyMap<string, Card>): 
     );
     if (earlier === undefined) continue;
     problems.delete(earlier[0]);
-    const { endsWith } = ruleOf(...earlier);
+    const { endsWith } = findRule(...earlier);
     problems.set(subject, { ...earlier[1], ...(endsWith === "progress" && { endsWith }) });
   }
   return Object.fromEntries(problems);
@@ -250,17 +260,18 @@ export function withSent(problems: KnownCauses, alert: Alert): KnownCauses {
 }
 
 /**
- * The groups that its work can have become, whatever their reason: a deploy can remove a handler, or
- * make it give up. They are remembered, because a group also closes when its work only moves.
+ * The groups of dead letters that the problem's failing events can have become, whatever their
+ * reason: a deploy can remove a handler, or make it give up. The groups are remembered, because a
+ * group also closes when its work only moves.
  */
-function endedIn(subject: string, known: Known, seen: Seen): string[] | undefined {
+function findResultingGroups(subject: string, known: Known, seen: Seen): string[] | undefined {
   const { since, groups = [] } = known;
-  const { endsWith, part, owner, eventType } = ruleOf(subject, known);
+  const { endsWith, part, owner, eventType } = findRule(subject, known);
   if (endsWith !== "waiting" && endsWith !== "progress") return undefined;
-  // A group without a subscriber or a type can be of any.
+  // A group that names no subscriber or no event type can belong to any.
   const current = [...seen.openGroups].filter(
     ([, { kind, subscriber = owner, event_type, first_at, last_at }]) => {
-      if (kind !== kindOf(part) || subscriber !== owner) return false;
+      if (kind !== toDeadLetterKind(part) || subscriber !== owner) return false;
       if (eventType === undefined || event_type === eventType) return Date.parse(last_at) >= since;
       // A producer that has long sent unreadable messages must not keep the alert of one type open.
       return event_type === undefined && Date.parse(first_at) >= since;
@@ -269,22 +280,23 @@ function endedIn(subject: string, known: Known, seen: Seen): string[] | undefine
   return [...new Set([...groups, ...current.map(([id]) => id)])];
 }
 
-const kindOf = (part: CauseRow["part"]): DeadLetterGroup["kind"] =>
+const toDeadLetterKind = (part: CauseRow["part"]): DeadLetterGroup["kind"] =>
   part === "subscriber" ? "undelivered" : "dead_letter";
 
-const ruleOf = (subject: string, { endsWith }: Known): ReturnType<typeof readSubject> => ({
+const findRule = (subject: string, { endsWith }: Known): ReturnType<typeof readSubject> => ({
   ...readSubject(subject),
   ...(endsWith && { endsWith }),
 });
 
 /**
- * A cause that the overview no longer shows is over only with the evidence that its row asks for.
+ * A cause that the overview no longer shows is over only with the evidence that its row in
+ * `causeTable` asks for.
  *
  * @param hasOthers its part has other causes, and all of them are reported
  */
 function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): boolean {
-  const { part, endsWith, owner } = ruleOf(subject, known);
-  const flows = ({ state, caught_up }: Progress) =>
+  const { part, endsWith, owner } = findRule(subject, known);
+  const isFlowing = ({ state, caught_up }: Progress) =>
     state === "behind"
       ? hasOthers
       : (state === "idle" || state === "flowing") && caught_up !== false;
@@ -300,20 +312,20 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
       ({ cause }) => cause.past_half !== 0 && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
     );
   const isOpen = (id: string) => seen.openGroups.has(id) || seen.closedGroups.get(id)?.isOpen;
-  const areClosed = !known.groups?.some(isOpen) && !seen.unread[kindOf(part)];
+  const areClosed = !known.groups?.some(isOpen) && !seen.unread[toDeadLetterKind(part)];
   const arePending = seen.cards.some(
     ({ cause }) =>
       cause.code === "not_announcing" && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
   );
   switch (endsWith) {
     case "flow":
-      return progress.every(flows);
+      return progress.every(isFlowing);
     case "progress":
-      return !remains && progress.every(flows) && progress.every(hasFinished) && areClosed;
+      return !remains && progress.every(isFlowing) && progress.every(hasFinished) && areClosed;
     case "sending":
-      return !arePending && progress.every(flows);
+      return !arePending && progress.every(isFlowing);
     case "waiting":
-      return !remains && progress.every(flows) && areClosed;
+      return !remains && progress.every(isFlowing) && areClosed;
     case "recording":
       return seen.overview.pipeline.recorded_per_minute > 0;
     case "closing":

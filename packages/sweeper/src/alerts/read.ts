@@ -38,16 +38,19 @@ export interface GroupStates {
  */
 type MissedState = "refilled" | "incomplete" | undefined;
 
-/** The other alerts wait for this. A group that is not checked in time is continued by the next run. */
+/**
+ * The other alerts wait while closed groups are checked, so the check has this limit. A group that
+ * is not checked in time is continued by the next run.
+ */
 const FOLLOW_MILLISECONDS = 4_000;
 
 /** A group has one counter in each shard. */
 function toOpenGroups(kind: OpenGroup["kind"], counters: readonly GroupCounter[]) {
   const groups = new Map<string, OpenGroup>();
   for (const { group, subscriber, event_type, first, latest } of counters) {
-    const known = groups.get(group);
-    const first_at = known && known.first_at < first.at ? known.first_at : first.at;
-    const last_at = known && known.last_at > latest.at ? known.last_at : latest.at;
+    const previous = groups.get(group);
+    const first_at = previous && previous.first_at < first.at ? previous.first_at : first.at;
+    const last_at = previous && previous.last_at > latest.at ? previous.last_at : latest.at;
     groups.set(group, { kind, subscriber, event_type, first_at, last_at });
   }
   return groups;
@@ -108,11 +111,15 @@ async function readMissedState(
   const isAfterAlert = (time = "") => Date.parse(time) > group.lastAt;
   if (!isAfterAlert(open.last_at)) return undefined;
   if (isAfterAlert(open.first_at)) return "refilled";
-  // It may never have been empty: a job leaves out what is found while the operator reads its preview.
+  // The group may never have been empty: a job leaves out the rows that the check finds while the
+  // operator reads the job's preview.
   return (await readClosed()).some((row) => isAfterAlert(row.closed_at)) ? "refilled" : undefined;
 }
 
-/** Whether failures may wait in their queue for the sweeper. They are in no group yet. */
+/**
+ * For each kind, whether failures may still wait in their SQS queue for the sweeper's import. Those
+ * are in no group yet.
+ */
 export type Unread = Readonly<Record<OpenGroup["kind"], boolean>>;
 
 /** @param isSupplied the dead-letter queue is the app's own, so its messages are not counted */

@@ -6,7 +6,7 @@ export interface AlertSettings {
   readonly name: string;
   readonly language?: "en" | "ja" | undefined;
   readonly timeZone?: string | undefined;
-  /** The dashboard's. With `dashboard: false` there is none, and alerts have no link. */
+  /** The dashboard's URL. With `dashboard: false` there is none, and alerts have no link. */
   readonly url?: string | undefined;
   /** The name of the linked secret with Slack's webhook URL. */
   readonly slackSecret?: string | undefined;
@@ -19,8 +19,8 @@ export type AlertWording = Pick<AlertSettings, "language" | "timeZone">;
 const KEYS = ["slack", "topic", "language", "timeZone"];
 
 /**
- * Checks the component's argument `alerts`. It is unknown, because SST runs a configuration without
- * checking its types.
+ * Checks the component's argument `alerts`. Its type is `unknown`, because SST runs a configuration
+ * without checking its types.
  *
  * @param typeOf SST's name for the type of a resource, such as `sst.aws.SnsTopic`
  * @returns an error message, if it is invalid

@@ -1,11 +1,11 @@
-// The subject under which an open alert is stored: `ABOUT[ OWNER][#NAME][ VALUE]`, from its cause's
-// row. Examples are `consumer#load order.placed` and `subscriber Mail#behind`. Version 0.3 stored
-// only what is before the `#`.
+// The subject is the key under which an open alert is stored: `ABOUT[ OWNER][#NAME][ VALUE]`, built
+// from the cause's row in `causeTable`. Examples are `consumer#load order.placed` and `subscriber
+// Mail#behind`. Subjects that 0.3 stored have only the part before the `#`.
 
 import type { Card } from "@todoke/i18n/format/cards";
 import { type AlertRule, type CauseRow, causeTable } from "@todoke/operations/contract/causes";
 
-/** @returns undefined for no alert */
+/** @returns undefined if the cause gets no alert */
 export function subjectOf({ cause, group }: Pick<Card, "cause" | "group">): string | undefined {
   const { alert } = causeTable[cause.code];
   if (alert === "never") return undefined;
@@ -13,14 +13,16 @@ export function subjectOf({ cause, group }: Pick<Card, "cause" | "group">): stri
   // A card without a group only counts the groups for which the overview has no room.
   if (about === "group") return group && `group ${group.id}`;
   const start = cause.subscriber === undefined ? about : `${about} ${cause.subscriber}`;
-  const details = [name, ...per.map((field) => cause[field])].filter((one) => one !== undefined);
+  const details = [name, ...per.map((field) => cause[field])].filter(
+    (detail) => detail !== undefined,
+  );
   return details.length === 0 ? start : `${start}#${details.join(" ")}`;
 }
 
-const startOf = (subject: string): string =>
+const stripDetails = (subject: string): string =>
   subject.startsWith("group ") ? subject : subject.replace(/#.*/s, "");
 
-export const isAboutSame = (a: string, b: string): boolean => startOf(a) === startOf(b);
+export const isAboutSame = (a: string, b: string): boolean => stripDetails(a) === stripDetails(b);
 
 interface Subject extends Pick<CauseRow, "part">, Pick<AlertRule, "endsWith"> {
   /** The subscriber's name or the group's id, if it is about one. */
@@ -34,20 +36,21 @@ const rules = Object.values(causeTable).flatMap(({ part, alert }) =>
   alert === "never" ? [] : { ...alert, part },
 );
 
-/** Finds the row of a stored subject. */
+/** Parses a stored subject, and finds its row in `causeTable`. */
 export function readSubject(subject: string): Subject {
-  const start = startOf(subject);
+  const start = stripDetails(subject);
   const [about, owner = ""] = start.split(/ (.*)/s);
   const [name, value = ""] = subject.slice(start.length + 1).split(/ (.*)/s);
-  const ruleNamed = (wanted: string | undefined) =>
+  const findRule = (wanted: string | undefined) =>
     rules.find((rule) => rule.about === about && rule.name === wanted);
-  // Only a later version can have stored a subject without a row. This one cannot watch its cause.
+  // Only a later version of Todoke can have stored a subject that has no row. This version cannot
+  // watch that cause.
   const {
     part = "none",
     endsWith = "absence",
     isUnexplained = false,
     per = [],
-  } = ruleNamed(name) ?? ruleNamed(undefined) ?? {};
+  } = findRule(name) ?? findRule(undefined) ?? {};
   return {
     part: owner && about !== "group" ? "subscriber" : part,
     endsWith,
