@@ -53,7 +53,7 @@ export function createSweeper(options: SweeperOptions): (timeLeft: TimeLeft) => 
     }
   }
 
-  /** It never throws. */
+  /** Never throws. */
   async function runAndSaveTasks(timeLeft: TimeLeft, sweepEnded: Promise<void>): Promise<void> {
     const results = await runTasks(listTasks(timeLeft, sweepEnded), timeLeft, log);
     try {
@@ -90,8 +90,8 @@ export function createTasks(options: SweeperOptions) {
 
   return (timeLeft: TimeLeft, sweepEnded: Promise<void>): Task<TaskName>[] => {
     const startedAt = operations.clock();
-    /** It stays undefined if the overview could not be read. */
-    let read: OverviewReading | undefined;
+    /** Stays undefined if the overview could not be read. */
+    let reading: OverviewReading | undefined;
     return [
       { name: "jobs", run: () => runJobs(operations, timeLeft) },
       {
@@ -132,7 +132,8 @@ export function createTasks(options: SweeperOptions) {
       },
       {
         name: "dropped events",
-        // For a moment these dead letters are open. The import must not count them for the alarm.
+        // The dead letters that this task creates are open for a moment. The import must not count
+        // them for the alarm.
         after: "dead letters",
         run: () => recheckDroppedEvents(operations, timeLeft),
       },
@@ -149,10 +150,10 @@ export function createTasks(options: SweeperOptions) {
         logsAs: "overview not read",
         limitSeconds: 35,
         async run() {
-          read = await readOverview();
-          report.subscribers(read.overview);
-          report.problems(read);
-          return describeUnread(read.facts);
+          reading = await readOverview();
+          report.subscribers(reading.overview);
+          report.problems(reading);
+          return describeUnread(reading.facts);
         },
       },
       {
@@ -160,22 +161,24 @@ export function createTasks(options: SweeperOptions) {
         after: "overview",
         logsAs: "alert not sent",
         hasOwnCause: true,
-        run: async () => alert?.(read, timeLeft),
+        run: async () => alert?.(reading, timeLeft),
       },
       {
         name: "ignored types",
-        // It counts how often the alerts have seen each loss, so they run first.
+        // This task counts how often the alerts have seen each loss, so the alerts run first.
         after: "alerts",
         run: async () =>
-          read ? trackIgnoredTypes(read.ignored, read.overview.deployed_at, operations) : NOT_RUN,
+          reading
+            ? trackIgnoredTypes(reading.ignored, reading.overview.deployed_at, operations)
+            : NOT_RUN,
       },
       {
         name: "missed notifications",
-        // It can use all the CPU, so the sweep and the alerts go first.
+        // This task can use all the CPU, so the sweep and the alerts go first.
         after: ["dead letters", "alerts"],
         logsAs: "receipts not checked",
         run: () =>
-          findMissedAfterSweep(sweepEnded, () => read, { ...operations, startedAt, timeLeft }),
+          findMissedAfterSweep(sweepEnded, () => reading, { ...operations, startedAt, timeLeft }),
       },
     ];
   };
