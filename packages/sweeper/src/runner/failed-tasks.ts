@@ -1,4 +1,5 @@
-// Each run of the sweeper can be another process, so Ops remembers since when a task fails.
+// Saves which of the sweeper's tasks fail. Each run can be another process, so the table Ops
+// remembers since when a task has been failing.
 import { isDeepStrictEqual } from "node:util";
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
@@ -24,11 +25,11 @@ export async function saveTaskResults(
   const now = isoTime(context.clock());
   const failed_tasks: Record<string, FailedTask> = {};
   for (const [name, result] of results) {
-    const known = before[name];
-    if (result.kind === "not-run" && known) failed_tasks[name] = known;
+    const previous = before[name];
+    if (result.kind === "not-run" && previous) failed_tasks[name] = previous;
     if (result.kind !== "failed") continue;
     const error = printable(result.error, 400);
-    failed_tasks[name] = { since: known?.since ?? now, failed_at: now, error };
+    failed_tasks[name] = { since: previous?.since ?? now, failed_at: now, error };
   }
   if (!isDeepStrictEqual(before, failed_tasks)) {
     await saveFailedTasks(failed_tasks, context, { abortSignal });

@@ -17,9 +17,12 @@ export interface Task<Name extends string = string> {
   readonly logsAs?: string;
   /** Set it if later tasks must get their turn. @default all the time that is left */
   readonly limitSeconds?: number;
-  /** An error that it returns is a cause of its own on the overview, and needs no second alert. */
+  /**
+   * An error that `run` returns has its own cause on the overview. So the task does not count as
+   * failed, which would send a second alert.
+   */
   readonly hasOwnCause?: true;
-  /** It may throw. It may also return `NOT_RUN`, or the text of an error that did not stop it. */
+  /** May throw. May also return `NOT_RUN`, or the text of an error that did not stop the task. */
   run(): Promise<unknown>;
 }
 
@@ -54,11 +57,14 @@ async function runTask(task: Task, timeLeft: TimeLeft, log: Log): Promise<TaskRe
     return { kind: "failed", error };
   }
   const milliseconds = Math.min(timeLeft(), limitSeconds * 1_000);
-  const late = Promise.withResolvers<never>();
+  const timeout = Promise.withResolvers<never>();
   const text = `The task did not end within ${Math.round(milliseconds / 1_000)} s`;
-  const timer = setTimeout(() => late.reject(new DOMException(text, "TimeoutError")), milliseconds);
+  const timer = setTimeout(
+    () => timeout.reject(new DOMException(text, "TimeoutError")),
+    milliseconds,
+  );
   try {
-    const returned = await Promise.race([task.run(), late.promise]);
+    const returned = await Promise.race([task.run(), timeout.promise]);
     if (typeof returned !== "string") return { kind: returned === NOT_RUN ? "not-run" : "done" };
     const failure = fail(returned);
     return task.hasOwnCause ? { kind: "done" } : failure;
