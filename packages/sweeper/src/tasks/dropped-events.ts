@@ -1,9 +1,11 @@
-// A consumer has found no commit for many events, and now finds commits again. Perhaps its database
-// was wrong, and has been fixed. The dropped events would expire unnoticed, so they are redriven once.
-// Real rollbacks are discarded again.
+// The sweeper's task "dropped events". The consumer drops an event that was sent with `tx` if it
+// finds no commit of the producer's transaction. If that happened to many events, and the consumer
+// now finds commits again, perhaps its database was wrong and has been fixed. The dropped events
+// would expire unnoticed, so they are redriven once. Real rollbacks are discarded again.
 //
-// On FIFO, a redrive would apply an event after later ones of its group: a cancelled order would become
-// paid. There they are only restored. They then alert as open dead letters, and an operator decides.
+// On FIFO, a redrive would apply an event after later ones of its group: a cancelled order would
+// become paid. So on FIFO the events are only restored. They then alert as open dead letters, and
+// an operator decides.
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { queryRows } from "@todoke/core/dead-letters/queries";
 import { bodyTtl, type DeadLetterRow } from "@todoke/core/dead-letters/row";
@@ -32,14 +34,14 @@ export async function recheckDroppedEvents(
     const isFifo = context.queues.events.endsWith(".fifo");
     const reason = isFifo ? FIFO_REASON : REASON;
     const job = { letters: { message_ids }, reason, rate_per_second: 200 };
-    const run = (action: "dead_letters.restore" | "dead_letters.redrive") =>
+    const startJob = (action: "dead_letters.restore" | "dead_letters.redrive") =>
       createJob({ ...job, action }, SWEEPER, undefined, timeLeft, context);
-    await run("dead_letters.restore");
-    if (!isFifo) await run("dead_letters.redrive");
+    await startJob("dead_letters.restore");
+    if (!isFifo) await startJob("dead_letters.redrive");
   }
 }
 
-/** @returns the ids of the oldest ones that were not checked again yet */
+/** @returns the ids of the oldest dropped events that were not checked again yet */
 async function findDropped(from: string, to: string, context: OperationsContext) {
   const filter = {
     kind: "dead_letter",
@@ -48,7 +50,8 @@ async function findDropped(from: string, to: string, context: OperationsContext)
     from,
     to,
   } as const;
-  // A second check renews `failed_at`. What an operator has discarded stays so, and so does an expired body.
+  // A second check renews `failed_at`. A row stays discarded if an operator has discarded it, or if
+  // its body has expired.
   const isUnchecked = (row: DeadLetterRow) =>
     row.failed_at <= to &&
     row.history.at(-1)?.actor === undefined &&

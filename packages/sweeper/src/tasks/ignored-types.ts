@@ -1,6 +1,7 @@
-// Saves which types were ever recorded, and which of them a wildcard now ignores. An overview applies the
-// same rule to the minutes since. Two sweeps at once are harmless: each saves a state that is right up
-// to its own `read_from`.
+// The sweeper's task "ignored types". It saves which event types were ever recorded, and which of
+// them a wildcard in the app's definitions now ignores, so that their events are lost. An overview
+// applies the same rule to the minutes since the last save. Two sweeps at once are harmless: each
+// saves a state that is right up to its own `read_from`.
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
@@ -32,7 +33,7 @@ import { readKnownTypes } from "@todoke/operations/stats/known-types";
 import { countStoredRows } from "@todoke/operations/stats/stored-rows";
 
 const MINUTE = 60_000;
-/** So often that an overview's recent minutes always reach back to `read_at`. */
+/** The state is saved often enough that an overview's recent minutes always reach back to `read_at`. */
 const CATCH_UP_MILLISECONDS = (limits.recentMinutes - 2) * MINUTE;
 /** A frozen process saves its counts late, and into the minutes that they belong to. */
 const LATE_MILLISECONDS = 30 * MINUTE;
@@ -55,37 +56,38 @@ export async function trackIgnoredTypes(
   context: OperationsContext,
 ): Promise<string | undefined> {
   const shown = trackIgnored(saved, minutes).types.filter(isStillIgnored);
-  let unread: string | undefined;
+  let readError: string | undefined;
   const tracked = await required(catchUp(saved, minutes, context)).catch((error: unknown) => {
-    unread = errorText(error);
+    readError = errorText(error);
     return withProblems(saved, shown);
   });
-  const types = tracked.types.map((one) =>
+  const types = tracked.types.map((type) =>
     // The alerts have not seen a loss that only the history has revealed.
-    shown.some(({ event_type }) => event_type === one.event_type)
-      ? { ...one, sweeps_left: Math.max(0, one.sweeps_left - 1) }
-      : one,
+    shown.some(({ event_type }) => event_type === type.event_type)
+      ? { ...type, sweeps_left: Math.max(0, type.sweeps_left - 1) }
+      : type,
   );
   const counted = { ...tracked, types };
-  // Without an answer, the problem stays open.
-  const next = await askConsumer(counted, deployedAt, context).catch(() => counted);
+  // If the consumer does not answer the probe, the problem stays open.
+  const next = await probeHandledTypes(counted, deployedAt, context).catch(() => counted);
   if (!isDeepStrictEqual(next, saved)) {
     const abortSignal = AbortSignal.timeout(SAVE_MILLISECONDS);
     await saveIgnoredTypes(next, context, { abortSignal });
   }
-  return unread;
+  return readError;
 }
 
 /**
- * Saves only the open problems, and no fix, because an unread minute may hold another loss. Without
- * this, a problem would seem to be over as soon as its loss has left the recent minutes.
+ * Adds only the open problems to the saved state, and no fix, because an unread minute may hold
+ * another loss. Without this, a problem would seem to be over as soon as its loss has left the
+ * recent minutes.
  */
 function withProblems(saved: IgnoredColumns, open: IgnoredColumns["types"]): IgnoredColumns {
-  const byType = new Map([...saved.types, ...open].map((one) => [one.event_type, one]));
+  const byType = new Map([...saved.types, ...open].map((type) => [type.event_type, type]));
   return { ...saved, types: [...byType.values()] };
 }
 
-/** Every few minutes, it reads the earlier minutes again, for counts that were saved late. */
+/** Every few minutes, reads the earlier minutes again, for counts that were saved late. */
 async function catchUp(
   state: IgnoredColumns,
   minutes: readonly CounterRow[],
@@ -122,8 +124,8 @@ async function trackWithHistory(
   if (state.read_at > 0 && unchecked.length === 0) {
     return { next: trackIgnored(state, rows), isComplete: true };
   }
-  const known = await readKnownTypes(context);
-  const range = { from: known.read_to, to: periodOf("hour", context.clock()) };
+  const knownTypes = await readKnownTypes(context);
+  const range = { from: knownTypes.read_to, to: periodOf("hour", context.clock()) };
   const [hours, stored] = await Promise.all([
     readCounterRows(
       { ...range, step: "hour", isNewestFirst: true, mostPages: MOST_PAGES },
@@ -132,11 +134,11 @@ async function trackWithHistory(
     unchecked.length > 0 ? countStoredRows(0, noCache, context) : [],
   ]);
   const next = trackIgnored(state, rows, [
-    ...known.types,
+    ...knownTypes.types,
     ...hours.rows.flatMap(({ lasts }) => lasts),
-    ...[...stored].map(([event_type, one]) => ({
+    ...[...stored].map(([event_type, storedRows]) => ({
       event_type,
-      at: one.recordedAt || 0,
+      at: storedRows.recordedAt || 0,
       is_rough: false,
     })),
   ]);
@@ -145,17 +147,22 @@ async function trackWithHistory(
   return { next: { ...next, checked: [...state.checked, ...unchecked] }, isComplete: true };
 }
 
-/** After a deploy has fixed a rare type, no event may come to show that. */
-async function askConsumer(
+/**
+ * Asks the consumer which of the ignored types it handles now. After a deploy has fixed a rare
+ * type, no event of that type may come to show the fix.
+ */
+async function probeHandledTypes(
   state: IgnoredColumns,
   deployedAt: string | undefined,
   { consumer, dynamodb, tables, clock }: OperationsContext,
 ): Promise<IgnoredColumns> {
-  const types = state.types.flatMap((one) => (stateOf(one) === "reported" ? one.event_type : []));
+  const types = state.types.flatMap((type) =>
+    stateOf(type) === "reported" ? type.event_type : [],
+  );
   const now = clock();
   // Under `sst dev`, a probe waits long for a machine that may be off.
   if (types.length === 0 || !consumer || consumer.live || deployedAt === undefined) return state;
-  // The code before a bad deploy would answer that all is well.
+  // During a rollout, the code from before a bad deploy could answer that it handles the types.
   if (now - Date.parse(deployedAt) < ROLLOUT_MILLISECONDS) return state;
   const question = shortHash(JSON.stringify([deployedAt, types.toSorted()]));
   if (state.asked?.question === question && now < state.asked.again_at) return state;
@@ -167,7 +174,8 @@ async function askConsumer(
   }).catch(() => undefined);
   const { handledTypes } = asObject(invoked?.kind === "answered" ? invoked.answer : {});
   const handled: unknown[] = Array.isArray(handledTypes) ? handledTypes : [];
-  // A wrapper that rejects probes does so until the next deploy, and each counts as an error.
+  // An app's wrapper that rejects probes does so until the next deploy, and each rejected probe
+  // counts as an error.
   const again_at =
     invoked?.kind === "rejected"
       ? Number.MAX_SAFE_INTEGER
@@ -175,8 +183,8 @@ async function askConsumer(
   return {
     ...state,
     asked: { question, again_at },
-    types: state.types.map((one) =>
-      handled.includes(one.event_type) ? { ...one, handled_at: now } : one,
+    types: state.types.map((type) =>
+      handled.includes(type.event_type) ? { ...type, handled_at: now } : type,
     ),
   };
 }

@@ -5,7 +5,8 @@ import { extendKnownTypes } from "@todoke/operations/stats/known-types";
 const PAUSE_MILLISECONDS = 15 * 60_000;
 
 /**
- * Keeps the summary of event types up to date. It pauses unless older counters still wait.
+ * Keeps the summary of event types up to date. After each update the task pauses, unless older
+ * counters are still unread.
  *
  * @returns a step for each run of the sweeper
  */

@@ -15,10 +15,12 @@ import { saveSnapshot } from "@todoke/operations/retrying/snapshot";
 export type OverviewReading = Awaited<ReturnType<typeof readOverview>>;
 
 /**
- * The overview for each run of the sweeper. Its samples let the rule find a stall while no page is open.
- * It reads all retrying events, and stores a snapshot of each long list for the API.
+ * Reads the overview in each run of the sweeper. Each reading saves a sample, so that a stall is
+ * found even while no page is open. It reads all retrying events, and stores a snapshot of each
+ * long list for the API.
  *
- * @param probes a consumer that is stalled or has retrying events is probed. An alert can then name
+ * @param probes whether to probe a consumer that is stalled or has retrying events. An alert can
+ * then name
  *   the error. And if most events only wait, nothing else shows an outage.
  * @returns a function that throws if DynamoDB does not answer
  */
@@ -49,7 +51,10 @@ export function createScheduledOverview(
   };
 }
 
-/** The overview goes on without these reads, and would then miss a stall. The task "deploys" reports Lambda. */
+/**
+ * Returns an error text if some reads failed. The overview goes on without those reads, and would
+ * then miss a stall. A failed read of Lambda is reported by the task "deploys".
+ */
 export function describeUnread({ unanswered, queues }: Facts): string | undefined {
   const unread = [
     unanswered.includes("SQS") && "the component's queues",

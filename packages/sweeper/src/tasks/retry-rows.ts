@@ -1,3 +1,4 @@
+// The sweeper's task "retry rows": deletes the expired rows of events that are no longer retrying.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { OpsKind } from "@todoke/core/ops/kinds";
@@ -13,13 +14,17 @@ import { countQueued } from "@todoke/operations/dead-letters/unread";
 import { consumerOf, listSubscribers, type Reader } from "@todoke/operations/retrying/readers";
 import pMap from "p-map";
 
-// No attempt removes the retry rows of a purged queue. They would stay until their TTL, and the list
-// and the overview would read them again and again.
+// A retry row is normally removed by a later attempt. After a purge of the queue, no attempt
+// follows. The rows would stay until their TTL, and the list and the overview would read them again
+// and again.
 
 const MINUTE = 60_000;
 /** Between the end of one pass through all rows and the start of the next. */
 const PAUSE_MILLISECONDS = 15 * MINUTE;
-/** Longer than SQS's counts are late, and than an undelivered notification waits for its import. */
+/**
+ * Longer than the delay of SQS's counts, and longer than an undelivered notification waits for its
+ * import.
+ */
 const GRACE_MILLISECONDS = 20 * MINUTE;
 /** Of one partition, in one run. */
 const ROWS_PER_STEP = 500;
@@ -34,7 +39,8 @@ interface Position {
 }
 
 /**
- * Its progress is only in memory. A new process starts a new pass, and two at once are harmless.
+ * The cleaner's progress is only in memory. A new process starts a new pass, and two at once are
+ * harmless.
  *
  * @returns a step for each run of the sweeper, which resolves to false between two passes
  */
@@ -51,7 +57,9 @@ export function createRetryCleaner(context: HealthContext) {
     positions = [];
     lastStepAt = context.clock();
     const from = unfinished.length > 0 ? unfinished : await startPass(context);
-    const next = await pMap(from, (one) => cleanPage(one, timeLeft, context), { concurrency: 4 });
+    const next = await pMap(from, (position) => cleanPage(position, timeLeft, context), {
+      concurrency: 4,
+    });
     positions = next.flat();
     return true;
   };
@@ -88,7 +96,10 @@ async function cleanPage(
   return next_cursor ? [{ ...position, cursor: next_cursor }] : [];
 }
 
-/** The subscriber's queue is counted first, because SQS moves a message from there to the other. */
+/**
+ * The subscriber's queue is counted first, because SQS moves a message from there to the
+ * undelivered queue.
+ */
 async function hasMessages({ key, queueUrl }: Reader, context: HealthContext) {
   const { waiting, in_flight } = await countMessages(queueUrl, context);
   if (waiting + in_flight > 0) return true;

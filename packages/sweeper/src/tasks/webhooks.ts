@@ -21,18 +21,18 @@ export interface RequestPoint extends Point {
   readonly result: string;
 }
 
-/** Both throw if CloudWatch does not answer. */
+/** Reads the webhooks' metrics. Both methods throw if CloudWatch does not answer. */
 export interface WebhookCounts {
-  /** The alarm's metric, which has no names. */
+  /** The alarm's metric, which names neither the webhook nor the reason. */
   refused(from: number, to: number): Promise<readonly Point[]>;
-  /** It costs more. */
+  /** The requests by webhook and result. This query costs more. */
   requests(from: number, to: number): Promise<readonly RequestPoint[]>;
 }
 
 const MINUTE = 60_000;
 /** A minute's sum can still grow for this long, so it is read again. */
 const LATE_MILLISECONDS = 15 * MINUTE;
-/** One answer has 1,440 points at most. */
+/** One response of CloudWatch has 1,440 points at most. */
 const LONGEST_MILLISECONDS = 1_438 * MINUTE;
 /** The two metrics do not arrive together. After this time, a refusal is shown without its name. */
 const NAME_MILLISECONDS = 5 * MINUTE;
@@ -50,15 +50,15 @@ export async function watchWebhooks(
   counts: WebhookCounts,
   context: OperationsContext,
 ): Promise<string | undefined> {
-  const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
-  const stored = await readWebhookRefusals(context, abort());
+  const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+  const stored = await readWebhookRefusals(context, withTimeout());
   const now = context.clock();
   const next = await readRefusals(stored, counts, now);
   const isIdle =
     stored !== undefined &&
     [stored, next].every(({ refusals, failure }) => refusals.length === 0 && !failure) &&
     now - stored.read_at < IDLE_MILLISECONDS;
-  if (!isIdle) await saveWebhookRefusals(next, context, abort());
+  if (!isIdle) await saveWebhookRefusals(next, context, withTimeout());
   return next.failure?.error;
 }
 
@@ -69,94 +69,113 @@ export async function readRefusals(
   now: number,
 ): Promise<WebhooksColumns> {
   const { read_at = now, refusals = [], failure: failed } = stored ?? {};
-  const before = afterSweep(refusals, read_at);
-  const failureOf = (error: unknown) => ({ since: failed?.since ?? now, error: errorText(error) });
+  const before = ageRefusals(refusals, read_at);
+  const toFailure = (error: unknown) => ({ since: failed?.since ?? now, error: errorText(error) });
   const from = Math.max(
     firstOpenMinute(Math.min(read_at, now)),
-    minuteOf(now - LONGEST_MILLISECONDS),
+    floorToMinute(now - LONGEST_MILLISECONDS),
   );
-  const to = minuteOf(now) + MINUTE;
+  const to = floorToMinute(now) + MINUTE;
 
   const [totals] = await Promise.allSettled([counts.refused(from, to)]);
   if (totals.status === "rejected")
-    return { read_at, refusals: before, failure: failureOf(totals.reason) };
+    return { read_at, refusals: before, failure: toFailure(totals.reason) };
   if (totals.value.length === 0 && before.every(({ is_over }) => is_over))
     return { read_at: now, refusals: before };
 
   const [requests] = await Promise.allSettled([counts.requests(from, to)]);
   const named = requests.status === "fulfilled" ? withRequests(before, requests.value) : before;
-  const all = withUnnamed(named, totals.value, now);
+  const updated = withUnnamed(named, totals.value, now);
   // Without the names, these minutes are read again.
   const isRead = requests.status === "fulfilled";
   return {
     read_at: isRead ? now : read_at,
-    refusals: all.map((one) => ({
-      ...one,
-      minutes: one.minutes.filter(({ at }) => at >= (isRead ? firstOpenMinute(now) : from)),
+    refusals: updated.map((refusal) => ({
+      ...refusal,
+      minutes: refusal.minutes.filter(({ at }) => at >= (isRead ? firstOpenMinute(now) : from)),
     })),
-    ...(!isRead && { failure: failureOf(requests.reason) }),
+    ...(!isRead && { failure: toFailure(requests.reason) }),
   };
 }
 
-const minuteOf = (time: number): number => time - (time % MINUTE);
+const floorToMinute = (time: number): number => time - (time % MINUTE);
 
-const firstOpenMinute = (readAt: number): number => minuteOf(readAt - LATE_MILLISECONDS);
+/** The start of the earliest minute whose sum can still grow. */
+const firstOpenMinute = (readAt: number): number => floorToMinute(readAt - LATE_MILLISECONDS);
 
-const sumOf = (points: readonly Point[]): number =>
+const sumCounts = (points: readonly Point[]): number =>
   points.reduce((sum, { count }) => sum + count, 0);
 
-type All = readonly WebhookRefusals[];
+type Refusals = readonly WebhookRefusals[];
 
-/** One that is over is kept for a day, to see whether it comes back. */
-const afterSweep = (all: All, readAt: number): All =>
-  all
-    .map((one) => ({
-      ...one,
-      is_over: !isOpen(one, all, readAt),
-      sweeps_left: Math.max(0, one.sweeps_left - 1),
+/**
+ * Updates the refusals for one more sweep. A refusal that is over is kept for a day, to see whether
+ * it comes back.
+ */
+const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
+  refusals
+    .map((refusal) => ({
+      ...refusal,
+      is_over: !isOpen(refusal, refusals, readAt),
+      sweeps_left: Math.max(0, refusal.sweeps_left - 1),
     }))
     .filter(({ is_over, last_at }) => !is_over || readAt - last_at < 24 * 60 * MINUTE);
 
-function withRequests(before: All, requests: readonly RequestPoint[]): All {
+function withRequests(before: Refusals, requests: readonly RequestPoint[]): Refusals {
   const accepted = requests.filter(({ result }) => result === WEBHOOK_ACCEPTED);
   return requests
     .filter(({ result }) => result !== WEBHOOK_ACCEPTED)
-    .reduce((all, one) => withPoint(all, { webhook: one.webhook, reason: one.result }, one), before)
-    .map((one) => {
-      const times = accepted.filter(({ webhook }) => webhook === one.webhook).map(({ at }) => at);
-      const known = [one.accepted_at, ...times];
-      const is_mixed = one.is_mixed || known.some((at) => one.since < at && at < one.last_at);
-      const accepted_at = known.reduce((a, b) => Math.max(a, b));
-      if (accepted_at === one.accepted_at) return { ...one, is_mixed };
+    .reduce(
+      (refusals, point) =>
+        withPoint(refusals, { webhook: point.webhook, reason: point.result }, point),
+      before,
+    )
+    .map((refusal) => {
+      const times = accepted
+        .filter(({ webhook }) => webhook === refusal.webhook)
+        .map(({ at }) => at);
+      const acceptedTimes = [refusal.accepted_at, ...times];
+      const is_mixed =
+        refusal.is_mixed || acceptedTimes.some((at) => refusal.since < at && at < refusal.last_at);
+      const accepted_at = acceptedTimes.reduce((a, b) => Math.max(a, b));
+      if (accepted_at === refusal.accepted_at) return { ...refusal, is_mixed };
       return {
-        ...one,
+        ...refusal,
         is_mixed,
         accepted_at,
-        since_accepted: sumOf(one.minutes.filter(({ at }) => at > accepted_at)),
+        since_accepted: sumCounts(refusal.minutes.filter(({ at }) => at > accepted_at)),
       };
     });
 }
 
-/** A route with version 0.4 writes only the alarm's metric. The query for names can also fail. */
-function withUnnamed(before: All, totals: readonly Point[], now: number): All {
+/**
+ * Adds the refusals that have no webhook's name. A route that runs version 0.4 writes only the
+ * alarm's metric, and the query for names can also fail.
+ */
+function withUnnamed(before: Refusals, totals: readonly Point[], now: number): Refusals {
   const named = before.flatMap(({ webhook, minutes }) => (webhook === undefined ? [] : minutes));
   const byMinute = Map.groupBy(named, ({ at }) => at);
-  const namedAt = (at: number) => sumOf(byMinute.get(at) ?? []);
+  const countNamed = (at: number) => sumCounts(byMinute.get(at) ?? []);
   return totals
     .filter(({ at }) => now - at >= NAME_MILLISECONDS)
-    .reduce((all, { at, count }) => withPoint(all, {}, { at, count: count - namedAt(at) }), before);
+    .reduce(
+      (refusals, { at, count }) => withPoint(refusals, {}, { at, count: count - countNamed(at) }),
+      before,
+    );
 }
 
 /** Adds only the part of a minute's sum that no earlier read has seen. */
 function withPoint(
-  all: All,
+  refusals: Refusals,
   key: Pick<WebhookRefusals, "webhook" | "reason">,
   { at, count }: Point,
-): All {
-  const found = all.find(({ webhook, reason }) => webhook === key.webhook && reason === key.reason);
-  const old = found ?? { ...key, ...NONE, since: at, last_at: at };
-  const added = count - (old.minutes.find((one) => one.at === at)?.count ?? 0);
-  if (added <= 0) return all;
+): Refusals {
+  const existing = refusals.find(
+    ({ webhook, reason }) => webhook === key.webhook && reason === key.reason,
+  );
+  const old = existing ?? { ...key, ...NONE, since: at, last_at: at };
+  const added = count - (old.minutes.find((minute) => minute.at === at)?.count ?? 0);
+  if (added <= 0) return refusals;
   const next = {
     ...old,
     count: old.count + added,
@@ -166,9 +185,11 @@ function withPoint(
     is_over: false,
     sweeps_left: limits.sweepsPerAlert,
     last_at: Math.max(old.last_at, at),
-    minutes: [...old.minutes.filter((one) => one.at !== at), { at, count }],
+    minutes: [...old.minutes.filter((minute) => minute.at !== at), { at, count }],
   };
-  return found ? all.map((one) => (one === found ? next : one)) : [...all, next];
+  return existing
+    ? refusals.map((refusal) => (refusal === existing ? next : refusal))
+    : [...refusals, next];
 }
 
 const NONE: Omit<WebhookRefusals, "since" | "last_at"> = {

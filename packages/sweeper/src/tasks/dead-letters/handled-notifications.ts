@@ -1,6 +1,7 @@
 // A subscriber can handle an event while its undelivered notification is open: after a replay, a
-// republish or a late copy. It knows nothing of that row, and looking for one would cost a call for
-// each notification. So the sweeper compares the open rows with the subscriber's receipts.
+// republish or a late copy. The subscriber knows nothing of that row, and looking for one would
+// cost a call for each notification. So the sweeper compares the open rows with the subscriber's
+// receipts.
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { readHandledCursor, saveHandledCursor } from "@todoke/core/dead-letters/imports";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";

@@ -1,3 +1,5 @@
+// The sweeper's task "dead letters": imports the messages of the dead-letter queues as rows in
+// DynamoDB. The message of an open row stays in its queue, and is called the row's "copy".
 import { errorText } from "@todoke/core/base/errors";
 import { sumOf } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
@@ -19,7 +21,10 @@ const MINUTE = 60_000;
 /** A dead letter counts as new for this long, so that one burst is one alarm. */
 const NEW_MILLISECONDS = 15 * MINUTE;
 
-/** Counts miss a message that arrives while another one leaves. Such a message waits this long. */
+/**
+ * The queue's counts do not change if one message arrives while another one leaves. So the queue is
+ * read again after this time, even with unchanged counts.
+ */
 const REREAD_MILLISECONDS = 15 * MINUTE;
 
 /** The same for a queue with a long FIFO group, whose copies each reading replaces. */
@@ -50,19 +55,20 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
   const noteError = (caught: unknown): undefined => {
     error ??= errorText(caught);
   };
-  const shorter = () => timeLeft() - RESERVE_MILLISECONDS;
+  const timeToRead = () => timeLeft() - RESERVE_MILLISECONDS;
 
-  async function run(kind: DeadLetterKind): Promise<QueueReport | undefined> {
+  async function importKind(kind: DeadLetterKind): Promise<QueueReport | undefined> {
     const url = queueUrlOf(kind, context);
     if (url === undefined) return undefined;
     const count = () => readCounters(kind, context).catch(noteError);
-    // Before the queue is read, which then deletes the copies of the closed rows.
+    // This runs before the queue is read, so that the reading deletes the copies of the rows that
+    // were just closed.
     const closeAndCount = async () => {
       const open = await count();
       if (kind !== "undelivered" || open === undefined) return open;
-      const closing = closeHandled(open, noteError, shorter, context);
+      const closing = closeHandled(open, noteError, timeToRead, context);
       // The import and the alarms must get their time.
-      const closed = await within(shorter() * 0.6, "DynamoDB", closing).catch(noteError);
+      const closed = await within(timeToRead() * 0.6, "DynamoDB", closing).catch(noteError);
       return closed === 0 ? open : count();
     };
     const [counts, before] = await Promise.all([
@@ -75,8 +81,8 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
       await noteEmpty(kind, context).catch(noteError);
       return { open: 0, hasNew: false };
     }
-    const isRead = queue && (await importQueue(queue, shorter, context).catch(noteError));
-    if (kind === "dead_letter") await applyWaitingResults(shorter, context).catch(noteError);
+    const isRead = queue && (await importQueue(queue, timeToRead, context).catch(noteError));
+    if (kind === "dead_letter") await applyWaitingResults(timeToRead, context).catch(noteError);
 
     const counters = await count();
     const open = counters && sumOf(counters);
@@ -85,7 +91,10 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     return { open, hasNew: hasUnread || counters?.some(({ latest }) => latest.at > since) };
   }
 
-  const [deadLetters, undelivered] = await Promise.all([run("dead_letter"), run("undelivered")]);
+  const [deadLetters, undelivered] = await Promise.all([
+    importKind("dead_letter"),
+    importKind("undelivered"),
+  ]);
   return {
     open: deadLetters?.open,
     undelivered: undelivered?.open,
@@ -138,22 +147,22 @@ async function importQueue(
   if (!(await mayReceive(kind, context))) return false;
 
   // Another reader would get the copies of a long group in the wrong order.
-  const found = await readQueue({ ...queue, readsLongGroups: in_flight === 0 }, timeLeft, context);
-  const removed = found.removed.length;
+  const result = await readQueue({ ...queue, readsLongGroups: in_flight === 0 }, timeLeft, context);
+  const removed = result.removed.length;
   const left = depth - removed;
-  const nowOpen = open + found.created.size;
+  const nowOpen = open + result.created.size;
   const taken_at = depth < last.left ? clock() : last.taken_at;
   // If the time was too short, the next run continues for as long as it finds work.
-  const hasMore = !found.isComplete && found.created.size + removed > 0;
-  const pause = found.sent.size > 0 ? REREAD_LONG_GROUP_MILLISECONDS : REREAD_MILLISECONDS;
+  const hasMore = !result.isComplete && result.created.size + removed > 0;
+  const pause = result.sent.size > 0 ? REREAD_LONG_GROUP_MILLISECONDS : REREAD_MILLISECONDS;
   const next_at = hasMore ? 0 : clock() + pause;
   await save({ left, removed, surplus: left - nowOpen, in_flight, next_at, taken_at });
 
-  if (kind === "dead_letter" && found.isComplete && found.copied.size < nowOpen) {
+  if (kind === "dead_letter" && result.isComplete && result.copied.size < nowOpen) {
     // A new copy can be taken before the sweeper has counted it.
     const since = clock() - TAKEN_MILLISECONDS;
     await resolveTaken(
-      found.copied,
+      result.copied,
       taken_at > since ? undefined : isoTime(since),
       timeLeft,
       context,

@@ -1,3 +1,5 @@
+// Resolves dead letters that the app has redriven itself, with SQS. The message of an open dead
+// letter stays in the dead-letter queue as its "copy". A copy that has left the queue is "taken".
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { abortBefore, isoTime, type TimeLeft } from "@todoke/core/base/time";
@@ -13,8 +15,9 @@ import { sendProbe } from "@todoke/operations/base/invoke";
 import { BODY_BATCH } from "@todoke/operations/dead-letters/bodies";
 import * as z from "zod";
 
-// An app can redrive with SQS. If the message has no label, the consumer cannot tell that it was a
-// dead letter: SQS moved it to the queue, or the app has sent only its body.
+// The consumer cannot resolve these itself. If a redriven message has no label, the consumer cannot
+// tell that it was a dead letter. That is so if SQS moved it to the dead-letter queue, or if the
+// app has sent only its body.
 
 const RESERVE_MILLISECONDS = 10_000;
 
@@ -28,8 +31,9 @@ const REQUEST_BYTES = 5 * 1_024 * 1_024;
  * If the app has edited the body, or the event fails again, the dead letter stays open, and an admin
  * must discard it. The new failure is a dead letter of its own.
  *
- * After an error, the import calls it again only with its next reading, so the task does not count as
- * failing. That needs no alert: the dead letter stays open with its own alert. A redrive then resolves it.
+ * After an error, the import calls this function again only with its next reading, so the task does
+ * not count as failing. That needs no alert: the dead letter stays open with its own alert. A
+ * redrive then resolves it.
  *
  * @param copied the ids of the rows whose copy is still in the queue
  * @param from only dead letters since this time are checked
@@ -62,7 +66,7 @@ export async function resolveTaken(
   } while (cursor !== undefined && timeLeft() > RESERVE_MILLISECONDS);
 }
 
-const Answer = z.object({ recorded: z.array(z.boolean()) });
+const ConsumerResponse = z.object({ recorded: z.array(z.boolean()) });
 
 async function pickRecorded(
   rows: readonly DeadLetterRow[],
@@ -81,7 +85,7 @@ async function pickRecorded(
     const fields: AreRecordedRequest = { todokeAreRecorded: batch.map(([, message]) => message) };
     const abortSignal = abortBefore(timeLeft, 1_000);
     const invoked = await sendProbe(consumer, { fields, withRecord, abortSignal });
-    const { data } = Answer.safeParse(invoked.kind === "answered" && invoked.answer);
+    const { data } = ConsumerResponse.safeParse(invoked.kind === "answered" && invoked.answer);
     if (data === undefined) throw new Error("The consumer did not check the dead letters");
     for (const [index, [id]] of batch.entries()) if (data.recorded[index]) recorded.add(id);
   }
