@@ -1,3 +1,4 @@
+// Authenticates the callers of the API, with tokens or JWTs, and finds their role.
 import { createHash, randomBytes, timingSafeEqual } from "node:crypto";
 import type { Clock } from "@todoke/core/base/time";
 import { ApiProblem } from "@todoke/operations/base/problem";
@@ -34,8 +35,9 @@ const LOOPBACK = new Set(["127.0.0.1", "::1", "localhost"]);
  */
 export function createAccess(settings: AccessSettings, clock: Clock): Access {
   const { mode, stage, hostname = "the internet", tokens = "[]", jwt } = settings;
-  if (mode === "token") return tokenAccess(parseTokens(tokens), clock);
-  if (mode === "jwt") return jwtAccess(read(JwtSettings, jwt, "The setting jwt"), clock);
+  if (mode === "token") return createTokenAccess(parseTokens(tokens), clock);
+  if (mode === "jwt")
+    return createJwtAccess(parseSetting(JwtSettings, jwt, "The setting jwt"), clock);
   if (mode !== "none") {
     throw new SettingsError(`Unknown authentication "${mode}": choose "token" or "jwt".`);
   }
@@ -52,19 +54,19 @@ export function createAccess(settings: AccessSettings, clock: Clock): Access {
  * The token of a request: `X-Ops-Token`, or else `Authorization: Bearer`. In that order, because
  * CloudFront replaces `Authorization` with its own signature.
  */
-function tokenIn(headers: Headers): string {
+function extractToken(headers: Headers): string {
   const bearer = /^Bearer +(\S+)$/i.exec(headers.get("authorization") ?? "")?.[1];
   const token = headers.get("x-ops-token") || bearer;
   if (token === undefined) throw new ApiProblem("not_authenticated");
   return token;
 }
 
-function read<Value>(schema: z.ZodType<Value>, value: unknown, what: string): Value {
+function parseSetting<Value>(schema: z.ZodType<Value>, value: unknown, label: string): Value {
   const { data, error } = schema.safeParse(value);
   if (error === undefined) return data;
   const [issue] = error.issues;
   throw new SettingsError(
-    `${what} cannot be used: ${issue?.path.join(".") || "it"}: ${issue?.message}.`,
+    `${label} cannot be used: ${issue?.path.join(".") || "it"}: ${issue?.message}.`,
   );
 }
 
@@ -95,7 +97,7 @@ export function parseTokens(secret: string): readonly HashedToken[] {
       "The secret OpsTokens is not JSON: make it with `todoke token create`.",
     );
   }
-  return read(z.array(HashedToken), json, "The secret OpsTokens");
+  return parseSetting(z.array(HashedToken), json, "The secret OpsTokens");
 }
 
 /**
@@ -124,16 +126,16 @@ export function createToken(owner: {
 
 const hash = (token: string): Buffer => createHash("sha256").update(token).digest();
 
-function tokenAccess(tokens: readonly HashedToken[], clock: Clock): Access {
+function createTokenAccess(tokens: readonly HashedToken[], clock: Clock): Access {
   const entries = tokens.map((token) => ({ ...token, hash: Buffer.from(token.sha256, "hex") }));
   return {
     mode: "token",
     async authenticate(headers) {
-      const given = hash(tokenIn(headers));
+      const tokenHash = hash(extractToken(headers));
       // Compare every entry in constant time, so that timing reveals nothing about the list.
-      const [found] = entries.filter((entry) => timingSafeEqual(entry.hash, given));
-      if (found === undefined) throw new ApiProblem("not_authenticated");
-      const { name, role, expiresAt } = found;
+      const [match] = entries.filter((entry) => timingSafeEqual(entry.hash, tokenHash));
+      if (match === undefined) throw new ApiProblem("not_authenticated");
+      const { name, role, expiresAt } = match;
       if (expiresAt && Date.parse(expiresAt) <= clock()) throw new ApiProblem("token_expired");
       return { name, role };
     },
@@ -165,13 +167,13 @@ const JwtSettings = z.strictObject({
 type JwtSettings = z.infer<typeof JwtSettings>;
 
 /** Follows https://www.rfc-editor.org/rfc/rfc8725: the token never chooses how it is verified. */
-function jwtAccess(settings: JwtSettings, clock: Clock): Access {
+function createJwtAccess(settings: JwtSettings, clock: Clock): Access {
   const { jwksUrl, issuer, audience, algorithms } = settings;
   const keys = createRemoteJWKSet(new URL(jwksUrl), { timeoutDuration: 3_000 });
   return {
     mode: "jwt",
     async authenticate(headers) {
-      const token = tokenIn(headers);
+      const token = extractToken(headers);
       const { payload } = await jwtVerify(token, keys, {
         issuer,
         audience,
@@ -181,9 +183,9 @@ function jwtAccess(settings: JwtSettings, clock: Clock): Access {
         currentDate: new Date(clock()),
         requiredClaims: ["exp", "sub"],
       }).catch((error: unknown) => {
-        throw new ApiProblem(refusalOf(error));
+        throw new ApiProblem(classifyJwtError(error));
       });
-      const role = roleIn(payload, settings);
+      const role = findHighestRole(payload, settings);
       if (role === undefined) throw new ApiProblem("forbidden", { role: "viewer" });
       // Audit rows hold 200 characters, and a truncated name could be another user's.
       const { sub = "" } = payload;
@@ -194,7 +196,7 @@ function jwtAccess(settings: JwtSettings, clock: Clock): Access {
 }
 
 /** Tells an invalid token from a transient failure to fetch the issuer's keys. */
-function refusalOf(error: unknown): "token_expired" | "not_authenticated" | "unavailable" {
+function classifyJwtError(error: unknown): "token_expired" | "not_authenticated" | "unavailable" {
   if (error instanceof errors.JWTExpired) return "token_expired";
   const isKeys = error instanceof errors.JWKSTimeout || error instanceof errors.JWKSInvalid;
   const isToken = error instanceof errors.JOSEError && error.code !== errors.JOSEError.code;
@@ -202,7 +204,10 @@ function refusalOf(error: unknown): "token_expired" | "not_authenticated" | "una
 }
 
 /** The highest of our roles that the token names. */
-function roleIn(payload: JWTPayload, { roleClaim, roles: ours }: JwtSettings): Role | undefined {
+function findHighestRole(
+  payload: JWTPayload,
+  { roleClaim, roles: ours }: JwtSettings,
+): Role | undefined {
   // Try the whole name first: it may contain dots, as in `https://example.com/roles`.
   const claim = Object.hasOwn(payload, roleClaim)
     ? payload[roleClaim]

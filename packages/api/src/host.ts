@@ -4,7 +4,8 @@ import { type Env, logRequests, onError, throwOnlyErrors } from "./middleware.ts
 
 /**
  * The app in which Lambda or the local system mounts the API and the page. If the page or the host's
- * own middleware throws, it answers and logs as the API does. Hono's default has no request id.
+ * own middleware throws, this app responds and logs as the API does. Hono's default has no request
+ * id.
  */
 export const createHost = (log: ApiContext["log"]): Hono<Env> =>
   new Hono<Env>()

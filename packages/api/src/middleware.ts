@@ -28,7 +28,7 @@ export interface Env {
   };
 }
 
-/** CloudFront waits 30 s for an answer, and the function has 28. */
+/** CloudFront waits 30 s for a response, and the function has 28. */
 const TIMEOUT_MILLISECONDS = 25_000;
 
 /** Enough for 5,000 message ids. A job's selection must also fit its row. */
@@ -38,7 +38,7 @@ const BODY_BYTES = 256 * 1_024;
 const CORRECTION_BYTES = 3 * 1_024 * 1_024;
 
 const headers = secureHeaders({
-  // API answers are never rendered.
+  // API responses are never rendered.
   contentSecurityPolicy: { defaultSrc: ["'none'"], frameAncestors: ["'none'"] },
   strictTransportSecurity: "max-age=63072000; includeSubDomains",
   xFrameOptions: "DENY",
@@ -55,7 +55,7 @@ export const middleware = (context: ApiContext): MiddlewareHandler<Env>[] => [
   // First, so that it also sees the errors of all other middleware.
   logRequests(context.log),
   throwOnlyErrors,
-  requestValues(context),
+  setRequestValues(context),
   headers,
   timeout(TIMEOUT_MILLISECONDS),
   async (http, next) => {
@@ -70,8 +70,8 @@ export const middleware = (context: ApiContext): MiddlewareHandler<Env>[] => [
     await next();
   },
   limitRequestSize,
-  limitAnswerSize,
-  // Again, so that the answer to a route's error gets the headers above.
+  limitResponseSize,
+  // Again, so that the response to a route's error gets the headers above.
   throwOnlyErrors,
 ];
 
@@ -85,10 +85,10 @@ const limitRequestSize: MiddlewareHandler<Env> = (http, next) => {
 };
 
 /**
- * Routes keep their answers small. If one is still too large, the caller gets a problem that says
+ * Routes keep their responses small. If one is still too large, the caller gets a problem that says
  * so instead of Lambda's 502, and the local system behaves as AWS does.
  */
-const limitAnswerSize: MiddlewareHandler<Env> = async (http, next) => {
+const limitResponseSize: MiddlewareHandler<Env> = async (http, next) => {
   await next();
   if (lambdaBytes(await http.res.clone().text()) > MAX_ANSWER_BYTES) {
     throw new ApiProblem("answer_too_large");
@@ -103,7 +103,7 @@ interface Bindings {
   };
 }
 
-const requestValues =
+const setRequestValues =
   ({ access, clock }: ApiContext): MiddlewareHandler<Env> =>
   async (http, next) => {
     const { lambdaContext }: Bindings = http.env ?? {};
@@ -114,15 +114,16 @@ const requestValues =
     http.set("timeLeft", () => Math.min(end - performance.now(), lambdaLeft()));
     const startedAt = clock();
     await next();
-    // The answer to a read includes everything until its start. A job's `confirmed.at` relies on it.
+    // The response to a read includes everything until its start. A job's `confirmed.at` relies on
+    // it.
     http.header("x-time", isoTime(http.req.method === "GET" ? startedAt : clock()));
     http.header("cache-control", "no-store");
   };
 
 /**
- * Gives the request its id, and logs its answer.
+ * Gives the request its id, and logs its response.
  *
- * @param isLogged which answers get a line and the header with the id
+ * @param isLogged which responses get a log line and the header with the id
  */
 export const logRequests =
   (
@@ -150,26 +151,31 @@ export const logRequests =
       log({
         ...line,
         level: status >= 500 ? "error" : status >= 400 ? "warn" : "info",
-        route: routeOf(http),
+        route: findRoutePattern(http),
         // Unset on public routes and when authentication fails.
         name: (http.get("caller") as Caller | undefined)?.name,
         code: error && toProblem(error).code,
         error: error && !isExpected ? errorText(error) : undefined,
       });
     } catch (fault) {
-      // Thrown on, it would become an answer 500 without a line, after the action took effect.
+      // If this error were thrown on, the caller would get a 500 without a log line, although the
+      // action has taken effect.
       log({ ...line, level: "error", route: "unknown", error: errorText(error ?? fault) });
     }
   };
 
 /**
- * `/dead-letters/list` also matches `/dead-letters/:message_id`, and the first match answers. Not the
- * handler that ran last: that is a middleware, if one has refused the request.
+ * Finds the pattern for the log. `/dead-letters/list` also matches `/dead-letters/:message_id`, and
+ * the first match responds. The handler that ran last would be wrong: it is a middleware, if one
+ * has refused the request.
  */
-const routeOf = (http: Context<Env>): string =>
+const findRoutePattern = (http: Context<Env>): string =>
   matchedRoutes(http).find(({ path }) => path !== "/*")?.path ?? "/*";
 
-/** Hono answers only an `Error`. Anything else that is thrown would pass `onError` and the log. */
+/**
+ * Hono calls `onError` only for an `Error`. Any other thrown value would bypass `onError` and the
+ * log.
+ */
 export const throwOnlyErrors: MiddlewareHandler<Env> = (_, next) =>
   next().catch((thrown: unknown) => {
     throw thrown instanceof Error ? thrown : new Error(errorText(thrown));

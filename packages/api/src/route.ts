@@ -1,3 +1,4 @@
+// `route()` declares each route of the API: its required role, its schemas and its OpenAPI entry.
 import { createRoute, type RouteConfig, z } from "@hono/zod-openapi";
 import type { Actor } from "@todoke/operations/activity/activity";
 import { ApiProblem } from "@todoke/operations/base/problem";
@@ -10,7 +11,7 @@ import type { Env } from "./middleware.ts";
 type Method = "get" | "post" | "put";
 type Request = Pick<NonNullable<RouteConfig["request"]>, "params" | "query"> & { body?: z.ZodType };
 type Declared<R extends Request> = Omit<R, "body"> &
-  (R extends { body: z.ZodType } ? ReturnType<typeof write<R["body"]>> : unknown);
+  (R extends { body: z.ZodType } ? ReturnType<typeof buildWriteRequest<R["body"]>> : unknown);
 
 const problem = {
   description: "A problem with a stable code",
@@ -18,25 +19,29 @@ const problem = {
 };
 
 /** Authenticates the caller and requires at least this role. @returns the caller's own role */
-async function allow(http: Context<Env>, role: c.Role): Promise<c.Role> {
+async function authorize(http: Context<Env>, role: c.Role): Promise<c.Role> {
   const caller = await http.get("access").authenticate(http.req.raw.headers);
   http.set("caller", caller);
   if (!may(caller, role)) throw new ApiProblem("forbidden", { role });
   return caller.role;
 }
 
-/** Checks the role before the handler runs, and applies the marks of `answer` to its result. */
+/**
+ * Checks the role before the handler runs. Then removes from the handler's result what the schema
+ * marks as hidden from the caller's role.
+ */
 const guard =
-  (required: c.Role | "public", answer: z.ZodType): MiddlewareHandler<Env> =>
+  (required: c.Role | "public", responseSchema: z.ZodType): MiddlewareHandler<Env> =>
   async (http, next) => {
-    const role = required === "public" ? "viewer" : await allow(http, required);
-    // Replaces `json`, because the finished answer can have 6 MB and would have to be parsed again.
+    const role = required === "public" ? "viewer" : await authorize(http, required);
+    // Replaces `json`, because the finished response can have 6 MB and would have to be parsed
+    // again.
     const json: (value: unknown, status: 200) => Response = http.json;
     let isApplied = false;
     Object.assign(http, {
       json(value: unknown, status: 200) {
         isApplied = true;
-        return json(forRole(answer, value, role), status);
+        return json(forRole(responseSchema, value, role), status);
       },
     });
     await next();
@@ -47,37 +52,44 @@ const guard =
 /**
  * Declares a route that answers with JSON or a problem. The role is checked before the request is
  * validated, and appears in the OpenAPI document as `x-role`. The handler returns everything, and
- * the caller gets what the marks of `answer` allow.
+ * the caller gets only the fields that `responseSchema` marks as visible to the caller's role.
  */
 export function route<
   M extends Method,
   P extends string,
-  Answer extends z.ZodType,
+  ResponseSchema extends z.ZodType,
   R extends Request = Record<never, never>,
->(method: M, path: P, role: c.Role | "public", summary: string, answer: Answer, request?: R) {
+>(
+  method: M,
+  path: P,
+  role: c.Role | "public",
+  summary: string,
+  responseSchema: ResponseSchema,
+  request?: R,
+) {
   const config = {
     method,
     path,
     summary,
     tags: [path.split("/")[1] ?? ""],
     // TypeScript cannot follow a condition into a conditional type.
-    request: { ...request, ...(request?.body && write(request.body)) } as Declared<R>,
+    request: { ...request, ...(request?.body && buildWriteRequest(request.body)) } as Declared<R>,
     responses: {
-      200: { description: "Done", content: { "application/json": { schema: answer } } },
+      200: { description: "Done", content: { "application/json": { schema: responseSchema } } },
       // Not `default`: its type includes successful statuses, so clients could not narrow by `ok`.
       "4XX": problem,
       "5XX": problem,
     },
     security: role === "public" ? [] : [{ bearer: [] }, { opsToken: [] }],
     "x-role": role,
-    middleware: guard(role, answer),
+    middleware: guard(role, responseSchema),
   };
   // Drops only the middleware's type, which handlers do not need.
   return createRoute(config as Omit<typeof config, "middleware">);
 }
 
 /** The request of a write: a JSON body, and an optional key that makes retries safe for a week. */
-const write = <Schema extends z.ZodType>(schema: Schema) => ({
+const buildWriteRequest = <Schema extends z.ZodType>(schema: Schema) => ({
   headers: z.object({ "idempotency-key": z.string().min(8).max(200).optional() }),
   body: { required: true as const, content: { "application/json": { schema } } },
 });
