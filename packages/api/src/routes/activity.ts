@@ -12,7 +12,7 @@ export const activityRoutes = (context: ApiContext) =>
       query: c.PageQuery,
     }),
     async (http) => {
-      const jobsOf = (ids: readonly string[]) => readJobs(ids, context);
-      return http.json(await listActivity(http.req.valid("query"), jobsOf, context), 200);
+      const readJobsById = (ids: readonly string[]) => readJobs(ids, context);
+      return http.json(await listActivity(http.req.valid("query"), readJobsById, context), 200);
     },
   );

@@ -1,3 +1,5 @@
+// The routes that inject faults and send demo events. Only the local system has a sandbox; on AWS
+// they respond with 404.
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import * as c from "@todoke/operations/contract";
@@ -5,7 +7,7 @@ import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
 
-function sandboxOf({ sandbox }: ApiContext) {
+function requireSandbox({ sandbox }: ApiContext) {
   if (sandbox === undefined) throw new ApiProblem("not_found");
   return sandbox;
 }
@@ -13,19 +15,19 @@ function sandboxOf({ sandbox }: ApiContext) {
 export const sandboxRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
     .openapi(route("get", "/sandbox", "operator", "Get the injected faults", c.Sandbox), (http) =>
-      http.json(sandboxOf(context).read(), 200),
+      http.json(requireSandbox(context).read(), 200),
     )
     .openapi(
       route("put", "/sandbox", "operator", "Inject or clear faults", c.Sandbox, {
         body: c.SandboxChange,
       }),
-      async (http) => http.json(await sandboxOf(context).change(http.req.valid("json")), 200),
+      async (http) => http.json(await requireSandbox(context).change(http.req.valid("json")), 200),
     )
     .openapi(
       route("post", "/sandbox/events", "operator", "Send demo events", c.SentEvents, {
         body: c.SendBody,
       }),
-      async (http) => http.json(await sandboxOf(context).send(http.req.valid("json")), 200),
+      async (http) => http.json(await requireSandbox(context).send(http.req.valid("json")), 200),
     )
     .openapi(
       route(
@@ -38,7 +40,7 @@ export const sandboxRoutes = (context: ApiContext) =>
       ),
       async (http) => {
         const { messages } = http.req.valid("json");
-        await sandboxOf(context).sendMessages(messages);
+        await requireSandbox(context).sendMessages(messages);
         return http.json({ messages: messages.length }, 200);
       },
     )
@@ -52,14 +54,14 @@ export const sandboxRoutes = (context: ApiContext) =>
         { body: c.ClockBody },
       ),
       async (http) =>
-        http.json(await sandboxOf(context).moveClock(http.req.valid("json").seconds), 200),
+        http.json(await requireSandbox(context).moveClock(http.req.valid("json").seconds), 200),
     )
     .openapi(
       route("post", "/sandbox/park", "operator", "Create a stopped event", c.StoppedEvent, {
         body: z.object({}),
       }),
       async (http) =>
-        http.json({ event_id: await sandboxOf(context).stopEvent(http.var.caller.name) }, 200),
+        http.json({ event_id: await requireSandbox(context).stopEvent(http.var.caller.name) }, 200),
     )
     .openapi(
       route(
@@ -70,7 +72,7 @@ export const sandboxRoutes = (context: ApiContext) =>
         c.RecoveryStep,
         { body: z.object({}) },
       ),
-      async (http) => http.json(await sandboxOf(context).refuse(http.var.caller.name), 200),
+      async (http) => http.json(await requireSandbox(context).refuse(http.var.caller.name), 200),
     )
     .openapi(
       route(
@@ -82,7 +84,7 @@ export const sandboxRoutes = (context: ApiContext) =>
         { body: c.RecoverBody },
       ),
       async (http) =>
-        http.json(await sandboxOf(context).recover(http.req.valid("json").event_id), 200),
+        http.json(await requireSandbox(context).recover(http.req.valid("json").event_id), 200),
     )
     .openapi(
       route(
@@ -93,5 +95,5 @@ export const sandboxRoutes = (context: ApiContext) =>
         c.Sandbox,
         { body: z.object({}) },
       ),
-      async (http) => http.json(await sandboxOf(context).reset(), 200),
+      async (http) => http.json(await requireSandbox(context).reset(), 200),
     );
