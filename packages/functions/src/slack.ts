@@ -21,7 +21,7 @@ const pace = createPace({
   sleep,
 });
 
-/** Of the current invocation. Lambda runs one at a time in each instance. */
+/** The time left of the current invocation. Lambda runs one invocation at a time in each instance. */
 let invocationTimeLeft: TimeLeft = () => 0;
 
 const subscriber = createSubscriber({
