@@ -1,4 +1,5 @@
-// A team with only `onCall` must hear of each problem that needs action.
+// Decides which causes of the overview fire the CloudWatch alarm `ActionNeeded`. A team that has
+// set only `onCall` gets no alerts, so each problem that needs action must fire some alarm.
 import type { Cause } from "@todoke/operations/contract";
 
 /** Any other cause fires `ActionNeeded`, so a new one cannot be forgotten. */

@@ -17,7 +17,7 @@ import { reachAsOperator } from "./reach-component.ts";
 const LEVELS = { info: "INFO", warn: "WARN", error: "ERROR" } as const;
 const logRequest = ({ level, ...line }: LogLine) => log("api", LEVELS[level], "request", line);
 
-/** As the component in packages/todoke writes them. */
+/** The API's settings, as the component in packages/todoke writes them. */
 interface Settings {
   readonly authentication: string;
   readonly component?: string;

@@ -15,7 +15,8 @@ type Command = Parameters<DynamoDBClient["send"]>[0];
 export function withCachedMiddleware<Client extends DynamoDBClient | SNSClient>(
   client: Client,
 ): Client {
-  // Both extend one base class. They differ in the types of their commands, which are not read here.
+  // Both clients extend one base class. They differ in the types of their commands, which are not
+  // read here.
   const base = client as DynamoDBClient;
   const signals = new WeakMap<object, AbortSignal>();
   base.middlewareStack.add(

@@ -76,8 +76,8 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     warn,
     onError,
   });
-  const published = () => ({ definitions: definedTypesOf(events), topicUse });
-  logStart("consumer", published);
+  const describePublishing = () => ({ definitions: definedTypesOf(events), topicUse });
+  logStart("consumer", describePublishing);
   const reportDefinitions = createDefinitionsReporter(
     consumer.ops,
     topicUse === undefined ? definedTypesOf(events) : undefined,
@@ -93,11 +93,13 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     // The function is not linked to the component, so `links` holds stand-ins. Reading the missing
     // link from `Resource` throws SST's own error, which says what to do.
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
-    const begun = performance.now();
+    const startedAt = performance.now();
+    // A probe is a direct invocation by the API, the sweeper or `todoke check`. It asks about the
+    // consumer, and handles no events.
     const probe = readProbe(event);
     if (probe?.definitions) {
       if (probe.remember) await saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0);
-      return { batchItemFailures: [], ...published() };
+      return { batchItemFailures: [], ...describePublishing() };
     }
     if (probe) {
       const inbox = probeDynamoDb(dynamodb, tables.ProcessedEvents);
@@ -106,27 +108,29 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
         consumer.recorder.recheckDatabases(timeLeft),
         probe.check ? reachAsConsumer(inbox) : undefined,
         counters.flushIfDue(timeLeft),
-        // So an open dashboard learns of a deploy before the next event. `todoke check` has no effect.
+        // This lets an open dashboard learn of a deploy before the next event. `todoke check` must
+        // have no effect, so it skips this.
         !probe.check && reportDefinitions(timeLeft),
         probe.remember && saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0),
       ]);
       const handledTypes = probe.types?.filter(
         (type) => !onlyWildcardIgnores(type, consumer.registry),
       );
-      const answer: ProbeAnswer = { dynamodb: table, postgres, reach, handledTypes };
-      return { batchItemFailures: [], ...answer, ...(probe.check && published()) };
+      const response: ProbeAnswer = { dynamodb: table, postgres, reach, handledTypes };
+      return { batchItemFailures: [], ...response, ...(probe.check && describePublishing()) };
     }
     // An uncaught exception in an earlier invocation may have broken a client of the app. If this
     // batch fails too, the process ends below, and Lambda starts a new one.
     const wasSuspect = mayBeBroken();
-    // Beside the batch and not after it, so that the subscribers' reports are newer than the definitions.
+    // The definitions are reported beside the batch and not after it, so that the subscribers'
+    // reports are newer than the definitions.
     const [result] = await Promise.all([
       clockError === undefined
         ? consumer.handle(event.Records, timeLeft)
         : retryUnread(event.Records, clockError, timeLeft, consumer),
       reportDefinitions(timeLeft),
     ]);
-    reportBatch(result, context.awsRequestId, performance.now() - begun);
+    reportBatch(result, context.awsRequestId, performance.now() - startedAt);
     if (wasSuspect && result.events.some(mayBeFaultOfProcess)) await endProcess();
     return {
       batchItemFailures: result.failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })),
@@ -135,7 +139,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
   return failIfReturned(handler, call, warn);
 }
 
-/** A broken client of the app makes `load()` fail, or the function of a transaction. */
+/** A broken client of the app makes `load()` fail, or the callback of a transaction. */
 const mayBeFaultOfProcess = ({ outcome }: EventResult): boolean =>
   outcome.kind === "given-back" ||
   (outcome.kind === "dead-lettered" && outcome.reason === "definition_failed");

@@ -5,14 +5,16 @@ import { isStubAnswer } from "@todoke/operations/base/dev-stub";
 import type { SQSEvent } from "aws-lambda";
 
 /**
- * Waiting for the stub costs money, so retries fail at once for this long after it had no answer.
- * It is shorter than the time between two receives, so a single batch is tried every time.
+ * Waiting for SST's stub costs money. So after the stub has reported that `sst dev` is not running,
+ * retries fail at once for this long. It is shorter than the time between two receives, so a single
+ * batch is tried every time.
  */
 const SKIP_MILLISECONDS = 180_000;
 
 /**
- * Creates a handler that passes each batch to a live function. When `sst dev` is not running, that
- * function's stub reports a success, and Lambda would delete the batch. This handler fails instead.
+ * Creates a handler that passes each batch to a live function, which is one that `sst dev` runs on
+ * a developer's machine. When `sst dev` is not running, that function's stub reports a success, and
+ * Lambda would delete the batch. This handler fails instead.
  *
  * @param target the name of the live function
  */
@@ -28,14 +30,14 @@ export function createRelay(
     const { FunctionError, Payload } = await lambda.send(
       new InvokeCommand({ FunctionName: target, Payload: JSON.stringify(event) }),
     );
-    const answer: unknown = JSON.parse(Payload?.transformToString() || "null");
-    if (isStubAnswer(answer)) {
+    const response: unknown = JSON.parse(Payload?.transformToString() || "null");
+    if (isStubAnswer(response)) {
       skipUntil = clock() + SKIP_MILLISECONDS;
       throw new SstDevNotRunning();
     }
     skipUntil = 0;
-    if (!FunctionError) return answer;
-    const { errorType = "Error", errorMessage = "" } = asObject(answer);
+    if (!FunctionError) return response;
+    const { errorType = "Error", errorMessage = "" } = asObject(response);
     throw Object.assign(new Error(String(errorMessage)), { name: errorType });
   };
 }

@@ -68,7 +68,7 @@ export const optionsOfHandlers = new WeakMap<
   object,
   Pick<SubscriberOptions<[], DeliveredContext>, "name" | "on"> & {
     readonly warnings: readonly Warning[];
-    /** A test uses it, so it needs no name and no inbox. */
+    /** Called when a test uses the subscriber, which then needs no name and no inbox. */
     readonly onTried: (() => void) | undefined;
   }
 >();
@@ -112,11 +112,12 @@ export function createSubscriber<Events extends readonly EventType[]>(
   const warnings = checkSubscriberOptions(call, options, { needsInbox: true });
   const { on, onError } = options;
   assertOnError(onError);
-  const given = isUnnamed(options) ? subscribed() : undefined;
-  if (given) takeName(given);
-  // Without `subscribe`, either can still be missing. The warnings say what happens then.
-  const { name, inbox: tableName } = (given ?? options) as SubscriberName;
-  const lacksSubscribe = isUnnamed(options) && given === undefined;
+  const nameFromSubscribe = isUnnamed(options) ? subscribed() : undefined;
+  if (nameFromSubscribe) takeName(nameFromSubscribe);
+  // Without `subscribe`, the name or the inbox can still be missing. The warnings say what happens
+  // then.
+  const { name, inbox: tableName } = (nameFromSubscribe ?? options) as SubscriberName;
+  const lacksSubscribe = isUnnamed(options) && nameFromSubscribe === undefined;
   addCreated({ name, inbox: tableName, on });
   const dynamodb = new DynamoDBClient();
   const warn = logWarnings(name ?? "subscriber");
@@ -128,7 +129,8 @@ export function createSubscriber<Events extends readonly EventType[]>(
     warn({ code: "subscriber_without_name" });
     warn({ code: "subscriber_without_inbox" });
   };
-  // Not at once, because a test may pass it to `trySubscriber`. Its first invocation warns too.
+  // The warning waits until the process exits, because a test may pass the handler to
+  // `trySubscriber`. The handler's first invocation warns too.
   const onTried = lacksSubscribe ? warnAtExit(warnOfMissingNames) : undefined;
   logStart(name ?? "subscriber", () => ({ handlers: allHandledTypes() }));
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
@@ -158,10 +160,13 @@ export function createSubscriber<Events extends readonly EventType[]>(
     time: InvocationTime,
     wasSuspect: boolean,
   ) {
-    const texts = Object.entries(Sns.MessageAttributes).map(([key, { Value }]) => [key, Value]);
+    const attributes = Object.entries(Sns.MessageAttributes).map(([key, { Value }]) => [
+      key,
+      Value,
+    ]);
     const subject = Sns.Subject ?? undefined;
     const { notification, depth } =
-      readWithDepth(Sns.Message, Object.fromEntries(texts), subject) ?? {};
+      readWithDepth(Sns.Message, Object.fromEntries(attributes), subject) ?? {};
     const carrier = {
       messageId: Sns.MessageId,
       depth,
@@ -180,7 +185,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
     const probe = readProbe(event);
     if (probe?.identify) throw new Error(PROBE_REACHED);
     if (probe) {
-      const reach = await reachAll(probe, dynamodb, tableName);
+      const reach = await checkResources(probe, dynamodb, tableName);
       return {
         batchItemFailures: [],
         reach,
@@ -192,10 +197,10 @@ export function createSubscriber<Events extends readonly EventType[]>(
     const time = await invocationTime(context, { dynamodb, tableName, keys: ["event_id"] }, warn);
     const wasSuspect = mayBeBroken();
     const records: readonly (SQSRecord | SNSEventRecord)[] = event.Records;
-    assertTextBodies(records.map((one) => ("Sns" in one ? one.Sns.Message : one.body)));
-    for (const record of records.filter((one) => "Sns" in one))
+    assertTextBodies(records.map((record) => ("Sns" in record ? record.Sns.Message : record.body)));
+    for (const record of records.filter((record) => "Sns" in record))
       await handleFromTopic(record, time, wasSuspect);
-    const messages = records.filter((one) => "messageId" in one);
+    const messages = records.filter((record) => "messageId" in record);
     const { failed, retrying } = await handleBatch(messages, time);
     if (wasSuspect && retrying.some(({ error }) => error !== undefined)) await endProcess();
     return { batchItemFailures: failed.map(({ messageId }) => ({ itemIdentifier: messageId })) };
@@ -223,26 +228,30 @@ function logOutcome(
   else log(service, "error" in details || "warning" in details ? "WARN" : "INFO", kind, fields);
 }
 
-/** Answers `todoke check`. */
-function reachAll({ queueUrl }: Probe, dynamodb: DynamoDBClient, inbox: string): Promise<Reach[]> {
+/** For `todoke check`: tests whether the subscriber can reach its tables and queues. */
+function checkResources(
+  { queueUrl }: Probe,
+  dynamodb: DynamoDBClient,
+  inbox: string,
+): Promise<Reach[]> {
   // Lambda reads the queue with the function's role, but not through the function's network.
-  const own = async (url: string) => {
-    const found = await reachQueue(url, "take");
-    return found.error?.includes("AccessDenied") ? found : { resource: found.resource };
+  const reachInputQueue = async (url: string) => {
+    const result = await reachQueue(url, "take");
+    return result.error?.includes("AccessDenied") ? result : { resource: result.resource };
   };
   const opsTable = subscriberOpsTable();
-  const all = [
+  const checks = [
     reachTable(dynamodb, inbox, ["event_id"]),
     ...reachBusinessTables(dynamodb, [inbox]),
-    queueUrl && own(queueUrl),
+    queueUrl && reachInputQueue(queueUrl),
     // These are only for reporting progress to the dashboard, and for `send`.
     opsTable && optional(reachTable(dynamodb, opsTable, ["kind", "id"], "subscriber probe")),
     ownQueueUrl && optional(reachQueue(ownQueueUrl, "send")),
   ];
-  return Promise.all(all.filter((one) => typeof one === "object"));
+  return Promise.all(checks.filter((check) => typeof check === "object"));
 }
 
-/** It has its own name, so that an app without `@types/aws-lambda` can export it. */
+/** An SQS event. It has its own name, so that an app without `@types/aws-lambda` can export it. */
 export interface NotificationEvent extends SQSEvent {}
 
 /**
@@ -290,5 +299,5 @@ export function notificationEvent<Use extends string = "call">(
   };
 }
 
-// The name of version 0.1.
+// Apps that were written for 0.1 import this name.
 export { notificationEvent as noticeEvent };

@@ -14,19 +14,30 @@ export function addCreated(subscriber: Created): void {
   else atStart.push(subscriber);
 }
 
-/** @returns undefined if one was created in an invocation, because the next may create another */
+/**
+ * @returns undefined if a subscriber was created during an invocation, because the next invocation
+ * may create another
+ */
 export const createdSubscribers = (): readonly Created[] | undefined =>
   isAnyCreatedLater ? undefined : atStart;
 
-/** @returns undefined if that is unknown, or if one function handles all types */
+/**
+ * @returns the event types that any subscriber handles. Undefined if they are unknown, or if one
+ * handler takes all types.
+ */
 export function allHandledTypes(): string[] | undefined {
-  const all = createdSubscribers()?.map(({ on }) => handledTypes(on));
-  return all?.every((one) => one !== undefined) ? [...new Set(all.flat())] : undefined;
+  const typeLists = createdSubscribers()?.map(({ on }) => handledTypes(on));
+  return typeLists?.every((types) => types !== undefined)
+    ? [...new Set(typeLists.flat())]
+    : undefined;
 }
 
-/** Whether any subscriber with these receipts handles the type. */
+/** Whether any subscriber with this name and inbox, and so with the same receipts, handles the type. */
 export const isHandledBy = ({ name, inbox }: SubscriberName, type: string): boolean =>
-  atStart.some((one) => one.name === name && one.inbox === inbox && handlerOf(one.on, type));
+  atStart.some(
+    (subscriber) =>
+      subscriber.name === name && subscriber.inbox === inbox && handlerOf(subscriber.on, type),
+  );
 
 /** @throws TypeError the second time: two subscribers with one name would skip each other's work */
 export function takeName({ name }: SubscriberName): void {

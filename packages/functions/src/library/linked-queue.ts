@@ -1,9 +1,14 @@
+// Finds the Todoke components among a function's SST links, so that `send` and `webhook` know their
+// event queue.
 import { SendRefused } from "@todoke/core/sending/outgoing-event";
 
-/** The `type` of the component's link. Inside another component, SST puts the parent's before it. */
+/**
+ * The `type` of the component's link. Inside another component, SST puts the parent's type before
+ * it.
+ */
 export const COMPONENT_TYPE = "todoke.index.Todoke";
 
-const componentsOf = (links: object) =>
+const listLinkedComponents = (links: object) =>
   Object.entries(links).filter(([, link]) => String(link?.type).endsWith(COMPONENT_TYPE));
 
 interface ComponentLink {
@@ -15,13 +20,15 @@ interface ComponentLink {
 
 /** @returns the component that {@link linkedQueueUrl} chooses, if it finds one */
 export function linkedComponent(links: object, to: string | undefined): ComponentLink | undefined {
-  const [chosen, other] = componentsOf(links).filter(([name]) => to === undefined || name === to);
+  const [chosen, other] = listLinkedComponents(links).filter(
+    ([name]) => to === undefined || name === to,
+  );
   return other ? undefined : chosen?.[1];
 }
 
 /** @returns the name of the linked component that has this event queue */
 export const componentOfQueue = (links: object, queueUrl: string): string | undefined =>
-  componentsOf(links).find(([, link]) => link.queue === queueUrl)?.[0];
+  listLinkedComponents(links).find(([, link]) => link.queue === queueUrl)?.[0];
 
 /** A consumer is a part of its component, so it cannot link it. */
 const IN_DEFINITION =
@@ -35,7 +42,7 @@ const IN_DEFINITION =
  * @throws SendRefused
  */
 export function linkedQueueUrl(links: object, to: string | undefined): string {
-  const components = componentsOf(links);
+  const components = listLinkedComponents(links);
   const [chosen, other] = components.filter(([name]) => to === undefined || name === to);
   if (chosen && !other) return chosen[1].queue;
   const names = components.map(([name]) => name).join(", ");

@@ -1,5 +1,6 @@
-// Under `sst dev`, a handler runs on a laptop. SST's runtime computes the time left as Lambda's deadline
-// minus the laptop's clock, and never less than zero. So a clock that is ahead takes time away.
+// Finds how much time an invocation has left. Under `sst dev`, a handler runs on a laptop. SST's
+// runtime computes the time left as Lambda's deadline minus the laptop's clock, and never less than
+// zero. So a clock that is ahead takes time away.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
 import type { InvocationTime, TimeLeft } from "@todoke/core/base/time";
@@ -30,24 +31,25 @@ export async function invocationTime(
   table: UpdatableTable,
   warn: Warn,
 ): Promise<InvocationTime> {
-  const reported = () => context.getRemainingTimeInMillis();
-  if (process.env.SST_DEV !== "true") return { timeLeft: reported };
-  const leftAtStart = reported();
+  const reportedTimeLeft = () => context.getRemainingTimeInMillis();
+  if (process.env.SST_DEV !== "true") return { timeLeft: reportedTimeLeft };
+  const leftAtStart = reportedTimeLeft();
   const timeLeft = countDown(leftAtStart);
   // Little time left is no evidence: a slow build or a breakpoint has the same effect.
   const ahead = await measureAhead(table);
-  if (ahead === undefined) return { timeLeft: reported };
+  if (ahead === undefined) return { timeLeft: reportedTimeLeft };
   const isAhead = ahead.atLeast >= TOLERANCE_MILLISECONDS;
   const isBehind = ahead.atMost <= -TOLERANCE_MILLISECONDS;
-  if (!isAhead && !isBehind) return { timeLeft: reported };
+  if (!isAhead && !isBehind) return { timeLeft: reportedTimeLeft };
 
   const seconds = Math.round(Math.abs(ahead.atLeast + ahead.atMost) / 2_000);
   const difference = `${seconds} seconds ${isAhead ? "ahead of" : "behind"}`;
   const warning = { code: "wrong_clock", difference } as const;
   warn(warning);
-  // The handler may then outlast the invocation. SQS delivers the batch again, and it is a duplicate.
-  // With less time, a subscriber's claim could expire while it works, when the user sets the clock.
-  if (isBehind) return { timeLeft: reported };
+  // If the clock is behind, the handler may outlast the invocation. SQS then delivers the batch
+  // again, and it is a duplicate. The time left is not shortened here: a subscriber's claim could
+  // then expire while its handler works, when the user sets the clock.
+  if (isBehind) return { timeLeft: reportedTimeLeft };
   if (leftAtStart > 0) return { timeLeft: () => Math.max(0, timeLeft() + ahead.atLeast) };
   return {
     timeLeft: countDown(RETRY_MILLISECONDS),
@@ -56,7 +58,10 @@ export async function invocationTime(
   };
 }
 
-/** Setting the clock does not affect it. It continues below zero. */
+/**
+ * Uses a monotonic timer, so setting the clock does not affect the result. The result continues
+ * below zero.
+ */
 function countDown(milliseconds: number): TimeLeft {
   const end = performance.now() + milliseconds;
   return () => Math.floor(end - performance.now());
@@ -76,7 +81,7 @@ async function measureAhead({ dynamodb, tableName, keys }: UpdatableTable) {
     .send(updateWithoutEffect(tableName, keys), { abortSignal })
     .catch((error: unknown) => error);
   const { date } = asObject(asObject(asObject(refusal).$response).headers);
-  const answeredAt = Date.parse(String(date));
-  if (Number.isNaN(answeredAt)) return undefined;
-  return { atLeast: before - answeredAt - 1_000, atMost: Date.now() - answeredAt };
+  const respondedAt = Date.parse(String(date));
+  if (Number.isNaN(respondedAt)) return undefined;
+  return { atLeast: before - respondedAt - 1_000, atMost: Date.now() - respondedAt };
 }

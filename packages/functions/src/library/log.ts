@@ -12,7 +12,7 @@ import {
 
 const LEVELS = ["TRACE", "DEBUG", "INFO", "WARN", "ERROR", "FATAL", "CRITICAL", "SILENT"];
 const { TODOKE_LOG_LEVEL, AWS_LAMBDA_LOG_LEVEL, POWERTOOLS_LOG_LEVEL, LOG_LEVEL } = process.env;
-// The local system sets the first, because it counts outcomes by their lines.
+// The local system sets TODOKE_LOG_LEVEL, because it counts outcomes by their log lines.
 const lowest = TODOKE_LOG_LEVEL || AWS_LAMBDA_LOG_LEVEL || POWERTOOLS_LOG_LEVEL || LOG_LEVEL;
 const threshold = LEVELS.indexOf((lowest || "INFO").toUpperCase());
 
@@ -42,7 +42,10 @@ export function passingFields(): { readonly level?: string; readonly timestamp?:
   return dropsInfo ? { level, timestamp: new Date().toISOString() } : {};
 }
 
-/** Not through `console`, whose lines Lambda would wrap in a JSON object of its own. */
+/**
+ * Writes to stdout and not through `console`, whose lines Lambda would wrap in a JSON object of its
+ * own.
+ */
 export function log(...line: Parameters<typeof logLine>): void {
   process.stdout.write(logLine(...line));
 }
@@ -56,7 +59,10 @@ export function logStart(service: string, fields: () => object): void {
   if (TODOKE_LOG_LEVEL) setImmediate(() => log(service, "DEBUG", "started", fields()));
 }
 
-const warningFields = ({ code, text }: ReportedWarning) => ({ warning: text, warning_code: code });
+const toWarningFields = ({ code, text }: ReportedWarning) => ({
+  warning: text,
+  warning_code: code,
+});
 
 /** The fields of an event's log line, from the details of its outcome. */
 export function detailFields(details: {
@@ -65,12 +71,12 @@ export function detailFields(details: {
 }): object {
   const { warning } = details;
   if (warning === undefined) return details;
-  return { ...details, ...warningFields({ code: warning.code, text: warningText(warning) }) };
+  return { ...details, ...toWarningFields({ code: warning.code, text: warningText(warning) }) };
 }
 
 /** Logs each warning once in a function instance. */
 export const logWarnings = (service: string): Warnings =>
-  createWarnings((warning) => log(service, "WARN", "warning", warningFields(warning)));
+  createWarnings((warning) => log(service, "WARN", "warning", toWarningFields(warning)));
 
 /** Logs every warning, with its event. */
 export const logEventWarnings =

@@ -1,5 +1,6 @@
 // The options of createConsumer and createSubscriber, and their checks. `todoke/test` imports this
-// before its stand-ins exist, so it must not import a file that reads `Resource`.
+// file before it has set up its stand-ins for SST's links, so this file must not import a file that
+// reads `Resource`.
 
 import { asObject } from "@todoke/core/base/object";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
@@ -61,7 +62,7 @@ export interface SubscriberOptions<
   readonly onError?: OnError | undefined;
 }
 
-/** For a function of `subscribe`, which gives it its name and its inbox. */
+/** For a function that `subscribe` has created. `subscribe` supplies its name and its inbox. */
 export interface SubscribedOptions<
   Events extends readonly EventType[],
   Context = HandlerContext,
@@ -86,20 +87,20 @@ const SUBSCRIBER = {
 export function checkConsumerOptions(call: Call, options: unknown): Warning[] {
   const { events } = asObject(options);
   if (!Array.isArray(events))
-    throw missingOption(call, "events, a list of definitions", options, CONSUMER);
+    throw createMissingOptionError(call, "events, a list of definitions", options, CONSUMER);
   const index = events.findIndex((event) => event === undefined || event === null);
   if (index >= 0) {
     throw new TypeError(
       `events[${index}] of ${call.name}() is ${events[index]}. Check its import, and that no two files import each other`,
     );
   }
-  return unknownOptions(call, options, CONSUMER, suspiciousNames(options, CONSUMER));
+  return unknownOptions(call, options, CONSUMER, findSuspiciousNames(options, CONSUMER));
 }
 
 /**
  * A subscriber without `name` works. One without `inbox` works in `trySubscriber`, and its file may
- * also export the handler of another function. So these two are only warnings. One with neither gets
- * no warning here, because `subscribe` or `trySubscriber` may name it.
+ * also export the handler of another function. So these two are only warnings. A subscriber with
+ * neither gets no warning here, because `subscribe` or `trySubscriber` may name it.
  *
  * @throws TypeError if `on` is missing
  */
@@ -110,8 +111,18 @@ export function checkSubscriberOptions(
 ): Warning[] {
   const { name, inbox, on } = asObject(options);
   if (on === undefined || on === null)
-    throw missingOption(call, "on, a handler or handlers by event type", options, SUBSCRIBER);
-  const warnings = unknownOptions(call, options, SUBSCRIBER, suspiciousNames(options, SUBSCRIBER));
+    throw createMissingOptionError(
+      call,
+      "on, a handler or handlers by event type",
+      options,
+      SUBSCRIBER,
+    );
+  const warnings = unknownOptions(
+    call,
+    options,
+    SUBSCRIBER,
+    findSuspiciousNames(options, SUBSCRIBER),
+  );
   if (isUnnamed(options)) return warnings;
   if (name === undefined)
     warnings.push({ code: "subscriber_without_name", calledAt: callSiteOf(call.callee) });
@@ -120,21 +131,28 @@ export function checkSubscriberOptions(
   return warnings;
 }
 
-function missingOption({ name }: Call, option: string, given: unknown, known: object): TypeError {
-  const names = suspiciousNames(given, known);
-  const unknown = names.length > 0 ? `. It does not use: ${withNearestNames(names, known)}` : "";
+function createMissingOptionError(
+  { name }: Call,
+  option: string,
+  options: unknown,
+  knownNames: object,
+): TypeError {
+  const names = findSuspiciousNames(options, knownNames);
+  const unknown =
+    names.length > 0 ? `. It does not use: ${withNearestNames(names, knownNames)}` : "";
   return new TypeError(`${name}() needs the option ${option}${unknown}`);
 }
 
 /**
- * An app can pass a whole module, which has other exports too. Of those, only one that is near an
- * absent option counts: `onerror` does, but not `orderEvents` beside `events`.
+ * An app can pass a whole module, which has other exports too. Of those, only a name that is
+ * similar to an absent option counts as a typo: `onerror` does, but not `orderEvents` beside
+ * `events`.
  */
-function suspiciousNames(given: unknown, known: object): string[] {
-  const names = unknownNames(given, known);
-  const options = asObject(given);
+function findSuspiciousNames(appOptions: unknown, knownNames: object): string[] {
+  const names = unknownNames(appOptions, knownNames);
+  const options = asObject(appOptions);
   if (!isModule(options)) return names;
-  const absent = Object.keys(known).filter((name) => !(name in options));
+  const absent = Object.keys(knownNames).filter((name) => !(name in options));
   return names.filter((name) => nearestName(name, absent) !== undefined);
 }
 

@@ -15,7 +15,7 @@ const TIMEOUT_MILLISECONDS = 2_000;
 export function createQueueAge(): (queueUrl: string) => Promise<OldestMessage | undefined> {
   const cloudwatch = new CloudWatchClient();
   const cache = new Map<string, { until: number; oldest: Promise<OldestMessage | undefined> }>();
-  const read = async (queueUrl: string, now: number) => {
+  const fetchOldest = async (queueUrl: string, now: number) => {
     const QueueName = new URL(queueUrl).pathname.split("/").at(-1);
     const { Datapoints = [] } = await cloudwatch.send(
       new GetMetricStatisticsCommand({
@@ -37,7 +37,7 @@ export function createQueueAge(): (queueUrl: string) => Promise<OldestMessage | 
     const now = Date.now();
     const cached = cache.get(queueUrl);
     if (cached && now < cached.until) return cached.oldest;
-    const oldest = read(queueUrl, now);
+    const oldest = fetchOldest(queueUrl, now);
     cache.set(queueUrl, { until: now + CACHE_MILLISECONDS, oldest });
     return oldest;
   };

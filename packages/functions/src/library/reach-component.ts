@@ -5,7 +5,8 @@ import { Resource } from "sst";
 import { optional, reach, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { publishing } from "./wiring.ts";
 
-// What the consumer, the sweeper and the API must reach. Not in reach.ts, which subscribers load.
+// For `todoke check`: tests whether the consumer, the sweeper and the API can reach their tables,
+// queues and topic. This is not in reach.ts, because subscribers load that file.
 
 const { dynamodb, sns, tables, topicArn } = publishing;
 
@@ -22,7 +23,8 @@ export const reachAsConsumer = (inbox: Promise<DatabaseProbe>): Promise<Reach[]>
   Promise.all([
     inbox.then(({ error }) => ({ resource: `the table ${tables.ProcessedEvents}`, error })),
     reachOwnTable("Ops"),
-    // A role of the app may lack it. The sweeper then stores dead letters from their queue.
+    // A role of the app may lack access to this table. The sweeper then stores dead letters from
+    // their queue.
     optional(reachOwnTable("TodokeDeadLetters")),
     ...reachBusinessTables(dynamodb, Object.values(tables)),
     reachQueue(Resource.EventQueue.url, "take"),

@@ -3,8 +3,9 @@ import { errorName, errorText } from "@todoke/core/base/errors";
 import { PROBE_EVENT_ID, type Reach } from "@todoke/core/telemetry/probe";
 import { retryPolicy, tableKeys } from "./settings.ts";
 
-// For `todoke check`: calls that need the same permission and network as real work, and cannot have
-// an effect. A write has a condition that is never true, and a batch has no entries.
+// For `todoke check`: tests whether a function can reach a table or a queue. The calls need the
+// same permission and network as real work, but cannot have an effect. A write has a condition that
+// is never true, and a batch has no entries.
 
 /** Less than the shortest timeout of a function. */
 const TIMEOUT_MILLISECONDS = 6_000;
@@ -28,7 +29,10 @@ export async function reach(
   }
 }
 
-/** @param keys the names of its key attributes. A key of another type is refused as expected. */
+/**
+ * @param keys the names of the table's key attributes. A key of another type is refused as
+ * expected.
+ */
 export function reachTable(
   dynamodb: DynamoDBClient,
   TableName: string,
@@ -39,7 +43,7 @@ export function reachTable(
   return reach(`the table ${TableName}`, (options) => dynamodb.send(update, options));
 }
 
-/** DynamoDB always refuses it. */
+/** DynamoDB always refuses this update, because its condition is never true. */
 export const updateWithoutEffect = (
   TableName: string,
   keys: readonly string[],
@@ -52,13 +56,17 @@ export const updateWithoutEffect = (
     ExpressionAttributeNames: { "#key": keys[0] ?? "" },
   });
 
-/** The function's `tables`. @param own Todoke's tables, which the local system lists too */
+/**
+ * Tests the function's `tables`.
+ *
+ * @param ownTables Todoke's tables, which the local system lists too
+ */
 export const reachBusinessTables = (
   dynamodb: DynamoDBClient,
-  own: readonly string[],
+  ownTables: readonly string[],
 ): Promise<Reach>[] =>
   Object.entries(tableKeys)
-    .filter(([name]) => !own.includes(name))
+    .filter(([name]) => !ownTables.includes(name))
     .map(([name, keys]) => reachTable(dynamodb, name, keys));
 
 /** @param use whether the function sends to the queue, or takes messages from it */
@@ -74,7 +82,8 @@ export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promis
   const queue = `the queue ${QueueUrl.split("/").at(-1)}`;
   if (use === "send")
     return reach(queue, (options) => sqs.send(new SendMessageBatchCommand(input), options));
-  // At the same time, because the function has time for one call that gets no answer.
+  // Both calls run at once, because the function has only enough time for one call that gets no
+  // response.
   const [taking, pausing] = await Promise.all([
     reach(queue, (options) => sqs.send(new DeleteMessageBatchCommand(input), options)),
     retryPolicy?.isQuick &&
@@ -88,7 +97,7 @@ export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promis
 }
 
 /** For a resource that the function can work without. */
-export const optional = async (found: Promise<Reach>): Promise<Reach> => ({
-  ...(await found),
+export const optional = async (check: Promise<Reach>): Promise<Reach> => ({
+  ...(await check),
   isOptional: true,
 });

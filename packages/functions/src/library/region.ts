@@ -5,7 +5,10 @@
 export const regionOfQueue = (url: string): string | undefined =>
   /^https:\/\/sqs\.([\w-]+)\.amazonaws\./.exec(url)?.[1];
 
-/** @returns the part of a client's configuration. It is empty if the text is no ARN. */
+/**
+ * @returns the ARN's region, as a part of a client's configuration. It is empty if the text is no
+ * ARN.
+ */
 export function inRegionOf(arn: string): { region?: string } {
   const region = arn.split(":")[3];
   return region ? { region } : {};

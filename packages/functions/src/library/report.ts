@@ -1,3 +1,5 @@
+// Writes the log lines and the CloudWatch metrics of the consumer and the sweeper. The alarms watch
+// these metrics.
 import { countOutcomes, WAITS } from "@todoke/core/consumer/counting";
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { SweepReport } from "@todoke/core/sweeper/sweep";
@@ -14,7 +16,7 @@ import { links } from "./wiring.ts";
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/CloudWatch_Embedded_Metric_Format_Specification.html
  */
-function metricLine(
+function formatMetricLine(
   service: "consumer" | "sweeper",
   values: Readonly<Record<string, number | undefined>>,
   moreDimensions: Readonly<Record<string, string>> = {},
@@ -32,7 +34,7 @@ function metricLine(
 }
 
 /** The messages that wait on purpose, and those that wait behind another one. */
-const waitingMessages = ({ events }: BatchResult): ReadonlySet<string> =>
+const findWaitingMessageIds = ({ events }: BatchResult): ReadonlySet<string> =>
   new Set(
     events
       .filter(
@@ -51,7 +53,7 @@ const WARNINGS: ReadonlySet<string> = new Set(["given-back", "left-pending", "de
 export function reportBatch(result: BatchResult, requestId: string, milliseconds: number): void {
   let text = "";
   let mostReceives = 0;
-  const waiting = waitingMessages(result);
+  const waiting = findWaitingMessageIds(result);
   const reasons = new Map<string, number>();
   for (const { outcome, eventId, eventType, messageId, receiveCount } of result.events) {
     const { kind, ...details } = outcome;
@@ -72,7 +74,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
       },
     );
     // An event that waits with NotYet is received often, and needs no alarm until its time is over.
-    // Nor does it when it succeeds, so a success counts as a first receive.
+    // It needs none when it finally succeeds either, so a success counts as a first receive.
     const hasFailed = outcome.kind === "given-back" || outcome.kind === "dead-lettered";
     if (!waiting.has(messageId))
       mostReceives = Math.max(mostReceives, hasFailed ? receiveCount : 1);
@@ -82,7 +84,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
   }
   const counts = countOutcomes(result);
   const names = metrics.consumer;
-  text += metricLine("consumer", {
+  text += formatMetricLine("consumer", {
     [names.recorded]: counts.written,
     [names.duplicatesSkipped]: counts.skipped,
     [names.superseded]: counts.superseded,
@@ -94,7 +96,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
     [names.mostReceives]: mostReceives || undefined,
   });
   for (const [reason, count] of reasons) {
-    text += metricLine("consumer", { [names.deadLettered]: count }, { reason });
+    text += formatMetricLine("consumer", { [names.deadLettered]: count }, { reason });
   }
   process.stdout.write(text);
 }
@@ -114,7 +116,7 @@ export function reportSweep({ run, stoppedNow }: SweepReport): void {
     [names.remaining]: run.remaining,
     [names.oldestPendingSeconds]: run.oldest_pending_seconds,
   };
-  process.stdout.write(metricLine("sweeper", { [names.runs]: 1, ...figures }));
+  process.stdout.write(formatMetricLine("sweeper", { [names.runs]: 1, ...figures }));
 }
 
 /** Reports the dead letters and undelivered notifications, as far as they could be counted. */
@@ -125,13 +127,14 @@ export function reportDeadLetters(report: {
 }): void {
   const { open, undelivered, hasNew } = report;
   const names = metrics.sweeper;
-  const flag = (value: boolean | undefined) => (value === undefined ? undefined : Number(value));
+  const toMetricValue = (value: boolean | undefined) =>
+    value === undefined ? undefined : Number(value);
   process.stdout.write(
-    metricLine("sweeper", {
+    formatMetricLine("sweeper", {
       [names.openDeadLetters]: open,
       [names.openUndelivered]: undelivered,
-      [names.newDeadLetters]: flag(hasNew?.deadLetters),
-      [names.newUndelivered]: flag(hasNew?.undelivered),
+      [names.newDeadLetters]: toMetricValue(hasNew?.deadLetters),
+      [names.newUndelivered]: toMetricValue(hasNew?.undelivered),
     }),
   );
 }
@@ -144,20 +147,24 @@ export function reportSubscribers({ subscribers = [] }: Overview): void {
       [names.subscriberStalled]: progress?.state === "stalled" ? 1 : undefined,
       [names.subscriberBehind]: progress?.state === "behind" ? 1 : undefined,
     };
-    process.stdout.write(metricLine("sweeper", values, { subscriber }));
+    process.stdout.write(formatMetricLine("sweeper", values, { subscriber }));
   }
 }
 
 /** For the alarms `LostWork` and `ActionNeeded`. */
-export function reportProblems(read: { readonly overview: Overview; readonly facts: Facts }): void {
+export function reportProblems(reading: {
+  readonly overview: Overview;
+  readonly facts: Facts;
+}): void {
   const names = metrics.sweeper;
   const values = {
-    [names.lostWork]: hasRecentLoss(read.facts) ? 1 : undefined,
-    [names.actionNeeded]: read.overview.causes.some(firesActionNeeded) ? 1 : undefined,
+    [names.lostWork]: hasRecentLoss(reading.facts) ? 1 : undefined,
+    [names.actionNeeded]: reading.overview.causes.some(firesActionNeeded) ? 1 : undefined,
   };
-  process.stdout.write(metricLine("sweeper", values));
+  process.stdout.write(formatMetricLine("sweeper", values));
 }
 
 export function reportTasks(isFailing: boolean): void {
-  if (isFailing) process.stdout.write(metricLine("sweeper", { [metrics.sweeper.taskFailing]: 1 }));
+  if (isFailing)
+    process.stdout.write(formatMetricLine("sweeper", { [metrics.sweeper.taskFailing]: 1 }));
 }

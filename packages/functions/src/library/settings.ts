@@ -6,8 +6,8 @@ import { inboxOf, LINK_PREFIX, type OwnSettings } from "./variables.ts";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 
-const own: { readonly [Name in keyof OwnSettings]?: string | undefined } = process.env;
-const { TODOKE_RETENTION_DAYS, TODOKE_TABLE_KEYS, TODOKE_COMPONENT, TODOKE_QUEUE_URL } = own;
+const env: { readonly [Name in keyof OwnSettings]?: string | undefined } = process.env;
+const { TODOKE_RETENTION_DAYS, TODOKE_TABLE_KEYS, TODOKE_COMPONENT, TODOKE_QUEUE_URL } = env;
 
 /** The component's `retentionDays`, which it has validated. */
 export const retentionDays = TODOKE_RETENTION_DAYS ? Number(TODOKE_RETENTION_DAYS) : undefined;
@@ -21,33 +21,36 @@ export const component = TODOKE_COMPONENT ?? "Todoke";
 /** The event queue of a subscriber made by `subscribe()`. Other functions have none. */
 export const ownQueueUrl = TODOKE_QUEUE_URL || undefined;
 
-/** A link is in SST's file if Lambda would refuse it as a variable. */
-function linkedTable(link: string) {
+/**
+ * Finds a linked table's name. A link is a variable, or is in SST's file (`Resource`) if Lambda
+ * would refuse it as a variable.
+ */
+function findLinkedTable(link: string) {
   const variable = process.env[LINK_PREFIX + link];
   if (variable) return JSON.parse(variable).name;
-  return own.TODOKE_SUBSCRIBER && link in Resource ? Reflect.get(Resource, link).name : undefined;
+  return env.TODOKE_SUBSCRIBER && link in Resource ? Reflect.get(Resource, link).name : undefined;
 }
 
 /** Where a subscriber made by `subscribe()` reports its failures. Other subscribers have no such link. */
-export const subscriberOpsTable = (): string | undefined => linkedTable("TodokeOps");
+export const subscriberOpsTable = (): string | undefined => findLinkedTable("TodokeOps");
 
 /** The name and the inbox that `subscribe()` has given this function. Other functions have none. */
 export function subscribed(): SubscriberName | undefined {
-  const name = own.TODOKE_SUBSCRIBER;
+  const name = env.TODOKE_SUBSCRIBER;
   if (!name) return undefined;
-  return { name, inbox: linkedTable(inboxOf(name)) };
+  return { name, inbox: findLinkedTable(inboxOf(name)) };
 }
 
 /** Undefined if only this component publishes to its topic. */
 export const topicUse = (["shared", "supplied"] as const).find(
-  (one) => one === own.TODOKE_TOPIC_USE,
+  (use) => use === env.TODOKE_TOPIC_USE,
 );
 
 /** Stands for the `types` of `subscribe()`. See `typesVariableOf`. */
-export const typesVariable = own.TODOKE_TYPES;
+export const typesVariable = env.TODOKE_TYPES;
 
 /** How far the local sandbox has moved the clock, in milliseconds. It can change with each invocation. */
 export const clockAhead = (): number => Number(process.env.TODOKE_CLOCK_AHEAD_MS) || 0;
 
 /** How SQS retries the messages of this function. A subscriber that `subscribe()` has not made has none. */
-export const retryPolicy = parseRetryPolicy(own.TODOKE_RETRIES);
+export const retryPolicy = parseRetryPolicy(env.TODOKE_RETRIES);

@@ -9,14 +9,14 @@ export const SLACK_TIMEOUT_MILLISECONDS = 5_000;
  * @see https://docs.slack.dev/messaging/sending-messages-using-incoming-webhooks
  */
 export async function postToWebhook(webhook: string, message: object): Promise<Response> {
-  const answer = fetch(webhook, {
+  const request = fetch(webhook, {
     method: "POST",
     headers: { "content-type": "application/json" },
     body: JSON.stringify(message),
     redirect: "error",
     signal: AbortSignal.timeout(SLACK_TIMEOUT_MILLISECONDS),
   });
-  const response = await answer.catch((error: unknown) => {
+  const response = await request.catch((error: unknown) => {
     if (!URL.canParse(webhook)) throw new Error("The secret is not the URL of a Slack webhook");
     // The error may quote the URL, which is a secret. So only its name is logged.
     const name = error instanceof Error ? error.name : "unknown error";

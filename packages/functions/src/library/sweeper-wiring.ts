@@ -25,7 +25,7 @@ const { slackSecret, topicArn } = settings ?? {};
 const publish = topicArn && toTopic(new SNSClient(inRegionOf(topicArn)), topicArn);
 
 const deliver: Deliver = async (message, link) => {
-  // Read late: a missing link must not stop the sweeper.
+  // The secret is read here and not at the start, because a missing link must not stop the sweeper.
   if (slackSecret) await toSlack(Reflect.get(Resource, slackSecret).value)(message, link);
   if (publish) await publish(message, link);
   log("sweeper", "WARN", "alert", { alert: message });

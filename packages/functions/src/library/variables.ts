@@ -58,7 +58,7 @@ export interface OwnSettings {
   readonly TODOKE_TABLE_KEYS?: string;
   readonly TODOKE_QUEUE_URL?: string;
   readonly TODOKE_TYPES?: string;
-  /** The name that `subscribe` has got. */
+  /** The name that was passed to `subscribe`. */
   readonly TODOKE_SUBSCRIBER?: string;
   readonly TODOKE_TOPIC_USE?: string;
   readonly TODOKE_ALERTS?: string;
@@ -75,7 +75,7 @@ export const linkVariables = (links: object): Variables =>
     Object.entries(links).map(([name, value]) => [LINK_PREFIX + name, JSON.stringify(value)]),
   );
 
-const variablesOf = (links: object, settings: OwnSettings): Variables => ({
+const buildVariables = (links: object, settings: OwnSettings): Variables => ({
   ...linkVariables(links),
   ...settings,
 });
@@ -85,17 +85,17 @@ interface ComponentFacts<Kind extends keyof typeof OWN_LINKS> {
   readonly retentionDays?: number | undefined;
 }
 
-const retentionOf = (days: number | undefined): OwnSettings =>
+const toRetentionSettings = (days: number | undefined): OwnSettings =>
   days === undefined ? {} : { TODOKE_RETENTION_DAYS: String(days) };
 
-/** Of a function that reads a queue. */
+/** The settings of a function that reads a queue: the consumer or a subscriber. */
 interface ReaderFacts {
   /** `APP/NAME` */
   readonly component: string;
   readonly retries?: RetryPolicy | undefined;
 }
 
-const readerSettings = ({ component, retries }: ReaderFacts): OwnSettings => ({
+const toReaderSettings = ({ component, retries }: ReaderFacts): OwnSettings => ({
   TODOKE_COMPONENT: component,
   ...(retries && { TODOKE_RETRIES: formatRetryPolicy(retries) }),
 });
@@ -105,9 +105,9 @@ interface ConsumerFacts extends ComponentFacts<"consumer">, ReaderFacts {
 }
 
 export const consumerVariables = (facts: ConsumerFacts): Variables =>
-  variablesOf(facts.links, {
-    ...retentionOf(facts.retentionDays),
-    ...readerSettings(facts),
+  buildVariables(facts.links, {
+    ...toRetentionSettings(facts.retentionDays),
+    ...toReaderSettings(facts),
     ...(facts.topicUse && { TODOKE_TOPIC_USE: facts.topicUse }),
   });
 
@@ -116,13 +116,13 @@ export const sweeperVariables = ({
   retentionDays,
   alerts,
 }: ComponentFacts<"sweeper"> & { readonly alerts?: AlertSettings | undefined }): Variables =>
-  variablesOf(links, {
-    ...retentionOf(retentionDays),
+  buildVariables(links, {
+    ...toRetentionSettings(retentionDays),
     ...(alerts && { TODOKE_ALERTS: JSON.stringify(alerts) }),
   });
 
 export const apiVariables = ({ links, retentionDays }: ComponentFacts<"api">): Variables =>
-  variablesOf(links, retentionOf(retentionDays));
+  buildVariables(links, toRetentionSettings(retentionDays));
 
 /** The link name of a subscriber's inbox. */
 export const inboxOf = (subscriber: string): string => `${subscriber}Inbox`;
@@ -132,17 +132,17 @@ interface SubscriberFacts extends ReaderFacts {
   readonly name: string;
   /** The table's name. */
   readonly inbox: string;
-  /** Of the event queue. */
+  /** The URL of the event queue. */
   readonly queueUrl: string;
   readonly types?: readonly string[] | undefined;
 }
 
 export function subscriberVariables(facts: SubscriberFacts): Variables {
   const { links, name, inbox, queueUrl, types } = facts;
-  return variablesOf(
+  return buildVariables(
     { [inboxOf(name)]: { name: inbox }, ...links },
     {
-      ...readerSettings(facts),
+      ...toReaderSettings(facts),
       TODOKE_QUEUE_URL: queueUrl,
       TODOKE_SUBSCRIBER: name,
       ...(types && { TODOKE_TYPES: typesVariableOf(inbox, types) }),
@@ -152,4 +152,4 @@ export function subscriberVariables(facts: SubscriberFacts): Variables {
 
 /** @param keys of the function's `tables`, by table name */
 export const tableKeysVariable = (keys: TableKeys): Variables =>
-  variablesOf({}, { TODOKE_TABLE_KEYS: JSON.stringify(keys) });
+  buildVariables({}, { TODOKE_TABLE_KEYS: JSON.stringify(keys) });

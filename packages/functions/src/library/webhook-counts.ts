@@ -14,7 +14,7 @@ export function createWebhookCounts(
   inbox: string,
   cloudwatch = new CloudWatchClient(),
 ): WebhookCounts {
-  const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+  const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   return {
     async refused(from, to) {
       const command = new GetMetricStatisticsCommand({
@@ -29,7 +29,7 @@ export function createWebhookCounts(
         Period: 60,
         Statistics: ["Sum"],
       });
-      const { Datapoints = [] } = await cloudwatch.send(command, abort());
+      const { Datapoints = [] } = await cloudwatch.send(command, withTimeout());
       return Datapoints.map(({ Timestamp, Sum = 0 }) => ({ at: Number(Timestamp), count: Sum }));
     },
 
@@ -44,7 +44,7 @@ export function createWebhookCounts(
         StartTime: new Date(from),
         EndTime: new Date(to),
       });
-      const { MetricDataResults = [] } = await cloudwatch.send(command, abort());
+      const { MetricDataResults = [] } = await cloudwatch.send(command, withTimeout());
       return MetricDataResults.flatMap(
         ({ Label = "", StatusCode, Timestamps = [], Values = [] }) => {
           if (StatusCode !== "Complete") throw new Error(`CloudWatch answered ${StatusCode}`);

@@ -19,7 +19,11 @@ export function whyUncounted(to: string | undefined): string | undefined {
   return isElsewhere ? `the route does not run in ${region}, as its component does` : undefined;
 }
 
-/** It never throws. @param result `WEBHOOK_ACCEPTED`, or why the request was refused */
+/**
+ * Never throws.
+ *
+ * @param result `WEBHOOK_ACCEPTED`, or why the request was refused
+ */
 export async function countRequest(
   name: string,
   result: string,
@@ -29,8 +33,8 @@ export async function countRequest(
   if (areMetricsOff(process.env) || !inbox) return;
   // One time for both lines: the sweeper compares them by minute.
   const Timestamp = Date.now();
-  const lineOf = (Name: string, more = {}) => {
-    const dimensions = { service: "webhook", inbox, ...more };
+  const formatLine = (Name: string, extraDimensions = {}) => {
+    const dimensions = { service: "webhook", inbox, ...extraDimensions };
     const metric = {
       Namespace: metrics.namespace,
       Dimensions: [Object.keys(dimensions)],
@@ -39,14 +43,16 @@ export async function countRequest(
     const _aws = { Timestamp, CloudWatchMetrics: [metric] };
     return `${JSON.stringify({ _aws, ...dimensions, [Name]: 1, ...passingFields() })}\n`;
   };
-  const forAlarm = result === WEBHOOK_ACCEPTED ? "" : lineOf(metrics.webhook.refused);
-  const named = lineOf(metrics.webhook.requests, { result: `${name}/${result}` });
-  if (forAlarm) process.stdout.write(forAlarm);
+  const alarmLine = result === WEBHOOK_ACCEPTED ? "" : formatLine(metrics.webhook.refused);
+  const namedLine = formatLine(metrics.webhook.requests, { result: `${name}/${result}` });
+  if (alarmLine) process.stdout.write(alarmLine);
   if (localMetrics === undefined) {
-    process.stdout.write(named);
+    process.stdout.write(namedLine);
     return;
   }
   // The local system cannot read the output of a server that `todoke exec` runs.
   const signal = AbortSignal.timeout(LOCAL_TIMEOUT_MILLISECONDS);
-  await fetch(localMetrics, { method: "POST", body: forAlarm + named, signal }).catch(() => {});
+  await fetch(localMetrics, { method: "POST", body: alarmLine + namedLine, signal }).catch(
+    () => {},
+  );
 }

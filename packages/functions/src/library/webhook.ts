@@ -55,9 +55,9 @@ export function webhook<Use extends string = "call">(
   name: string,
   options: OrInCall<Use, WebhookOptions, WebhookOptions<undefined> | TokenWebhookOptions>,
 ): (request: Request) => Promise<Response> {
-  const known = { ...endpointOptionNames(options), ...OPTIONS };
+  const knownNames = { ...endpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.
-  for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, known))
+  for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, knownNames))
     warn(warning);
   const endpoint = toEndpoint(name, options);
   const { to } = options;
@@ -69,11 +69,11 @@ export function webhook<Use extends string = "call">(
         await sendToComponent(events, shortTimeFor(events), to);
         await countRequest(name, WEBHOOK_ACCEPTED, to);
       },
-      report: (notAccepted) => report(name, notAccepted, to),
+      report: (notAccepted) => reportNotAccepted(name, notAccepted, to),
     });
 }
 
-async function report(
+async function reportNotAccepted(
   name: string,
   notAccepted: NotAccepted,
   to: string | undefined,

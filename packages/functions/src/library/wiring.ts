@@ -1,3 +1,5 @@
+// Creates the DynamoDB and SNS clients and the publisher from SST's links, once for each process.
+// The consumer, the sweeper and the API use them.
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import { sleep } from "@todoke/core/base/time";
@@ -16,7 +18,7 @@ declare module "sst" {
   }
 }
 
-const none = { name: "", url: "", arn: "" };
+const missingLink = { name: "", url: "", arn: "" };
 /**
  * The linked resources. Another function may import an entity from the consumer's module without
  * having these links, and must still load. The consumer reports a missing link when it is invoked.
@@ -25,11 +27,11 @@ export const links =
   "ProcessedEvents" in Resource
     ? Resource
     : {
-        ProcessedEvents: none,
-        Ops: none,
-        TodokeDeadLetters: none,
-        DeadLetterQueue: none,
-        Notifications: none,
+        ProcessedEvents: missingLink,
+        Ops: missingLink,
+        TodokeDeadLetters: missingLink,
+        DeadLetterQueue: missingLink,
+        Notifications: missingLink,
       };
 
 /** Region, credentials and endpoints come from variables, which Lambda or the local system sets. */

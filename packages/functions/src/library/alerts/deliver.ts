@@ -1,3 +1,4 @@
+// The two ways to deliver the sweeper's alerts: a Slack webhook, or an SNS topic.
 import { PublishCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { DELIVER_MILLISECONDS, type Deliver } from "@todoke/sweeper/alerts/alerter";
 import { escapeForSlack, postToWebhook } from "../slack-webhook.ts";
@@ -7,7 +8,7 @@ export const toSlack =
   (webhook: string): Deliver =>
   async ({ heading, lines }, link) => {
     const text = [heading, ...lines].join("\n");
-    const section = (content: object) => ({ type: "section", text: content });
+    const toSection = (content: object) => ({ type: "section", text: content });
     const { ok, status } = await postToWebhook(webhook, {
       // For notifications, and for services that have Slack's interface but no blocks.
       text: escapeForSlack([text, link].filter(Boolean).join("\n")),
@@ -15,8 +16,8 @@ export const toSlack =
       unfurl_links: false,
       blocks: [
         // Slack finds no mention, link or format in `plain_text`.
-        section({ type: "plain_text", text, emoji: false }),
-        ...(link ? [section({ type: "mrkdwn", text: `<${escapeForSlack(link)}>` })] : []),
+        toSection({ type: "plain_text", text, emoji: false }),
+        ...(link ? [toSection({ type: "mrkdwn", text: `<${escapeForSlack(link)}>` })] : []),
       ],
     });
     if (!ok) throw new Error(`Slack answered ${status}`);
@@ -36,7 +37,7 @@ export const toTopic =
     const text = [heading, ...lines].join("\n");
     const Message = JSON.stringify({
       default: [text, link].filter(Boolean).join("\n"),
-      https: forAmazonQ(text, link),
+      https: formatForAmazonQ(text, link),
     });
     await sns.send(new PublishCommand({ TopicArn, Subject, Message, MessageStructure: "json" }), {
       abortSignal: AbortSignal.timeout(DELIVER_MILLISECONDS),
@@ -44,9 +45,9 @@ export const toTopic =
   };
 
 /** @see https://docs.aws.amazon.com/chatbot/latest/adminguide/custom-notifs.html */
-function forAmazonQ(text: string, link: string | undefined): string {
-  // It has no plain text, and an operator's reason must not mention anyone. So a space without width
-  // follows the first character of "@here" and "<!channel>".
+function formatForAmazonQ(text: string, link: string | undefined): string {
+  // Amazon Q has no plain text, and an operator's reason must not mention anyone. So a zero-width
+  // space is put after the first character of "@here" and "<!channel>".
   const withoutMentions = text.replace(/[@<]/g, "$&\u200b");
   const description = [withoutMentions, link].filter(Boolean).join("\n");
   return JSON.stringify({ version: "1.0", source: "custom", content: { description } });
