@@ -44,13 +44,13 @@ function post(
   webhook: string,
   { eventId, subject, body }: ReceivedNotification,
 ): Promise<Response> {
-  const text = textOf(subject, typeof body === "string" ? body : stringifyJson(body));
+  const text = formatSlackText(subject, typeof body === "string" ? body : stringifyJson(body));
   return postToWebhook(webhook, { text }).catch(({ message }: Error) => {
     throw new Error(`${message}, for event ${eventId}`);
   });
 }
 
-function textOf(subject = "Notification", body: string): string {
+function formatSlackText(subject = "Notification", body: string): string {
   const beginning = escapeForSlack(body.slice(0, BODY_CHARACTERS).toWellFormed());
   const rest = body.length > BODY_CHARACTERS ? "…" : "";
   return `*${escapeForSlack(subject)}*\n\`\`\`${beginning}${rest}\`\`\``;
