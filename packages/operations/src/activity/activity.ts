@@ -1,3 +1,4 @@
+// The audit log of manual actions, which the dashboard shows as Activity.
 import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type AuditEntry, countAuditEntries, listAuditEntries } from "@todoke/core/ops/audit";
@@ -38,7 +39,7 @@ export function entryOf(
   action: AuditAction,
   { name, reason }: Actor,
   context: Pick<OperationsContext, "clock" | "random">,
-  more: Partial<AuditEntry> = {},
+  fields: Partial<AuditEntry> = {},
 ): AuditEntry {
   const now = context.clock();
   return {
@@ -47,18 +48,18 @@ export function entryOf(
     action,
     actor: printable(name, 200),
     reason: printable(reason, 500),
-    ...more,
+    ...fields,
   };
 }
 
 /** Lists manual actions, newest first, with the current state of their jobs. */
 export async function listActivity(
   page: PageRequest,
-  jobsOf: (ids: readonly string[]) => Promise<ReadonlyMap<string, c.Job>>,
+  readJobs: (ids: readonly string[]) => Promise<ReadonlyMap<string, c.Job>>,
   context: OperationsContext,
 ): Promise<c.ActivityPage> {
   const { rows, next_cursor } = await listAuditEntries(page, context);
-  const jobs = await jobsOf(rows.flatMap(({ job_id }) => job_id ?? []));
+  const jobs = await readJobs(rows.flatMap(({ job_id }) => job_id ?? []));
   const items = rows.map(
     ({ id, at, action, actor, reason = "", event_id, target, up_to, job_id = "" }) => {
       return { id, at, action, actor, reason, event_id, target, up_to, job: jobs.get(job_id) };

@@ -27,11 +27,11 @@ export interface Act {
  * used before: nothing was written. After `unavailable`, Activity shows whether it was written.
  */
 export async function commit(
-  act: Act,
+  action: Act,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<void> {
-  const { entry, effects = [], key } = act;
+  const { entry, effects = [], key } = action;
   const { Ops } = context.tables;
   const items = [
     "outcome" in entry ? addJobResult(Ops, entry) : addAuditEntry(Ops, entry),
@@ -45,7 +45,7 @@ export async function commit(
     if (result.kind === "committed") return;
     if (result.kind !== "cancelled") continue;
     const failed = result.reasons.map(({ kind }) => kind === "condition-failed");
-    // The audit row's id is unique, so an earlier attempt succeeded and its answer was lost.
+    // The audit row's id is unique, so an earlier attempt succeeded and its response was lost.
     if (failed[0]) return;
     // During a conflict, a failed condition may be caused by our own earlier attempt.
     if (result.reasons.some(({ kind }) => kind === "contended")) continue;

@@ -6,11 +6,12 @@ import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
 const TIMEOUT_MILLISECONDS = 3_000;
-const abort = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
+const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
 
 /**
- * How long the overview uses an answer of Lambda's control plane. An account may make 15 such calls
- * a second, and deploys need them too. With the page's polling, a change shows within 30 seconds.
+ * How long the overview uses a response of Lambda's control plane. An account may make 15 such
+ * calls a second, and deploys need them too. With the page's polling, a change shows within 30
+ * seconds.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/gettingstarted-limits.html#api-requests
  */
@@ -40,7 +41,7 @@ export async function readDeploys(context: OperationsContext, cache: Cache): Pro
 export async function recordDeploy(context: OperationsContext): Promise<void> {
   const { unrecorded } = await compareWithLambda(context, noCache);
   if (unrecorded === undefined) return;
-  await saveDeploy(unrecorded, context.clock(), context, abort());
+  await saveDeploy(unrecorded, context.clock(), context, withTimeout());
 }
 
 /** Asks Lambda when the consumer's code or configuration last changed. */
@@ -54,7 +55,7 @@ async function compareWithLambda(context: OperationsContext, cache: Cache) {
         () =>
           consumer.lambda.send(
             new GetFunctionConfigurationCommand({ FunctionName: consumer.name }),
-            abort(),
+            withTimeout(),
           ),
         () => CONTROL_PLANE_MILLISECONDS,
       ),
