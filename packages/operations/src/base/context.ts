@@ -9,7 +9,7 @@ export interface ConsumerFunction {
   readonly name: string;
   /** The UUID of the event source mapping that reads the event queue. */
   readonly mapping: string;
-  /** It runs under `sst dev`, on a developer's machine. */
+  /** The consumer runs under `sst dev`, on a developer's machine. */
   readonly live?: boolean | undefined;
 }
 
@@ -18,7 +18,7 @@ export interface OperationsContext extends Sweeping {
   readonly sqs: SQSClient;
   /** Undefined where the consumer is not a Lambda function, as in the lab. */
   readonly consumer?: ConsumerFunction | undefined;
-  /** Logs a failure that only makes an answer cost more, or leaves out a part of it. */
+  /** Logs a failure that only makes a response cost more, or leaves out a part of it. */
   readonly logFallback?: (message: string, error: unknown) => undefined;
   /** URLs. */
   readonly queues: {
@@ -31,7 +31,7 @@ export interface OperationsContext extends Sweeping {
   };
 }
 
-/** What it takes to tell whether the sweeper is on schedule. */
+/** The dependencies of the check whether the sweeper is on schedule. */
 export interface ScheduleContext extends OperationsContext {
   readonly settings: { readonly sweepIntervalSeconds: number };
 }

@@ -7,11 +7,17 @@ export interface PageRequest {
   readonly cursor?: string | undefined;
 }
 
-/** Compressed, because a cursor holds sixteen similar event ids and must fit in a URL. */
+/**
+ * Encodes the `next_cursor` of a page. It is compressed, because a cursor can hold sixteen similar
+ * event ids and must fit in a URL.
+ */
 export const writeCursor = (value: object): string =>
   deflateRawSync(JSON.stringify(value)).toString("base64url");
 
-/** @throws ApiProblem `invalid_request` if {@link writeCursor} did not write such a value */
+/**
+ * @throws ApiProblem `invalid_request` if the cursor is not one that {@link encodeCursor} made for
+ * this schema
+ */
 export function readCursor<Value>(
   cursor: string | undefined,
   schema: z.ZodType<Value>,

@@ -6,11 +6,11 @@ import { ApiProblem } from "./problem.ts";
  * @throws ApiProblem `unavailable` when the time is over
  */
 export function within<T>(milliseconds: number, service: string, read: Promise<T>): Promise<T> {
-  const late = Promise.withResolvers<never>();
+  const timeout = Promise.withResolvers<never>();
   const detail = `${service} did not answer within ${milliseconds / 1_000} s.`;
   const timer = setTimeout(
-    () => late.reject(new ApiProblem("unavailable", { detail })),
+    () => timeout.reject(new ApiProblem("unavailable", { detail })),
     milliseconds,
   );
-  return Promise.race([read, late.promise]).finally(() => clearTimeout(timer));
+  return Promise.race([read, timeout.promise]).finally(() => clearTimeout(timer));
 }

@@ -8,9 +8,12 @@ import { asObject } from "@todoke/core/base/object";
  */
 export const STUB_WAIT_SECONDS = 16;
 
-/** Whether a function's answer is the stub's: `{ statusCode: "500", body: "sst dev is not running …" }`. */
-export function isStubAnswer(answer: unknown): boolean {
-  const { batchItemFailures, statusCode, body } = asObject(answer);
+/**
+ * Whether a function's response is the stub's: `{ statusCode: "500", body: "sst dev is not running
+ * …" }`.
+ */
+export function isStubAnswer(response: unknown): boolean {
+  const { batchItemFailures, statusCode, body } = asObject(response);
   // Either sign is enough, in case a later SST changes the other.
   const hasSign = statusCode === "500" || /sst dev is not running/i.test(String(body));
   return batchItemFailures === undefined && hasSign;

@@ -3,10 +3,11 @@ import { errorName } from "@todoke/core/base/errors";
 import { typesOfFilter } from "@todoke/core/subscriber/filter";
 import type { OperationsContext } from "./context.ts";
 
+/** The SNS filter policy of one subscription. */
 export interface Filter {
-  /** The event types that its filter lets through. Undefined if no filter is known. */
+  /** The event types that the filter lets through. Undefined if no filter is known. */
   readonly types?: readonly string[] | undefined;
-  /** It has `types`, but the app's own role does not allow reading them. */
+  /** The subscriber has `types`, but the app's own role does not allow reading them. */
   readonly isFilterDenied?: boolean | undefined;
 }
 
@@ -18,9 +19,10 @@ const CACHE_MILLISECONDS = 60_000;
 const cache = new Map<string, { readAt: number; filter: Filter }>();
 
 /**
- * Asks SNS, because an app's `$transform` or a change in AWS's console can replace the filter.
+ * Reads the filter from SNS, because an app's `$transform` or a change in AWS's console can replace
+ * the filter.
  *
- * @param isFresh true does not use the cache
+ * @param isFresh if true, the cache is not used
  * @throws a transient error: the subscriber must not appear to get every type meanwhile
  */
 export async function readFilter(

@@ -1,3 +1,5 @@
+// Sends a probe: a direct invocation of the consumer or a subscriber that asks about the function,
+// and gives it no events to handle.
 import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
 import { errorName } from "@todoke/core/base/errors";
 import { parseJson } from "@todoke/core/base/json";
@@ -8,7 +10,10 @@ export interface ProbeRequest {
   readonly probe?: Probe | undefined;
   /** More fields of the event, such as a dry run. */
   readonly fields?: object | undefined;
-  /** Whether the first attempt has a record. `never`: the handler might take one for a real message. */
+  /**
+   * Whether the first attempt has an invented SQS record. With `never`, no attempt has one, because
+   * the handler might take it for a real message.
+   */
   readonly withRecord: boolean | "never";
   readonly abortSignal: AbortSignal;
 }
@@ -21,8 +26,8 @@ export type Invoked =
   | { readonly kind: "rejected"; readonly error: string };
 
 /**
- * Invokes a function with a probe. A batch is empty unless the app's wrapper fails on that, so that
- * other wrappers never see an invented message.
+ * Invokes a function with a probe. The probe's batch is empty unless the app's wrapper fails on an
+ * empty batch, so that other wrappers never see an invented message.
  *
  * @throws the SDK's error if Lambda did not run the function
  */
@@ -49,14 +54,15 @@ export async function sendProbe(
   if (first.kind === "answered") return first;
   // A single failure can be an instance that was being replaced.
   const second = await invoke(event).catch(() => first);
-  if (second.kind === "answered" || isOfLambda(second.error)) return second;
+  if (second.kind === "answered" || isLambdaRuntimeError(second.error)) return second;
   const otherEvent =
     withRecord === "never"
       ? { todokeProbe: probe }
       : probeEvent({ ...probe, remember: true }, !withRecord);
   const other = await invoke(otherEvent).catch(() => second);
-  if (other.kind === "answered" || isOfLambda(other.error)) return other;
-  // Code that fails at its start has not seen the event, so its error is the same for both.
+  if (other.kind === "answered" || isLambdaRuntimeError(other.error)) return other;
+  // Code that fails at its start has not seen the event, so its error is the same with and without
+  // a record.
   const isSame = withoutIds(other.error) === withoutIds(second.error);
   return isSame ? second : { kind: "rejected", error: second.error };
 }
@@ -67,8 +73,12 @@ export const cannotRun = (error: unknown): boolean =>
     errorName(error),
   );
 
-/** Such as `Runtime.ImportModuleError` or `Sandbox.Timedout`. No wrapper has thrown it. */
-const isOfLambda = (error: string): boolean => /^(Runtime|Sandbox|Extension)\./.test(error);
+/**
+ * An error of Lambda itself, such as `Runtime.ImportModuleError` or `Sandbox.Timedout`. No wrapper
+ * has thrown it.
+ */
+const isLambdaRuntimeError = (error: string): boolean =>
+  /^(Runtime|Sandbox|Extension)\./.test(error);
 
 /** Times, ports and request ids differ between two attempts. */
 const withoutIds = (error: string): string => error.replace(/[\w-]*\d[\w-]*/g, "");

@@ -9,7 +9,11 @@ import type { OperationsContext } from "./context.ts";
 export const newId = ({ clock, random }: Pick<OperationsContext, "clock" | "random">): string =>
   `${isoTime(clock())}-${Array.from({ length: 10 }, () => Math.floor(random() * 36).toString(36)).join("")}`;
 
-/** For the functions of `@todoke/core/inbox`. @param tableName by default the consumer's inbox */
+/**
+ * The argument that the functions of `@todoke/core/inbox` take.
+ *
+ * @param tableName by default the consumer's inbox
+ */
 export const inboxOf = (
   context: OperationsContext,
   tableName = context.tables.ProcessedEvents,

@@ -6,9 +6,9 @@ export class ApiProblem extends Error {
   readonly code: c.ProblemCode;
   readonly more: Partial<Pick<c.Problem, "detail" | "role" | "issues">>;
 
-  constructor(code: c.ProblemCode, more: ApiProblem["more"] = {}) {
-    super(more.detail ?? code);
+  constructor(code: c.ProblemCode, fields: ApiProblem["more"] = {}) {
+    super(fields.detail ?? code);
     this.code = code;
-    this.more = more;
+    this.more = fields;
   }
 }

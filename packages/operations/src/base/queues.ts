@@ -11,7 +11,10 @@ interface QueueCounts {
   readonly visibilitySeconds: number;
 }
 
-/** Without it, each call to a service that hangs would keep one of the client's 50 connections. */
+/**
+ * Without a timeout, each call to a service that hangs would keep one of the client's 50
+ * connections.
+ */
 const TIMEOUT_MILLISECONDS = 10_000;
 
 export async function countMessages(

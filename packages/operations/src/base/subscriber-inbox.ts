@@ -1,3 +1,5 @@
+// Reads a subscriber's inbox table, to show whether the subscriber has handled an event. A claim
+// there means that its handler has started, and a receipt that it has finished.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { sampleKeys } from "@todoke/core/inbox/subscriber-items";
@@ -37,25 +39,31 @@ export async function openSubscriberInbox(
     sampleNames(inbox, context),
   ]);
   if (sampled === undefined) return undefined;
-  const stored = storedNames(report).flatMap((one) => (one.inbox === inbox ? one.name : []));
+  const stored = storedNames(report).flatMap((storedName) =>
+    storedName.inbox === inbox ? storedName.name : [],
+  );
   const others = hasAllNames(report) ? [] : sampled.filter((name) => !stored.includes(name));
-  // Older versions store no name. Most apps give `subscribe` and `createSubscriber` the same one,
-  // which is enough to show their receipts. It is not enough to skip an event in a replay.
+  // A subscriber that runs an older version stores no name. Most apps give `subscribe` and
+  // `createSubscriber` the same name, which is enough to show their receipts. It is not enough to
+  // skip an event in a replay.
   const isAlike = (name: string) => simplify(name) === simplify(subscription.name);
   const own = [...stored, ...others.filter(isAlike)];
   const unknown = others.filter((name) => !isAlike(name));
 
-  const keysOf = (names: readonly string[], { event_id, event_type = "" }: Event) =>
+  const buildKeys = (names: readonly string[], { event_id, event_type = "" }: Event) =>
     names.flatMap((name) => subscriberKeys(name, { eventId: event_id, eventType: event_type }));
   return async (events) => {
-    const keys = events.flatMap((event) => keysOf([...own, ...unknown], event));
+    const keys = events.flatMap((event) => buildKeys([...own, ...unknown], event));
     const byKey = await findItems(inboxOf(context, inbox), keys);
-    const itemsOf = (names: readonly string[], event: Event) =>
-      keysOf(names, event)
+    const pickItems = (names: readonly string[], event: Event) =>
+      buildKeys(names, event)
         .map((key) => byKey.get(key))
         .filter((item) => item !== undefined)
         .filter((item) => event.event_type === undefined || isOfType(item, event.event_type));
-    return events.map((event) => ({ own: itemsOf(own, event), unknown: itemsOf(unknown, event) }));
+    return events.map((event) => ({
+      own: pickItems(own, event),
+      unknown: pickItems(unknown, event),
+    }));
   };
 }
 
@@ -63,10 +71,10 @@ export async function openSubscriberInbox(
 const simplify = (name: string): string => name.toLowerCase().replace(/[-_. ]/g, "");
 
 /**
- * The names in a few keys, which are `NAME/EVENT_ID`.
+ * Reads a few keys, which are `NAME/EVENT_ID`, and returns the subscriber names in them.
  *
- * @returns undefined if that is denied. Subscribers of another component look like ours until that
- *   component is upgraded from 0.2.
+ * @returns undefined if the read is denied. That happens with the subscribers of another component
+ * that still runs 0.2, which look like this component's.
  */
 async function sampleNames(table: string, context: OperationsContext) {
   try {

@@ -1,5 +1,5 @@
-// Receipts that are certainly one subscriber's, so that an action can rely on them.
-// subscriber-inbox.ts also guesses whose they are, which is enough to show them.
+// Reads the receipts that are certainly one subscriber's, so that an action can rely on them.
+// subscriber-inbox.ts also guesses whose a receipt is, which is enough only to show it.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
@@ -19,8 +19,9 @@ const isReceipt = (item: Item | undefined): item is Item => item?.done_at !== un
 
 /**
  * An event counts as handled only with a receipt under each name that the subscriber has stored:
- * several names can be a change of `name`, or one function that calls several subscribers. The
- * subscriber skips a copy, but it cannot make up for an event that was left out.
+ * several names can be a change of `name`, or one function that calls several subscribers. The rule
+ * is strict because a subscriber skips a duplicate, but cannot make up for an event that was not
+ * sent.
  *
  * A new name is unknown until the subscriber's next batch. Until then, its earlier receipts count.
  *
@@ -32,15 +33,15 @@ export function receiptReader(
   context: OperationsContext,
 ): ReadReceipts | undefined {
   const stored = storedNames(report);
-  const names = stored.flatMap((one) => (one.inbox === inbox ? one.name : []));
+  const names = stored.flatMap((storedName) => (storedName.inbox === inbox ? storedName.name : []));
   const areComplete = hasAllNames(report) && stored.every(({ name }) => names.includes(name));
   if (!areComplete || names.length === 0) return undefined;
   return async (events) => {
-    const itemOf = await readSubscriberItems(events, { inbox, names }, ["done_at"], context);
+    const findItem = await readSubscriberItems(events, { inbox, names }, ["done_at"], context);
     return events
       .map((event) => ({
         event,
-        receipts: names.map((name) => itemOf(name, event)).filter(isReceipt),
+        receipts: names.map((name) => findItem(name, event)).filter(isReceipt),
       }))
       .filter(({ receipts }) => receipts.length === names.length);
   };
@@ -60,10 +61,10 @@ export async function readSubscriberItems(
   const options = { columns: ["event_id", "event_type", ...columns] };
   const items = await findItems(inboxOf(context, inbox), keys, options).catch(explainDenial);
   return (name, event) => {
-    const own = subscriberKeys(name, event)
+    const matches = subscriberKeys(name, event)
       .map((key) => items.get(key))
       .filter((item) => item && isOfType(item, event.eventType));
-    return own.find(isReceipt) ?? own[0];
+    return matches.find(isReceipt) ?? matches[0];
   };
 }
 

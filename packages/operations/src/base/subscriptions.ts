@@ -1,3 +1,5 @@
+// Lists the topic's subscriptions. The tags of a subscription's queue say whether it is a Todoke
+// subscriber, and what its name and inbox are.
 import { paginateListSubscriptionsByTopic } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { errorName } from "@todoke/core/base/errors";
@@ -6,11 +8,11 @@ import { type Filter, readFilter } from "./filters.ts";
 
 /** `subscribe(NAME)` of the component gives the subscriber's queue this tag, with NAME as value. */
 export const SUBSCRIBER_TAG = "todoke:subscriber";
-/** The value of this one is the deployed name of the subscriber's inbox. */
+/** The value of this tag is the deployed name of the subscriber's inbox. */
 export const INBOX_TAG = "todoke:inbox";
 /** A subscriber's timeout in seconds, if the app has set one. */
 export const TIMEOUT_TAG = "todoke:timeout";
-/** Only a subscriber with `types` has this one. Its value is a hash of them. */
+/** Only a subscriber with `types` has this tag. Its value is a hash of those types. */
 export const TYPES_TAG = "todoke:types";
 /** The local system shows the example's subscriber under this name. A deployed one has alarms by NAME. */
 export const NAME_TAG = "todoke:name";
@@ -33,7 +35,7 @@ export interface Subscription extends Filter {
   readonly own: boolean;
   /** Made by the `subscribe` of another component, which has its own undelivered queue. */
   readonly isOfOtherComponent: boolean;
-  /** Only of an own subscriber: the others' cannot be read. */
+  /** Only for a subscriber of this component: the inboxes of the others cannot be read. */
   readonly inbox?: string | undefined;
   readonly timeoutSeconds?: number | undefined;
   readonly typesTag?: string | undefined;
@@ -56,14 +58,14 @@ export async function listSubscriptions(
   const subscriptions = pages
     .flatMap(({ Subscriptions = [] }) => Subscriptions)
     .map(async ({ Protocol: protocol = "", Endpoint: endpoint = "", SubscriptionArn = "" }) => {
-      const queueUrl = protocol === "sqs" ? queueUrlOf(endpoint, context) : undefined;
+      const queueUrl = protocol === "sqs" ? toQueueUrl(endpoint, context) : undefined;
       const tags = queueUrl === undefined ? {} : await readTags(queueUrl, context, isFresh);
       if (HIDDEN_TAG in tags) return [];
       const { Ops } = context.tables;
       const own = SUBSCRIBER_TAG in tags && (tags[OPS_TAG] ?? Ops) === Ops;
       const typesTag = own ? tags[TYPES_TAG] : undefined;
       return {
-        name: tags[NAME_TAG] ?? tags[SUBSCRIBER_TAG] ?? nameOf(endpoint),
+        name: tags[NAME_TAG] ?? tags[SUBSCRIBER_TAG] ?? toDisplayName(endpoint),
         protocol,
         endpoint,
         subscriptionArn: SubscriptionArn,
@@ -77,20 +79,22 @@ export async function listSubscriptions(
         ...(typesTag && (await readFilter(SubscriptionArn, context, isFresh))),
       };
     });
-  const all = (await Promise.all(subscriptions)).flat();
+  const listed = (await Promise.all(subscriptions)).flat();
   // Undelivered notifications name their subscriber, and another app can use the same name.
-  const ownNames = new Set(all.flatMap(({ own, name }) => (own ? name : [])));
-  return all
-    .map((one) =>
-      !one.own && ownNames.has(one.name) ? { ...one, name: nameOf(one.endpoint) } : one,
+  const ownNames = new Set(listed.flatMap(({ own, name }) => (own ? name : [])));
+  return listed
+    .map((subscription) =>
+      !subscription.own && ownNames.has(subscription.name)
+        ? { ...subscription, name: toDisplayName(subscription.endpoint) }
+        : subscription,
     )
     .toSorted((a, b) => a.name.localeCompare(b.name));
 }
 
-function queueUrlOf(arn: string, { topicArn, queues }: Context): string | undefined {
-  const placeOf = (one: string) => one.split(":").slice(3, 5).join();
-  if (placeOf(arn) !== placeOf(topicArn)) return undefined;
-  return new URL(nameOf(arn), queues.events).href;
+function toQueueUrl(arn: string, { topicArn, queues }: Context): string | undefined {
+  const regionAndAccountOf = (resourceArn: string) => resourceArn.split(":").slice(3, 5).join();
+  if (regionAndAccountOf(arn) !== regionAndAccountOf(topicArn)) return undefined;
+  return new URL(toDisplayName(arn), queues.events).href;
 }
 
 /** SQS limits tag calls per account, and every open page lists the subscribers every few seconds. */
@@ -116,7 +120,7 @@ async function readTags(
 }
 
 /** The resource of an ARN, the host of a URL, or part of a mail address or phone number. */
-function nameOf(endpoint: string): string {
+function toDisplayName(endpoint: string): string {
   if (endpoint.startsWith("arn:")) return endpoint.replace(/^([^:]*:){5}(function:)?/, "");
   if (/^https?:/.test(endpoint)) return URL.parse(endpoint)?.host ?? "https";
   const at = endpoint.lastIndexOf("@");
