@@ -1,5 +1,5 @@
-// The schemas of all requests and answers. A field has the name of its column, from the table to
-// the screen. A missing value is left out, never null.
+// The schemas of all requests and responses of the API. A field has the name of its column, from
+// the table to the screen. A missing value is left out, never null.
 
 export type { KnownReason, OwnTextReason, UndeliveredReason } from "@todoke/core/base/reasons";
 export type { LostWorkCode } from "@todoke/core/diagnostics/warning-table";
