@@ -2,24 +2,31 @@
 // table. The page's script includes this file, so it imports nothing.
 
 export interface CauseRow {
-  /** Where the pipeline picture shows it. A cause with a `subscriber` is shown at that subscriber. */
+  /**
+   * Where the overview's picture of the pipeline shows the cause. A cause with a `subscriber` is
+   * shown at that subscriber.
+   */
   readonly part: "consumer" | "topic" | "subscriber" | "none";
-  /** Its label there: a key of the words `pipeline.marks`, or `none` if the part's state says the same. */
+  /**
+   * The cause's label in that picture: a key of the texts `pipeline.marks`, or `none` if the part's
+   * state says the same.
+   */
   readonly mark: string;
   /** The order of the cards. What stops all events has the lowest rank. */
   readonly rank: number;
-  /** Its rank while it needs no action, if that is another. */
+  /** The rank while the cause needs no action, if that differs. */
   readonly rankAsInfo?: number;
   /** The page with its details, which gets a badge. */
   readonly page: `/${string}`;
   /** `never` is for a cause that never needs action, or that no alert can report. */
   readonly alert: AlertRule | "never";
   /**
-   * What its `error` is, if `source` does not say. Viewers get no `payload`, the name of an error of
-   * `aws`, and the function and class of one of `load`. Of any other error they get the class.
+   * What the cause's `error` is, if `source` does not say. Viewers get no `payload`, the name of an
+   * error of `aws`, and the function and class of one of `load`. Of any other error they get the
+   * class.
    */
   readonly error?: "payload" | "aws" | "load";
-  /** It never explains a stall. */
+  /** The cause concerns single events, so it never explains a stall. */
   readonly isOfSingleEvents?: true;
   /** Nothing has failed. */
   readonly isWait?: true;
@@ -36,10 +43,13 @@ export interface AlertRule {
   readonly name?: string;
   /** Each value of these fields of the cause has its own subject. */
   readonly per?: readonly ("source" | "event_types" | "webhook" | "reason")[];
-  /** It says only that work waits. Another cause may explain that later, and continues its alert. */
+  /**
+   * The cause says only that work waits. Another cause may explain that later, and then continues
+   * this alert.
+   */
   readonly isUnexplained?: true;
   /**
-   * The evidence that it is over, once the overview no longer shows it.
+   * The evidence that the cause is over, once the overview no longer shows it.
    *
    * - `flow`: its part is idle or flowing, without a backlog.
    * - `progress`: the same, and after a critical alert the part has also finished something. The

@@ -1,3 +1,5 @@
+// The API's schemas for a chain: an event, the events that caused it, and the follow-up events that
+// it caused.
 import { z } from "@hono/zod-openapi";
 import { Instant, Whole } from "./common.ts";
 import { EventState } from "./events.ts";

@@ -1,3 +1,5 @@
+// The schemas that several routes of the API share. visibility.ts explains `markPublic` and
+// `markPayload`.
 import { z } from "@hono/zod-openapi";
 import { roles } from "./caller.ts";
 import { markPayload, markPublic, PublicText, type Siblings } from "./visibility.ts";

@@ -1,3 +1,5 @@
+// The API's schemas for finding stored content by a value, such as an email address, and for
+// erasing it.
 import { z } from "@hono/zod-openapi";
 import { IdIsGuessed, Instant, nextCursor, Reason, Whole } from "./common.ts";
 import { markPayload, PayloadText } from "./visibility.ts";

@@ -1,3 +1,5 @@
+// The API's schemas for the preview of a job: what the job would send, and what each subscriber
+// would do with it.
 import { z } from "@hono/zod-openapi";
 import { Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { ReplayJob, RepublishJob, RerunJob, ResendJob } from "./jobs.ts";

@@ -1,3 +1,5 @@
+// The API's schemas for jobs. A job applies one manual action, such as a redrive, to many events or
+// dead letters at a limited rate.
 import { z } from "@hono/zod-openapi";
 import { asObject } from "@todoke/core/base/object";
 import { resolutions } from "@todoke/core/dead-letters/row";
@@ -43,7 +45,10 @@ const NEEDS_CONDITION = {
   when: ({ issues }: { readonly issues: readonly unknown[] }) => issues.length === 0,
 };
 
-/** If the ids are invalid, zod tries the filter, and would report them as an unknown key. */
+/**
+ * Accepts ids or a filter. It has its own error text, because with invalid ids zod tries the
+ * filter, and would report the ids as an unknown key.
+ */
 function idsOrFilter<Ids extends z.ZodObject, Shape extends z.ZodRawShape>(
   ids: Ids,
   filter: z.ZodObject<Shape>,

@@ -1,3 +1,5 @@
+// The API's schemas for marking lost work as fixed. "Lost work" is a cause on the overview: the
+// consumer or a subscriber has given a warning that means lost or doubled work.
 import { z } from "@hono/zod-openapi";
 import { Reason, Time } from "./common.ts";
 

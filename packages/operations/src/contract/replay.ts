@@ -1,3 +1,5 @@
+// The API's schemas for a replay, which sends recorded events to one subscriber's queue, and for a
+// rerun, which also runs the handler again for events that it has handled.
 import { z } from "@hono/zod-openapi";
 import { EventId, Instant, nextCursor, PageQuery, Whole } from "./common.ts";
 import { EventFilter } from "./events.ts";

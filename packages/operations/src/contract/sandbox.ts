@@ -1,3 +1,5 @@
+// The API's schemas for the sandbox: fault injection, demo events and the clock of the local
+// system.
 import { z } from "@hono/zod-openapi";
 import { EventId, Whole } from "./common.ts";
 import { Event } from "./events.ts";

@@ -1,3 +1,5 @@
+// The API's schemas for the system's health: the overview with its causes, the subscribers, the
+// metrics and the checks.
 import { z } from "@hono/zod-openapi";
 import { type CauseCode, type CauseRow, causeMeanings, causeTable } from "./causes.ts";
 import { Count, CountedAt, Instant, Time, Whole } from "./common.ts";

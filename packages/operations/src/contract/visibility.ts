@@ -1,4 +1,6 @@
-// What viewers may see. Each text in the schema of an answer has a mark, and `forRole` applies it.
+// What the role `viewer` may see of the API's responses. Each text in a response's schema has a
+// mark: public, payload (hidden from viewers) or error (shortened for viewers). `forRole` applies
+// the marks.
 import { z } from "@hono/zod-openapi";
 import type { Role } from "./caller.ts";
 
@@ -15,8 +17,9 @@ export type Mark =
 
 type Schema = z.core.$ZodType;
 
-// Not Zod's metadata, which would appear in the OpenAPI document. `.describe()` and `.openapi()`
-// keep a schema's definition, and so its mark. A check such as `.min()` must come before the mark.
+// The marks are not in Zod's metadata, which would appear in the OpenAPI document. `.describe()`
+// and `.openapi()` keep a schema's definition, and so its mark. A check such as `.min()` must come
+// before the mark.
 const marks = new WeakMap<z.core.$ZodTypeDef, Mark>();
 
 export const markOf = (schema: Schema): Mark | undefined => marks.get(schema._zod.def);
@@ -28,15 +31,18 @@ function withMark<S extends Schema>(schema: S, mark: Mark): S {
   return marked;
 }
 
-/** Every role gets it. An object cannot be public as a whole: a new field would be public too. */
+/**
+ * Every role gets the field. An object cannot be public as a whole: a new field would be public
+ * too.
+ */
 export const markPublic = <S extends Schema & { type: "string" | "record" | "unknown" }>(
   schema: S,
 ): S => withMark(schema, { kind: "public" });
 
 /**
- * Viewers do not get it.
+ * Viewers do not get the field.
  *
- * @param when for a field that is payload only in some answers
+ * @param when for a field that is payload only in some responses
  */
 export const markPayload = <S extends Schema>(
   schema: S,
@@ -68,12 +74,17 @@ export function forRole<S extends z.ZodType>(
   role: Role,
 ): z.output<S> {
   const seesAll = role === "operator" || role === "admin";
-  // A test checks that each payload field of a viewer's answer is optional.
-  return copy(schema, value, {}, seesAll) as z.output<S>;
+  // A test checks that each payload field of a viewer's response is optional.
+  return copyVisible(schema, value, {}, seesAll) as z.output<S>;
 }
 
 /** @returns undefined to leave the value out */
-function copy(schema: Schema, value: unknown, siblings: Siblings, seesAll: boolean): unknown {
+function copyVisible(
+  schema: Schema,
+  value: unknown,
+  siblings: Siblings,
+  seesAll: boolean,
+): unknown {
   if (value === undefined || value === null) return value;
   const mark = seesAll ? undefined : markOf(schema);
   if (mark?.kind === "payload" && mark.when(siblings)) return undefined;
@@ -83,17 +94,17 @@ function copy(schema: Schema, value: unknown, siblings: Siblings, seesAll: boole
   const definition = definitionOf(schema);
   switch (definition.type) {
     case "optional":
-      return copy(definition.innerType, value, siblings, seesAll);
+      return copyVisible(definition.innerType, value, siblings, seesAll);
     case "object":
       return isObject(value) ? copyFields(definition.shape, value, seesAll) : undefined;
     case "array":
       if (!Array.isArray(value)) return undefined;
       return value
-        .map((item) => copy(definition.element, item, siblings, seesAll))
+        .map((item) => copyVisible(definition.element, item, siblings, seesAll))
         .filter((item) => item !== undefined);
     case "union": {
-      const option = optionFor(definition, value);
-      return option && copy(option, value, siblings, seesAll);
+      const option = chooseUnionOption(definition, value);
+      return option && copyVisible(option, value, siblings, seesAll);
     }
     case "number":
     case "boolean":
@@ -110,14 +121,17 @@ function copyFields(shape: z.core.$ZodShape, fields: Siblings, seesAll: boolean)
   const visible: Record<string, unknown> = {};
   for (const name of Object.keys(fields)) {
     const schema = Object.hasOwn(shape, name) ? shape[name] : undefined;
-    const value = schema && copy(schema, fields[name], fields, seesAll);
+    const value = schema && copyVisible(schema, fields[name], fields, seesAll);
     if (value !== undefined) visible[name] = value;
   }
   return visible;
 }
 
-/** A discriminator decides alone: a step of an old row must not vanish because its time is invalid. */
-function optionFor(union: z.core.$ZodUnionDef, value: unknown): Schema | undefined {
+/**
+ * If the union has a discriminator, that alone decides. Otherwise a timeline step of an old row
+ * would vanish only because its time is invalid.
+ */
+function chooseUnionOption(union: z.core.$ZodUnionDef, value: unknown): Schema | undefined {
   if (!("discriminator" in union))
     return union.options.find((option) => z.safeParse(option, value).success);
   const name = String(union.discriminator);
