@@ -1,4 +1,4 @@
-// Many dead letters with their bodies, as many as fit into one answer.
+// Reads many dead letters with their bodies, as many as fit into one response.
 import { inBatches } from "@todoke/core/base/batches";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { byPosition, queryByEvent, queryRows } from "@todoke/core/dead-letters/queries";
@@ -11,8 +11,8 @@ import { showJson } from "../events/events.ts";
 import { toDeadLetters } from "./view.ts";
 
 /** Lambda answers with at most 6 MB, and escapes the JSON a second time. Half is for bodies. */
-const ANSWER_BYTES = 5.5 * 1_024 * 1_024;
-const ANSWER_ROWS = 5_000;
+const RESPONSE_BYTES = 5.5 * 1_024 * 1_024;
+const RESPONSE_ROWS = 5_000;
 
 /** Bounds the memory that one read of bodies takes. */
 export const BODY_BATCH = {
@@ -39,7 +39,10 @@ export async function withBodies(
     }
   }
   const deadLetters = await toDeadLetters(rows, context);
-  return deadLetters.map((one) => ({ ...one, body: bodies.get(one.message_id) }));
+  return deadLetters.map((deadLetter) => ({
+    ...deadLetter,
+    body: bodies.get(deadLetter.message_id),
+  }));
 }
 
 function indent(body: string): string {
@@ -50,31 +53,34 @@ function indent(body: string): string {
   }
 }
 
-/** Many open dead letters with their bodies, in one answer. */
+/**
+ * Reads open dead letters by their ids, by an event id, or else all, as many as fit into one
+ * response.
+ */
 export async function peek(
   { message_ids, search }: c.LookBody,
   context: OperationsContext,
 ): Promise<c.Letters> {
   const open = { kind: "dead_letter", status: "open" } as const;
-  const named = await findDeadLetters(message_ids ?? [], context);
+  const requested = await findDeadLetters(message_ids ?? [], context);
   async function find(limit: number) {
-    if (message_ids) return [...named.values()];
+    if (message_ids) return [...requested.values()];
     if (search) return queryByEvent(search, limit, context);
     return (await queryRows(open, { limit }, context)).rows;
   }
-  const rows = (await find(ANSWER_ROWS + 1))
+  const rows = (await find(RESPONSE_ROWS + 1))
     .filter(({ kind, status }) => kind === open.kind && status === open.status)
     .toSorted(byPosition)
     .reverse();
-  // Each is returned under the id by which it was asked for.
-  const askedAs = new Map(Array.from(named, ([id, row]) => [row.message_id, id]));
-  const all = (await withBodies(rows, ANSWER_BYTES / 2, context)).map((one) => ({
-    ...one,
-    message_id: askedAs.get(one.message_id) ?? one.message_id,
+  // Each dead letter is returned under the id that the request has used for it.
+  const requestedIds = new Map(Array.from(requested, ([id, row]) => [row.message_id, id]));
+  const deadLetters = (await withBodies(rows, RESPONSE_BYTES / 2, context)).map((deadLetter) => ({
+    ...deadLetter,
+    message_id: requestedIds.get(deadLetter.message_id) ?? deadLetter.message_id,
   }));
-  const [letters = []] = inBatches(all, {
-    maxEntries: ANSWER_ROWS,
-    maxBytes: ANSWER_BYTES,
+  const [letters = []] = inBatches(deadLetters, {
+    maxEntries: RESPONSE_ROWS,
+    maxBytes: RESPONSE_BYTES,
     bytesOf: answerBytes,
   });
   return { letters, complete: letters.length === rows.length };

@@ -5,7 +5,9 @@ import { deployBefore } from "../activity/deploys.ts";
 import type * as c from "../contract.ts";
 import type { CountSuccesses, Span } from "./traffic.ts";
 
-// What deploys and the other events of its type say about a group of dead letters.
+// Compares a group of dead letters with the consumer's deploys and with the successful events of
+// its type. That shows which deploy probably caused the failures, whether a later one may have
+// fixed them, and what share of the events fails.
 
 type Group = c.DeadLetterGroup;
 
@@ -31,20 +33,24 @@ const DAY_MILLISECONDS = 24 * 60 * MINUTE_MILLISECONDS;
 
 const dependsOnCode = ({ reason }: Group): boolean => deployReasons.includes(reason);
 
-const spanOf = ({ first_at, last_at }: Group): Span => ({
+const toSpan = ({ first_at, last_at }: Group): Span => ({
   from: Date.parse(first_at),
   to: Date.parse(last_at),
 });
 
 /** A deploy can move a `throw` to another line, and its failures to another group. */
 function mayBeSameThrow(a: Group, b: Group, { factsOf }: Surroundings): boolean {
-  const fileOf = (group: Group) =>
+  const findThrowingFile = (group: Group) =>
     (placeOfError(group.reason, factsOf(group)) ?? group.error)?.replace(/:\d+\)$/, ")");
-  return a.event_type === b.event_type && a.reason === b.reason && fileOf(a) === fileOf(b);
+  return (
+    a.event_type === b.event_type &&
+    a.reason === b.reason &&
+    findThrowingFile(a) === findThrowingFile(b)
+  );
 }
 
 /** The first deploy of new code after a time, unless the failures may continue in another group. */
-function deployAfter(time: number, group: Group, surroundings: Surroundings) {
+function findDeployAfter(time: number, group: Group, surroundings: Surroundings) {
   const { groups, deploys } = surroundings;
   // New settings, or a restart of the local system, leave the code as it failed.
   const failedCode = deploys.find((deploy) => Date.parse(deploy.at) <= time)?.code_sha256;
@@ -52,7 +58,7 @@ function deployAfter(time: number, group: Group, surroundings: Surroundings) {
     (deploy) => Date.parse(deploy.at) > time && deploy.code_sha256 !== failedCode,
   )?.at;
   if (at === undefined || at <= group.first_at || !dependsOnCode(group)) return undefined;
-  return groups.some((one) => one.first_at > at && mayBeSameThrow(one, group, surroundings))
+  return groups.some((other) => other.first_at > at && mayBeSameThrow(other, group, surroundings))
     ? undefined
     : at;
 }
@@ -62,27 +68,27 @@ const withQuietSince = (group: Group, at: string | undefined): Group =>
 
 /** Adds `quiet_since_deploy_at` if the last failure was before a deploy. It reads nothing. */
 export const withLaterDeploy = (group: Group, surroundings: Surroundings): Group =>
-  withQuietSince(group, deployAfter(spanOf(group).to, group, surroundings));
+  withQuietSince(group, findDeployAfter(toSpan(group).to, group, surroundings));
 
 /** Adds what needs the counters: `out_of`, `deployed_at`, and a fix that took seconds to roll out. */
 export async function withTraffic(stored: Group, surroundings: Surroundings): Promise<Group> {
-  const event_type = stored.event_type ?? (await removedType(stored, surroundings));
+  const event_type = stored.event_type ?? (await findRemovedType(stored, surroundings));
   const group = { ...stored, event_type };
   // Every event of an unknown type fails. Successes beside them were those of the old code.
   const out_of =
     group.reason === "unknown_type" ? undefined : await countHandled(group, surroundings);
   const [deployed_at, quietSince] = await Promise.all([
-    likelyDeploy({ ...group, out_of }, surroundings),
-    group.quiet_since_deploy_at ?? rolledOutFix(group, surroundings),
+    findLikelyDeploy({ ...group, out_of }, surroundings),
+    group.quiet_since_deploy_at ?? findRolledOutFix(group, surroundings),
   ]);
   return withQuietSince({ ...group, out_of, deployed_at }, quietSince);
 }
 
 /** An unknown type can be any text. It is shown to viewers and in alerts only if the app has recorded it. */
-async function removedType(group: Group, { factsOf, countSuccesses }: Surroundings) {
+async function findRemovedType(group: Group, { factsOf, countSuccesses }: Surroundings) {
   const type = factsOf(group).unknown_type;
   if (type === undefined) return undefined;
-  const to = spanOf(group).from;
+  const to = toSpan(group).from;
   return (await countSuccesses(type, { from: to - DAY_MILLISECONDS, to }, "outer"))
     ? type
     : undefined;
@@ -91,34 +97,37 @@ async function removedType(group: Group, { factsOf, countSuccesses }: Surroundin
 async function countHandled(group: Group, { groups, countSuccesses }: Surroundings) {
   const { event_type } = group;
   if (event_type === undefined) return undefined;
-  const around = (margin: number) => ({
-    from: spanOf(group).from - margin,
-    to: spanOf(group).to + margin,
+  const spanWithMargin = (margin: number) => ({
+    from: toSpan(group).from - margin,
+    to: toSpan(group).to + margin,
   });
-  const ofType = groups.filter((one) => one.event_type === event_type);
-  const failuresIn = (span: Span) =>
-    ofType.reduce((sum, one) => sum + one.count * shareWithin(spanOf(one), span), 0);
-  // A single failure has no duration. The fewer there are, the more of their neighbours count.
-  // Those of all groups decide, so that groups of one moment show the same total.
-  const span = around(MARGIN_MILLISECONDS / failuresIn(around(MARGIN_MILLISECONDS)));
+  const ofType = groups.filter((other) => other.event_type === event_type);
+  const countFailures = (span: Span) =>
+    ofType.reduce((sum, other) => sum + other.count * computeOverlapShare(toSpan(other), span), 0);
+  // A single failure has no duration, so the span gets a margin. The fewer failures there are, the
+  // wider the margin. The failures of all groups of the type decide that, so that groups of one
+  // moment show the same total.
+  const span = spanWithMargin(
+    MARGIN_MILLISECONDS / countFailures(spanWithMargin(MARGIN_MILLISECONDS)),
+  );
   const successes = await countSuccesses(event_type, span, "outer");
   if (successes === undefined) return undefined;
-  return Math.round(successes + failuresIn(span));
+  return Math.round(successes + countFailures(span));
 }
 
-function shareWithin(part: Span, whole: Span): number {
+function computeOverlapShare(part: Span, whole: Span): number {
   const overlap = Math.min(part.to, whole.to) - Math.max(part.from, whole.from);
   return overlap < 0 ? 0 : (overlap + 1) / (part.to - part.from + 1);
 }
 
-async function likelyDeploy(group: Group, surroundings: Surroundings) {
+async function findLikelyDeploy(group: Group, surroundings: Surroundings) {
   const { groups, deploys, countSuccesses } = surroundings;
   const { event_type, count, out_of = count } = group;
   const at = deployBefore(deploys, group.first_at)?.at;
   if (at === undefined || !dependsOnCode(group) || out_of > count * RARE_ONE_IN) return undefined;
-  if (groups.some((one) => one.first_at < at && mayBeSameThrow(one, group, surroundings)))
+  if (groups.some((other) => other.first_at < at && mayBeSameThrow(other, group, surroundings)))
     return undefined;
-  const between = { from: Date.parse(at), to: spanOf(group).from };
+  const between = { from: Date.parse(at), to: toSpan(group).from };
   const isOfCode = codeReasons.includes(group.reason);
   if (isOfCode && between.to - between.from < SOON_MILLISECONDS) return at;
 
@@ -130,9 +139,9 @@ async function likelyDeploy(group: Group, surroundings: Surroundings) {
 }
 
 /** Failures just after a deploy were of the old code, if the type has only succeeded since. */
-async function rolledOutFix(group: Group, surroundings: Surroundings) {
-  const last = spanOf(group).to;
-  const at = deployAfter(last - ROLLOUT_MILLISECONDS, group, surroundings);
+async function findRolledOutFix(group: Group, surroundings: Surroundings) {
+  const last = toSpan(group).to;
+  const at = findDeployAfter(last - ROLLOUT_MILLISECONDS, group, surroundings);
   if (at === undefined || group.event_type === undefined) return undefined;
   if (surroundings.now < last + MINUTE_MILLISECONDS) return undefined;
   const after = { from: last, to: last + SOON_MILLISECONDS };

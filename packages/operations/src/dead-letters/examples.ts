@@ -28,8 +28,8 @@ export async function readExamples(
   }
   const latest = await read(counters.map(({ latest }) => latest.message_id));
   // A counter still names its latest dead letter after that one has left the group.
-  const without = counters.filter(({ group }) => !latest.some((row) => row.group === group));
-  const ids = await pMap(without, (counter) => findNewestInGroup(counter, table), {
+  const withoutExample = counters.filter(({ group }) => !latest.some((row) => row.group === group));
+  const ids = await pMap(withoutExample, (counter) => findNewestInGroup(counter, table), {
     concurrency: limits.concurrency,
   });
   const rows = [...latest, ...(await read(ids.filter((id) => id !== undefined)))];

@@ -1,3 +1,5 @@
+// Lists and counts the groups of open dead letters. A group has the dead letters with the same
+// event type, reason and error. Its figures come from stored counters, one in each shard.
 import { sumOf } from "@todoke/core/base/sum";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { countByGroup, queryRows, readCounters } from "@todoke/core/dead-letters/queries";
@@ -17,20 +19,23 @@ import { successCounter } from "./traffic.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
 
-const earliest = (counters: readonly GroupCounter[]): GroupCounter =>
+const findEarliest = (counters: readonly GroupCounter[]): GroupCounter =>
   counters.reduce((a, b) => (a.first.at <= b.first.at ? a : b));
 
-const latestOf = (counters: readonly GroupCounter[]): GroupCounter =>
+const findLatest = (counters: readonly GroupCounter[]): GroupCounter =>
   counters.reduce((a, b) => (a.latest.at > b.latest.at ? a : b));
 
-/** Each takes up to four queries of the counters, so further groups of an answer go without. */
+/**
+ * The traffic figures of a group take up to four queries of the counters, so only this many groups
+ * of a response get them.
+ */
 const GROUPS_WITH_TRAFFIC = 10;
 
 export interface Groups {
   readonly counters: readonly GroupCounter[];
   /** All open groups, the largest first. */
   readonly all: readonly c.DeadLetterGroup[];
-  /** Completes the groups that an answer shows. */
+  /** Completes the groups that a response shows. */
   show(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
   /** Adds the running job to each group that has one. */
   withJobs(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
@@ -45,11 +50,13 @@ export async function readGroups(
   const now = context.clock();
   const stored = await readCounters(kind, context);
   const byGroup = Map.groupBy(stored, ({ group }) => group);
-  const facts = new Map(stored.map((one) => [one.group, readFacts(one, one.error)]));
+  const facts = new Map(
+    stored.map((counter) => [counter.group, readFacts(counter, counter.error)]),
+  );
   const factsOf = ({ id }: Pick<c.DeadLetterGroup, "id">) => facts.get(id) ?? {};
   const groups = Array.from(byGroup, ([id, counters]): c.DeadLetterGroup => {
-    const { reason, error, event_type, subscriber, first } = earliest(counters);
-    const { latest } = latestOf(counters);
+    const { reason, error, event_type, subscriber, first } = findEarliest(counters);
+    const { latest } = findLatest(counters);
     return {
       id,
       kind,
@@ -78,7 +85,7 @@ export async function readGroups(
   };
 
   async function show(shown: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]> {
-    const counters = shown.map(({ id }) => latestOf(byGroup.get(id) ?? []));
+    const counters = shown.map(({ id }) => findLatest(byGroup.get(id) ?? []));
     const [examples, completed] = await Promise.all([
       readExamples(counters, context),
       pMap(shown, (group, index) =>
@@ -86,16 +93,16 @@ export async function readGroups(
       ),
     ]);
     return completed.map((group) => {
-      const one = examples.get(group.id);
-      if (!one?.example) return group;
-      return { ...group, ...one, error: normalizeError(group.reason, one.example) };
+      const example = examples.get(group.id);
+      if (!example?.example) return group;
+      return { ...group, ...example, error: normalizeError(group.reason, example.example) };
     });
   }
   return {
     counters: stored,
     all: groups.map((group) => withLaterDeploy(group, surroundings)),
     show,
-    withJobs: (some) => withRunningJobs(some, cache, context),
+    withJobs: (selected) => withRunningJobs(selected, cache, context),
   };
 }
 
@@ -110,16 +117,20 @@ export async function pageOfGroups(
     // The counters have no times.
     (from ?? to) ? countByGroup({ kind, status: "open", from, to }, context) : undefined,
   ]);
-  const countOf = ({ id, count }: c.DeadLetterGroup) =>
+  const countInPeriod = ({ id, count }: c.DeadLetterGroup) =>
     inPeriod ? (inPeriod.get(id) ?? 0) : count;
-  const groups = all.filter((one) => countOf(one) > 0).toSorted((a, b) => countOf(b) - countOf(a));
+  const groups = all
+    .filter((group) => countInPeriod(group) > 0)
+    .toSorted((a, b) => countInPeriod(b) - countInPeriod(a));
   const start = Number(cursor) || 0;
   const end = start + limit;
   const shown = await show(groups.slice(start, end));
   return {
-    items: inPeriod ? shown.map(({ out_of, ...one }) => ({ ...one, count: countOf(one) })) : shown,
+    items: inPeriod
+      ? shown.map(({ out_of, ...group }) => ({ ...group, count: countInPeriod(group) }))
+      : shown,
     total: groups.length,
-    count: groups.reduce((sum, one) => sum + countOf(one), 0),
+    count: groups.reduce((sum, group) => sum + countInPeriod(group), 0),
     next_cursor: end < groups.length ? String(end) : undefined,
   };
 }
@@ -133,18 +144,26 @@ export async function urgentGroups(
   return withJobs(await show(urgent));
 }
 
-/** The open dead letters by reason. @param known their counters, if the caller has read them */
+/**
+ * Counts the open dead letters by reason.
+ *
+ * @param knownCounters their counters, if the caller has already read them
+ */
 export async function countDeadLetters(
   context: OperationsContext,
-  known?: readonly GroupCounter[],
+  knownCounters?: readonly GroupCounter[],
 ): Promise<c.DeadLetters> {
   const open = { kind: "dead_letter", status: "open" } as const;
-  const counters = known ?? (await readCounters(open.kind, context));
+  const counters = knownCounters ?? (await readCounters(open.kind, context));
   if (counters.length === 0) return { count: 0, reasons: [] };
   const { rows } = await queryRows(open, { limit: 1, oldestFirst: true }, context);
   const reasons = Array.from(
     Map.groupBy(counters, ({ reason }) => reason),
-    ([reason, some]) => ({ reason, count: sumOf(some), oldest_at: earliest(some).first.at }),
+    ([reason, reasonCounters]) => ({
+      reason,
+      count: sumOf(reasonCounters),
+      oldest_at: findEarliest(reasonCounters).first.at,
+    }),
   );
   return {
     count: sumOf(counters),

@@ -13,11 +13,12 @@ import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import { groupOf, receiveAll } from "./receive-all.ts";
 import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from "./received.ts";
 
-// Each kind of dead letter has a queue. Reading it makes the two agree: every message gets a row,
-// and stays in the queue as the copy of that row while the row is open.
+// Imports the messages of a dead-letter queue as rows. Each kind of dead letter has its own queue.
+// Every message gets a row, and stays in the queue as the "copy" of that row while the row is open.
 //
 // If the app deletes a message that SQS has moved here before it is read, that message gets no row.
-// If the app moves an undelivered notification back with SQS, its row stays open until it is handled.
+// If the app moves an undelivered notification back with SQS, its row stays open until it is
+// handled.
 
 export const queueUrlOf = (kind: DeadLetterKind, { queues }: OperationsContext) =>
   kind === "dead_letter" ? queues.deadLetters : queues.undelivered;
@@ -66,15 +67,18 @@ interface Copy extends OwnMessage {
   readonly row: DeadLetterRow;
 }
 
-/** A redrive takes the copy with it. If the event fails again, there is a new copy. */
-const stays = ({ row, failure }: Copy): boolean =>
+/**
+ * Whether a copy stays in the queue. A redrive removes the copy. If the event fails again, there is
+ * a new copy.
+ */
+const shouldStay = ({ row, failure }: Copy): boolean =>
   row.status === "open" &&
   row.job?.outcome !== "moved" &&
   row.last_message_id === failure.sourceMessageId;
 
 /**
- * Creates the missing rows, and deletes the copies that are no longer needed. Messages of others
- * stay. Two calls at once are harmless.
+ * Creates the missing rows, and deletes the copies that are no longer needed. Messages that are not
+ * Todoke's stay. Two calls at once are harmless.
  *
  * @throws if SQS or DynamoDB fails. No message is deleted before its row is stored.
  */
@@ -83,7 +87,7 @@ export async function readQueue(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<QueueFindings & { readonly isComplete: boolean }> {
-  const found: QueueFindings = {
+  const findings: QueueFindings = {
     created: new Set(),
     copied: new Set(),
     removed: [],
@@ -99,10 +103,10 @@ export async function readQueue(
   }
 
   async function handle(messages: readonly Message[]): Promise<Message[]> {
-    const copies = await storeRows(await pickOwn(messages), found, timeLeft, context);
-    const [kept, removed] = [copies.filter(stays), copies.filter((copy) => !stays(copy))];
-    for (const { row } of kept) found.copied.add(row.message_id);
-    found.removed.push(...removed.map(({ row }) => row));
+    const copies = await storeRows(await pickOwn(messages), findings, timeLeft, context);
+    const [kept, removed] = [copies.filter(shouldStay), copies.filter((copy) => !shouldStay(copy))];
+    for (const { row } of kept) findings.copied.add(row.message_id);
+    findings.removed.push(...removed.map(({ row }) => row));
 
     const groups = new Set(messages.map(groupOf));
     const isOneGroup = messages.length === limits.queueBatchEntries && groups.size === 1;
@@ -110,53 +114,56 @@ export async function readQueue(
       longGroups.add([...groups][0]);
     }
     const inTheWay = kept.filter(
-      ({ message }) => longGroups.has(groupOf(message)) && !found.sent.has(message.MessageId),
+      ({ message }) => longGroups.has(groupOf(message)) && !findings.sent.has(message.MessageId),
     );
-    for (const id of await sendToEnd(inTheWay, url, timeLeft, context)) found.sent.add(id);
+    for (const id of await sendToEnd(inTheWay, url, timeLeft, context)) findings.sent.add(id);
     return [...removed, ...inTheWay].map(({ message }) => message);
   }
 
   // A group is back in its order only when all its copies have been sent to the end.
-  const mayEnd = () => longGroups.size === 0 && isDone?.(found) === true;
+  const mayEnd = () => longGroups.size === 0 && isDone?.(findings) === true;
   const isComplete = await receiveAll({ url, depth, handle, isDone: mayEnd }, timeLeft, context);
-  return { ...found, isComplete };
+  return { ...findings, isComplete };
 }
 
 /** Stores the failures that are new, and the ids under which the API finds the messages. */
 async function storeRows(
-  own: readonly OwnMessage[],
+  ownMessages: readonly OwnMessage[],
   { created }: QueueFindings,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<Copy[]> {
   const idOf = ({ message }: OwnMessage) => message.MessageId ?? "";
-  const renamed = own.filter((one) => idOf(one) !== one.failure.id);
-  const [before, known] = await Promise.all([
+  const renamed = ownMessages.filter((received) => idOf(received) !== received.failure.id);
+  const [before, copyIds] = await Promise.all([
     readDeadLetters(
-      own.map(({ failure }) => failure.id),
+      ownMessages.map(({ failure }) => failure.id),
       context,
     ),
     readCopyIds(renamed.map(idOf), context),
   ]);
-  const hasId = (one: OwnMessage) => known.get(idOf(one)) === one.failure.id;
-  // The id of a moved message is saved after its failure. Read again, it is no new failure.
-  const isStored = (one: OwnMessage) =>
-    one.isCopy || (one.isMoved && hasId(one) && before.has(one.failure.id));
-  const failures = own.filter((one) => !isStored(one)).map(({ failure }) => failure);
+  const hasId = (received: OwnMessage) => copyIds.get(idOf(received)) === received.failure.id;
+  // The id of a moved message is saved after its failure. So if the id is stored, the message was
+  // read before and is no new failure.
+  const isStored = (received: OwnMessage) =>
+    received.isCopy || (received.isMoved && hasId(received) && before.has(received.failure.id));
+  const failures = ownMessages
+    .filter((received) => !isStored(received))
+    .map(({ failure }) => failure);
   const rows = new Map([...before, ...(await storeFailures(failures, timeLeft, context))]);
   for (const id of rows.keys()) if (!before.has(id)) created.add(id);
   // The notification is no longer retrying. A row that stays expires by itself.
-  const retryRows = own.flatMap(({ retryRow }) => retryRow ?? []);
+  const retryRows = ownMessages.flatMap(({ retryRow }) => retryRow ?? []);
   await deleteLastErrors(retryRows, context);
-  const unknown = renamed.filter((one) => !hasId(one));
+  const withoutId = renamed.filter((received) => !hasId(received));
   await saveCopyIds(
-    unknown.map((one) => [idOf(one), one.failure.id]),
+    withoutId.map((received) => [idOf(received), received.failure.id]),
     timeLeft,
     context,
   );
-  return own.flatMap((one) => {
-    const row = rows.get(one.failure.id);
-    return row ? [{ ...one, row }] : [];
+  return ownMessages.flatMap((received) => {
+    const row = rows.get(received.failure.id);
+    return row ? [{ ...received, row }] : [];
   });
 }
 
@@ -181,7 +188,7 @@ async function sendToEnd(
     copies.map(({ row }) => row),
     context,
   );
-  const again = copies.map(({ row, message: received }) => {
+  const newCopies = copies.map(({ row, message: received }) => {
     const message = stored.get(row.message_id);
     if (message === undefined) throw new Error(`The body of ${row.message_id} was not found`);
     const copy = toCopy({
@@ -196,9 +203,9 @@ async function sendToEnd(
     });
     return { ...copy, deduplicationId: received.MessageId ?? "" };
   });
-  const ids = (await sendLabelled(context.sqs, url, again, timeLeft)).map((outcome, index) => {
+  const ids = (await sendLabelled(context.sqs, url, newCopies, timeLeft)).map((outcome, index) => {
     if (outcome.kind === "unsent") throw new Error(outcome.error);
-    return [outcome.messageId, again[index]?.label.message_id ?? ""] as const;
+    return [outcome.messageId, newCopies[index]?.label.message_id ?? ""] as const;
   });
   // A later reading saves what is missing. Failing here would leave each copy twice.
   await saveCopyIds(ids, timeLeft, context).catch(() => undefined);

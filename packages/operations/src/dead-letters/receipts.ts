@@ -9,11 +9,17 @@ import { listSubscriptions } from "../base/subscriptions.ts";
 
 const READ_MILLISECONDS = 3_000;
 
-/** Its row is resolved, but that does not show that the subscriber has handled it. */
+/**
+ * Whether an undelivered notification was sent again. Its row is then resolved, but that does not
+ * show that the subscriber has handled it.
+ */
 export const wasSentAgain = ({ history }: DeadLetterRow): boolean =>
   history.at(-1)?.action === "sent";
 
-/** By subscriber. One without receipts is left out. */
+/**
+ * @returns a reader of receipts for each subscriber, by name. A subscriber without receipts is left
+ * out.
+ */
 export async function openInboxes(
   undelivered: readonly Pick<DeadLetterRow, "subscriber">[],
   context: OperationsContext,
@@ -23,8 +29,9 @@ export async function openInboxes(
   if (names.size === 0) return readers;
   const subscriptions = await within(READ_MILLISECONDS, "SNS", listSubscriptions(context));
   for (const { name, endpoint, inbox } of subscriptions) {
-    // A row has only the name, and a component of version 0.2 can have a subscriber with the same.
-    const isUnique = subscriptions.filter((one) => one.name === name).length === 1;
+    // A row has only the name, and a component of version 0.2 can have a subscriber with the same
+    // name.
+    const isUnique = subscriptions.filter((other) => other.name === name).length === 1;
     if (inbox === undefined || !names.has(name) || !isUnique) continue;
     const report = await readSubscriberReport(endpoint, context);
     const reader = report && receiptReader(report, inbox, context);
@@ -43,7 +50,8 @@ export async function pickHandled(
     return eventId && eventType && !event_id_guessed ? { row, eventId, eventType } : [];
   });
   return (await within(READ_MILLISECONDS, "DynamoDB", readReceipts(events))).flatMap(
-    ({ event: { row }, receipts }) => (receipts.some((one) => settles(one, row)) ? row : []),
+    ({ event: { row }, receipts }) =>
+      receipts.some((receipt) => provesHandled(receipt, row)) ? row : [],
   );
 }
 
@@ -51,7 +59,7 @@ export async function pickHandled(
  * A message that fails although its receipt exists has failed outside the handler, for example in
  * the app's code around it. That work may still be undone, so an earlier receipt is rarely enough.
  */
-function settles({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
+function provesHandled({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
   if (Number(done_at?.N) >= Date.parse(row.failed_at)) return true;
   // This copy has never reached the function. But a receipt of version 0.1 or 0.2, which has no type,
   // may be for another component's event with this id.

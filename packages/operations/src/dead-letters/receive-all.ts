@@ -40,31 +40,31 @@ export async function receiveAll(
   timeLeft: TimeLeft,
   { sqs }: OperationsContext,
 ): Promise<boolean> {
-  const held = new Set<Message>();
+  const inFlight = new Set<Message>();
   const options = () => ({ abortSignal: abortBefore(timeLeft, 500) });
-  const entriesOf = (messages: readonly Message[]) =>
+  const toEntries = (messages: readonly Message[]) =>
     messages.map(({ ReceiptHandle }, index) => ({ Id: String(index), ReceiptHandle }));
 
   async function release(messages: readonly Message[]): Promise<void> {
     if (messages.length === 0) return;
-    const Entries = entriesOf(messages).map((entry) => ({ ...entry, VisibilityTimeout: 0 }));
+    const Entries = toEntries(messages).map((entry) => ({ ...entry, VisibilityTimeout: 0 }));
     await sqs.send(new ChangeMessageVisibilityBatchCommand({ QueueUrl, Entries }), options());
-    for (const message of messages) held.delete(message);
+    for (const message of messages) inFlight.delete(message);
   }
 
   async function remove(messages: readonly Message[]): Promise<void> {
     if (messages.length === 0) return;
-    const command = new DeleteMessageBatchCommand({ QueueUrl, Entries: entriesOf(messages) });
+    const command = new DeleteMessageBatchCommand({ QueueUrl, Entries: toEntries(messages) });
     const { Successful = [], Failed = [] } = await sqs.send(command, options());
     for (const [index, message] of messages.entries()) {
-      if (Successful.some(({ Id }) => Id === String(index))) held.delete(message);
+      if (Successful.some(({ Id }) => Id === String(index))) inFlight.delete(message);
     }
     if (Failed.length > 0) throw new Error(`SQS did not delete a message: ${Failed[0]?.Code}`);
   }
 
   async function receive(): Promise<boolean> {
     const reserve = () =>
-      limits.stopStartingMilliseconds + 2_000 + held.size * RELEASE_MILLISECONDS;
+      limits.stopStartingMilliseconds + 2_000 + inFlight.size * RELEASE_MILLISECONDS;
     while (timeLeft() > reserve() && !isDone()) {
       const { Messages = [] } = await sqs.send(
         new ReceiveMessageCommand({
@@ -79,17 +79,17 @@ export async function receiveAll(
         options(),
       );
       if (Messages.length === 0) return true;
-      for (const message of Messages) held.add(message);
+      for (const message of Messages) inFlight.add(message);
       const deleted = await handle(Messages);
       await remove(deleted);
-      if (QueueUrl.endsWith(".fifo")) await release(hidingOthers(Messages, deleted));
+      if (QueueUrl.endsWith(".fifo")) await release(findBlockingMessages(Messages, deleted));
     }
     return false;
   }
 
   const receivers = Math.min(limits.concurrency, Math.floor(depth / 100) + 1);
   const results = await Promise.allSettled(Array.from({ length: receivers }, receive));
-  const batches = inBatches([...held], { maxEntries: limits.queueBatchEntries });
+  const batches = inBatches([...inFlight], { maxEntries: limits.queueBatchEntries });
   await pMap(batches, release, { concurrency: limits.concurrency });
   return results
     .map((result) => {
@@ -100,13 +100,13 @@ export async function receiveAll(
 }
 
 /**
- * A FIFO message in flight hides its group. These are received again, because the next receive can
- * show more of their group: some of it was deleted, or the batch had no room for it. SQS fills a
- * batch from one group before it takes the next.
+ * A FIFO message in flight hides its group. The returned messages are released and received again,
+ * because the next receive can show more of their group: some of it was deleted, or the batch had
+ * no room for it. SQS fills a batch from one group before it takes the next.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/FIFO-queues-understanding-logic.html
  */
-function hidingOthers(batch: readonly Message[], deleted: readonly Message[]): Message[] {
+function findBlockingMessages(batch: readonly Message[], deleted: readonly Message[]): Message[] {
   const groups = [...new Set(batch.map(groupOf))];
   const isCut = batch.length === limits.queueBatchEntries && groups.length > 1;
   const open = new Set([...deleted.map(groupOf), ...(isCut ? groups.slice(-1) : [])]);

@@ -1,3 +1,7 @@
+// Turns the messages that queue.ts receives from a dead-letter queue into failures that can be
+// stored as rows. It decides for each message whether it is this component's, and whether its row
+// exists. A "label" is the attribute that Todoke adds to such a message. It names the message's
+// row.
 import type { Message } from "@aws-sdk/client-sqs";
 import {
   type ErrorFacts,
@@ -32,11 +36,11 @@ import { toEarlierAttempt } from "../contract/error-facts.ts";
 export interface OwnMessage {
   readonly message: Message;
   readonly failure: FailedMessage;
-  /** Its failure is already stored. */
+  /** The message's failure is already stored, so the message is only the copy of that row. */
   readonly isCopy: boolean;
-  /** SQS has moved it here. */
+  /** SQS has moved the message here from another queue. */
   readonly isMoved: boolean;
-  /** Of a notification that SQS has given up on. Remove it when the failure is stored. */
+  /** The retry row of a notification that SQS has given up on. Remove it when the failure is stored. */
   readonly retryRow?: LastErrorRow | undefined;
 }
 
@@ -45,18 +49,25 @@ const toQueueMessage = ({ Body = "", MessageAttributes = {} }: Message) => ({
   messageAttributes: toQueueAttributes(MessageAttributes),
 });
 
-const commonFields = ({ MessageId = "", Attributes = {} }: Message) => ({
+const toCommonFields = ({ MessageId = "", Attributes = {} }: Message) => ({
   id: MessageId,
   sourceMessageId: MessageId,
   receiveCount: Number(Attributes.ApproximateReceiveCount ?? 1),
   messageGroupId: Attributes.MessageGroupId,
 });
 
-/** On a standard queue, a message that SQS has moved keeps the time at which it was first sent. */
-const arrivalOf = ({ Attributes = {} }: Message, isMoved: boolean, { clock }: OperationsContext) =>
+/**
+ * On a standard queue, a message that SQS has moved keeps the time at which it was first sent. So
+ * the current time stands for its arrival.
+ */
+const estimateArrival = (
+  { Attributes = {} }: Message,
+  isMoved: boolean,
+  { clock }: OperationsContext,
+) =>
   isMoved && Attributes.SequenceNumber === undefined ? clock() : Number(Attributes.SentTimestamp);
 
-const labelOf = (message: Message) => readLabel(toQueueMessage(message).messageAttributes);
+const parseLabel = (message: Message) => readLabel(toQueueMessage(message).messageAttributes);
 
 const LabelledFacts = z
   .object({
@@ -70,12 +81,12 @@ const LabelledFacts = z
   })
   .partial();
 
-const factsOfLabel = (label: Label | undefined): ErrorFacts | undefined =>
+const parseLabelFacts = (label: Label | undefined): ErrorFacts | undefined =>
   LabelledFacts.safeParse(parseJson(label?.error_facts ?? "")).data;
 
-const readNamedRows = (messages: readonly Message[], context: OperationsContext) =>
+const readLabelledRows = (messages: readonly Message[], context: OperationsContext) =>
   readDeadLetters(
-    messages.flatMap((message) => labelOf(message)?.message_id ?? []),
+    messages.flatMap((message) => parseLabel(message)?.message_id ?? []),
     context,
   );
 
@@ -92,18 +103,21 @@ const CASES = {
   moved: { isMoved: true, isCopy: false, rowFrom: "body", sourceFrom: "message" },
   /** The app redrove a `without_row` before the sweeper had read it, and SQS gave up on it. */
   moved_without_row: { isMoved: true, isCopy: false, rowFrom: "label", sourceFrom: "message" },
-  /** Version 0.1 sent it. */
+  /** Version 0.1 sent the message, so its label names no row. */
   old_version: { isMoved: false, isCopy: false, rowFrom: "body", sourceFrom: "message" },
   /** The consumer may not write to the table, and has left the row to the sweeper. */
   without_row: { isMoved: false, isCopy: false, rowFrom: "label", sourceFrom: "label" },
   /** Its row has this failure. */
   copy: { isMoved: false, isCopy: true, rowFrom: "label", sourceFrom: "label" },
-  /** It names a row, but has another body, or a failure that the consumer could not store. */
+  /**
+   * The label names a row, but the message has another body, or a failure that the consumer could
+   * not store.
+   */
   new_failure: { isMoved: false, isCopy: false, rowFrom: "body", sourceFrom: "label" },
 } as const;
 
 /**
- * The first line that matches decides.
+ * Chooses the entry of `CASES` for a message. The first check that matches decides.
  *
  * @param row the row that the label names
  * @param rowIdOfBody the row that the message's body belongs to
@@ -115,7 +129,7 @@ export function caseOf(
   rowIdOfBody: string,
   { queues, tables }: Pick<OperationsContext, "queues" | "tables">,
 ): keyof typeof CASES | "foreign" {
-  const label = labelOf(message);
+  const label = parseLabel(message);
   const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
   const isLeftToSweeper = label?.store_in === tables.TodokeDeadLetters;
 
@@ -144,27 +158,27 @@ export async function readDeadLetterMessages(
   messages: readonly Message[],
   context: OperationsContext,
 ): Promise<OwnMessage[]> {
-  const rows = await readNamedRows(messages, context);
+  const rows = await readLabelledRows(messages, context);
   return messages.flatMap((message): OwnMessage[] => {
-    const label = labelOf(message);
-    const common = commonFields(message);
+    const label = parseLabel(message);
+    const common = toCommonFields(message);
     const record = { ...toQueueMessage(message), messageId: common.id };
     const place = rowOf({ record, body: record.body }, rows);
-    const name = caseOf(message, rows.get(label?.message_id ?? ""), place.id, context);
-    if (name === "foreign") return [];
+    const caseName = caseOf(message, rows.get(label?.message_id ?? ""), place.id, context);
+    if (caseName === "foreign") return [];
 
-    const { isMoved, isCopy, rowFrom, sourceFrom } = CASES[name];
+    const { isMoved, isCopy, rowFrom, sourceFrom } = CASES[caseName];
     const { reason, detail } = record.messageAttributes;
     const failure: FailedMessage = {
       ...common,
       ...place,
       ...(rowFrom === "label" && { id: label?.message_id ?? place.id }),
       ...(sourceFrom === "label" && label && { sourceMessageId: label.source_message_id }),
-      at: arrivalOf(message, isMoved, context),
+      at: estimateArrival(message, isMoved, context),
       kind: "dead_letter",
       reason: (!isMoved && reason?.stringValue) || ("too_many_receives" satisfies KnownReason),
       detail: isMoved ? undefined : detail?.stringValue,
-      facts: factsOfLabel(label),
+      facts: parseLabelFacts(label),
       eventId: label?.event_id,
       eventType: label?.event_type,
       jobId: label?.job_id,
@@ -184,22 +198,24 @@ export async function readUndeliveredMessages(
 ): Promise<OwnMessage[]> {
   const [attempts, rows] = await Promise.all([
     readLastAttempts(messages, subscriptions, context),
-    readNamedRows(messages, context),
+    readLabelledRows(messages, context),
   ]);
   return messages.map((message) => {
     const { body, messageAttributes } = toQueueMessage(message);
     const attributes = Object.entries(producersAttributes(messageAttributes));
-    const texts = Object.fromEntries(attributes.map(([name, one]) => [name, one.stringValue]));
+    const texts = Object.fromEntries(
+      attributes.map(([name, attribute]) => [name, attribute.stringValue]),
+    );
     const attempt = attempts.get(message);
-    const label = labelOf(message);
+    const label = parseLabel(message);
     // SQS names the queue from which it moved a message, and a subscriber names the one in which it
     // gave up. Otherwise SNS has put the message here, and its envelope names the subscription.
     const movedFrom = message.Attributes?.DeadLetterQueueSourceArn ?? attempt?.queueArn;
     const isMoved = movedFrom !== undefined;
     const queueArn = movedFrom ?? label?.given_up_in;
     const subscriptionArn = /"UnsubscribeURL"\s*:\s*"[^"]*SubscriptionArn=([^"&]+)/.exec(body)?.[1];
-    const subscription = subscriptions.find((one) =>
-      queueArn ? one.endpoint === queueArn : one.subscriptionArn === subscriptionArn,
+    const subscription = subscriptions.find((candidate) =>
+      queueArn ? candidate.endpoint === queueArn : candidate.subscriptionArn === subscriptionArn,
     );
     const error = queueArn ? "" : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
     const notification = readNotification(body, texts);
@@ -209,7 +225,7 @@ export async function readUndeliveredMessages(
     const row = isMoved ? undefined : rows.get(label?.message_id ?? "");
     const isCopy = row?.kind === "undelivered";
     const failure: FailedMessage = {
-      ...commonFields(message),
+      ...toCommonFields(message),
       ...(isCopy && { id: row.message_id, sourceMessageId: row.last_message_id }),
       kind: "undelivered",
       message: { body, messageAttributes: Object.fromEntries(original) },
@@ -228,13 +244,13 @@ export async function readUndeliveredMessages(
       subscriber: subscription?.name ?? queueArn?.split(":").at(-1),
       eventId: notification?.eventId,
       eventType: notification?.eventType,
-      at: arrivalOf(message, isMoved, context),
+      at: estimateArrival(message, isMoved, context),
     };
-    const ofAttempt = failure.detail === attempt?.error ? attempt?.facts : undefined;
-    const stated = !isMoved && label?.given_up_in ? factsOfLabel(label) : ofAttempt;
+    const attemptFacts = failure.detail === attempt?.error ? attempt?.facts : undefined;
+    const statedFacts = !isMoved && label?.given_up_in ? parseLabelFacts(label) : attemptFacts;
     const facts = {
-      ...(stated?.case ? { case: stated.case } : factsOfThrown(failure.detail ?? "")),
-      ...toEarlierAttempt(stated),
+      ...(statedFacts?.case ? { case: statedFacts.case } : factsOfThrown(failure.detail ?? "")),
+      ...toEarlierAttempt(statedFacts),
     };
     return { message, failure: { ...failure, facts }, isCopy, isMoved, retryRow: attempt?.row };
   });
@@ -262,14 +278,15 @@ async function readLastAttempts(
       queueArn,
       row: retryRow({ queueArn }, MessageId),
     }));
-    // Versions up to 0.3 have a note instead. A retry row is newer, so it comes last and wins.
+    // A subscriber that runs 0.3 or older stores a failure note instead of a retry row. A retry row
+    // is newer, so it comes last and wins.
     return [{ message, queueArn: source, row: failureNote(MessageId) }, ...retries];
   });
   const rows = places.map(({ row }) => row);
-  const found = await findLastErrors(rows, context);
+  const lastErrors = await findLastErrors(rows, context);
   const attempts = new Map<Message, LastAttempt>();
   for (const [index, { message, queueArn, row }] of places.entries()) {
-    const stored = found[index];
+    const stored = lastErrors[index];
     if (stored === undefined) continue;
     const { error = attempts.get(message)?.error, error_facts, queue_arn } = stored;
     const facts = readFacts({ reason: "handler_failed", error_facts }, error);

@@ -1,4 +1,5 @@
-// Which running job sends a group's rows again, so that the overview does not advise a second one.
+// Finds which running job sends a group's rows again, so that the overview does not advise a second
+// one.
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { findJobs, listOpenJobIds, readJobRequest } from "@todoke/core/ops/jobs";
@@ -13,12 +14,21 @@ interface Selection {
   includes(group: c.DeadLetterGroup): boolean;
 }
 
-/** One batch. A job can name 5,000 dead letters, and each poll must stay small. */
+/**
+ * So many of a job's ids are read, which is one batch. A job can name 5,000 dead letters, and each
+ * poll of the overview must stay small.
+ */
 const READ_IDS = 100;
-/** A job's request never changes. Its end shows at once, because the flag is not cached. */
+/**
+ * A job's request never changes. The job's end shows at once, because the list of open jobs is not
+ * cached.
+ */
 const SELECTION_MILLISECONDS = 60_000;
 
-/** It reads nothing without groups, and one flag while no job runs. */
+/**
+ * Adds the running job to each group that has one. Without groups it reads nothing, and while no
+ * job runs it reads only the list of open jobs.
+ */
 export async function withRunningJobs(
   groups: readonly c.DeadLetterGroup[],
   cache: Cache,
@@ -34,8 +44,10 @@ export async function withRunningJobs(
     );
   const selections = await pMap(open, read, { concurrency: 8 });
   return groups.map((group) => {
-    const found = selections.find((one) => one?.kind === group.kind && one.includes(group));
-    return found ? { ...group, job: found.job } : group;
+    const match = selections.find(
+      (selection) => selection?.kind === group.kind && selection.includes(group),
+    );
+    return match ? { ...group, job: match.job } : group;
   });
 }
 

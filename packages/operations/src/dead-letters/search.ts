@@ -52,7 +52,10 @@ const Progress = z.object({
 });
 type Progress = z.infer<typeof Progress>;
 
-async function startOf(cursor: string | undefined, context: OperationsContext): Promise<Progress> {
+async function loadProgress(
+  cursor: string | undefined,
+  context: OperationsContext,
+): Promise<Progress> {
   if (cursor !== undefined) {
     const { data } = Progress.safeParse(parseJson(Buffer.from(cursor, "base64url").toString()));
     if (data) return data;
@@ -77,15 +80,16 @@ async function startOf(cursor: string | undefined, context: OperationsContext): 
  * if its event id or a value of its body contains a term, or if a term is its id, that of a copy, or
  * that of its trace. Viewers search only the ids of events and messages.
  *
- * DynamoDB compares the values that the time index holds. A body is read only if it has more.
- * The index has no attributes, so a search for a trace id reads every message.
+ * DynamoDB compares the values that the time index holds. A body is read only if it has more values
+ * than the index holds. The index has no attributes, so a search for a trace id reads every
+ * message.
  */
 export async function searchDeadLetters(
   { terms, cursor }: { readonly terms: readonly string[]; readonly cursor?: string | undefined },
   caller: Caller,
   context: OperationsContext,
 ): Promise<c.DeadLetterHits> {
-  const { scanned, total, partitions } = await startOf(cursor, context);
+  const { scanned, total, partitions } = await loadProgress(cursor, context);
   const folded = terms.map(foldText);
   const ids = cursor === undefined ? terms.filter((term) => /^[\w.-]{1,200}$/.test(term)) : [];
   const [named, steps] = await Promise.all([
@@ -93,8 +97,8 @@ export async function searchDeadLetters(
     Promise.all(partitions.map((partition) => searchPartition(partition, folded, caller, context))),
   ]);
   const namedIds = new Set(named.values().map(({ message_id }) => message_id));
-  const found = steps.flatMap(({ rows }) => rows).filter((row) => !namedIds.has(row.message_id));
-  const rows = [...named.values(), ...found.toSorted(byPosition).reverse()];
+  const hits = steps.flatMap(({ rows }) => rows).filter((row) => !namedIds.has(row.message_id));
+  const rows = [...named.values(), ...hits.toSorted(byPosition).reverse()];
   const rest = steps.flatMap(({ next }) => (next ? [next] : []));
   const progress: Progress = {
     scanned: rest.length === 0 ? total : Math.min(total, scanned + sumOf(steps)),
@@ -124,12 +128,12 @@ async function searchPartition(
   const limit = readsAll || below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined;
   const search = { partition, below, terms: readsAll ? undefined : terms, inBodies, limit };
   const page = await findSearchCandidates(search, context);
-  const read = await readDeadLetters(page.ids.slice(0, BODY_BATCH.maxEntries), context);
-  const [candidates = []] = inBatches([...read.values()], BODY_BATCH);
+  const rowsById = await readDeadLetters(page.ids.slice(0, BODY_BATCH.maxEntries), context);
+  const [candidates = []] = inBatches([...rowsById.values()], BODY_BATCH);
 
-  const has = (text: string) => terms.some((term) => text.includes(term));
+  const containsTerm = (text: string) => terms.some((term) => text.includes(term));
   const isHit = (row: DeadLetterRow) =>
-    has(`${foldText(row.event_id ?? "")}\n${row.search_text ?? ""}`);
+    containsTerm(`${foldText(row.event_id ?? "")}\n${row.search_text ?? ""}`);
   const unsure = candidates.filter((row) => inBodies && !isHit(row));
   const messages = await readMessages(unsure, context);
   const rows = candidates
@@ -144,7 +148,10 @@ async function searchPartition(
   return { rows, next, count: Math.floor(page.scanned * share) };
 }
 
-/** A trace id must match as a whole: its random digits would hold some order's number. */
+/**
+ * A trace id must match as a whole, because its random digits could contain any order's number by
+ * chance.
+ */
 function matchesMessage(terms: readonly string[], message: QueueMessage | undefined): boolean {
   if (message === undefined) return false;
   const attributes = Object.entries(message.messageAttributes);

@@ -1,3 +1,5 @@
+// Counts the successful events of one type in a span of time, from the consumer's counters.
+// evidence.ts compares that with the failures of a group of dead letters.
 import { isoTime } from "@todoke/core/base/time";
 import { MINUTE_CHART_DAYS } from "@todoke/core/ops/kinds";
 import { readCounterItems } from "@todoke/core/telemetry/counter-reads";
@@ -64,11 +66,11 @@ export function successCounter(cache: Cache, context: OperationsContext): CountS
 /** @returns undefined if the span has too many rows */
 async function readTraffic(step: Step, { from, to }: Span, context: OperationsContext) {
   const { idLength } = STEPS[step];
-  const periodOf = (time: number) => isoTime(time).slice(0, idLength);
+  const toPeriodId = (time: number) => isoTime(time).slice(0, idLength);
   const query = {
     step,
-    from: periodOf(from),
-    to: periodOf(to),
+    from: toPeriodId(from),
+    to: toPeriodId(to),
     mostPages: 1,
     rowsPerPage: MAX_ROWS,
   };

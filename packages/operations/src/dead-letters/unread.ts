@@ -1,5 +1,5 @@
-// The messages in the two queues of dead letters that have no row yet. The overview must count them,
-// or it would say "No problems" until the sweeper's next run.
+// Counts the messages in the dead-letter queue and the undelivered queue that have no row yet. The
+// overview must count them, or it would say "No problems" until the sweeper's next run.
 
 import { readLastImport } from "@todoke/core/dead-letters/imports";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
@@ -18,7 +18,7 @@ export interface QueuedCounts {
 
 export const NONE_QUEUED: QueuedCounts = { depth: 0, unread: 0 };
 
-/** So late can SQS's counts be. */
+/** SQS's counts can be this late. */
 const LATE_MILLISECONDS = 60_000;
 
 /** An empty queue takes one call. */
@@ -35,10 +35,12 @@ export async function countQueued(
   const depth = waiting + in_flight;
   if (depth === 0) return NONE_QUEUED;
   const { left = 0, left_at, removed = 0 } = await readLastImport(kind, context);
-  // Not for undelivered notifications: those that were sent again can be back within seconds.
+  // Right after an import, SQS's count may still include the messages that the import removed. That
+  // is not assumed for undelivered notifications: those that were sent again can be back within
+  // seconds.
   const mayBeLate = kind === "dead_letter" && context.clock() - (left_at ?? 0) < LATE_MILLISECONDS;
-  const known = left + (mayBeLate ? removed : 0);
-  return { depth, unread: Math.max(0, depth - known), importedAt: left_at };
+  const alreadyRead = left + (mayBeLate ? removed : 0);
+  return { depth, unread: Math.max(0, depth - alreadyRead), importedAt: left_at };
 }
 
 /** Whether each message that the queue had at this time has its row. @param at epoch milliseconds */

@@ -1,3 +1,4 @@
+// Reads dead letters and undelivered notifications, and converts their rows to what the API shows.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
@@ -43,14 +44,14 @@ export async function toDeadLetters(
   rows: readonly DeadLetterRow[],
   context: OperationsContext,
 ): Promise<(c.DeadLetter & c.IdOrigin)[]> {
-  const recordedOf = await findRecorded(
+  const findEvent = await findRecorded(
     rows.flatMap((row) => row.event_id ?? []),
     context,
   );
   return rows.map((row) => {
     const { message_id, kind, status, group, reason, event_type, subscriber } = row;
     const { sent_at, failed_at, closed_at, receive_count, version } = row;
-    const event = recordedOf(row.event_id);
+    const event = findEvent(row.event_id);
     const queued = status === "open" && row.job?.outcome === "moved";
     const ttl = bodyTtl(row);
     const needsDecision = kind === "dead_letter" && status === "open" && !queued;
@@ -108,7 +109,7 @@ export async function listDeadLetters(
 }
 
 /**
- * @param id its own, or that of a copy
+ * @param id the dead letter's own id, or the message id of its copy in the queue
  * @throws ApiProblem `not_found`
  */
 export async function getDeadLetter(
@@ -148,7 +149,10 @@ export async function viewDeadLetter(
   };
 }
 
-/** A request of its own: two bodies of 1 MiB, escaped twice, can exceed Lambda's 6 MB. */
+/**
+ * The body as the producer sent it. This has its own route, because two bodies of 1 MiB, escaped
+ * twice, can exceed Lambda's 6 MB.
+ */
 export async function viewOriginal(id: string, context: OperationsContext) {
   const row = await getDeadLetter(id, context);
   const [message] = (await readMessages([row], context, ({ original }) => original)).values();
