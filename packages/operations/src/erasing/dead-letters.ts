@@ -1,3 +1,5 @@
+// Searches the stored content of dead letters and undelivered notifications for a value, and plans
+// its erasure.
 import { inBatches } from "@todoke/core/base/batches";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { queryRows } from "@todoke/core/dead-letters/queries";
@@ -33,20 +35,21 @@ export const searchDeadLetters =
         readMessages(rows, table, ({ original }) => original),
         readMessages(corrected, table),
       ]);
-      const messagesOf = (id: string) => bodies.flatMap((some) => some.get(id) ?? []);
-      items.push(...rows.flatMap((row) => hitOf(row, messagesOf(row.message_id), find)));
+      const getMessages = (id: string) =>
+        bodies.flatMap((messagesById) => messagesById.get(id) ?? []);
+      items.push(...rows.flatMap((row) => findHit(row, getMessages(row.message_id), find)));
     }
     return { items, next_cursor: page.next_cursor };
   };
 
-function hitOf(
+function findHit(
   row: DeadLetterRow,
   messages: readonly QueueMessage[],
   find: Find,
 ): c.ContentHit | [] {
   const { kind, message_id: id, revision, event_id, sent_at: at } = row;
   const excerpt = find(
-    ...messages.flatMap(textsOf),
+    ...messages.flatMap(listTexts),
     ...[row.detail, row.message_group_id, event_id],
     hasUnknownType(row) ? row.event_type : undefined,
     ...row.history.flatMap(({ actor, reason, detail }) => [actor && reason, detail]),
@@ -54,11 +57,11 @@ function hitOf(
   if (excerpt === undefined) return [];
   const in_event_id = !row.event_id_guessed && find(event_id) !== undefined;
   const event_id_guessed = isGuess(row) || undefined;
-  const state = stateOf(row);
+  const state = classifyRow(row);
   return { kind, id, revision, event_id, event_id_guessed, at, excerpt, in_event_id, state };
 }
 
-const textsOf = ({ body, messageAttributes }: QueueMessage): (string | undefined)[] => [
+const listTexts = ({ body, messageAttributes }: QueueMessage): (string | undefined)[] => [
   body,
   ...Object.entries(messageAttributes).flatMap(([name, { stringValue, binaryValue = "" }]) => [
     name,
@@ -66,10 +69,10 @@ const textsOf = ({ body, messageAttributes }: QueueMessage): (string | undefined
   ]),
 ];
 
-/** Such a type is any text that a producer sent. */
+/** An unknown type can be any text that a producer sent, so it counts as content. */
 const hasUnknownType = ({ reason }: DeadLetterRow): boolean => reason === "unknown_type";
 
-function stateOf({ erased_at, status, job }: DeadLetterRow): c.ContentHit["state"] {
+function classifyRow({ erased_at, status, job }: DeadLetterRow): c.ContentHit["state"] {
   if (erased_at !== undefined) return "erased";
   if (status !== "open") return "finished";
   return job?.outcome === "moved" ? "queued" : "unfinished";
@@ -83,7 +86,7 @@ export const planDeadLetter: PlanErasure = async ({ item, entry, timeLeft }, con
   const ids = c.MessageId.safeParse(item.id).success ? [item.id] : [];
   const row = (await findDeadLetters(ids, context)).get(item.id);
   if (row?.kind !== item.kind) return "not_found";
-  const state = stateOf(row);
+  const state = classifyRow(row);
   if (state === "erased") return "already_erased";
   // Its message is in the event queue, and the consumer would store the content again.
   if (state === "queued") return "queued";
@@ -91,7 +94,7 @@ export const planDeadLetter: PlanErasure = async ({ item, entry, timeLeft }, con
   if (state === "unfinished" && !item.force) return "unfinished";
 
   const { at, actor, reason } = entry;
-  const after = erased(row, { at, action: "erased", actor, reason });
+  const after = toErasedRow(row, { at, action: "erased", actor, reason });
   const [writes, notes] = await Promise.all([
     writesOf([{ before: row, after }], timeLeft, context),
     findNotesOfDeadLetter(row, context),
@@ -111,7 +114,7 @@ export const planDeadLetter: PlanErasure = async ({ item, entry, timeLeft }, con
  * The row is `resolved`, because no action and no later failure changes such a row. It keeps the
  * hashes of its bodies: by them the sweeper recognises the copies in the queue, and deletes them.
  */
-function erased(row: DeadLetterRow, entry: HistoryEntry): DeadLetterRow {
+function toErasedRow(row: DeadLetterRow, entry: HistoryEntry): DeadLetterRow {
   const { message_id, kind, position, shard, revision, group, reason, subscriber, version } = row;
   const { receive_count, source_message_id, last_message_id, sent_at, failed_at } = row;
   const { event_id_guessed, original, corrected, job } = row;

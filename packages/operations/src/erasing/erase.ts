@@ -27,7 +27,7 @@ const MAX_ATTEMPTS = 3;
  * Erases the content of items, each in one transaction with its audit row. After a crash, an item
  * is erased or unchanged, and the same request finishes the rest.
  *
- * This is not a job: a job stores its request, and the request holds the value.
+ * This is not a job: a job stores its request, and the request holds the value that must be erased.
  *
  * @throws ApiProblem `invalid_request` if the reason holds the value, or `unavailable`
  */

@@ -1,3 +1,4 @@
+// Searches the stored content of inbox rows for a value, and plans its erasure.
 import { eraseContent } from "@todoke/core/inbox/changes";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { flagNoNotification } from "@todoke/core/telemetry/no-notification";
@@ -25,7 +26,7 @@ export const searchEvents: SearchStep = async (find, cursor, context) => {
     const page = { Limit: ROWS_PER_SHARD };
     const { ids, rest } = await readKeys({}, position, page, context.clock(), context);
     const rows = await readRows(ids, context, COLUMNS);
-    return { rest, hits: [...rows.values()].flatMap((row) => hitOf(row, find)) };
+    return { rest, hits: [...rows.values()].flatMap((row) => findHit(row, find)) };
   }
   // Four at a time bounds the memory: 100 rows can hold 25 MB of notifications.
   const steps = await pMap(readProgress(cursor).shards, searchShard, { concurrency: 4 });
@@ -35,7 +36,7 @@ export const searchEvents: SearchStep = async (find, cursor, context) => {
   };
 };
 
-function hitOf(row: InboxRow, find: Find): c.ContentHit | [] {
+function findHit(row: InboxRow, find: Find): c.ContentHit | [] {
   const { event_id, notification, wrote, last_error, source } = row;
   const excerpt = find(
     ...[notification?.body, notification?.subject, last_error, source.group_id, source.caused_by],

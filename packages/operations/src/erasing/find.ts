@@ -18,8 +18,8 @@ export function finderOf(value: string | undefined): Find {
   const sought = fold(value ?? "").trim();
   if (sought === "") return () => undefined;
   // Any space may be missing or added, as in 田中 太郎. A form encodes it as `+`.
-  const characters = Array.from(sought.replaceAll(" ", ""), (one) =>
-    one.replace(/[\\^$.*+?()[\]{}|]/, "\\$&"),
+  const characters = Array.from(sought.replaceAll(" ", ""), (character) =>
+    character.replace(/[\\^$.*+?()[\]{}|]/, "\\$&"),
   );
   const pattern = new RegExp(characters.join("[ +]?"));
 

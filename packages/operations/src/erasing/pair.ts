@@ -1,9 +1,12 @@
 import { ApiProblem } from "../base/problem.ts";
 
-/** Two names as one id or cursor, such as a table and a key. The first has no line break. */
+/**
+ * Joins two names, such as a table and a key, into one id or cursor of the content search. The
+ * first name must have no line break.
+ */
 export const writePair = (first: string, second: string): string => `${first}\n${second}`;
 
-/** @throws ApiProblem `invalid_request` if {@link writePair} did not write the text */
+/** @throws ApiProblem `invalid_request` if the text is not from {@link formatPair} */
 export function readPair(text: string): readonly [string, string] {
   const [, first, second] = /^([^\n]+)\n(.+)$/s.exec(text) ?? [];
   if (first !== undefined && second !== undefined) return [first, second];

@@ -1,4 +1,5 @@
-// What a stored text says behind JSON escapes, percent-encoding and base64.
+// Decodes JSON escapes, percent-encoding and base64 in a stored text, so that the search for
+// content to erase also finds an encoded value.
 import { utf8Bytes } from "@todoke/core/base/text";
 
 /** A message can be base64 in JSON, in an envelope of SNS, in another envelope. */
@@ -7,7 +8,7 @@ const MAX_LEVELS = 4;
 /** Hashes, ids and words also look like base64. By chance they decode to many shorter texts. */
 const MIN_DECODED_BYTES = 4;
 
-/** Yields the text, and then what it says after each decoding. */
+/** Yields the text, and then the result of each decoding. */
 export function* readingsOf(text: string, base64Levels = 0): Generator<string> {
   yield text;
   // Base64 comes last, because its `/` and `+` can be escaped.
@@ -18,7 +19,7 @@ export function* readingsOf(text: string, base64Levels = 0): Generator<string> {
     plain = unescaped;
     yield plain;
   }
-  const decoded = base64Levels < MAX_LEVELS ? textsInBase64(plain) : "";
+  const decoded = base64Levels < MAX_LEVELS ? decodeBase64Texts(plain) : "";
   if (decoded !== "") yield* readingsOf(decoded, base64Levels + 1);
 }
 
@@ -30,14 +31,14 @@ const withoutEscapes = (text: string): string =>
     );
 
 /**
- * Nothing shows where base64 begins: in `/users/YUBiLmpw`, the path is made of its characters too. It
- * has groups of four characters, so this decodes everything from each of four offsets, and keeps what is
- * text. Node reads both alphabets, that with `+/` and that with `-_`.
+ * Nothing shows where base64 begins: in `/users/YUBiLmpw`, the path is made of its characters too.
+ * Base64 has groups of four characters, so this decodes everything from each of four offsets, and
+ * keeps what is text. Node reads both alphabets, that with `+/` and that with `-_`.
  */
-function textsInBase64(text: string): string {
+function decodeBase64Texts(text: string): string {
   // Mail breaks base64 into lines. Six characters are the fewest that hold four bytes.
   const runs = text.replace(/[\r\n]/g, "").match(/[\w+/-]{6,}/g) ?? [];
-  // This decodes to zero bytes, which keep two texts apart.
+  // `AAAA` decodes to bytes of value zero, which keep two texts apart.
   const digits = runs.join("AAAA");
   return [0, 1, 2, 3]
     .flatMap((offset) => Buffer.from(digits.slice(offset), "base64").toString().match(TEXT) ?? [])

@@ -35,10 +35,10 @@ export async function searchContent(
   context: OperationsContext,
 ): Promise<c.ContentHits> {
   const { step, cursor } = readCursor(query.cursor, Progress) ?? { step: 0 };
-  const found = await STEPS[step]?.(finderOf(query.value), cursor, context);
-  const next = found?.next_cursor ? { step, cursor: found.next_cursor } : { step: step + 1 };
+  const hits = await STEPS[step]?.(finderOf(query.value), cursor, context);
+  const next = hits?.next_cursor ? { step, cursor: hits.next_cursor } : { step: step + 1 };
   return {
-    items: found?.items ?? [],
+    items: hits?.items ?? [],
     next_cursor: next.step < STEPS.length ? writeCursor(next) : undefined,
   };
 }

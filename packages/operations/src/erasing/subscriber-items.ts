@@ -20,9 +20,13 @@ import type { Find } from "./find.ts";
 import { readPair, writePair } from "./pair.ts";
 import type { PlanErasure, SearchStep } from "./place.ts";
 
-// A subscriber's inbox holds the result of `remember` and the stored refusals until the notification is handled.
+// Searches the subscribers' inboxes for a value, and plans its erasure. An inbox holds the result
+// of `remember` and the stored refusals of `once` until the notification is handled.
 
-/** `deployed` is from Ops. It also has a subscriber whose tags cannot be read, or whose subscription is gone. */
+/**
+ * Lists the subscribers' inbox tables. `deployed` has those that Ops names, which includes a
+ * subscriber whose tags cannot be read, or whose subscription is gone.
+ */
 async function listInboxes(context: OperationsContext) {
   const [subscriptions, deployed] = await Promise.all([
     listSubscriptions(context),
@@ -36,13 +40,16 @@ async function listInboxes(context: OperationsContext) {
 function skipIfNotOurs(error: unknown, table: string, deployed: readonly string[]): undefined {
   if (errorName(error) === "ResourceNotFoundException") return;
   if (!isDenied(error)) throw error;
-  // Subscribers of another component look like ours until that component is upgraded from 0.2.
+  // The subscribers of another component that still runs 0.2 look like this component's.
   if (!deployed.includes(table)) return;
   const detail = `The search is incomplete: Todoke may not read the inbox ${table}. The API needs Scan on it, which a deploy grants.`;
   throw new ApiProblem("unavailable", { detail });
 }
 
-/** No key is this text: each has a slash. */
+/**
+ * In a cursor, this stands for the start of a table. No key can be equal to it, because each key
+ * has a slash.
+ */
 const START = "start";
 
 /** Reads one megabyte of one inbox. */
@@ -55,7 +62,7 @@ export const searchSubscriberItems: SearchStep = async (find, cursor, context) =
   const page = await scanContent(inboxOf(context, table), afterKey).catch((error: unknown) =>
     skipIfNotOurs(error, table, deployed),
   );
-  const items = (page?.items ?? []).flatMap((item) => hitsOf(item, table, find));
+  const items = (page?.items ?? []).flatMap((item) => findHits(item, table, find));
   const lastKey = page?.lastKey?.event_id?.S;
   const next_cursor = lastKey
     ? writePair(table, lastKey)
@@ -63,12 +70,15 @@ export const searchSubscriberItems: SearchStep = async (find, cursor, context) =
   return { items, next_cursor };
 };
 
-function hitsOf(item: Item, table: string, find: Find): c.ContentHit[] {
+function findHits(item: Item, table: string, find: Find): c.ContentHit[] {
   const event_id = eventIdOf(item);
   const result = item.remembered?.S;
   const refusals = readRefusals(item.refusals?.S).filter(({ isErased }) => !isErased);
-  // Not `missing`: its hashes would match a customer number by chance.
-  const texts = textsIn(refusals.map(({ message, reason, cause }) => [message, reason, cause]));
+  // A refusal's field `missing` is not searched: its hashes would match a customer number by
+  // chance.
+  const texts = collectStrings(
+    refusals.map(({ message, reason, cause }) => [message, reason, cause]),
+  );
   const excerpts = [
     ["remembered", result && result !== ERASED_RESULT ? find(result, event_id) : undefined],
     ["refusal", refusals.length > 0 ? find(...texts, event_id) : undefined],
@@ -81,10 +91,15 @@ function hitsOf(item: Item, table: string, find: Find): c.ContentHit[] {
   });
 }
 
-/** Without the names of our fields: a search for "Sage" would find `message` in every refusal. */
-function textsIn(value: unknown): string[] {
+/**
+ * Collects only the values, not the names of fields: a search for "Sage" would find `message` in
+ * every refusal.
+ */
+function collectStrings(value: unknown): string[] {
   if (typeof value === "string") return [value];
-  return typeof value === "object" && value !== null ? Object.values(value).flatMap(textsIn) : [];
+  return typeof value === "object" && value !== null
+    ? Object.values(value).flatMap(collectStrings)
+    : [];
 }
 
 /** `stored` is undefined also if the table is not a subscriber's inbox. */
@@ -110,14 +125,14 @@ export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
 /** Replaces all refusals of the item. If they were removed, the next delivery could charge a declined order. */
 export const planRefusal: PlanErasure = async ({ item, entry }, context) => {
   const { table, key, stored } = await readItem(item.id, context);
-  const seen = stored?.refusals?.S;
-  if (stored === undefined || seen === undefined) return "not_found";
-  const refusals = readRefusals(seen);
+  const storedRefusals = stored?.refusals?.S;
+  if (stored === undefined || storedRefusals === undefined) return "not_found";
+  const refusals = readRefusals(storedRefusals);
   if (refusals.length === 0) return "not_found";
   if (refusals.every(({ isErased }) => isErased)) return "already_erased";
   if (!item.force) return "unfinished";
   return {
     entry: { ...entry, event_id: eventIdOf(stored), target: item.id },
-    effects: [replaceRefusals(table, key, seen, JSON.stringify(refusals.map(toErased)))],
+    effects: [replaceRefusals(table, key, storedRefusals, JSON.stringify(refusals.map(toErased)))],
   };
 };
