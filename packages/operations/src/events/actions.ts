@@ -22,7 +22,7 @@ import { getRow } from "./events.ts";
  */
 export async function republish(
   eventId: string,
-  by: Actor & { readonly force: boolean },
+  actor: Actor & { readonly force: boolean },
   timeLeft: TimeLeft,
   context: OperationsContext,
   result?: JobResultRow,
@@ -39,7 +39,7 @@ export async function republish(
     const detail = "The event was recorded without a notification. Nothing was changed.";
     throw new ApiProblem("nothing_to_publish", { detail });
   }
-  if (row.status === "sent" && !by.force) throw new ApiProblem("already_sent");
+  if (row.status === "sent" && !actor.force) throw new ApiProblem("already_sent");
   if (eventType === undefined || notification === undefined) {
     throw new ApiProblem("nothing_to_publish");
   }
@@ -47,12 +47,12 @@ export async function republish(
   const isWaiting = row.status === "pending" && row.parked_at === undefined;
   const attempts = isWaiting ? row.attempts + 1 : 1;
   const dueAt = isoTime(context.clock() + limits.sweepLeaseSeconds * 1_000);
-  const before = publishState(row);
+  const before = pickPublishState(row);
   const entry = result
     ? { ...result, before }
-    : entryOf("event.republish", by, context, { event_id: eventId, before });
+    : entryOf("event.republish", actor, context, { event_id: eventId, before });
   const effect = claimToRepublish(context.tables.ProcessedEvents, row, { due_at: dueAt, attempts });
-  await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
+  await commit({ entry, effects: [effect], key: actor.key }, timeLeft, context);
 
   const pending = {
     eventId,
@@ -80,7 +80,7 @@ export async function republish(
   return { outcome: "still_pending", error };
 }
 
-function publishState(row: InboxRow): Partial<InboxRow> {
+function pickPublishState(row: InboxRow): Partial<InboxRow> {
   const { status, attempts, last_error, sent_at, sent_by, message_id, parked_at } = row;
   return { status, attempts, last_error, sent_at, sent_by, message_id, parked_at };
 }
@@ -92,7 +92,7 @@ function publishState(row: InboxRow): Partial<InboxRow> {
  */
 export async function unpark(
   eventId: string,
-  by: Actor,
+  actor: Actor,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<void> {
@@ -101,10 +101,10 @@ export async function unpark(
   const row = readRow(item);
   const { parked_at } = row;
   if (row.status === "sent" || parked_at === undefined) throw new ApiProblem("not_parked");
-  const entry = entryOf("event.unpark", by, context, {
+  const entry = entryOf("event.unpark", actor, context, {
     event_id: eventId,
-    before: publishState(row),
+    before: pickPublishState(row),
   });
   const effect = restartStopped(context.tables.ProcessedEvents, { ...row, parked_at }, entry.at);
-  await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
+  await commit({ entry, effects: [effect], key: actor.key }, timeLeft, context);
 }

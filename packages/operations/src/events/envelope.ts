@@ -10,8 +10,10 @@ export const ENVELOPE_COLUMNS = [
 ];
 
 /**
- * The message that SNS has delivered, without its signature and its link to unsubscribe. Only the
- * envelope has a place for the subject, and every version of a subscriber reads it.
+ * Rebuilds the message that SNS delivers for an event, so that Todoke can send it straight to a
+ * subscriber's queue. SNS's signature and its link to unsubscribe are left out. The message has
+ * SNS's envelope, because only that has a place for the subject, and every version of a subscriber
+ * reads it.
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-sqs-as-subscriber.html
  */

@@ -1,3 +1,5 @@
+// Lists and counts the events of the inbox for the API. Each index has 16 shards, so a list merges
+// the keys of all shards.
 import { parseForCopy } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -15,7 +17,8 @@ import type * as c from "../contract.ts";
 
 /** @param now epoch milliseconds */
 export function stateOf(row: InboxRow, now: number): c.EventState {
-  // Its stored status is `sent`, so that older consumers and sweepers leave it alone.
+  // An event without a notification is stored with the status `sent`, so that older consumers and
+  // sweepers leave it alone.
   if (row.no_notification) return "no_notification";
   if (row.status === "sent") return "sent";
   if (row.parked_at !== undefined) return "parked";
@@ -90,7 +93,7 @@ export async function readKeys(
   now: number,
   context: OperationsContext,
 ) {
-  const range = rangeOf(filter, shard, now);
+  const range = toIndexRange(filter, shard, now);
   // The range of `on_time` begins now, so it can have passed the cursor. DynamoDB refuses a start
   // key outside the range.
   const isPassed = filter.state === "on_time" && after !== undefined && after[1] <= isoTime(now);
@@ -99,7 +102,7 @@ export async function readKeys(
     startKey: start && keyOfEntry(range, { id: start[0], time: start[1] }),
     limit: options.Limit,
     isCount: options.Select === "COUNT",
-    isNewestFirst: !indexFor(filter).isAscending,
+    isNewestFirst: !chooseIndex(filter).isAscending,
   });
   const rest: ShardPosition[] = last ? [{ shard, after: [last.id, last.time] }] : [];
   const keys = entries.map(({ id, time }) => ({ shard, id, time }));
@@ -121,7 +124,7 @@ export async function listRows(
   now: number,
   context: OperationsContext,
 ): Promise<{ readonly rows: readonly InboxRow[]; readonly next_cursor: string | undefined }> {
-  const { isAscending, isExact } = indexFor(filter);
+  const { isAscending, isExact } = chooseIndex(filter);
   const positions = readCursor(cursor, Positions) ?? {};
   const wanted = isExact ? limit : limit * READ_FACTOR;
   // Ids are spread evenly, so four times a shard's share is nearly always enough.
@@ -135,17 +138,17 @@ export async function listRows(
   const isBefore = (a: string, b: string) => (isAscending ? a < b : a > b);
   // The merged order is certain only up to the earliest last key of an unfinished shard.
   const ends = unfinished.flatMap(({ keys }) => keys.at(-1)?.time ?? []);
-  const keys = pages.flatMap((one) => one.keys);
-  const known = keys
+  const keys = pages.flatMap((page) => page.keys);
+  const orderedKeys = keys
     .filter(({ time }) => !ends.some((end) => isBefore(end, time)))
     .toSorted((a, b) => (a.time === b.time ? 0 : isBefore(a.time, b.time) ? -1 : 1))
     .slice(0, wanted);
   const rows: InboxRow[] = [];
   let used = 0;
-  while (rows.length < limit && used < known.length) {
+  while (rows.length < limit && used < orderedKeys.length) {
     // Often the first `limit` rows all match, and the others need not be read.
-    const batch = known.slice(used, used === 0 ? limit : undefined);
-    const found = await readRows(
+    const batch = orderedKeys.slice(used, used === 0 ? limit : undefined);
+    const rowsById = await readRows(
       batch.map(({ id }) => id),
       context,
     );
@@ -153,7 +156,7 @@ export async function listRows(
       if (rows.length === limit) break;
       used += 1;
       positions[shard] = [id, time];
-      const row = found.get(id);
+      const row = rowsById.get(id);
       if (row && matches(row, filter, now)) rows.push(row);
     }
   }
@@ -184,9 +187,9 @@ export async function countStep(
   // Sent events have no index. Subtracting the unsent ones from all events avoids reading rows.
   const isAllSent =
     state === "sent" &&
-    Object.values(conditions).every((one) => one === undefined) &&
+    Object.values(conditions).every((condition) => condition === undefined) &&
     !(await mayLackNotifications(context));
-  const usesIndexOnly = isAllSent || indexFor(filter).isExact;
+  const usesIndexOnly = isAllSent || chooseIndex(filter).isExact;
   const countShard = async (position: ShardPosition) => {
     if (usesIndexOnly) {
       return readKeys(filter, position, { Select: "COUNT", Limit: STEP_KEYS }, now, context);
@@ -225,7 +228,15 @@ export async function countEvents(
 }
 
 /** The index that serves a filter. `isExact`: the query alone applies the whole filter. */
-function indexFor({ state, from, to, event_type, sent_by, sent_from, sent_to }: c.EventListFilter) {
+function chooseIndex({
+  state,
+  from,
+  to,
+  event_type,
+  sent_by,
+  sent_from,
+  sent_to,
+}: c.EventListFilter) {
   const needsRows = [event_type, sent_by, sent_from, sent_to].some(isGiven);
   if (state === undefined || state === "sent" || state === "no_notification") {
     const isExact = state === undefined && !needsRows;
@@ -238,8 +249,8 @@ function indexFor({ state, from, to, event_type, sent_by, sent_from, sent_to }: 
 const isGiven = (condition: string | undefined): boolean => condition !== undefined;
 
 /** Where the index lists one shard of a list. */
-function rangeOf(filter: c.EventListFilter, shard: string, now: number): IndexRange {
-  const { index } = indexFor(filter);
+function toIndexRange(filter: c.EventListFilter, shard: string, now: number): IndexRange {
+  const { index } = chooseIndex(filter);
   const { state, from, to, sent_to } = filter;
   // An event is recorded before it is sent.
   if (index === "timeline") return { index, partition: shard, period: { from, to: to ?? sent_to } };

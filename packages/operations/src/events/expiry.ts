@@ -1,5 +1,5 @@
-// How many inbox rows expire in the next day. No index has the TTL, but nearly every event is sent
-// as it is recorded, so its TTL follows from its place in the timeline.
+// Estimates how many inbox rows expire in the next day. No index has the TTL, but nearly every
+// event is sent as it is recorded, so its TTL follows from its place in the timeline.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { allShards } from "@todoke/core/inbox/row";
@@ -14,7 +14,7 @@ const DAY_MILLISECONDS = 86_400_000;
 const SAMPLE_ROWS = 100;
 /** Per shard. With up to 100 events, a shard almost never has more. */
 const FIRST_KEYS = 20;
-/** Of the one shard that is read further. They stand for 80,000 events. */
+/** The most keys that are read of the one shard that is read further. They stand for 80,000 events. */
 const MOST_KEYS = 5_000;
 /** A sample costs about 100 read units. */
 const CACHE_MILLISECONDS = 300_000;
@@ -33,13 +33,15 @@ async function estimate(retentionDays: number, context: OperationsContext) {
   const now = context.clock();
   const start = now - retentionDays * DAY_MILLISECONDS;
   const to = isoTime(start + DAY_MILLISECONDS);
-  // An older row expires in the next day if it was sent late. But many may be kept forever.
+  // An older row expires in the next day if it was sent late. So all older rows are checked if they
+  // are few. They can be many, because some types are kept forever.
   const older = await readPeriod({ to }, context);
   const isWhole = older.total <= SAMPLE_ROWS;
   const { ids, total, capped } = isWhole
     ? older
     : await readPeriod({ from: isoTime(start), to }, context);
-  // From the whole day: one import at its start can have a type that is kept forever.
+  // The sample is from the whole day, because one import at the day's start can have a type that is
+  // kept forever.
   const sample = sampleOf(ids, SAMPLE_ROWS);
   const rows = await readRows(sample, context, ["event_id", "ttl"]);
   const { length } = [...rows.values()].filter(
@@ -53,7 +55,10 @@ async function estimate(retentionDays: number, context: OperationsContext) {
   };
 }
 
-/** The events of a period. Ids are spread evenly, so of many, one shard stands for all. */
+/**
+ * Reads the ids of a period's events. Ids are spread evenly, so with many events one shard stands
+ * for all.
+ */
 async function readPeriod(period: c.EventFilter, context: OperationsContext) {
   const read = (shard: string, Limit: number) =>
     readKeys(period, { shard }, { Limit }, context.clock(), context);

@@ -1,5 +1,5 @@
-// How many inbox rows there are, and how many of them are finished. The consumer's counters cannot
-// say that: they have no expiry, and a process keeps its last counts until its next batch.
+// Counts how many inbox rows there are, and how many of them are finished. The consumer's counters
+// cannot say that: they have no expiry, and a process keeps its last counts until its next batch.
 import { limits } from "@todoke/core/base/limits";
 import { readFewRecorded } from "@todoke/core/inbox/few-recorded";
 import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
@@ -14,11 +14,11 @@ import type * as c from "../contract.ts";
 import { readKeys, readRows } from "./events.ts";
 import { sampleOf } from "./sample.ts";
 
-/** So many are counted exactly. */
+/** Up to this many events are counted exactly. */
 const FEW_EVENTS = 1_300;
 /** Per shard, where the shards must be queried. With up to 1,200 events, a shard almost never has more. */
 const FEW_KEYS = 100;
-/** Of the one shard that an estimate reads. They stand for 80,000 events. */
+/** The most keys that an estimate reads, all of one shard. They stand for 80,000 events. */
 const MOST_KEYS = 5_000;
 /** So many unsent events are read with one call. More take two queries for each shard. */
 const FEW_UNSENT = 200;
@@ -49,7 +49,7 @@ async function countFew(
   const finished = await withoutUnsent(ids, allShards(), context);
   // Each row costs a read unit, so the count is kept while the keys are the same. A row loses its
   // notification only if it is erased while unsent, and then there is one more finished row.
-  const silent = (await mayLackNotifications(context))
+  const withoutNotification = (await mayLackNotifications(context))
     ? await cache(
         `without notification ${sha256Hex(JSON.stringify([keys, finished]))}`,
         () => countWithoutNotification(ids, context),
@@ -59,8 +59,8 @@ async function countFew(
   return {
     exact: true,
     recorded: { count: ids.length, capped: false },
-    sent: { count: finished.length - silent, capped: false },
-    no_notification: { count: silent, capped: false },
+    sent: { count: finished.length - withoutNotification, capped: false },
+    no_notification: { count: withoutNotification, capped: false },
   };
 }
 
@@ -78,20 +78,20 @@ async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
   const finished = await withoutUnsent(ids, shards, context);
   const isMixed = await mayLackNotifications(context);
   const sample = isMixed ? sampleOf(finished, SAMPLE_ROWS) : [];
-  const found = await countWithoutNotification(sample, context);
-  const silent = found && (finished.length * found) / sample.length;
-  // Further digits would suggest a precision that it does not have.
+  const inSample = await countWithoutNotification(sample, context);
+  const withoutNotification = inSample && (finished.length * inSample) / sample.length;
+  // Further digits would suggest a precision that an estimate does not have.
   const scale = (inShard: number): c.Count => ({
     count: Number((inShard * limits.shardCount).toPrecision(2)),
     capped,
   });
   // The other shards may have a few, so 0 would be a guess.
-  const ifSeen = (inShard: number) => (inShard > 0 ? scale(inShard) : undefined);
+  const scaleIfSeen = (inShard: number) => (inShard > 0 ? scale(inShard) : undefined);
   return {
     exact: false,
     recorded: scale(ids.length),
-    sent: ifSeen(finished.length - silent),
-    no_notification: isMixed ? ifSeen(silent) : { count: 0, capped: false },
+    sent: scaleIfSeen(finished.length - withoutNotification),
+    no_notification: isMixed ? scaleIfSeen(withoutNotification) : { count: 0, capped: false },
   };
 }
 

@@ -1,4 +1,4 @@
-/** At most so many of the ids, spread evenly over the list. */
+/** Picks at most `most` of the ids, spread evenly over the list. */
 export function sampleOf(ids: readonly string[], most: number): string[] {
   const step = Math.ceil(ids.length / most);
   return ids.filter((_, index) => index % step === 0);

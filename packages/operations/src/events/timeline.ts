@@ -12,8 +12,9 @@ export interface Range {
 }
 
 /**
- * The events of one batch share their time, so SQS's sequence number decides among them, and then
- * the place in the message. The id is hashed, because a position must fit into a sort key.
+ * A text that sorts events in the order of their recording. The events of one batch share their
+ * time, so SQS's sequence number decides among them, and then the place in the message. The id is
+ * hashed, because a position must fit into a sort key.
  */
 export const positionOf = ({ event_id, recorded_at, source }: InboxRow): string =>
   [

@@ -2,7 +2,11 @@ import type { InboxRow } from "@todoke/core/inbox/row";
 import type * as c from "../contract.ts";
 import { stateOf } from "./events.ts";
 
-/** @param now epoch milliseconds */
+/**
+ * Converts an inbox row to the event that the API returns.
+ *
+ * @param now epoch milliseconds
+ */
 export const toEvent = (row: InboxRow, now: number): c.Event => ({
   event_id: row.event_id,
   state: stateOf(row, now),
@@ -15,7 +19,7 @@ export const toEvent = (row: InboxRow, now: number): c.Event => ({
   attempts: row.attempts,
   last_error: row.last_error,
   sent_by: row.sent_by,
-  // That of a pending row belongs to an earlier notification.
+  // The message id of a pending row belongs to an earlier notification, so it is left out.
   message_id: row.status === "sent" ? row.message_id : undefined,
   keep: row.keep,
   ttl: row.ttl,
