@@ -21,10 +21,10 @@ export async function runChecks(context: ScheduleContext): Promise<c.Check[]> {
     ...(await within(TIMEOUT_MILLISECONDS, "AWS", result).catch(() => UNKNOWN)),
   });
   return Promise.all([
-    check("subscriptions", subscriptions(context)),
-    check("schedule", schedule(context)),
-    check("pending_ttl", pendingTtl(context)),
-    check("clock", clock(context)),
+    check("subscriptions", checkSubscriptions(context)),
+    check("schedule", checkSchedule(context)),
+    check("pending_ttl", checkPendingTtl(context)),
+    check("clock", checkClock(context)),
   ]);
 }
 
@@ -43,18 +43,18 @@ export async function countSubscriptions({
 }
 
 /** A new stage has no subscribers, so only an unconfirmed subscription is a warning. */
-async function subscriptions(context: ScheduleContext & SandboxContext): Promise<Result> {
-  const { confirmed: all, awaiting_confirmation } = await countSubscriptions(context);
+async function checkSubscriptions(context: ScheduleContext & SandboxContext): Promise<Result> {
+  const { confirmed: confirmedOnTopic, awaiting_confirmation } = await countSubscriptions(context);
   // The local system counts notifications with a subscription of its own.
-  const confirmed = context.sandbox ? all - 1 : all;
-  const otherwise = confirmed === 0 ? "note" : "ok";
+  const confirmed = context.sandbox ? confirmedOnTopic - 1 : confirmedOnTopic;
+  const resultIfAllConfirmed = confirmed === 0 ? "note" : "ok";
   return {
-    result: awaiting_confirmation > 0 ? "warning" : otherwise,
+    result: awaiting_confirmation > 0 ? "warning" : resultIfAllConfirmed,
     facts: { confirmed, awaiting_confirmation },
   };
 }
 
-async function schedule(context: ScheduleContext): Promise<Result> {
+async function checkSchedule(context: ScheduleContext): Promise<Result> {
   const { state, missed_runs, interval_seconds, failing_tasks } = await readSweeper(context);
   const results = {
     on_schedule: "ok",
@@ -71,8 +71,8 @@ async function schedule(context: ScheduleContext): Promise<Result> {
   };
 }
 
-/** With a TTL, DynamoDB would delete an event that was never published. */
-async function pendingTtl(context: ScheduleContext): Promise<Result> {
+/** A pending row must have no TTL: DynamoDB would delete an event that was never published. */
+async function checkPendingTtl(context: ScheduleContext): Promise<Result> {
   const { rows } = await listRows({ state: "pending" }, { limit: 100 }, context.clock(), context);
   const with_ttl = rows.filter(({ ttl }) => ttl !== undefined).length;
   return { result: with_ttl === 0 ? "ok" : "failure", facts: { examined: rows.length, with_ttl } };
@@ -82,7 +82,7 @@ async function pendingTtl(context: ScheduleContext): Promise<Result> {
 const WARNING_SECONDS = 30;
 
 /** Compares the machine's clock, which the sandbox does not move, with DynamoDB's `Date` header. */
-async function clock(context: ScheduleContext): Promise<Result> {
+async function checkClock(context: ScheduleContext): Promise<Result> {
   const sentAt = await readServerTime(context);
   if (Number.isNaN(sentAt)) return UNKNOWN;
   // The header has whole seconds, and network time makes our clock look ahead.

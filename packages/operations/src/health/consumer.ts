@@ -33,18 +33,18 @@ export async function setConsumerPaused(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<void> {
-  const consumer = linkedConsumer(context);
+  const consumer = requireConsumer(context);
   const entry = entryOf(paused ? "consumer.pause" : "consumer.resume", by, context);
   const { id: audit_id, actor, at, reason = "" } = entry;
   const request: ConsumerPause = { audit_id, paused, by: actor, at, reason, applied: false };
   const effects = [requestConsumerPause(context.tables.Ops, request)];
   await commit({ entry, effects, key: by.key }, timeLeft, context);
   // The request is stored, so a failure here only delays it.
-  await apply(request, consumer, timeLeft, context).catch(() => {});
+  await applyPauseRequest(request, consumer, timeLeft, context).catch(() => {});
 }
 
 /** @returns Lambda's error, if it refused */
-async function apply(
+async function applyPauseRequest(
   request: ConsumerPause,
   consumer: ConsumerFunction,
   timeLeft: TimeLeft,
@@ -56,9 +56,10 @@ async function apply(
     .send(new UpdateEventSourceMappingCommand(update), abort())
     .then(() => undefined, errorText);
   if (await savePauseResult(request, error, context, abort())) return error;
-  // A newer request exists, and our call may have reached Lambda after its call.
+  // A newer request exists, and our call may have reached Lambda after the call for that request.
+  // So the newer request is applied again.
   const newer = await readConsumerPause(context);
-  return newer && apply(newer, consumer, timeLeft, context);
+  return newer && applyPauseRequest(newer, consumer, timeLeft, context);
 }
 
 /** Applies the last request, unless Lambda has accepted it. @returns Lambda's error, if it refused */
@@ -68,7 +69,7 @@ export async function applyWaitingRequest(
 ): Promise<string | undefined> {
   const request = await readConsumerPause(context);
   if (request === undefined || request.applied) return undefined;
-  return apply(request, linkedConsumer(context), timeLeft, context);
+  return applyPauseRequest(request, requireConsumer(context), timeLeft, context);
 }
 
 const STATES: Readonly<Record<string, c.Consumer["state"]>> = {
@@ -87,7 +88,7 @@ export async function readConsumerAfter(
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.Consumer> {
-  const { lambda, mapping: UUID } = linkedConsumer(context);
+  const { lambda, mapping: UUID } = requireConsumer(context);
   const pause = request?.paused
     ? { by: request.by, at: request.at, reason: request.reason }
     : undefined;
@@ -95,7 +96,8 @@ export async function readConsumerAfter(
     return { state: pause ? "pausing" : "resuming", pause, error: request.error };
   }
   const { State = "" } = await cache(
-    // Each request has its own entry, so it shows at once, whichever process has made it.
+    // Each request to pause or resume has its own cache key. So a new request shows at once, even
+    // if another process has made it.
     `mapping ${request?.audit_id}`,
     () => lambda.send(new GetEventSourceMappingCommand({ UUID })),
     // Any other state is about to change.
@@ -107,7 +109,7 @@ export async function readConsumerAfter(
   return { state, resumed_at: pause ? undefined : request?.at };
 }
 
-function linkedConsumer({ consumer }: OperationsContext): ConsumerFunction {
+function requireConsumer({ consumer }: OperationsContext): ConsumerFunction {
   if (consumer === undefined) throw new ApiProblem("not_found");
   return consumer;
 }

@@ -1,5 +1,6 @@
-// What read/ gives to rules/. All of it is plain data, which a test can write by hand.
-// A number that is a time has epoch milliseconds, and a text is ISO 8601.
+// The facts from which the overview is judged: read/ collects them, and rules/ judges them. All are
+// plain data, which a test can write by hand. A time is epoch milliseconds if it is a number, and
+// ISO 8601 if it is a string.
 import type {
   DefinitionsColumns,
   IgnoredType,
@@ -27,7 +28,7 @@ export interface FirstFacts extends MessagingFacts {
   readonly backlogCountedAt: number | undefined;
   readonly sweeper: SweeperFacts;
   readonly deadLetters: c.DeadLetters;
-  /** New messages in the dead-letter queue. One that SQS has moved there has no row yet. */
+  /** New messages in the dead-letter queue. A message that SQS has moved there has no row yet. */
   readonly queuedDeadLetters: number;
   /** The open rows, and the messages that the sweeper has not turned into rows yet. */
   readonly undelivered: { readonly stored: number; readonly queued: number };
@@ -36,7 +37,7 @@ export interface FirstFacts extends MessagingFacts {
   readonly lostWork: readonly LostWork[];
   /** Undefined until the consumer has run. */
   readonly definitions: DefinitionsColumns | undefined;
-  /** Since then, many events were sent with `tx`, and none had a commit. */
+  /** Since this time, many events were sent with `tx`, and none had a commit. */
   readonly rolledBackSince: string | undefined;
   /** Undefined until the sweeper has run. */
   readonly webhooks: WebhooksColumns | undefined;
@@ -47,20 +48,29 @@ export interface FirstFacts extends MessagingFacts {
 export interface Facts extends FirstFacts {
   readonly now: number;
   readonly probed: Probed;
-  /** The consumer's last failure to publish. It is read only while events are pending. */
+  /** The consumer's last failure to publish. Read only while events are pending. */
   readonly publishFailure: Signal | undefined;
-  /** The consumer reports no successes. So these inbox rows are read while something may fail. */
+  /**
+   * The newest inbox rows, read while something may be failing. The consumer reports no successes,
+   * so these rows show whether it works again.
+   */
   readonly newestRows: readonly NewestRow[];
-  /** The end of the last period that has counters. It is read only if `minutes` has no event. */
+  /** The end of the last period that has counters. Read only if `minutes` has no event. */
   readonly countedUntil: number | undefined;
-  /** It is read only if all events of the last minutes were ignored. */
+  /** Read only if all events of the last minutes were ignored. */
   readonly aroundDeploy: AroundDeploy | undefined;
-  /** The subscribers for which the check can find more of a loss, after Send again. */
+  /**
+   * The subscribers whose missed notifications were just sent again, and for which the sweeper's
+   * check can still find more.
+   */
   readonly unfinishedChecks: readonly string[];
 }
 
 export interface LostWork extends LostWorkRow {
-  /** Of the events that it names, as far as they have a receipt. The second round reads them. */
+  /**
+   * By event id: when each event that the row names was recorded, if it has a receipt. The second
+   * round reads these times.
+   */
   readonly recordedAt?: Readonly<Record<string, string | undefined>>;
 }
 
@@ -71,7 +81,7 @@ export interface SweeperFacts {
   readonly intervalSeconds: number;
 }
 
-/** What the probes of this process have found. */
+/** What the probes of this process have found. A probe invokes the consumer with an empty batch. */
 export interface Probed {
   readonly failing: readonly (Signal & { readonly source: c.Source })[];
   /** When a source that had failed a probe passed one again. */

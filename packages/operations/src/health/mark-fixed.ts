@@ -7,11 +7,12 @@ import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
 
 /**
- * Marks lost work as fixed. The mark has the time of the last warning that the operator saw, and not
- * its own: a warning from in between can be saved later, and must then show.
+ * Marks the warnings about lost work as fixed, for an operator. The mark stores the time of the
+ * last warning that the operator saw, and not the current time. A warning from between those two
+ * times can be saved later, and must then show on the overview.
  *
  * @throws ApiProblem `not_found` without such a warning, `invalid_request` if `up_to` is after the last
- *   one, and `conflict` if they are already marked
+ *   one, and `conflict` if the warnings are already marked
  */
 export async function markFixed(
   { warning_code, subscriber, event_type = "", up_to }: c.MarkFixedBody,

@@ -1,16 +1,18 @@
+// Stores the overview's memory: what earlier samples have shown about each part of the pipeline.
+// The rules need it to tell how long work has waited without progress.
 import { saveLatestSamples } from "@todoke/core/ops/samples";
 import type { OperationsContext } from "../base/context.ts";
 import type { Memory } from "./rules/parts.ts";
 import type { PartMemory } from "./rules/progress.ts";
 
-/** An older memory could have missed some progress. */
+/** A part's memory is dropped at this age, because it could have missed some progress. */
 const MEMORY_MILLISECONDS = 5 * 60_000;
 const TIMEOUT_MILLISECONDS = 1_000;
 
 /** Opens the memory for one request or one run. @param flag from `readLatestSamples` */
 export type MemoryStore = (flag: { readonly stages?: string } | undefined) => {
   readonly memory: Memory;
-  /** It never throws. @param hasWork some part has unfinished work */
+  /** Never throws. @param hasWork some part has unfinished work */
   save(next: Memory, hasWork: boolean): Promise<void>;
 };
 
@@ -25,13 +27,13 @@ export function createMemoryStore(
   context: OperationsContext,
   { savesIdle = false } = {},
 ): MemoryStore {
-  /** It is the only memory while DynamoDB refuses writes. */
-  let own: Memory = {};
+  /** This process's copy. It is the only memory while DynamoDB refuses writes. */
+  let localMemory: Memory = {};
   return (flag) => {
     const stored: Memory = JSON.parse(flag?.stages ?? "{}");
     const now = context.clock();
     const memory: Record<string, PartMemory> = {};
-    for (const [key, part] of [...Object.entries(own), ...Object.entries(stored)]) {
+    for (const [key, part] of [...Object.entries(localMemory), ...Object.entries(stored)]) {
       // A reset of the sandbox moves the clock back.
       const isCurrent = now - part.at < MEMORY_MILLISECONDS && part.at - now < 5_000;
       if (isCurrent && part.at >= (memory[key]?.at ?? 0)) memory[key] = part;
@@ -39,9 +41,9 @@ export function createMemoryStore(
     return {
       memory,
       async save(next, hasWork) {
-        own = next;
-        const sampled = Object.keys(next).filter((key) => next[key] !== memory[key]);
-        const hadWork = sampled.some((key) => stored[key]?.waiting);
+        localMemory = next;
+        const sampledKeys = Object.keys(next).filter((key) => next[key] !== memory[key]);
+        const hadWork = sampledKeys.some((key) => stored[key]?.waiting);
         if (!savesIdle && !hasWork && !hadWork) return;
         const samples = { stages: JSON.stringify(next) };
         const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);

@@ -27,7 +27,7 @@ const MOST_POINTS = 2_000;
 const LATE_MILLISECONDS = 60_000;
 
 /**
- * The figures of a time range. Charts and tiles use the same answer, so they agree.
+ * The figures of a time range. Charts and tiles use the same response, so they agree.
  *
  * @throws ApiProblem invalid_request for more than 2,000 points
  */
@@ -38,8 +38,8 @@ export async function readMetrics(
   const { step } = query;
   const { milliseconds, idLength } = STEPS[step];
   const to = query.to === undefined ? context.clock() : Date.parse(query.to);
-  const usual = step === "minute" ? HOUR_MILLISECONDS : 24 * HOUR_MILLISECONDS;
-  const from = query.from === undefined ? to - usual : Date.parse(query.from);
+  const defaultSpan = step === "minute" ? HOUR_MILLISECONDS : 24 * HOUR_MILLISECONDS;
+  const from = query.from === undefined ? to - defaultSpan : Date.parse(query.from);
   if (from > to || (to - from) / milliseconds > MOST_POINTS) {
     const message = `is later than \`to\`, or more than ${MOST_POINTS} ${step}s earlier`;
     throw new ApiProblem("invalid_request", { issues: [{ path: "from", message }] });
@@ -51,13 +51,13 @@ export async function readMetrics(
     listWaitingSamples(range, RUNS, context),
     listDeploys(context),
   ]);
-  const inRange = deploys.filter(({ at }) => at >= range.from && at <= range.to);
+  const deploysInRange = deploys.filter(({ at }) => at >= range.from && at <= range.to);
   const waiting = waitingByPeriod(
     samples,
     figures.points.map(({ at }) => at),
     idLength,
   );
-  return { ...range, step, ...figures, runs, waiting, deploys: inRange };
+  return { ...range, step, ...figures, runs, waiting, deploys: deploysInRange };
 }
 
 /** A day of runs, which fits one page of a query. */
@@ -70,9 +70,9 @@ const RUN_POINTS = 300;
  */
 async function readRuns(range: TimeRange, context: OperationsContext): Promise<c.Metrics["runs"]> {
   const runs = await listLastRunsIn(range, RUNS, context);
-  const measured = runs.filter(({ status }) => status !== "paused");
-  const maxEntries = Math.max(1, Math.ceil(measured.length / RUN_POINTS));
-  return inBatches(measured, { maxEntries }).map((batch) => ({
+  const measuredRuns = runs.filter(({ status }) => status !== "paused");
+  const maxEntries = Math.max(1, Math.ceil(measuredRuns.length / RUN_POINTS));
+  return inBatches(measuredRuns, { maxEntries }).map((batch) => ({
     started_at: batch[0]?.started_at ?? range.from,
     remaining: Math.max(...batch.map(({ remaining }) => remaining)),
     oldest_pending_seconds: Math.max(...batch.map((run) => run.oldest_pending_seconds)),
@@ -97,9 +97,9 @@ export async function readFigures(
   }
 > {
   const { idLength, milliseconds } = STEPS[step];
-  const periodOf = (time: number) => isoTime(time).slice(0, idLength);
+  const toPeriod = (time: number) => isoTime(time).slice(0, idLength);
   const { items } = await readCounterItems(
-    { step, from: periodOf(from), to: periodOf(to) },
+    { step, from: toPeriod(from), to: toPeriod(to) },
     context,
   );
   const total: Sums = new Map();
@@ -120,24 +120,24 @@ export async function readFigures(
   for (let start = from - (from % milliseconds); start <= to; start += milliseconds) {
     points.push({
       at: isoTime(start),
-      ...figuresOf(byPeriod.get(periodOf(start)) ?? new Map()),
+      ...toFigures(byPeriod.get(toPeriod(start)) ?? new Map()),
       ...(start + milliseconds + LATE_MILLISECONDS > context.clock() ? { unfinished: true } : {}),
     });
   }
   const latency_by_type = [...byType]
-    .map(([event_type, sums]) => ({ event_type, ...latencyOf(sums) }))
+    .map(([event_type, sums]) => ({ event_type, ...toLatency(sums) }))
     .toSorted((a, b) => a.event_type.localeCompare(b.event_type));
   return {
     points,
-    total: figuresOf(total),
-    latency: latencyOf(total),
+    total: toFigures(total),
+    latency: toLatency(total),
     latency_by_type,
     finishedAt,
     items,
   };
 }
 
-function figuresOf(sums: Sums): c.Figures {
+function toFigures(sums: Sums): c.Figures {
   const counts = counterNames.map((name) => [name, sums.get(name) ?? 0]);
   const histogram = histogramOf("recorded", sums);
   return {
@@ -148,7 +148,7 @@ function figuresOf(sums: Sums): c.Figures {
   };
 }
 
-function latencyOf(sums: Sums): c.Metrics["latency"] {
+function toLatency(sums: Sums): c.Metrics["latency"] {
   const histogram = histogramOf("received", sums);
   return {
     count: sizeOf(histogram),

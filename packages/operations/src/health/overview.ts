@@ -1,4 +1,5 @@
-// The overview and its parts that have a route of their own: read, judge, remember.
+// Builds the overview, and the parts of it that have a route of their own. The steps are: read the
+// facts (read/), judge them (rules/), and save the samples for the next time (memory.ts).
 import { readOverviewFlags } from "@todoke/core/ops/overview-flags";
 import { readLatestSamples } from "@todoke/core/ops/samples";
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
@@ -25,7 +26,7 @@ import { judgeSweeper } from "./rules/sweeper.ts";
 
 /**
  * Finds the current causes on the whole path of an event, from the queue to the subscribers.
- * If SQS, SNS or Lambda does not answer, the answer says so and has everything else.
+ * If SQS, SNS or Lambda does not answer, the overview says so and has everything else.
  *
  * @returns also what the sweeper's other tasks need
  * @throws ApiProblem `unavailable`, or the SDK's error, if DynamoDB does not answer
@@ -39,17 +40,21 @@ export async function readOverview(
   readonly ignored: IgnoredReading;
   readonly facts: Facts;
 }> {
-  const flagged = readOverviewFlags(context);
-  const [store, first] = await Promise.all([
-    required(flagged).then(({ watch }) => sources.openMemory(watch)),
-    readFirstRound(query, flagged, sources, context),
+  const flagsPromise = readOverviewFlags(context);
+  const [store, firstFacts] = await Promise.all([
+    required(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
+    readFirstRound(query, flagsPromise, sources, context),
   ]);
-  const facts = await readSecondRound(first, store.memory, sources, context);
+  const facts = await readSecondRound(firstFacts, store.memory, sources, context);
   const { overview, memory } = judge(facts, store.memory);
   const { pipeline, subscribers = [] } = overview;
-  const parts = [pipeline.consumer, pipeline.publishing, ...subscribers.map((one) => one.progress)];
+  const parts = [
+    pipeline.consumer,
+    pipeline.publishing,
+    ...subscribers.map((subscriber) => subscriber.progress),
+  ];
   await store.save(memory, parts.some(hasWork));
-  return { overview, ignored: first.ignored, facts };
+  return { overview, ignored: firstFacts.ignored, facts };
 }
 
 const hasWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);
@@ -68,14 +73,17 @@ export async function readSubscribers(
     readDefinitions(context, { isConsistent: false }),
     readDeploys(context, sources.cache).catch(() => []),
   ]);
-  const complete = await Promise.all(
-    queues.map((one) => completeQueue(one, memory, sources, context)),
+  const completeQueues = await Promise.all(
+    queues.map((queue) => completeQueue(queue, memory, sources, context)),
   );
-  const judged = complete.map((queue) => judgeSubscriberQueue(queue, memory, topic));
-  await save(nextMemory(memory, judged), judged.map((one) => one.progress).some(hasWork));
+  const judgedQueues = completeQueues.map((queue) => judgeSubscriberQueue(queue, memory, topic));
+  await save(
+    nextMemory(memory, judgedQueues),
+    judgedQueues.map((queue) => queue.progress).some(hasWork),
+  );
   const compared = compareSubscribers({ topic, queues, definitions, deployedAt: deploys[0]?.at });
   const subscribers = topic.subscriptions.map((facts) => ({
-    shown: judgeSubscriber(facts, judged, compared),
+    shown: judgeSubscriber(facts, judgedQueues, compared),
     facts,
   }));
   return { subscribers, queues };

@@ -1,5 +1,5 @@
-// What has been sent. Counting a day's rows would cost more with every event, so the recent figures
-// come from the counters and from the sweeper's runs.
+// The dashboard's summary of the notifications that were sent. Counting a day's rows would cost
+// more with every event, so the recent figures come from the counters and from the sweeper's runs.
 import { isoTime } from "@todoke/core/base/time";
 import { listRunsIn } from "@todoke/core/ops/sweeper-runs";
 import type { Cache } from "../base/cache.ts";
@@ -30,7 +30,8 @@ export async function readSummary(
   ]);
   const ids = new Set(runs.flatMap(({ sent_ids = [] }) => sent_ids).toReversed());
   return {
-    // Each first send is measured. The counters of sends also have those that an operator repeated.
+    // The latency is measured once for each event's first send. The counters of sends would also
+    // include those that an operator repeated.
     sent_last_day: latency.count,
     recovered_last_hour: runs.reduce((sum, { sent }) => sum + sent, 0),
     recovered_ids: [...ids].slice(0, NAMED_EVENTS),

@@ -34,13 +34,13 @@ export function waitingByPeriod(
 ): WaitingSample[] {
   const byPeriod = Map.groupBy(samples, ({ at }) => at.slice(0, idLength));
   return periods.map((at) => {
-    const most = (name: "consumer" | "publishing" | "subscribers") =>
+    const findPeak = (name: "consumer" | "publishing" | "subscribers") =>
       Math.max(0, ...(byPeriod.get(at.slice(0, idLength)) ?? []).map((sample) => sample[name]));
     return {
       at,
-      consumer: most("consumer"),
-      publishing: most("publishing"),
-      subscribers: most("subscribers"),
+      consumer: findPeak("consumer"),
+      publishing: findPeak("publishing"),
+      subscribers: findPeak("subscribers"),
     };
   });
 }

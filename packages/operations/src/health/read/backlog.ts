@@ -11,12 +11,15 @@ import type { Facts } from "../facts.ts";
 
 /** Per shard. Ids are spread evenly, so about 16,000 pending and 32,000 stopped events are counted. */
 const MOST_KEYS = { pending: 1_000, parked: 2_000 } as const;
-/** Per shard, of every request. They fit into the 4 KB that even an empty query costs. */
+/**
+ * The keys per shard that every request reads. They fit into the 4 KB that even an empty query
+ * costs.
+ */
 const FIRST_KEYS = 40;
 /** A cached count is used this long per event, so that counting reads about 200 keys a second. */
 const MILLISECONDS_PER_KEY = 5;
 const LONGEST_CACHE_MILLISECONDS = 60_000;
-/** So many are read with one call. More take a query for each shard. */
+/** Up to this many keys are read with one call. A larger backlog takes a query for each shard. */
 const FEW_KEYS = 200;
 const OLDEST_ROWS = 100;
 
@@ -30,14 +33,14 @@ export async function readBacklog(
   cache: Cache,
   context: OperationsContext,
 ): Promise<Pick<Facts, "backlog" | "backlogCountedAt">> {
-  const few = await readFewUnsent(inboxOf(context), FEW_KEYS);
-  const read = async (state: State): Promise<Counted> =>
-    few
-      ? countKeys([{ keys: few[state], rest: [] }], context.clock())
+  const fewUnsent = await readFewUnsent(inboxOf(context), FEW_KEYS);
+  const countState = async (state: State): Promise<Counted> =>
+    fewUnsent
+      ? countKeys([{ keys: fewUnsent[state], rest: [] }], context.clock())
       : countMany(state, cache, context);
   const [{ all, due, firstIds, cachedAt }, parked] = await Promise.all([
-    read("pending"),
-    read("parked"),
+    countState("pending"),
+    countState("parked"),
   ]);
   const pending = [...(await readRows(firstIds, context)).values()]
     .filter(({ status, parked_at }) => status === "pending" && parked_at === undefined)
@@ -67,35 +70,43 @@ interface Counted {
 
 async function countMany(state: State, cache: Cache, context: OperationsContext): Promise<Counted> {
   const now = context.clock();
-  const read = async (Limit: number) => {
+  const countShards = async (Limit: number) => {
     const shards = allShards().map((shard) =>
       readKeys({ state }, { shard }, { Limit }, now, context),
     );
     return countKeys(await Promise.all(shards), now);
   };
-  const first = await read(FIRST_KEYS);
-  if (!first.all.capped) return first;
+  const firstKeys = await countShards(FIRST_KEYS);
+  if (!firstKeys.all.capped) return firstKeys;
   const { all, due, cachedAt } = await cache(
     state,
-    async () => ({ ...(await read(MOST_KEYS[state])), cachedAt: now }),
+    async () => ({ ...(await countShards(MOST_KEYS[state])), cachedAt: now }),
     ({ all }) => Math.min(all.count * MILLISECONDS_PER_KEY, LONGEST_CACHE_MILLISECONDS),
   );
-  const best = (fresh: c.Count, cached: c.Count) =>
+  const chooseCount = (fresh: c.Count, cached: c.Count) =>
     fresh.capped && cached.count >= fresh.count ? cached : fresh;
-  return { ...first, all: best(first.all, all), due: best(first.due, due), cachedAt };
+  return {
+    ...firstKeys,
+    all: chooseCount(firstKeys.all, all),
+    due: chooseCount(firstKeys.due, due),
+    cachedAt,
+  };
 }
 
-/** @param pages the first keys of each shard. One that has a `rest` has more. */
+/** @param pages the first keys of each shard. If a page has a `rest`, its shard has more keys. */
 function countKeys(
   pages: readonly { keys: readonly IndexEntry[]; rest: readonly unknown[] }[],
   now: number,
 ): Counted {
   const isDue = ({ time }: IndexEntry) => time <= isoTime(now);
   const keys = pages.flatMap((page) => page.keys);
-  const cut = pages.filter(({ rest }) => rest.length > 0);
+  const truncatedPages = pages.filter(({ rest }) => rest.length > 0);
   return {
-    all: { count: keys.length, capped: cut.length > 0 },
-    due: { count: keys.filter(isDue).length, capped: cut.some((page) => page.keys.every(isDue)) },
+    all: { count: keys.length, capped: truncatedPages.length > 0 },
+    due: {
+      count: keys.filter(isDue).length,
+      capped: truncatedPages.some((page) => page.keys.every(isDue)),
+    },
     firstIds: keys
       .toSorted((a, b) => (a.time < b.time ? -1 : 1))
       .slice(0, OLDEST_ROWS)

@@ -1,4 +1,4 @@
-// What every overview reads, all at once.
+// The first round of reads for the overview: the facts that it always needs, read in parallel.
 import { limits } from "@todoke/core/base/limits";
 import { sumOf } from "@todoke/core/base/sum";
 import type { OverviewFlags } from "@todoke/core/ops/overview-flags";
@@ -35,51 +35,54 @@ const GROUPS = 5;
 
 export async function readFirstRound(
   { counts }: c.OverviewQuery,
-  flagged: Promise<OverviewFlags>,
+  flagsPromise: Promise<OverviewFlags>,
   sources: Sources,
   context: HealthContext,
 ): Promise<FirstFacts & { readonly ignored: IgnoredReading }> {
   const { cache } = sources;
   const countCache = counts === "cached" ? cache : noCache;
   const unanswered = new Set<c.Overview["unanswered"][number]>();
-  const optional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
+  const readOptional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
     within(READ_TIMEOUT_MILLISECONDS, service, read).catch((error: unknown) => {
       unanswered.add(service);
       return context.logFallback?.(`${service} not read`, error);
     });
 
-  const sweeperFlag = flagged.then(({ sweeper }) => sweeper);
-  const readConsumer = async () => readConsumerAfter((await flagged).consumerPause, cache, context);
+  const sweeperFlag = flagsPromise.then(({ sweeper }) => sweeper);
+  const readConsumer = async () =>
+    readConsumerAfter((await flagsPromise).consumerPause, cache, context);
   const undelivered = readGroups("undelivered", countCache, context);
   const [
-    { report, ignoredItems, ...reported },
+    { report, ignoredItems, ...reports },
     backlog,
     sweeper,
-    open,
+    openRows,
     content,
     inDeadLetterQueue = NONE_QUEUED,
     inUndeliveredQueue = NONE_QUEUED,
-    subscribed,
+    topicAndQueues,
     consumer,
     deploys,
   ] = await Promise.all([
-    required(readReports(flagged, context)),
+    required(readReports(flagsPromise, context)),
     required(readBacklog(countCache, context)),
     required(readSweeperFacts(sweeperFlag, context)),
     required(readDeadLetters(undelivered, countCache, context)),
-    optional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
-    optional("SQS", countQueued("dead_letter", context)),
-    optional("SQS", countQueued("undelivered", context)),
-    optional("SNS", readTopic(undelivered, sources, context)),
-    context.consumer && optional("Lambda", readConsumer()),
-    optional("Lambda", readDeploys(context, cache)),
+    readOptional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
+    readOptional("SQS", countQueued("dead_letter", context)),
+    readOptional("SQS", countQueued("undelivered", context)),
+    readOptional("SNS", readTopic(undelivered, sources, context)),
+    context.consumer && readOptional("Lambda", readConsumer()),
+    readOptional("Lambda", readDeploys(context, cache)),
   ]);
-  const [ignored, queuedDeadLetters, queued] = await Promise.all([
+  const [ignored, queuedDeadLetters, queuedUndelivered] = await Promise.all([
     readIgnored(ignoredItems, cache, context),
-    required(countWithoutRows("dead_letter", open.deadLetters.count, inDeadLetterQueue, context)),
-    required(countWithoutRows("undelivered", open.undelivered, inUndeliveredQueue, context)),
+    required(
+      countWithoutRows("dead_letter", openRows.deadLetters.count, inDeadLetterQueue, context),
+    ),
+    required(countWithoutRows("undelivered", openRows.undelivered, inUndeliveredQueue, context)),
   ]);
-  const events: QueueFacts = {
+  const eventQueue: QueueFacts = {
     subscriber: undefined,
     isFifo: context.queues.events.endsWith(".fifo"),
     timeoutSeconds: limits.consumerTimeoutSeconds,
@@ -88,30 +91,30 @@ export async function readFirstRound(
     content,
   };
   return {
-    ...reported,
+    ...reports,
     ...backlog,
     unanswered: [...unanswered],
-    queues: [events, ...(subscribed?.queues ?? [])],
-    topic: subscribed?.topic,
+    queues: [eventQueue, ...(topicAndQueues?.queues ?? [])],
+    topic: topicAndQueues?.topic,
     consumer,
     deployedAt: deploys?.[0]?.at,
     ignored,
     ignoredTypes: trackIgnored(ignored.saved, ignored.minutes).types,
     logUrl: logUrl(context),
     sweeper,
-    deadLetters: open.deadLetters,
+    deadLetters: openRows.deadLetters,
     queuedDeadLetters,
-    undelivered: { stored: open.undelivered, queued },
-    groups: open.groups,
+    undelivered: { stored: openRows.undelivered, queued: queuedUndelivered },
+    groups: openRows.groups,
   };
 }
 
 /** The counters and flags that the functions have written. */
-async function readReports(flagged: Promise<OverviewFlags>, context: HealthContext) {
+async function readReports(flagsPromise: Promise<OverviewFlags>, context: HealthContext) {
   const now = context.clock();
   const [{ points, finishedAt, items: minuteItems }, flags, lostWork] = await Promise.all([
     readFigures("minute", now - (limits.recentMinutes - 1) * 60_000, now, context),
-    flagged,
+    flagsPromise,
     readLostWork(context),
   ]);
   const progress = flags.consumerProgress;
@@ -129,22 +132,26 @@ async function readReports(flagged: Promise<OverviewFlags>, context: HealthConte
 }
 
 export async function readSweeperFacts(
-  reading: Promise<SweeperFacts["flag"]>,
+  flagPromise: Promise<SweeperFacts["flag"]>,
   context: ScheduleContext,
 ): Promise<SweeperFacts> {
-  const [flag, { rows }] = await Promise.all([reading, listRuns({ limit: 3 }, context)]);
+  const [flag, { rows }] = await Promise.all([flagPromise, listRuns({ limit: 3 }, context)]);
   return { flag, runs: rows, intervalSeconds: context.settings.sweepIntervalSeconds };
 }
 
-async function readDeadLetters(reading: Promise<Groups>, cache: Cache, context: HealthContext) {
-  const [failed, undelivered] = await Promise.all([
+async function readDeadLetters(
+  undeliveredPromise: Promise<Groups>,
+  cache: Cache,
+  context: HealthContext,
+) {
+  const [deadLetterGroups, undelivered] = await Promise.all([
     readGroups("dead_letter", cache, context),
-    reading,
+    undeliveredPromise,
   ]);
   const [deadLetters, ...groups] = await Promise.all([
     // From the same read as the groups, so that the cards and the tile agree.
-    countDeadLetters(context, failed.counters),
-    urgentGroups(failed, GROUPS),
+    countDeadLetters(context, deadLetterGroups.counters),
+    urgentGroups(deadLetterGroups, GROUPS),
     urgentGroups(undelivered, GROUPS),
   ]);
   return { deadLetters, undelivered: sumOf(undelivered.all), groups: groups.flat() };

@@ -1,4 +1,5 @@
-// What the rule for ignored types needs: the state that the sweeper has saved, and all minutes since.
+// Reads what the rule for ignored types (stats/ignored-types.ts) needs: the state that the sweeper
+// has saved, and the counters of all minutes since then.
 import { limits } from "@todoke/core/base/limits";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { IgnoredColumns } from "@todoke/core/ops/columns";
@@ -21,13 +22,16 @@ export interface IgnoredReading {
   readonly minutes: readonly CounterRow[];
 }
 
-/** What every overview has read. */
+/** What the first round of every overview has already read. */
 interface Reported {
   readonly flag: IgnoredColumns | undefined;
   readonly minuteItems: readonly Item[];
 }
 
-/** It makes no call while the sweeper runs, because the recent minutes then reach back far enough. */
+/**
+ * Makes no call while the sweeper runs regularly, because the recent minutes then reach back to the
+ * saved state.
+ */
 export async function readIgnored(
   { flag: saved = NOTHING_TRACKED, minuteItems }: Reported,
   cache: Cache,
@@ -55,7 +59,7 @@ export async function readUnsettledMinutes(saved: IgnoredColumns, context: Opera
   return { from, rows, isCapped };
 }
 
-/** A row that both have is taken from `newer`. */
+/** A row that is in both lists is taken from `newer`. */
 export const mergeRows = (older: readonly CounterRow[], newer: readonly CounterRow[]) => [
   ...new Map([...older, ...newer].map((row) => [row.id, row])).values(),
 ];

@@ -9,8 +9,9 @@ import { READ_TIMEOUT_MILLISECONDS } from "./sources.ts";
 const CACHE_MILLISECONDS = 10 * 60_000;
 
 /**
- * Adds when the events that each open problem names were recorded. The sweeper or an operator can have
- * published them much later. It never throws: the problem must also show without those times.
+ * Each row is a problem of lost work, and names some events. For each open problem, this adds the
+ * times at which its events were recorded. The sweeper or an operator can have published them much
+ * later. Never throws, because the problem must also show without those times.
  */
 export function withRecordedTimes(
   rows: readonly LostWork[],

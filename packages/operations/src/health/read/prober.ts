@@ -1,3 +1,5 @@
+// A probe invokes the consumer with an empty batch. It tells the overview whether Lambda can run
+// the consumer, and whether the consumer can reach its databases.
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
@@ -9,7 +11,7 @@ import { isStubAnswer, STUB_WAIT_SECONDS } from "../../base/dev-stub.ts";
 import { cannotRun, sendProbe } from "../../base/invoke.ts";
 import { NOT_PROBED, type Probed } from "../facts.ts";
 
-/** Together with the page's polling, these stay below 30 seconds. */
+/** The pauses between probes. Together with the page's polling, they stay below 30 seconds. */
 const HEALTHY_MILLISECONDS = 10_000;
 const FAILING_MILLISECONDS = 3_000;
 /** A stall is probed every minute. After a longer gap, a failure may be that of a new outage. */
@@ -31,7 +33,7 @@ type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe |
   readonly isDevStopped?: boolean;
 };
 
-export type Prober = (now: {
+export type Prober = (state: {
   readonly hasMessages: boolean;
   readonly deployedAt: string | undefined;
   /** The consumer is stalled, or has retrying events. */
@@ -49,18 +51,19 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
 
   async function probe(target: ConsumerFunction, deployedAt: string | undefined): Promise<void> {
     if (last && clock() - last.at > GAP_MILLISECONDS) probed = { ...probed, failing: [] };
-    const attempt = async () => invoke(target, await needsRecord(dynamodb, tables.Ops));
+    const attempt = async () => invokeConsumer(target, await needsRecord(dynamodb, tables.Ops));
     let results = await attempt();
-    // A single failure can be one throttled call. `sendProbe` has repeated the consumer's own.
-    const isNew = SOURCES.some(
-      (one) =>
-        one !== "consumer" &&
-        results?.[one]?.error &&
-        !probed.failing.some(({ source }) => source === one),
+    // A single failure can be one throttled call, so a new failure is probed twice. `sendProbe` has
+    // already repeated a failure of the consumer itself.
+    const hasNewFailure = SOURCES.some(
+      (candidate) =>
+        candidate !== "consumer" &&
+        results?.[candidate]?.error &&
+        !probed.failing.some(({ source }) => source === candidate),
     );
-    if (isNew) results = await attempt();
+    if (hasNewFailure) results = await attempt();
     last = { at: clock(), deployedAt, isRejected: results?.isRejected === true };
-    probed = advance(probed, results, isoTime(last.at));
+    probed = applyProbeResults(probed, results, isoTime(last.at));
   }
 
   return async ({ hasMessages, deployedAt }) => {
@@ -71,14 +74,16 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
       ? (hasMessages && age > HEALTHY_MILLISECONDS) ||
         (consumer?.live && age > LIVE.idleMilliseconds)
       : age > FAILING_MILLISECONDS;
-    // A wrapper that rejects probes does so until the next deploy, and each counts as an error.
+    // A wrapper that rejects probes does so until the next deploy, and each rejected probe counts
+    // as an error.
     const isRejected = last?.isRejected && !consumer?.live;
     if (consumer && ((isDue && !isRejected) || deployedAt !== last?.deployedAt)) {
       const patience = running ? 0 : LIVE.patienceMilliseconds;
       running ??= probe(consumer, deployedAt).finally(() => {
         running = undefined;
       });
-      // A later request gets the result.
+      // While `sst dev` is stopped, this request waits only briefly. A later request gets the
+      // result.
       await (probed.isDevStopped ? Promise.race([running, wait(patience)]) : running);
     }
     if (!hasMessages) probed = { ...probed, recovered: {} };
@@ -86,8 +91,8 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
   };
 }
 
-function advance(before: Probed, results: Results | undefined, now: string): Probed {
-  const failing = new Map(before.failing.map((one) => [one.source, one]));
+function applyProbeResults(before: Probed, results: Results | undefined, now: string): Probed {
+  const failing = new Map(before.failing.map((failure) => [failure.source, failure]));
   const recovered = { ...before.recovered };
   for (const source of SOURCES) {
     const result = results?.[source];
@@ -108,16 +113,19 @@ function advance(before: Probed, results: Results | undefined, now: string): Pro
 }
 
 /** @returns undefined if Lambda did not answer */
-async function invoke(target: ConsumerFunction, withRecord: boolean): Promise<Results | undefined> {
+async function invokeConsumer(
+  target: ConsumerFunction,
+  withRecord: boolean,
+): Promise<Results | undefined> {
   try {
     const abortSignal = AbortSignal.timeout(
       target.live ? LIVE.timeoutMilliseconds : TIMEOUT_MILLISECONDS,
     );
-    const invoked = await sendProbe(target, { withRecord, abortSignal });
-    if (invoked.kind === "failed") return { lambda: {}, consumer: { error: invoked.error } };
-    if (invoked.kind === "rejected") return { lambda: {}, consumer: {}, isRejected: true };
-    if (isStubAnswer(invoked.answer)) return { lambda: {}, isDevStopped: true };
-    const { dynamodb, postgres }: ProbeAnswer = asObject(invoked.answer);
+    const invocation = await sendProbe(target, { withRecord, abortSignal });
+    if (invocation.kind === "failed") return { lambda: {}, consumer: { error: invocation.error } };
+    if (invocation.kind === "rejected") return { lambda: {}, consumer: {}, isRejected: true };
+    if (isStubAnswer(invocation.answer)) return { lambda: {}, isDevStopped: true };
+    const { dynamodb, postgres }: ProbeAnswer = asObject(invocation.answer);
     return { lambda: {}, consumer: {}, dynamodb, postgres };
   } catch (error) {
     return cannotRun(error) ? { lambda: { error: errorText(error) } } : undefined;

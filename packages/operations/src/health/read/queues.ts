@@ -7,8 +7,9 @@ import { judgeQueue, type Memory } from "../rules/parts.ts";
 import { required, type Sources } from "./sources.ts";
 
 /**
- * An empty queue takes one call. Its age would describe the past, because CloudWatch is minutes
- * late, and so would any rows.
+ * Reads a queue's counts, the age of its oldest message, and the rows of its retrying events. For
+ * an empty queue, only the counts are read. The age would be out of date, because CloudWatch is
+ * minutes late. Any rows would be out of date too.
  *
  * @param reader undefined for the queue of another app
  */
@@ -20,14 +21,14 @@ export async function readQueueContent(
 ): Promise<QueueContent> {
   const { waiting, delayed, in_flight } = await countMessages(queueUrl, context);
   const isEmpty = waiting + in_flight === 0;
-  const unread = (error: unknown) => {
+  const onReadError = (error: unknown) => {
     context.logFallback?.("retry rows not read", error);
     return { ...NO_RETRIES, isUnread: true } as const;
   };
   const [measured, retries] = await Promise.all([
     isEmpty ? undefined : context.oldestMessage?.(queueUrl).catch(() => undefined),
-    // Without them, the messages look like any others that are not finished.
-    isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(unread),
+    // Without the retry rows, the messages look like any others that are not finished.
+    isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(onReadError),
   ]);
   const oldest = measured?.ageSeconds ? measured : undefined;
   const noneBefore = measured?.at;

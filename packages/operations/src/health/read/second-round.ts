@@ -1,4 +1,5 @@
-// What is read only if the first round calls for it.
+// The second round of reads for the overview: the probe and the costly reads, which are needed only
+// if the first round has found certain states.
 
 import { findLastCountedPeriod } from "@todoke/core/telemetry/counter-reads";
 import { STEPS } from "@todoke/core/telemetry/counters";
@@ -19,21 +20,21 @@ import { required, type Sources } from "./sources.ts";
 import { readUnfinishedChecks } from "./unfinished-checks.ts";
 
 export async function readSecondRound(
-  first: FirstFacts,
+  firstFacts: FirstFacts,
   memory: Memory,
   sources: Sources,
   context: HealthContext,
 ): Promise<Facts> {
-  const { deployedAt, backlog, minutes } = first;
-  const [events, ...others] = first.queues;
-  const readingLostWork = withRecordedTimes(first.lostWork, sources.cache, context);
+  const { deployedAt, backlog, minutes } = firstFacts;
+  const [eventQueue, ...subscriberQueues] = firstFacts.queues;
+  const readingLostWork = withRecordedTimes(firstFacts.lostWork, sources.cache, context);
   const queues = await Promise.all([
-    completeQueue(events, memory, sources, context),
-    ...others.map((queue) => completeQueue(queue, memory, sources, context)),
+    completeQueue(eventQueue, memory, sources, context),
+    ...subscriberQueues.map((queue) => completeQueue(queue, memory, sources, context)),
   ]);
   const { progress, rows } = judgeQueue(queues[0], memory);
   const probed = await sources.probe({
-    hasMessages: mayHaveMessages(events),
+    hasMessages: mayHaveMessages(eventQueue),
     deployedAt,
     isHeldUp: progress.state === "stalled" || rows.length > 0,
   });
@@ -43,16 +44,16 @@ export async function readSecondRound(
       hasPending ? readSnsSignal(context) : undefined,
       hasPending || failuresOf(rows).some(sourceOf) ? readNewestRows(50, context) : [],
       minutes.some(hadEvents) ? undefined : readCountedUntil(context),
-      deployedAt && countOnlyIgnored({ ...first, queues }) > 0
+      deployedAt && countOnlyIgnored({ ...firstFacts, queues }) > 0
         ? readAroundDeploy(deployedAt, sources.cache, context)
         : undefined,
-      readUnfinishedChecks(first, sources.cache, context),
+      readUnfinishedChecks(firstFacts, sources.cache, context),
     ]),
   );
   const lostWork = await readingLostWork;
   const now = context.clock();
   return {
-    ...first,
+    ...firstFacts,
     now,
     lostWork,
     queues,

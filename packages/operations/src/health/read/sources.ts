@@ -5,7 +5,10 @@ import type { Retries } from "../../retrying/rows.ts";
 import type { MemoryStore } from "../memory.ts";
 import type { Prober } from "./prober.ts";
 
-/** How one process reads. The API and the sweeper function each make their own, and keep it. */
+/**
+ * What one process keeps between its reads of the overview. The API and the sweeper function each
+ * create their own.
+ */
 export interface Sources {
   readonly probe: Prober;
   readonly cache: Cache;
@@ -15,6 +18,6 @@ export interface Sources {
 
 export const READ_TIMEOUT_MILLISECONDS = 8_000;
 
-/** A read of DynamoDB, without which there is no overview. */
+/** Puts a time limit on a read of DynamoDB without which there is no overview. */
 export const required = <T>(read: Promise<T>): Promise<T> =>
   within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);

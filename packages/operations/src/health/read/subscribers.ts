@@ -26,8 +26,8 @@ export async function readTopic(
     undelivered,
   ]);
 
-  async function read(one: Subscription) {
-    const { name, protocol, endpoint, queueUrl, own, inbox } = one;
+  async function readSubscription(listed: Subscription) {
+    const { name, protocol, endpoint, queueUrl, own, inbox } = listed;
     const reader = own ? { queueArn: endpoint } : undefined;
     const content =
       queueUrl === undefined
@@ -35,22 +35,22 @@ export async function readTopic(
         : await readQueueContent(queueUrl, reader, sources, context).catch((error: unknown) =>
             own ? context.logFallback?.("queue not read", error) : undefined,
           );
-    const its = groups.all.filter(({ subscriber }) => subscriber === name);
+    const subscriberGroups = groups.all.filter(({ subscriber }) => subscriber === name);
     const subscription: SubscriptionFacts = {
       name,
       protocol,
-      types: one.types && [...one.types],
-      isConfirmed: one.subscriptionArn.startsWith("arn:"),
+      types: listed.types && [...listed.types],
+      isConfirmed: listed.subscriptionArn.startsWith("arn:"),
       queueArn: reader?.queueArn,
       inbox,
       waiting: content && content.waiting + content.in_flight,
       oldest_at: content?.oldest && isoTime(content.oldest.at),
-      undelivered: sumOf(its),
-      groups: await groups.show(its.slice(0, 5)),
+      undelivered: sumOf(subscriberGroups),
+      groups: await groups.show(subscriberGroups.slice(0, 5)),
     };
     if (!own) return { subscription };
     const { timeoutSeconds, visibilitySeconds } = deliveryOf({
-      timeoutSeconds: one.timeoutSeconds,
+      timeoutSeconds: listed.timeoutSeconds,
     });
     const queue: QueueFacts = {
       subscriber: { name, queueArn: endpoint },
@@ -63,13 +63,13 @@ export async function readTopic(
     };
     return { subscription, queue };
   }
-  const found = await Promise.all(subscriptions.map(read));
+  const results = await Promise.all(subscriptions.map(readSubscription));
   return {
     topic: {
-      subscriptions: found.map(({ subscription }) => subscription),
+      subscriptions: results.map(({ subscription }) => subscription),
       inboxes,
       hasOtherComponent: subscriptions.some(({ isOfOtherComponent }) => isOfOtherComponent),
     },
-    queues: found.flatMap(({ queue }) => queue ?? []),
+    queues: results.flatMap(({ queue }) => queue ?? []),
   };
 }

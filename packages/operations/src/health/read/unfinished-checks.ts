@@ -1,3 +1,5 @@
+// The sweeper's check finds notifications that a subscriber has missed. After an operator has sent
+// them again, the check may still find more. The overview shows this as `checking_missed`.
 import { isoTime } from "@todoke/core/base/time";
 import { queryRows } from "@todoke/core/dead-letters/queries";
 import type { Cache } from "../../base/cache.ts";
@@ -15,7 +17,7 @@ export async function readUnfinishedChecks(
   cache: Cache,
   context: HealthContext,
 ): Promise<string[]> {
-  async function read(subscriber: string, resentAt: number): Promise<string[]> {
+  async function readIfUnfinished(subscriber: string, resentAt: number): Promise<string[]> {
     const from = isoTime(resentAt - RECENT_MILLISECONDS);
     const filter = {
       kind: "undelivered",
@@ -28,12 +30,12 @@ export async function readUnfinishedChecks(
     return (await canFindMore(rows, facts, context)) ? [subscriber] : [];
   }
   const names = (facts.topic?.subscriptions ?? []).map(({ name, undelivered }) => {
-    const { resentAt = 0 } = facts.queues.find((one) => one.subscriber?.name === name) ?? {};
+    const { resentAt = 0 } = facts.queues.find((queue) => queue.subscriber?.name === name) ?? {};
     // Open rows have their own card.
     if (undelivered > 0 || context.clock() - resentAt > RECENT_MILLISECONDS) return [];
     return cache(
       `unfinished check ${name}`,
-      () => read(name, resentAt),
+      () => readIfUnfinished(name, resentAt),
       () => CACHE_MILLISECONDS,
     );
   });

@@ -6,9 +6,10 @@ import type { OperationsContext } from "../../base/context.ts";
 import type { QueuedCounts } from "../../dead-letters/unread.ts";
 
 /**
- * How many dead letters of a kind the overview's read of the rows can have missed. The rows and the
- * queue are read at the same time. If an import ends between the two reads, the first finds no row
- * yet, and the second no new message any more. Only then are the rows counted again.
+ * Counts the dead letters of a kind that the overview's read of the rows can have missed. The
+ * sweeper imports the messages of the dead-letter queue as rows, and the overview reads the rows
+ * and the queue at the same time. If an import ends between the two reads, the first finds no row
+ * yet, and the second finds no new message any more. Only then are the rows counted again.
  *
  * @param stored the open rows that the overview has found
  */
@@ -24,10 +25,16 @@ export async function countWithoutRows(
   return mayBeCopies ? Math.max(0, unread - (await countClosedSince(importedAt, context))) : unread;
 }
 
-/** An idle queue has no recent import, and each row of this time is read. */
+/**
+ * Limits how far back closed rows are counted. An idle queue has no recent import, and each row of
+ * the counted time is read.
+ */
 const LONGEST_MILLISECONDS = 60 * 60_000;
 
-/** A dead letter can be stored and closed between two imports. Its copy then looks like a new message. */
+/**
+ * A dead letter can be stored and closed between two imports. Its copy in the queue then looks like
+ * a new message.
+ */
 async function countClosedSince(importedAt: number, context: OperationsContext): Promise<number> {
   const from = isoTime(Math.max(importedAt, context.clock() - LONGEST_MILLISECONDS));
   const [resolved, discarded] = await Promise.all([

@@ -1,5 +1,6 @@
-// The states of progress.ts decide whether there is a problem. Retrying events, outages and
-// pauses explain it.
+// Finds the causes that the overview shows as cards and the sweeper sends as alerts. The states
+// from progress.ts decide whether there is a problem. Retrying events, outages and pauses explain
+// it.
 
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -46,36 +47,39 @@ const RESUME_SECONDS = 60 + limits.consumerTimeoutSeconds;
 const LATE_COUNT_MILLISECONDS = 60_000;
 const TRANSIENT =
   /Throttl|TooManyRequests|Unavailable|Internal|Timeout|Abort|ECONN|EPIPE|ENOTFOUND/i;
-/** DynamoDB's names for them. It has answered, so it is no outage. */
+/**
+ * DynamoDB's errors for a table that is missing or forbidden. DynamoDB has answered, so this is no
+ * outage of AWS.
+ */
 const INACCESSIBLE_TABLE = /\b(ResourceNotFound|AccessDenied)Exception\b/;
 const SEVERITIES = ["critical", "warning", "info"];
 
-/** The current causes, the most urgent first. One that only follows from another is left out. */
+/** The current causes, the most urgent first. A cause that only follows from another is left out. */
 export const causesOf = (situation: Situation): c.Cause[] =>
   [
-    ...recording(situation),
+    ...describeRecording(situation),
     ...describeWebhooks(situation),
     ...describeWaits(situation.consumerQueue),
-    ...ignoring(situation),
-    ...dropping(situation),
+    ...describeIgnoredEvents(situation),
+    ...describeRollbacks(situation),
     ...describeLostWork(situation),
-    ...missingTypes(situation),
-    ...publishing(situation),
-    ...subscribing(situation),
-    ...sweeping(situation),
+    ...describeMissedTypes(situation),
+    ...describePublishing(situation),
+    ...describeSubscribers(situation),
+    ...describeSweeper(situation),
     ...describeTasks(situation.sweeper.failing_tasks),
-    ...givenUp(situation),
-    ...alerting(situation),
+    ...describeGivenUp(situation),
+    ...describeAlertFailure(situation),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
 
-const severityOf = ({ state }: c.Progress): c.Cause["severity"] =>
+const toSeverity = ({ state }: c.Progress): c.Cause["severity"] =>
   state === "stalled" ? "critical" : state === "behind" ? "warning" : "info";
 
 /** NaN for an unknown time, which is then neither older nor younger than any limit. */
 const secondsSince = (time: string | undefined, { now }: Situation): number =>
   (now - Date.parse(time ?? "")) / 1_000;
 
-const outageOf = (source: c.Source, { outages }: Situation): Outage | undefined =>
+const findOutage = (source: c.Source, { outages }: Situation): Outage | undefined =>
   outages.find((outage) => outage.source === source);
 
 const isUrgent = ({ severity }: Pick<c.Cause, "severity">): boolean => severity !== "info";
@@ -86,64 +90,68 @@ interface Explained {
   readonly failures: readonly FailedRetry[];
 }
 
-function recording(situation: Situation): c.Cause[] {
+function describeRecording(situation: Situation): c.Cause[] {
   const { consumerQueue: queue } = situation;
-  const outages = recordingOutages(situation);
+  const outages = explainRecordingOutages(situation);
   const explained = [
     ...outages,
-    ...failingLoads(queue, outages.length > 0),
-    ...uncheckedCommits("no_database", queue),
-    ...uncheckedCommits("commit_unknown", queue),
+    ...explainFailingLoads(queue, outages.length > 0),
+    ...explainUncheckedCommits("no_database", queue),
+    ...explainUncheckedCommits("commit_unknown", queue),
   ];
-  const paused = pauses(situation);
-  const causes = [...explained.map(({ cause }) => cause), ...paused];
-  if (paused.length > 0 || causes.some(({ severity }) => severity === "critical")) return causes;
+  const pauseCauses = describeConsumerPauses(situation);
+  const causes = [...explained.map(({ cause }) => cause), ...pauseCauses];
+  if (pauseCauses.length > 0 || causes.some(({ severity }) => severity === "critical"))
+    return causes;
   const reported = explained.flatMap(({ cause, failures }) => (isUrgent(cause) ? failures : []));
   const { state, slow, oldest_at } = queue.progress;
   if (state === "stalled" || isBehindBesides(reported, queue))
-    return [...causes, ...unexplained(situation, reported)];
+    return [...causes, ...describeUnexplainedDelay(situation, reported)];
   if (slow && causes.length === 0)
     return [{ code: "consumer_slow", severity: "info", since: oldest_at }];
   return causes;
 }
 
-function recordingOutages(situation: Situation): Explained[] {
+function explainRecordingOutages(situation: Situation): Explained[] {
   const { consumerQueue: queue, probed } = situation;
   const recurring = recurringOf(situation.minutes);
   const { state, since: stalledSince } = queue.progress;
   const sources = new Set([...situation.outages, ...recurring].map(({ source }) => source));
   sources.delete("sns");
-  if (outageOf("dynamodb", situation)) sources.delete("dead_letters");
+  if (findOutage("dynamodb", situation)) sources.delete("dead_letters");
   return Array.from(sources, (source) => {
-    const outage = outageOf(source, situation);
-    const recurs = recurring.find((one) => one.source === source);
+    const outage = findOutage(source, situation);
+    const recurrenceOfSource = recurring.find((recurrence) => recurrence.source === source);
     const failures = failuresOf(queue.rows).filter((row) => sourceOf(row) === source);
-    // A failed probe shows that no event can be recorded, also before one waits. The rows cannot
-    // show that an outage explains a stall: it can keep them from being written.
+    // A failed probe shows that no event can be recorded, even before an event waits. For a stall,
+    // any outage is enough: the retry rows cannot show that it is the cause, because the outage can
+    // keep them from being written.
     const isCritical =
-      probed.failing.some((one) => one.source === source) || (outage && state === "stalled");
-    const isTable = source === "dynamodb" && INACCESSIBLE_TABLE.test(outage?.error ?? "");
-    const usual = recurs ? "warning" : severityOfFailures(failures, queue);
+      probed.failing.some((failure) => failure.source === source) ||
+      (outage && state === "stalled");
+    const isTableInaccessible =
+      source === "dynamodb" && INACCESSIBLE_TABLE.test(outage?.error ?? "");
+    const usualSeverity = recurrenceOfSource ? "warning" : severityOfFailures(failures, queue);
     const cause: c.Cause = {
       code: "not_recording",
-      severity: isCritical ? "critical" : usual,
+      severity: isCritical ? "critical" : usualSeverity,
       ...outage,
-      ...(isTable && { error_case: "table_inaccessible" }),
-      ...recurs,
+      ...(isTableInaccessible && { error_case: "table_inaccessible" }),
+      ...recurrenceOfSource,
       ...describeHeldGroups(failures, queue),
       // The first probe can come long after the stall has begun.
-      since: [outage?.since, recurs?.since, stalledSince].toSorted()[0],
+      since: [outage?.since, recurrenceOfSource?.since, stalledSince].toSorted()[0],
     };
     return { cause, failures };
   });
 }
 
-/** @param hasOutage it explains a stall, and makes `load` fail too */
-function failingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[] {
-  const all = failuresOf(queue.rows).filter(({ reason }) => reason === "load_failed");
-  const isStalledByLoad = !hasOutage && severityOfFailures(all, queue) === "critical";
+/** @param hasOutage an outage already explains a stall, and makes `load` fail too */
+function explainFailingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[] {
+  const loadFailures = failuresOf(queue.rows).filter(({ reason }) => reason === "load_failed");
+  const isStalledByLoad = !hasOutage && severityOfFailures(loadFailures, queue) === "critical";
   return Array.from(
-    Map.groupBy(all, ({ event_type }) => event_type),
+    Map.groupBy(loadFailures, ({ event_type }) => event_type),
     ([type, failures]) => {
       const failing = failingOf(failures);
       const isCritical = isStalledByLoad && failing.paused_until === undefined;
@@ -160,18 +168,24 @@ function failingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[] {
   );
 }
 
-/** Only a deploy helps, so it needs action at once. */
-function uncheckedCommits(code: "no_database" | "commit_unknown", queue: JudgedQueue): Explained[] {
+/** Only a deploy fixes these failures, so they are at least a warning from the start. */
+function explainUncheckedCommits(
+  code: "no_database" | "commit_unknown",
+  queue: JudgedQueue,
+): Explained[] {
   const failures = failuresOf(queue.rows).filter(({ reason }) => reason === code);
   if (failures.length === 0) return [];
   const severity = severityOfFailures(failures, queue) === "critical" ? "critical" : "warning";
   const { since } = failingOf(failures);
-  const held = describeHeldGroups(failures, queue);
-  return [{ cause: { code, severity, since, count: failures.length, ...held }, failures }];
+  const heldGroups = describeHeldGroups(failures, queue);
+  return [{ cause: { code, severity, since, count: failures.length, ...heldGroups }, failures }];
 }
 
 /** The consumer is stalled or behind, and no error says why. */
-function unexplained(situation: Situation, reported: readonly FailedRetry[]): c.Cause[] {
+function describeUnexplainedDelay(
+  situation: Situation,
+  reported: readonly FailedRetry[],
+): c.Cause[] {
   const { consumerQueue: queue, probed } = situation;
   const { state, since } = queue.progress;
   if (
@@ -181,22 +195,22 @@ function unexplained(situation: Situation, reported: readonly FailedRetry[]): c.
     return [{ code: "consumer_paused", severity: "info" }];
   }
   // A stall that began well after the recovery is a new problem, such as a crash.
-  const explains = (at: string) =>
+  const explainsDelay = (at: string) =>
     secondsSince(at, situation) < limits.visibilitySeconds &&
     (since === undefined || Date.parse(since) - Date.parse(at) <= LATE_COUNT_MILLISECONDS);
-  if (Object.values(probed.recovered).some(explains)) {
+  if (Object.values(probed.recovered).some(explainsDelay)) {
     return [{ code: "awaiting_retry", severity: "info" }];
   }
   // On a FIFO queue, an outage of SNS holds messages back too.
-  if (queue.isFifo && outageOf("sns", situation)) return [];
+  if (queue.isFifo && findOutage("sns", situation)) return [];
   return state === "stalled"
     ? [{ code: "not_recording", severity: "critical", since }]
     : [{ code: "consumer_behind", severity: "warning", ...describeBehind(queue, reported) }];
 }
 
-function ignoring(situation: Situation): c.Cause[] {
+function describeIgnoredEvents(situation: Situation): c.Cause[] {
   const since = ignoresSince(situation);
-  const types = newlyIgnored(situation).map(
+  const typeCauses = newlyIgnored(situation).map(
     ({ event_type, last_at, ...details }): c.Cause => ({
       code: "type_ignored",
       severity: "warning",
@@ -205,14 +219,15 @@ function ignoring(situation: Situation): c.Cause[] {
       ...details,
     }),
   );
-  if (since === undefined || types.some((one) => (one.since ?? "") >= since)) return types;
-  return [{ code: "all_ignored", severity: "warning", since }, ...types];
+  if (since === undefined || typeCauses.some((cause) => (cause.since ?? "") >= since))
+    return typeCauses;
+  return [{ code: "all_ignored", severity: "warning", since }, ...typeCauses];
 }
 
-const dropping = ({ rolledBackSince: since }: Situation): c.Cause[] =>
+const describeRollbacks = ({ rolledBackSince: since }: Situation): c.Cause[] =>
   since === undefined ? [] : [{ code: "all_rolled_back", severity: "warning", since }];
 
-const missingTypes = ({ compared }: Situation): c.Cause[] =>
+const describeMissedTypes = ({ compared }: Situation): c.Cause[] =>
   [...compared.values()].flatMap(({ subscriber, missed }) =>
     missed.map(
       ({ kind, type, wanted }): c.Cause => ({
@@ -226,54 +241,61 @@ const missingTypes = ({ compared }: Situation): c.Cause[] =>
     ),
   );
 
-function pauses({ consumer, probed }: Situation): c.Cause[] {
+function describeConsumerPauses({ consumer, probed }: Situation): c.Cause[] {
   const causes: c.Cause[] = [];
   if (consumer && consumer.state !== "running") {
     const { state, pause, error } = consumer;
-    const usual = state === "resuming" ? "info" : "warning";
-    const severity = error === undefined ? usual : "critical";
+    const usualSeverity = state === "resuming" ? "info" : "warning";
+    const severity = error === undefined ? usualSeverity : "critical";
     causes.push({ code: "consumer_paused", severity, since: pause?.at, error });
   }
   if (probed.isDevStopped) causes.push({ code: "dev_not_running", severity: "warning" });
   return causes;
 }
 
-function publishing(situation: Situation): c.Cause[] {
+function describePublishing(situation: Situation): c.Cause[] {
   const { backlog, sweeper, runs } = situation;
   const { state } = situation.publishing;
   const { oldest_at: since, last_error: error } = backlog;
-  const outage = outageOf("sns", situation);
+  const outage = findOutage("sns", situation);
   if (outage) {
     // The sweeper publishes after a short outage, and an operator can do nothing about it.
     const isLate = secondsSince(since, situation) > limits.pendingBehindSeconds;
     const isHarmless = !isLate && TRANSIENT.test(outage.error);
-    const urgent = state === "stalled" ? "critical" : "warning";
-    return [{ code: "not_announcing", severity: isHarmless ? "info" : urgent, ...outage }];
+    const urgentSeverity = state === "stalled" ? "critical" : "warning";
+    return [{ code: "not_announcing", severity: isHarmless ? "info" : urgentSeverity, ...outage }];
   }
-  const isExplained = sweeping(situation).some(isUrgent);
-  if (isExplained || outageOf("dynamodb", situation)) return [];
-  if (state !== "stalled" && state !== "behind") return leftToSweeper(situation);
+  const isExplained = describeSweeper(situation).some(isUrgent);
+  if (isExplained || findOutage("dynamodb", situation)) return [];
+  if (state !== "stalled" && state !== "behind") return describeLeftToSweeper(situation);
 
-  const [last, before] = runs.filter(({ status }) => status !== "running");
+  const [lastRun, previousRun] = runs.filter(({ status }) => status !== "running");
   // Events that have an error but are not due wait for a retry of their own.
-  const areRetried = error !== undefined && backlog.stale.count === 0 && last?.status === "done";
+  const areRetried = error !== undefined && backlog.stale.count === 0 && lastRun?.status === "done";
   if (state === "stalled" || areRetried || sweeper.pause) {
-    return [{ code: "not_announcing", severity: severityOf(situation.publishing), since, error }];
+    return [{ code: "not_announcing", severity: toSeverity(situation.publishing), since, error }];
   }
   const isGrowing =
-    last?.status === "out_of_time" &&
-    before?.status === "out_of_time" &&
-    last.oldest_pending_seconds >= before.oldest_pending_seconds;
+    lastRun?.status === "out_of_time" &&
+    previousRun?.status === "out_of_time" &&
+    lastRun.oldest_pending_seconds >= previousRun.oldest_pending_seconds;
   return isGrowing
     ? [{ code: "not_announcing", severity: "warning", since }]
-    : [{ code: "catching_up", severity: "info", since, seconds_left: secondsToCatchUp(situation) }];
+    : [
+        {
+          code: "catching_up",
+          severity: "info",
+          since,
+          seconds_left: estimateCatchUpSeconds(situation),
+        },
+      ];
 }
 
 /**
  * SNS accepts other notifications, but some events stay pending until the sweeper publishes them.
  * Each event is pending for a moment, so this needs a refusal, or an event that is overdue.
  */
-function leftToSweeper(situation: Situation): c.Cause[] {
+function describeLeftToSweeper(situation: Situation): c.Cause[] {
   const { backlog, publishFailure: signal } = situation;
   const { oldest_at: since, last_error, stale } = backlog;
   if (since === undefined) return [];
@@ -288,30 +310,41 @@ function leftToSweeper(situation: Situation): c.Cause[] {
   return [{ code: "not_announcing", severity: "info", since, error }];
 }
 
-function subscribing({ topic, subscriberQueues, probed, unfinishedChecks }: Situation): c.Cause[] {
-  const lost = (topic ? missingSubscribers(topic) : []).map(
+function describeSubscribers({
+  topic,
+  subscriberQueues,
+  probed,
+  unfinishedChecks,
+}: Situation): c.Cause[] {
+  const missingCauses = (topic ? missingSubscribers(topic) : []).map(
     (subscriber): c.Cause => ({ code: "subscriber_missing", severity: "critical", subscriber }),
   );
-  const others = subscriberQueues.flatMap((queue) => {
+  const causesOfQueues = subscriberQueues.flatMap((queue) => {
     const failing = failingOfSubscriber(queue);
-    const causes = probed.isDevStopped && !failing ? [] : subscriberCauses(queue, failing);
+    const causes = probed.isDevStopped && !failing ? [] : describeSubscriberQueue(queue, failing);
     const subscriber = queue.subscriber?.name;
-    const all = [...causes, ...describeWaits(queue)];
-    return (all.length > 0 ? all : sentAgain(queue)).map((cause) => ({ ...cause, subscriber }));
+    const queueCauses = [...causes, ...describeWaits(queue)];
+    return (queueCauses.length > 0 ? queueCauses : describeSentAgain(queue)).map((cause) => ({
+      ...cause,
+      subscriber,
+    }));
   });
-  const checking = unfinishedChecks.map(
+  const checkingCauses = unfinishedChecks.map(
     (subscriber): c.Cause => ({ code: "checking_missed", severity: "info", subscriber }),
   );
-  return [...lost, ...others, ...checking];
+  return [...missingCauses, ...causesOfQueues, ...checkingCauses];
 }
 
-/** Their rows are closed, and the subscriber's first attempt has no result yet. */
-const sentAgain = ({ resentAt, progress }: JudgedQueue): c.Cause[] =>
+/**
+ * Undelivered notifications were sent again. Their rows are closed, but the subscriber's first
+ * attempt has no result yet.
+ */
+const describeSentAgain = ({ resentAt, progress }: JudgedQueue): c.Cause[] =>
   resentAt !== undefined && progress.waiting
     ? [{ code: "sent_again", severity: "info", since: isoTime(resentAt) }]
     : [];
 
-function subscriberCauses(queue: JudgedQueue, failing: c.Subscriber["failing"]): c.Cause[] {
+function describeSubscriberQueue(queue: JudgedQueue, failing: c.Subscriber["failing"]): c.Cause[] {
   const { state, since, slow, oldest_at } = queue.progress;
   const errors = errorsOf(queue.rows);
   const severity = severityOfFailures(errors, queue);
@@ -338,8 +371,11 @@ function subscriberCauses(queue: JudgedQueue, failing: c.Subscriber["failing"]):
   return slow ? [{ code: "subscriber_slow", severity: "info", since: oldest_at }] : causes;
 }
 
-/** Whole runs, at the speed of the last run that had enough work to measure it. */
-function secondsToCatchUp({ backlog, sweeper, runs }: Situation): number {
+/**
+ * Counts whole runs of the sweeper, at the speed of the last run that had enough work to measure
+ * it.
+ */
+function estimateCatchUpSeconds({ backlog, sweeper, runs }: Situation): number {
   const run = runs.find(({ sent }) => sent >= 100);
   const workSeconds = run ? (backlog.pending.count * run.duration_ms) / run.sent / 1_000 : 0;
   const runsLeft = Math.max(1, Math.ceil(workSeconds / limits.sweeperTimeoutSeconds));
@@ -347,7 +383,7 @@ function secondsToCatchUp({ backlog, sweeper, runs }: Situation): number {
   return Math.ceil(untilDue + Math.max(workSeconds, runsLeft * sweeper.interval_seconds));
 }
 
-function sweeping(situation: Situation): c.Cause[] {
+function describeSweeper(situation: Situation): c.Cause[] {
   const { sweeper, backlog } = situation;
   const { state, pause, last_run } = sweeper;
   if (pause) {
@@ -355,7 +391,7 @@ function sweeping(situation: Situation): c.Cause[] {
     return [{ code: "sweeper_paused", severity: isHarmless ? "info" : "warning", since: pause.at }];
   }
   // The sweeper needs DynamoDB too, even to record that it ran.
-  if (outageOf("dynamodb", situation)) return [];
+  if (findOutage("dynamodb", situation)) return [];
   if (state === "failing") {
     return [{ code: "sweeper_failing", severity: "critical", error: last_run?.error }];
   }
@@ -365,11 +401,11 @@ function sweeping(situation: Situation): c.Cause[] {
   return [{ code: "sweeper_late", severity: "critical", since: last_run?.started_at }];
 }
 
-const alerting = ({ alertError: error }: Situation): c.Cause[] =>
+const describeAlertFailure = ({ alertError: error }: Situation): c.Cause[] =>
   error === undefined ? [] : [{ code: "alerts_failing", severity: "warning", error }];
 
 /** Failures that are no longer retried. */
-function givenUp(situation: Situation): c.Cause[] {
+function describeGivenUp(situation: Situation): c.Cause[] {
   const { backlog, deadLetters, queuedDeadLetters, undelivered, undeliveredWithoutRow } = situation;
   const causes: c.Cause[] = [];
   if (backlog.parked.count > 0) causes.push({ code: "parked", severity: "critical" });

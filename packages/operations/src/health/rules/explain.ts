@@ -7,28 +7,36 @@ import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { type FailedRetry, failuresOf, isOverdue } from "./retries.ts";
 
-/** An error needs no action while the function makes progress and the retries succeed in time. */
+/**
+ * The severity of these failures. They need no action while the function makes progress and the
+ * retries succeed in time.
+ */
 export function severityOfFailures(
-  some: readonly FailedRetry[],
+  failures: readonly FailedRetry[],
   queue: JudgedQueue,
 ): c.Cause["severity"] {
-  return explainStall(some, queue) ? "critical" : severityWithoutStall(some, queue);
+  return canExplainStall(failures, queue) ? "critical" : severityWithoutStall(failures, queue);
 }
 
 export function severityWithoutStall(
-  some: readonly FailedRetry[],
+  failures: readonly FailedRetry[],
   queue: JudgedQueue,
 ): c.Cause["severity"] {
-  const areOverdue = some.some((row) => isOverdue(row, queue.behindSeconds, queue.readAt));
-  return areOverdue || explainGrowth(some, queue) || explainAge(some, queue) ? "warning" : "info";
+  const areOverdue = failures.some((row) => isOverdue(row, queue.behindSeconds, queue.readAt));
+  return areOverdue || canExplainGrowth(failures, queue) || canExplainAge(failures, queue)
+    ? "warning"
+    : "info";
 }
 
-/** Not if they are pauses, if they failed before the last progress, or if more messages were taken and left no row. */
-function explainStall(
-  some: readonly FailedRetry[],
+/**
+ * Failures do not explain a stall if they are pauses of `RetryAfter`, if they began before the last
+ * progress, or if more messages than these were taken and left no row.
+ */
+function canExplainStall(
+  failures: readonly FailedRetry[],
   { progress, rows, inFlight }: JudgedQueue,
 ): boolean {
-  const fresh = some.filter(
+  const fresh = failures.filter(
     (row) => !hasAskedForPause(row) && row.failing_since > (progress.finished_at ?? ""),
   );
   return progress.state === "stalled" && fresh.length >= Math.max(1, inFlight - rows.length);
@@ -40,10 +48,10 @@ const AGE_MILLISECONDS = 60_000;
 /**
  * On a FIFO queue, a failing message stays in the queue's age. That makes the function behind up to
  * one retry before the message is overdue, and the alert of that time must already name the error.
- * On any queue, the same happens during the pauses of `RetryAfter`. In a row of version 0.6, only
- * its length shows such a pause.
+ * On any queue, the same happens during the pauses of `RetryAfter`. In a row that version 0.6
+ * wrote, only the time until the next attempt shows such a pause.
  */
-function explainAge(some: readonly FailedRetry[], queue: JudgedQueue): boolean {
+function canExplainAge(failures: readonly FailedRetry[], queue: JudgedQueue): boolean {
   const { progress, isFifo, retrySeconds } = queue;
   const oldest = Date.parse(progress.oldest_at ?? "");
   const isOldest = ({ failing_since }: FailedRetry) =>
@@ -51,17 +59,20 @@ function explainAge(some: readonly FailedRetry[], queue: JudgedQueue): boolean {
   const hasLongPause = ({ last_at, next_at }: FailedRetry) =>
     Date.parse(next_at) - Date.parse(last_at) > retrySeconds * 1_000;
   const candidates = isFifo
-    ? some
-    : some.filter((row) => hasAskedForPause(row) || hasLongPause(row));
+    ? failures
+    : failures.filter((row) => hasAskedForPause(row) || hasLongPause(row));
   return progress.state === "behind" && candidates.some(isOldest);
 }
 
 /** On a FIFO queue, one failure can hold back any number of messages. */
-function explainGrowth(some: readonly FailedRetry[], { progress, isFifo }: JudgedQueue): boolean {
+function canExplainGrowth(
+  failures: readonly FailedRetry[],
+  { progress, isFifo }: JudgedQueue,
+): boolean {
   const { growing_since, backlog = 0 } = progress;
   if (growing_since === undefined) return false;
-  const holdsBack = isFifo && some.some(({ failing_since }) => failing_since <= growing_since);
-  return holdsBack || some.length * 2 >= backlog;
+  const holdsBack = isFifo && failures.some(({ failing_since }) => failing_since <= growing_since);
+  return holdsBack || failures.length * 2 >= backlog;
 }
 
 /**
@@ -72,23 +83,27 @@ function explainGrowth(some: readonly FailedRetry[], { progress, isFifo }: Judge
 export const isBehindBesides = (reported: readonly FailedRetry[], queue: JudgedQueue): boolean =>
   queue.progress.state === "behind" &&
   (reported.length === 0 ||
-    (queue.progress.growing_since !== undefined && !explainGrowth(reported, queue)));
+    (queue.progress.growing_since !== undefined && !canExplainGrowth(reported, queue)));
 
-const typesOf = (rows: readonly RetryRow[]): string[] =>
+const listEventTypes = (rows: readonly RetryRow[]): string[] =>
   [...new Set(rows.flatMap(({ event_type }) => event_type ?? []))].toSorted().slice(0, 5);
 
 /** The details of a function that is behind: since when, and the most common reason for a retry. */
 export function describeBehind({ progress, rows }: JudgedQueue, reported: readonly FailedRetry[]) {
-  const known = new Set(reported);
-  const others = failuresOf(rows).filter((row) => !known.has(row));
+  const reportedRows = new Set(reported);
+  const others = failuresOf(rows).filter((row) => !reportedRows.has(row));
   const byReason = Map.groupBy(others, ({ reason }) => reason);
-  const [most = []] = [...byReason.values()].toSorted((a, b) => b.length - a.length);
+  const [mostCommon = []] = [...byReason.values()].toSorted((a, b) => b.length - a.length);
   return {
     since: progress.growing_since ?? progress.oldest_at,
-    ...(most[0] && { reason: most[0].reason, count: most.length, event_types: typesOf(most) }),
+    ...(mostCommon[0] && {
+      reason: mostCommon[0].reason,
+      count: mostCommon.length,
+      event_types: listEventTypes(mostCommon),
+    }),
   };
 }
 
-/** A conflict, or a lack of time, is no error. */
+/** The failures that are errors. A conflict, or a lack of time, is no error. */
 export const errorsOf = (rows: readonly RetryRow[]): FailedRetry[] =>
   failuresOf(rows).filter(({ reason }) => !isConflict(reason));

@@ -1,6 +1,7 @@
-// Tells the work that is done from the work that became dead letters, or undelivered. For the rule
-// in progress.ts both are progress: a function that gives up is running, so it is not stalled. Nor
-// is giving up a cause of its own, because each group of dead letters has its card and its alert.
+// Separates the work that a function has done from the work that it gave up, which became dead
+// letters or undelivered notifications. For the rule in progress.ts both are progress: a function
+// that gives up is running, so it is not stalled. Giving up is no cause of its own either, because
+// each group of dead letters has its own card and alert.
 import type * as c from "../../contract.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { Facts } from "../facts.ts";
@@ -10,24 +11,27 @@ import { addToTally, type Tally } from "./rates.ts";
 
 /** What the function itself has reported. */
 interface GiveUps {
-  /** Of the work of this minute and the one before, from 0 to 1. */
+  /** The share that was given up, from 0 to 1, of the work of this minute and the one before. */
   readonly share: number;
-  /** It gave up all of its latest work. */
+  /** The function gave up all of its latest work. */
   readonly isLatest: boolean;
   readonly memory?: Pick<PartMemory, "givenUp" | "hasGivenUp">;
 }
 
-/** SQS has moved these after too many receives, so no function has counted them. */
+/**
+ * The reasons of messages that SQS has moved after too many receives. No function has counted
+ * those.
+ */
 const MOVED: readonly string[] = ["too_many_receives", "subscriber_failed"];
 /** SQS's counts can be a minute late, and samples can be a minute apart. */
 const RECENT_MILLISECONDS = 2 * 60_000;
 
-/** @param perMinute the rate of its counters, with the dead letters */
+/** @param perMinute the consumer's rate from its counters, dead letters included */
 export function judgeConsumerQueue(facts: Facts, before: Memory, perMinute: number): JudgedQueue {
   const [queue] = facts.queues;
   const judged = judgeQueue(queue, before, perMinute);
   const groups = facts.groups.filter(({ kind }) => kind === "dead_letter");
-  return withGiveUps(judged, queue, ofConsumer(facts, before[judged.key]), groups);
+  return withGiveUps(judged, queue, computeConsumerGiveUps(facts, before[judged.key]), groups);
 }
 
 export function judgeSubscriberQueue(
@@ -36,14 +40,15 @@ export function judgeSubscriberQueue(
   topic: Facts["topic"],
 ): JudgedQueue {
   const judged = judgeQueue(queue, before);
-  const { groups = [] } = topic?.subscriptions.find((one) => one.queueArn === judged.key) ?? {};
-  return withGiveUps(judged, queue, ofSubscriber(queue, before[judged.key]), groups);
+  const { groups = [] } =
+    topic?.subscriptions.find((subscription) => subscription.queueArn === judged.key) ?? {};
+  return withGiveUps(judged, queue, computeSubscriberGiveUps(queue, before[judged.key]), groups);
 }
 
 /**
  * Takes what was given up out of a queue's rate, and says if nothing else has left the queue.
  *
- * @param groups its open dead letters, or undelivered notifications
+ * @param groups the queue's open dead letters, or undelivered notifications
  */
 function withGiveUps(
   judged: JudgedQueue,
@@ -54,16 +59,18 @@ function withGiveUps(
   if (content === undefined) return judged;
   const { progress } = judged;
   const rate = progress.finished_per_minute;
-  const rateOf = (part: number) => rate && part && Math.max(1, Math.round(rate * part));
-  const done = rateOf(1 - share);
+  const scaleRate = (fraction: number) =>
+    rate && fraction && Math.max(1, Math.round(rate * fraction));
+  const doneRate = scaleRate(1 - share);
 
-  const moved = groups.filter(({ reason }) => MOVED.includes(reason));
-  const movedAt = Math.max(...moved.map(({ last_at }) => Date.parse(last_at)));
+  const movedGroups = groups.filter(({ reason }) => MOVED.includes(reason));
+  const movedAt = Math.max(...movedGroups.map(({ last_at }) => Date.parse(last_at)));
   const finishedAt = Date.parse(progress.finished_at ?? "") || 0;
-  // The progress of a function that reports nothing is a shorter queue, which a move also causes.
+  // If a function reports nothing, a shorter queue counts as its progress. But the queue also gets
+  // shorter when SQS moves messages to the dead-letter queue.
   const isSilent = report === undefined;
   const wasMovedLast = movedAt > finishedAt - (isSilent ? RECENT_MILLISECONDS : 0);
-  const isNothingDone = !done && (isLatest || wasMovedLast);
+  const isNothingDone = !doneRate && (isLatest || wasMovedLast);
   const isRecent = content.readAt - Math.max(movedAt, finishedAt) < RECENT_MILLISECONDS;
   const onlySeemsToFlow = progress.state === "flowing" && isNothingDone && isRecent;
   return {
@@ -71,38 +78,42 @@ function withGiveUps(
     ...(judged.memory && { memory: { ...judged.memory, ...memory } }),
     progress: {
       ...progress,
-      finished_per_minute: done,
-      given_up_per_minute: rateOf(share) || undefined,
+      finished_per_minute: doneRate,
+      given_up_per_minute: scaleRate(share) || undefined,
       ...(isNothingDone && { gave_up_last: true }),
       ...(onlySeemsToFlow && (isSilent ? { state: "unknown" } : { giving_up: true })),
     },
   };
 }
 
-const doneIn = (one: c.Figures): number =>
-  one.recorded + one.duplicates + one.superseded + one.ignored;
+const countDone = (figures: c.Figures): number =>
+  figures.recorded + figures.duplicates + figures.superseded + figures.ignored;
 
-function ofConsumer({ minutes }: Facts, before: PartMemory | undefined): GiveUps {
+function computeConsumerGiveUps({ minutes }: Facts, before: PartMemory | undefined): GiveUps {
   const recent = minutes.slice(-2);
-  const givenUp = recent.reduce((sum, one) => sum + one.dead_lettered, 0);
-  const done = recent.reduce((sum, one) => sum + doneIn(one), 0);
-  const latest = minutes.findLast((one) => doneIn(one) + one.dead_lettered > 0);
+  const givenUp = recent.reduce((sum, minute) => sum + minute.dead_lettered, 0);
+  const done = recent.reduce((sum, minute) => sum + countDone(minute), 0);
+  const latest = minutes.findLast((minute) => countDone(minute) + minute.dead_lettered > 0);
   // The counters reach back ten minutes. A longer silence is no recovery either.
-  const isLatest = latest ? doneIn(latest) === 0 : before?.hasGivenUp === true;
+  const isLatest = latest ? countDone(latest) === 0 : before?.hasGivenUp === true;
   const share = givenUp && givenUp / (givenUp + done);
   return { share, isLatest, memory: { hasGivenUp: isLatest || undefined } };
 }
 
-const countOf = ({ thisMinute, minuteBefore }: Tally): number => thisMinute + minuteBefore;
+const sumTally = ({ thisMinute, minuteBefore }: Tally): number => thisMinute + minuteBefore;
 
-function ofSubscriber({ report, content }: QueueFacts, before: PartMemory | undefined): GiveUps {
+function computeSubscriberGiveUps(
+  { report, content }: QueueFacts,
+  before: PartMemory | undefined,
+): GiveUps {
   const { finished = 0, finished_at = 0, given_up = 0, gave_up_at } = report ?? {};
   if (given_up === 0 || content === undefined) return { share: 0, isLatest: false };
   const now = content.readAt;
   const isLatest = gave_up_at === finished_at;
-  const none = before?.tally && { ...before.tally, total: 0, thisMinute: 0, minuteBefore: 0 };
-  const givenUp = addToTally(before?.givenUp ?? none, given_up, finished_at, now);
-  const all = countOf(addToTally(before?.tally, finished, finished_at, now));
-  const share = all > 0 ? Math.min(1, countOf(givenUp) / all) : Number(isLatest);
+  const emptyTally = before?.tally && { ...before.tally, total: 0, thisMinute: 0, minuteBefore: 0 };
+  const givenUp = addToTally(before?.givenUp ?? emptyTally, given_up, finished_at, now);
+  const finishedCount = sumTally(addToTally(before?.tally, finished, finished_at, now));
+  const share =
+    finishedCount > 0 ? Math.min(1, sumTally(givenUp) / finishedCount) : Number(isLatest);
   return { share, isLatest, memory: { givenUp } };
 }

@@ -7,8 +7,9 @@ import { countMessagesOf, withTexts } from "./retries.ts";
 type HeldGroups = Pick<c.Cause, "held_groups" | "held_messages" | "event_id" | "message_group_id">;
 
 /**
- * SQS delivers only the first batch of such a group, and does not say to which group the other
- * messages belong. So all count as held back, except those with a row in another group.
+ * Counts the groups and messages that these events hold back. SQS delivers only the first batch of
+ * a held group, and does not say to which group the other messages belong. So all messages count as
+ * held back, except those with a retry row in another group.
  *
  * @param holders the events that a cause is about
  * @returns nothing on a standard queue
@@ -19,15 +20,16 @@ export function describeHeldGroups(
 ): HeldGroups {
   const groups = new Set(holders.flatMap(({ message_group_id }) => message_group_id ?? []));
   if (!isFifo || groups.size === 0) return {};
-  const elsewhere = rows.filter(({ message_group_id = "" }) => !groups.has(message_group_id));
+  const otherGroupRows = rows.filter(({ message_group_id = "" }) => !groups.has(message_group_id));
   // SQS's count can be late, and the rows are not.
   const waiting = Math.max(progress.waiting ?? 0, countMessagesOf(rows));
   const first = withTexts(holders).reduce((a, b) => (a.first_at <= b.first_at ? a : b));
   return {
     held_groups: groups.size,
-    held_messages: waiting - countMessagesOf([...holders, ...elsewhere]),
+    held_messages: waiting - countMessagesOf([...holders, ...otherGroupRows]),
     event_id: first.event_id,
-    // A snapshot has another name for the group.
+    // The sweeper's snapshot of the retry rows has another name for the group, so that name is not
+    // shown.
     message_group_id: first.isFromSnapshot ? undefined : first.message_group_id,
   };
 }

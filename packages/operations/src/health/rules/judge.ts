@@ -15,21 +15,23 @@ import { judgeSweeper } from "./sweeper.ts";
 import { lastEventAt, workOf } from "./traffic.ts";
 
 /**
- * The overview, for the page and for the alerts. It is pure: nothing in this folder makes a call,
- * reads a clock or changes an argument. The result holds payload, which `forRole` hides from viewers.
+ * Turns the facts into the overview, for the page and for the alerts. The function is pure: nothing
+ * in this folder makes a call, reads a clock or changes an argument. The result holds payload,
+ * which `forRole` hides from viewers.
  *
  * @param before the `memory` of the last result, or `{}`
  */
 export function judge(facts: Facts, before: Memory): { overview: c.Overview; memory: Memory } {
   const { queues, topic, backlog, probed, now } = facts;
-  const [events, ...others] = queues;
+  const [eventQueue, ...otherQueues] = queues;
   const work = workOf(facts);
   const consumerQueue = judgeConsumerQueue(facts, before, work.perMinute.finished);
-  const subscriberQueues = others.map((queue) => judgeSubscriberQueue(queue, before, topic));
+  const subscriberQueues = otherQueues.map((queue) => judgeSubscriberQueue(queue, before, topic));
   const outages = outagesOf(facts, failuresOf(consumerQueue.rows));
   const publishing = judgePublishing(facts, outages, before);
   const sweeper = judgeSweeper(facts.sweeper, now);
-  // Not their sum: during an import a notification is in both.
+  // Not the sum of the two: while the sweeper imports the queue, a notification is both stored and
+  // queued.
   const undelivered = Math.max(facts.undelivered.stored, facts.undelivered.queued);
   const last_event_at = lastEventAt(facts);
   const unanswered = new Set(facts.unanswered);
@@ -51,8 +53,9 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
   const overview: c.Overview = {
     causes,
     unanswered: [...unanswered].toSorted(),
-    fifo: events.isFifo || undefined,
-    is_new: last_event_at === undefined && !mayHaveMessages(events) && backlog.pending.count === 0,
+    fifo: eventQueue.isFifo || undefined,
+    is_new:
+      last_event_at === undefined && !mayHaveMessages(eventQueue) && backlog.pending.count === 0,
     pipeline: {
       consumer: withRecovering(consumerQueue.progress, "consumer", causes),
       publishing: withRecovering(publishing.progress, "topic", causes),
@@ -60,22 +63,22 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
       ignored_per_minute: Math.ceil(work.perMinute.ignored),
       last_event_at,
     },
-    event_queue: events.content && {
-      waiting: events.content.waiting,
-      in_flight: events.content.in_flight,
+    event_queue: eventQueue.content && {
+      waiting: eventQueue.content.waiting,
+      in_flight: eventQueue.content.in_flight,
       oldest_at: consumerQueue.progress.oldest_at,
       recorded: work.recorded,
       refused: work.refused,
     },
-    subscribers: topic?.subscriptions.map((one) =>
-      judgeSubscriber(one, subscriberQueues, compared),
+    subscribers: topic?.subscriptions.map((subscription) =>
+      judgeSubscriber(subscription, subscriberQueues, compared),
     ),
     consumer: facts.consumer,
     backlog,
     retrying: topic && countRetrying(queues),
     retrying_by: {
-      consumer: countRetrying([events]),
-      subscribers: topic && countRetrying(others),
+      consumer: countRetrying([eventQueue]),
+      subscribers: topic && countRetrying(otherQueues),
       redriven: consumerQueue.rows.filter(({ redriven }) => redriven).length || undefined,
     },
     sweeper,
@@ -84,7 +87,7 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
     groups: facts.groups,
     deployed_at: facts.deployedAt,
     log_url: facts.logUrl,
-    counted_at: oldestCountAt(facts),
+    counted_at: findOldestCountTime(facts),
   };
   return { overview, memory: nextMemory(before, [consumerQueue, publishing, ...subscriberQueues]) };
 }
@@ -94,7 +97,7 @@ export const mayHaveMessages = ({ content }: QueueFacts): boolean =>
 
 function countRetrying(queues: readonly QueueFacts[]): c.Count | undefined {
   const lists = queues.flatMap(({ content }) => content?.retries ?? []);
-  const isKnown = lists.length === queues.length && !lists.some((one) => one.isUnread);
+  const isKnown = lists.length === queues.length && !lists.some((retries) => retries.isUnread);
   if (!isKnown) return undefined;
   return {
     count: lists.reduce((sum, { rows }) => sum + rows.length, 0),
@@ -102,9 +105,9 @@ function countRetrying(queues: readonly QueueFacts[]): c.Count | undefined {
   };
 }
 
-function oldestCountAt({ queues, backlogCountedAt }: Facts): string | undefined {
-  const ofRetries = countedAt(queues.flatMap(({ content }) => content?.retries ?? []));
-  const ofBacklog = backlogCountedAt === undefined ? undefined : isoTime(backlogCountedAt);
+function findOldestCountTime({ queues, backlogCountedAt }: Facts): string | undefined {
+  const retriesCountedAt = countedAt(queues.flatMap(({ content }) => content?.retries ?? []));
+  const backlogTime = backlogCountedAt === undefined ? undefined : isoTime(backlogCountedAt);
   // Undefined sorts last.
-  return [ofRetries, ofBacklog].toSorted()[0];
+  return [retriesCountedAt, backlogTime].toSorted()[0];
 }

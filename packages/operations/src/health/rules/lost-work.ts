@@ -1,3 +1,5 @@
+// Turns the rows of lost work into causes for the overview and the alerts. A row collects the
+// warnings of one kind from the consumer or a subscriber. An operator can mark it as fixed.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import { endsAt, isMarked, isOpen, QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
@@ -6,12 +8,12 @@ import type { Facts, LostWork } from "../facts.ts";
 
 const DAY_MILLISECONDS = 86_400_000;
 
-type Known = Pick<Facts, "lostWork" | "now">;
+type LostWorkFacts = Pick<Facts, "lostWork" | "now">;
 
-export const describeLostWork = ({ lostWork, now }: Known): c.Cause[] =>
+export const describeLostWork = ({ lostWork, now }: LostWorkFacts): c.Cause[] =>
   lostWork.filter((row) => isOpen(row, now)).map(toCause);
 
-export const describeMarked = ({ lostWork }: Known): c.Cause[] =>
+export const describeMarked = ({ lostWork }: LostWorkFacts): c.Cause[] =>
   lostWork.filter(isMarked).map(toCause);
 
 const toCause = (row: LostWork): c.Cause => ({
@@ -28,35 +30,44 @@ const toCause = (row: LostWork): c.Cause => ({
   count: countWarnings(row),
   since: row.first_at,
   failed_at: row.last_at,
-  recorded_from: recordedFrom(row),
+  recorded_from: computeRecordedFrom(row),
   fixed_up_to: row.fixed_up_to,
   deadline: isoTime(Date.parse(row.last_at) + DAY_MILLISECONDS),
   shown_until: isoTime(endsAt(row)),
 });
 
-/** If version 0.6 has begun the row, the first warnings are not counted. */
+/** A row that version 0.6 has begun has not counted its first warnings, so its count is unknown. */
 const countWarnings = ({ first_sent_at, first_at, count }: LostWork): number | undefined =>
   first_sent_at && first_sent_at <= first_at ? count : undefined;
 
 function listAllEvents(row: LostWork): string[] | undefined {
-  // That warning names the event that happened to come first, and not the affected ones.
+  // The warning `subscriber_renamed` names the event that happened to come first, and not the
+  // affected ones.
   if (row.code === "subscriber_renamed" || row.event_ids === undefined) return undefined;
   return row.event_ids.length === countWarnings(row) ? [...new Set(row.event_ids)] : undefined;
 }
 
-/** An event has the time at which its batch began. Its warning and its notification come later. */
-function recordedFrom(row: LostWork): string | undefined {
+/**
+ * The earliest time at which an affected event can have been recorded. An event's time is the start
+ * of its batch, so its warning and its notification come later.
+ */
+function computeRecordedFrom(row: LostWork): string | undefined {
   const { first_at, first_sent_at, count, event_ids = [], recordedAt = {} } = row;
   const knowsAll =
     event_ids.length === count && event_ids.every((id) => Object.hasOwn(recordedAt, id));
-  const others = knowsAll ? undefined : first_sent_at;
-  const times = [first_at, others, ...Object.values(recordedAt)].flatMap((at) => at ?? []);
+  const timeOfUnknownEvents = knowsAll ? undefined : first_sent_at;
+  const times = [first_at, timeOfUnknownEvents, ...Object.values(recordedAt)].flatMap(
+    (at) => at ?? [],
+  );
   const from = Math.min(...times.map(Date.parse)) - limits.consumerTimeoutSeconds * 1_000;
   return from > 0 ? isoTime(from) : undefined;
 }
 
-/** For the alarm. It ends after a quiet hour, so that it fires again if the loss returns. */
-export const hasRecentLoss = ({ lostWork, now }: Known): boolean =>
+/**
+ * Decides the alarm. The alarm ends after an hour without a warning, so that it fires again if the
+ * loss returns.
+ */
+export const hasRecentLoss = ({ lostWork, now }: LostWorkFacts): boolean =>
   lostWork.some(
     (row) =>
       isOpen(row, now) &&

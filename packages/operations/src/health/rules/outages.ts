@@ -1,3 +1,5 @@
+// Finds the services that are failing (DynamoDB, Postgres, SNS and others), so that the overview
+// can name them as a cause.
 import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import type * as c from "../../contract.ts";
@@ -12,20 +14,21 @@ export interface Outage extends Failing {
 
 export interface Outages {
   readonly outages: readonly Outage[];
-  /** It is read only while events wait. */
+  /** When a notification was last sent. Read only while events wait. */
   readonly lastSentAt: string | undefined;
 }
 
 /** A success ends an outage only after this time without a failure: some calls pass in most outages. */
 const QUIET_MILLISECONDS = 10_000;
 
-const latest = (times: readonly (string | undefined)[]): string | undefined =>
+const findLatest = (times: readonly (string | undefined)[]): string | undefined =>
   times
     .filter((time) => time !== undefined)
     .toSorted()
     .at(-1);
 
-const endOf = (run: SweepRun): string => isoTime(Date.parse(run.started_at) + run.duration_ms);
+const computeRunEnd = (run: SweepRun): string =>
+  isoTime(Date.parse(run.started_at) + run.duration_ms);
 
 /** The service that an event of the consumer waits for, if any. */
 export function sourceOf({ reason, dependency }: FailedRetry): c.Source | undefined {
@@ -40,24 +43,28 @@ export function outagesOf(
   { probed, backlog, sweeper: { runs }, publishFailure: signal, newestRows: newest, now }: Facts,
   failures: readonly FailedRetry[],
 ): Outages {
-  const lastSentAt = latest([
+  const lastSentAt = findLatest([
     ...newest.map(({ sent_at }) => sent_at),
-    ...runs.filter(({ sent }) => sent > 0).map(endOf),
+    ...runs.filter(({ sent }) => sent > 0).map(computeRunEnd),
   ]);
   const worksAgain = (failedAt: string, workedAt = "") =>
     workedAt > failedAt && now - Date.parse(failedAt) > QUIET_MILLISECONDS;
 
-  const found: Outage[] = [...probed.failing];
-  for (const [source, ofSource] of Map.groupBy(failures, sourceOf)) {
+  const outages: Outage[] = [...probed.failing];
+  for (const [source, sourceFailures] of Map.groupBy(failures, sourceOf)) {
     if (source === undefined) continue;
     // Event types can write to different tables, so only the same type shows a recovery.
-    for (const [type, ofType] of Map.groupBy(ofSource, ({ event_type }) => event_type)) {
-      const failing = failingOf(ofType);
+    for (const [type, typeFailures] of Map.groupBy(
+      sourceFailures,
+      ({ event_type }) => event_type,
+    )) {
+      const failing = failingOf(typeFailures);
       // An event that could not become a dead letter can have any text as its type.
       const event_types = type === undefined || source === "dead_letters" ? [] : [type];
       const recordedAt = newest.find((row) => row.event_type === type)?.recorded_at;
-      if (worksAgain(failing.failed_at, latest([recordedAt, probed.recovered[source]]))) continue;
-      found.push({ source, ...failing, event_types });
+      if (worksAgain(failing.failed_at, findLatest([recordedAt, probed.recovered[source]])))
+        continue;
+      outages.push({ source, ...failing, event_types });
     }
   }
 
@@ -69,19 +76,27 @@ export function outagesOf(
     !worksAgain(signal.failed_at, lastSentAt)
   ) {
     const { failed_at, error } = signal;
-    const since = latest([signal.since, oldest_at]) ?? failed_at;
-    found.push({ source: "sns", since, failed_at, error });
+    const since = findLatest([signal.since, oldest_at]) ?? failed_at;
+    outages.push({ source: "sns", since, failed_at, error });
   }
-  const refused = runs.find(({ status }) => status === "topic_fault");
-  if (refused && pending.count > 0 && !worksAgain(endOf(refused), lastSentAt)) {
-    const since = oldest_at ?? refused.started_at;
-    found.push({ source: "sns", since, failed_at: endOf(refused), error: refused.error ?? "" });
+  const refusedRun = runs.find(({ status }) => status === "topic_fault");
+  if (refusedRun && pending.count > 0 && !worksAgain(computeRunEnd(refusedRun), lastSentAt)) {
+    const since = oldest_at ?? refusedRun.started_at;
+    outages.push({
+      source: "sns",
+      since,
+      failed_at: computeRunEnd(refusedRun),
+      error: refusedRun.error ?? "",
+    });
   }
-  const bySource = Map.groupBy(found, ({ source }) => source);
-  return { outages: Array.from(bySource.values(), (same) => same.reduce(merge)), lastSentAt };
+  const bySource = Map.groupBy(outages, ({ source }) => source);
+  return {
+    outages: Array.from(bySource.values(), (sourceOutages) => sourceOutages.reduce(mergeOutages)),
+    lastSentAt,
+  };
 }
 
-const merge = (a: Outage, b: Outage): Outage => ({
+const mergeOutages = (a: Outage, b: Outage): Outage => ({
   ...(a.failed_at > b.failed_at ? a : b),
   since: (a.since < b.since ? a : b).since,
   event_types: [...(a.event_types ?? []), ...(b.event_types ?? [])],
@@ -97,15 +112,19 @@ export interface Recurring {
 type Minute = Pick<c.Metrics["points"][number], "at" | "recorded" | `failed_${Database}`>;
 type Database = "dynamodb" | "postgres";
 
-/** Two outages begin and end in four minutes at most. */
+/**
+ * So many minutes with failures make a recurring fault. Two single outages touch four minutes at
+ * most.
+ */
 const RECURRING_MINUTES = 5;
-/** It is over after this many minutes without a failure, the current one included. */
+/** A recurring fault is over after this many minutes without a failure, the current one included. */
 const CALM_MINUTES = 4;
 /** A busy pipeline has a few failed calls in every minute. */
 const RARE_ONE_IN = 100;
 
 /**
- * A sample can miss each of the failures, and their rows are gone after seconds. The counters keep them.
+ * Finds recurring faults in the counters. A sample can miss each short failure, and its retry rows
+ * are gone after seconds. Only the counters keep such failures.
  *
  * @param minutes the last ones, oldest first
  */
@@ -113,9 +132,11 @@ export const recurringOf = (minutes: readonly Minute[]): Recurring[] =>
   (["dynamodb", "postgres"] as const).flatMap((source) => {
     const failsAtTimes = (minute: Minute) =>
       minute.recorded > 0 && minute[`failed_${source}`] * RARE_ONE_IN > minute.recorded;
-    const failed = minutes.filter(failsAtTimes);
-    const [first] = failed;
-    const lasts =
-      failed.length >= RECURRING_MINUTES && minutes.slice(-CALM_MINUTES).some(failsAtTimes);
-    return first && lasts ? { source, since: first.at, failed_minutes: failed.length } : [];
+    const failedMinutes = minutes.filter(failsAtTimes);
+    const [first] = failedMinutes;
+    const isOngoing =
+      failedMinutes.length >= RECURRING_MINUTES && minutes.slice(-CALM_MINUTES).some(failsAtTimes);
+    return first && isOngoing
+      ? { source, since: first.at, failed_minutes: failedMinutes.length }
+      : [];
   });

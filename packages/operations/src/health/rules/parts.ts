@@ -16,27 +16,39 @@ import {
 import { queueLimits, queueSample } from "./samples.ts";
 import { workOf } from "./traffic.ts";
 
-/** By part: `consumer`, `publishing`, or the ARN of a subscriber's queue. */
+/**
+ * What earlier samples have shown, by part: `consumer`, `publishing`, or the ARN of a subscriber's
+ * queue.
+ */
 export type Memory = Readonly<Record<string, PartMemory>>;
 
 export interface JudgedPart {
   readonly key: string;
   readonly progress: c.Progress;
-  /** With this sample. Undefined if the part could not be read, or only from a snapshot. */
+  /**
+   * The part's memory, with this sample added. Undefined if the part could not be read, or only
+   * from a snapshot.
+   */
   readonly memory?: PartMemory;
 }
 
 export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" | "isFifo"> {
   readonly rows: readonly RetryRow[];
   readonly inFlight: number;
-  /** Epoch milliseconds, or 0 if it could not be read. */
+  /** Epoch milliseconds, or 0 if the queue could not be read. */
   readonly readAt: number;
   readonly behindSeconds: number;
   /** The usual pause of a failed message. */
   readonly retrySeconds: number;
-  /** Set while it has finished nothing since undelivered notifications were sent to it again. */
+  /**
+   * Set while the subscriber has finished nothing since undelivered notifications were sent to it
+   * again.
+   */
   readonly resentAt?: number | undefined;
-  /** Its rows are from the sweeper's snapshot, and only all rows can tell a stall from new waits. */
+  /**
+   * `rows` is from the sweeper's snapshot of the retry rows, and all rows must be read to tell a
+   * stall from new waits.
+   */
   readonly needsAllRetries?: boolean;
 }
 
@@ -54,9 +66,15 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   const partLimits = queueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
   const { behindSeconds } = partLimits;
-  const known = { key, subscriber, isFifo, behindSeconds, retrySeconds: queue.visibilitySeconds };
+  const queueFields = {
+    key,
+    subscriber,
+    isFifo,
+    behindSeconds,
+    retrySeconds: queue.visibilitySeconds,
+  };
   if (content === undefined)
-    return { ...known, progress: { state: "unknown" }, rows: [], inFlight: 0, readAt: 0 };
+    return { ...queueFields, progress: { state: "unknown" }, rows: [], inFlight: 0, readAt: 0 };
   const { rows } = content.retries;
   const sample: Sample = {
     ...queueSample(content, report ?? {}, partLimits),
@@ -65,11 +83,12 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   };
   const memory = observe(before[key], sample, partLimits, content.readAt, perMinute);
   const progress = progressOf(memory, sample, partLimits, perMinute);
-  // A subscriber can leave out its last report. After one retry, its errors or a stall say more.
+  // A subscriber can leave out its last report, so `resentAt` ends after the time of one retry. By
+  // then, its errors or a stall say more.
   const isRecent = content.readAt - lastResend < queue.visibilitySeconds * 1_000;
   const resentAt = lastResend > (report?.finished_at ?? 0) && isRecent ? lastResend : undefined;
   const judged = {
-    ...known,
+    ...queueFields,
     progress,
     rows,
     inFlight: content.in_flight,
@@ -96,7 +115,10 @@ function mayBeStalling(
   return hasWork && isQuiet && snapshotAt < stuckSince + limit;
 }
 
-/** Pending events are its work. One that is not due yet is being published, or waits for a retry. */
+/**
+ * The work of the publishing is the pending events. An event that is not due yet is being
+ * published, or waits for a retry.
+ */
 export function judgePublishing(
   facts: Facts,
   { outages, lastSentAt }: Outages,
@@ -113,7 +135,8 @@ export function judgePublishing(
     isFailing: isRefused || last_error !== undefined,
     oldest: oldestAt ? { at: oldestAt, ageSeconds: (now - oldestAt) / 1_000 } : undefined,
   };
-  // What a consumer has not even tried, the next run of the sweeper publishes.
+  // If the consumer has not even tried to publish an event, the next run of the sweeper publishes
+  // it.
   const nextSweepSeconds =
     limits.sweepGraceSeconds + sweeper.intervalSeconds + limits.sweeperTimeoutSeconds;
   const partLimits = {

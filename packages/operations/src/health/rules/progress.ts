@@ -1,7 +1,10 @@
-// The one rule for the consumer, the publishing and each subscriber: does work wait, and is work
-// finished? It needs no error to see that, so it also finds a fault that reports nothing.
-// docs/adr/0021-progress.md has the limits of each part, and what the rule cannot see.
-// Times are epoch milliseconds.
+// The one rule for each part of the pipeline (the consumer, the publishing, a subscriber): a part
+// is stalled if work waits, and none is finished within its timeout. The rule needs no error to see
+// that, so it also finds a fault that reports nothing. docs/adr/0021-progress.md has the limits of
+// each part, and what the rule cannot see.
+//
+// A "wait" is an event that waits on purpose. A "pause" is a delay that a handler asked for with
+// `RetryAfter`. Times are epoch milliseconds.
 import { isoTime } from "@todoke/core/base/time";
 import type { OldestMessage } from "../../base/context.ts";
 import type * as c from "../../contract.ts";
@@ -11,20 +14,26 @@ import { addToTally, rateOfTally, type Tally } from "./rates.ts";
 export interface Sample {
   /** All unfinished work, without delayed messages. */
   readonly waiting: number;
-  /** How much of it waits on purpose. The rest is the backlog, and only that decides the state. */
+  /**
+   * How much of `waiting` waits on purpose. The rest is the backlog, and only that decides the
+   * state.
+   */
   readonly onPurpose?: number | undefined;
   /**
    * How much of the backlog is in a pause of `RetryAfter`, or behind one. It can make the part behind,
    * but for a stall it counts as a wait. It is 0 if all pauses have ended without another attempt.
    */
   readonly paused?: number | undefined;
-  /** How much of these two is only a guess, for messages that have no row yet. */
+  /** How much of `onPurpose` and `paused` is only a guess, for messages that have no row yet. */
   readonly guessed?: number | undefined;
-  /** How many waits were in their first attempt at a time, and got their row within the timeout. */
+  /**
+   * How many waits were in their first attempt at the time `at`, and got their row within the
+   * timeout.
+   */
   readonly countFirstAttempts?: ((at: number) => number) | undefined;
   /** The function has just answered for a wait, so work that is not taken only waits for its turn. */
   readonly isAnswering?: boolean | undefined;
-  /** How much of it is being processed, or waits for a retry. */
+  /** How much of `waiting` is being processed, or waits for a retry. */
   readonly taken: number;
   /** How many events are known to wait for a retry. */
   readonly retrying?: number | undefined;
@@ -32,9 +41,9 @@ export interface Sample {
   readonly finishedAt: number | undefined;
   /** A count of finished work that only grows. Without it, the caller knows the rate. */
   readonly finished?: number | undefined;
-  /** Some of its work has failed, and is retried. A pause does not count. */
+  /** Some of the part's work has failed, and is retried. A pause does not count. */
   readonly isFailing: boolean;
-  /** How much of that began to fail before the last progress. */
+  /** How many of the failing messages began to fail before the last progress. */
   readonly failedEarlier?: number | undefined;
   /** Since when several messages have failed, without progress. */
   readonly failingSince?: number | undefined;
@@ -50,11 +59,11 @@ export interface Sample {
 export interface Limits {
   /** The longest time that a working part needs to finish something. */
   readonly timeoutSeconds: number;
-  /** The threshold of its alarm. */
+  /** The threshold of the part's alarm. */
   readonly behindSeconds: number;
   /** How much work one crash holds back. */
   readonly batchSize: number;
-  /** How old its counts can be. */
+  /** How old the part's counts can be. */
   readonly lateSeconds: number;
 }
 
@@ -65,7 +74,10 @@ export interface PartMemory {
   readonly waiting: number;
   readonly taken: number;
   readonly finishedAt: number;
-  /** An age that was measured until then says nothing about this backlog. */
+  /**
+   * When the backlog was last empty. An age that was measured until then says nothing about this
+   * backlog.
+   */
   readonly emptyAt: number;
   /** The last sample with a pause. The age of a message from before then can include that pause. */
   readonly pausedAt?: number | undefined;
@@ -73,14 +85,14 @@ export interface PartMemory {
   readonly overtaken: number;
   /** Since when any work has waited without progress. */
   readonly quietSince?: number | undefined;
-  /** The same, for work that was not overtaken. */
+  /** Like `quietSince`, for work that was not overtaken. */
   readonly stuckSince?: number | undefined;
-  /** How many messages may have been stuck at that time. */
+  /** How many messages may have been stuck at `stuckSince`. */
   readonly stuckCount?: number | undefined;
   /** One or two earlier samples, about a minute apart, for the rates. */
   readonly earlier: readonly { at: number; waiting: number; finished: number }[];
   readonly pile?: Pile | undefined;
-  /** For the rate that is shown, if the caller does not know it. It decides no state. */
+  /** For the rate that is shown, if the caller does not know that rate. The tally decides no state. */
   readonly tally?: Tally | undefined;
   /** For give-ups.ts: the part of `tally` that a subscriber gave up. */
   readonly givenUp?: Tally | undefined;
@@ -91,7 +103,7 @@ export interface PartMemory {
 /** A backlog that is more than the part finishes within its timeout. */
 interface Pile {
   readonly since: number;
-  /** How often it has grown clearly. It had the size `peak` at the last time, `roseAt`. */
+  /** How often the backlog has grown clearly. At the last rise, `roseAt`, it had the size `peak`. */
   readonly rises: number;
   readonly peak: number;
   readonly roseAt: number;
@@ -128,7 +140,7 @@ export function observe(
     // The wait can go on until the next sample, and CloudWatch measures whole minutes.
     sample.isAgeOfWait ? now + 2 * 60_000 : 0,
   );
-  const oldest = oldestOf(sample, emptyAt);
+  const oldest = findCurrentOldest(sample, emptyAt);
 
   let overtaken = before?.overtaken ?? 0;
   if (hasProgressed) {
@@ -149,7 +161,8 @@ export function observe(
   const isRecent = now - (points.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
   const point = { at: now, waiting: sample.waiting, finished: sample.finished ?? 0 };
   const earlier = isRecent ? points : [...points.slice(-1), point];
-  const rate = ratesOf({ at: now, earlier }, sample, finishedPerMinute).finished_per_minute ?? 0;
+  const rate =
+    computeRates({ at: now, earlier }, sample, finishedPerMinute).finished_per_minute ?? 0;
   const isUsual = waiting <= Math.max(limits.batchSize, (rate * limits.timeoutSeconds) / 60);
   return {
     at: now,
@@ -160,21 +173,22 @@ export function observe(
     emptyAt,
     pausedAt: sample.paused === undefined ? before?.pausedAt : now,
     quietSince: waiting > 0 ? (withoutProgress?.quietSince ?? now) : undefined,
-    ...(stuck > 0 && stuckOf(withoutProgress, stuck, sample, now)),
+    ...(stuck > 0 && trackStuckWork(withoutProgress, stuck, sample, now)),
     earlier,
     tally:
       finishedPerMinute === undefined
         ? addToTally(before?.tally, sample.finished ?? 0, finishedAt, now)
         : undefined,
-    pile: isUsual ? undefined : pileOf(before?.pile, waiting, limits, now),
+    pile: isUsual ? undefined : trackPile(before?.pile, waiting, limits, now),
   };
 }
 
 /**
- * A message looks stuck during its first attempt. If all that did have turned out to be waits, the
- * time starts again: the messages that look stuck now are newer, and have their own timeout.
+ * Tracks since when work has been stuck. A message looks stuck during its first attempt. If all
+ * messages that looked stuck have turned out to be waits, the time starts again: the messages that
+ * look stuck now are newer, and have their own timeout.
  */
-function stuckOf(
+function trackStuckWork(
   before: PartMemory | undefined,
   stuck: number,
   { guessed = 0, countFirstAttempts = () => 0 }: Sample,
@@ -187,7 +201,7 @@ function stuckOf(
 }
 
 /** Retries come in waves, so a growing queue also shrinks at times. Its rises count until half is gone. */
-function pileOf(before: Pile | undefined, waiting: number, limits: Limits, now: number): Pile {
+function trackPile(before: Pile | undefined, waiting: number, limits: Limits, now: number): Pile {
   if (before === undefined || waiting < before.peak / 2)
     return { since: now, rises: 0, peak: waiting, roseAt: now };
   const isDue = now - before.roseAt >= Math.max(RATE_MILLISECONDS, limits.timeoutSeconds * 1_000);
@@ -195,14 +209,14 @@ function pileOf(before: Pile | undefined, waiting: number, limits: Limits, now: 
   return { ...before, rises: before.rises + 1, peak: waiting, roseAt: now };
 }
 
-function oldestOf({ oldest }: Sample, emptyAt: number): OldestMessage | undefined {
+function findCurrentOldest({ oldest }: Sample, emptyAt: number): OldestMessage | undefined {
   return oldest && oldest.at + oldest.ageSeconds * 1_000 > emptyAt ? oldest : undefined;
 }
 
 /**
  * The state of a part.
  *
- * @param memory with this sample observed
+ * @param memory the result of `observeSample` for this sample
  * @param finishedPerMinute for a sample without `finished`
  */
 export function progressOf(
@@ -213,8 +227,8 @@ export function progressOf(
 ): c.Progress {
   const { at: now, waiting, finishedAt, pile } = memory;
   const { overdueSince } = sample;
-  const oldest = oldestOf(sample, memory.emptyAt);
-  const stalledSince = stallOf(memory, { ...sample, oldest }, limits);
+  const oldest = findCurrentOldest(sample, memory.emptyAt);
+  const stalledSince = findStallStart(memory, { ...sample, oldest }, limits);
   const { quietSince = now } = memory;
   const isQuiet = now - quietSince > limits.behindSeconds * 1_000;
   const growingSince = pile && pile.rises >= RISES ? pile.since : undefined;
@@ -223,8 +237,8 @@ export function progressOf(
   const oldestAt = Math.min(
     ...[oldest?.at, overdueSince, isQuiet ? quietSince : stalledSince].map((at) => at ?? Infinity),
   );
-  const rates = ratesOf(memory, sample, finishedPerMinute);
-  const stateOf = (): c.Progress["state"] => {
+  const rates = computeRates(memory, sample, finishedPerMinute);
+  const chooseState = (): c.Progress["state"] => {
     // The queue of a silent function can also grow while it works. Only the age can tell.
     if (stalledSince !== undefined)
       return sample.mayBeSilent && !isOld(oldest, limits) ? "unknown" : "stalled";
@@ -233,11 +247,11 @@ export function progressOf(
     const hasWorked = rates.finished_per_minute || now - finishedAt < RATE_MILLISECONDS;
     return waiting > 0 || hasWorked ? "flowing" : "idle";
   };
-  const state = stateOf();
-  const tallied =
+  const state = chooseState();
+  const talliedRate =
     memory.tally && sample.finished !== undefined ? rateOfTally(memory.tally) : undefined;
   const hasReason = sample.isFailing || sample.paused !== undefined;
-  // Some of its work may crash the function, which finishes the rest.
+  // Some of the work may crash the function, while the function finishes the rest.
   const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !hasReason;
   return {
     state,
@@ -250,7 +264,7 @@ export function progressOf(
     oldest_at: oldestAt < Infinity ? isoTime(oldestAt) : undefined,
     since: state === "stalled" ? isoTime(stalledSince ?? now) : undefined,
     finished_at: finishedAt > 0 ? isoTime(finishedAt) : undefined,
-    ...ratesOf(memory, sample, finishedPerMinute ?? tallied),
+    ...computeRates(memory, sample, finishedPerMinute ?? talliedRate),
     // The average would still include the time before the stall.
     ...(state === "stalled" && { finished_per_minute: 0 }),
   };
@@ -264,7 +278,7 @@ const isOld = (oldest: Sample["oldest"], limits: Limits): boolean =>
   (oldest?.ageSeconds ?? 0) * 1_000 > limitOf(limits);
 
 /** @returns since when work has waited without progress, if that is longer than the timeout */
-function stallOf(
+function findStallStart(
   { at: now, stuckSince, finishedAt, pausedAt = 0 }: PartMemory,
   { oldest, isFailing, failingSince = Infinity }: Sample,
   limits: Limits,
@@ -278,7 +292,7 @@ function stallOf(
   return now - Math.max(stuckSince, certainSince) > limitOf(limits) ? stuckSince : undefined;
 }
 
-function ratesOf(
+function computeRates(
   { at, earlier: [from] }: Pick<PartMemory, "at" | "earlier">,
   sample: Sample,
   finishedPerMinute: number | undefined,
@@ -288,9 +302,9 @@ function ratesOf(
     return { finished_per_minute: finishedPerMinute && Math.ceil(finishedPerMinute) };
   }
   const finished = finishedPerMinute ?? ((sample.finished ?? 0) - from.finished) / minutes;
-  const whole = (rate: number) => Math.max(0, Math.ceil(rate));
+  const roundUp = (rate: number) => Math.max(0, Math.ceil(rate));
   return {
-    finished_per_minute: whole(finished),
-    arriving_per_minute: whole(finished + (sample.waiting - from.waiting) / minutes),
+    finished_per_minute: roundUp(finished),
+    arriving_per_minute: roundUp(finished + (sample.waiting - from.waiting) / minutes),
   };
 }

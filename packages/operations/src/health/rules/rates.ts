@@ -4,11 +4,11 @@
 
 const MINUTE_MILLISECONDS = 60_000;
 
-const minuteOf = (time: number): number => time - (time % MINUTE_MILLISECONDS);
+const floorToMinute = (time: number): number => time - (time % MINUTE_MILLISECONDS);
 
 /** @param count of this minute and the one before */
 export const perMinuteOf = (count: number, now: number): number =>
-  count / (1 + (now - minuteOf(now)) / MINUTE_MILLISECONDS);
+  count / (1 + (now - floorToMinute(now)) / MINUTE_MILLISECONDS);
 
 /** A total that only grows, and how much of it belongs to the last minutes. */
 export interface Tally {
@@ -32,23 +32,23 @@ export function addToTally(
     return { at: now, total, since: total === 0 ? 0 : grewAt, thisMinute: 0, minuteBefore: 0 };
   // The new work is taken to be spread evenly over the time in which it can have been finished.
   const until = Math.max(before.at + 1, Math.min(grewAt, now));
-  const countIn = (start: number): number => {
+  const countInMinute = (start: number): number => {
     const overlap = Math.min(until, start + MINUTE_MILLISECONDS) - Math.max(before.at, start);
-    const known = [before.thisMinute, before.minuteBefore];
-    const earlier = known[(minuteOf(before.at) - start) / MINUTE_MILLISECONDS] ?? 0;
+    const knownMinutes = [before.thisMinute, before.minuteBefore];
+    const earlier = knownMinutes[(floorToMinute(before.at) - start) / MINUTE_MILLISECONDS] ?? 0;
     return earlier + ((total - before.total) * Math.max(0, overlap)) / (until - before.at);
   };
   return {
     at: now,
     total,
     since: before.since,
-    thisMinute: countIn(minuteOf(now)),
-    minuteBefore: countIn(minuteOf(now) - MINUTE_MILLISECONDS),
+    thisMinute: countInMinute(floorToMinute(now)),
+    minuteBefore: countInMinute(floorToMinute(now) - MINUTE_MILLISECONDS),
   };
 }
 
 /** @returns undefined if some work of these minutes was finished before the first sample */
 export const rateOfTally = ({ at, since, thisMinute, minuteBefore }: Tally): number | undefined =>
-  since < minuteOf(at) - MINUTE_MILLISECONDS
+  since < floorToMinute(at) - MINUTE_MILLISECONDS
     ? perMinuteOf(Math.round(thisMinute + minuteBefore), at)
     : undefined;

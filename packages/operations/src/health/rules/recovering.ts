@@ -1,9 +1,13 @@
-// A part can be stalled or behind while its cause needs no action: SNS has been down for a minute, or
-// an outage is over and SQS has not retried yet. The picture must then say the same as the heading.
+// A part of the pipeline can be stalled or behind while its cause needs no action: SNS has been
+// down for a minute, or an outage is over and SQS has not retried yet. The part is then marked as
+// `recovering`, so that the overview's diagram says the same as its heading.
 import { type CauseCode, type CauseRow, causeTable } from "../../contract/causes.ts";
 import type * as c from "../../contract.ts";
 
-/** The causes that can explain such a state. On a FIFO queue, SNS holds the consumer back too. */
+/**
+ * By part, the causes that can explain a harmless delay. On a FIFO queue, SNS holds the consumer
+ * back too.
+ */
 const EXPLAINING = {
   consumer: ["awaiting_retry", "consumer_paused", "not_announcing"],
   topic: ["not_announcing", "catching_up"],

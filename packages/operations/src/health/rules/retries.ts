@@ -1,4 +1,5 @@
-// Sorts the retrying events into failures, waits and pauses.
+// Sorts the retrying events for the overview's rules: into failures, waits (the event waits on
+// purpose) and pauses (the handler threw `RetryAfter`).
 import { hasAskedForPause, isWait } from "@todoke/core/retrying/rows";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import {
@@ -17,9 +18,12 @@ export const failuresOf = (rows: readonly RetryRow[]): FailedRetry[] =>
 
 const groupOf = (row: RetryRow): string => row.message_group_id ?? row.message_id;
 
-/** These rows, and the others of their messages and FIFO groups. */
-export function withTheirGroups(some: readonly RetryRow[], rows: readonly RetryRow[]): RetryRow[] {
-  const groups = new Set(some.map(groupOf));
+/** The `selected` rows, and all other `rows` of the same messages and FIFO groups. */
+export function withTheirGroups(
+  selected: readonly RetryRow[],
+  rows: readonly RetryRow[],
+): RetryRow[] {
+  const groups = new Set(selected.map(groupOf));
   return rows.filter((row) => groups.has(groupOf(row)));
 }
 
@@ -34,8 +38,8 @@ export const countMessagesOf = (rows: readonly RetryRow[]): number =>
   new Set(rows.map(({ message_id }) => message_id)).size;
 
 /**
- * An attempt has failed although the event had been failing for too long already. A pause counts while
- * it lasts, because the next attempt can be 15 minutes away.
+ * Whether an attempt has failed after the event had already been failing for `behindSeconds`. A
+ * pause counts while it lasts, because the next attempt can be 15 minutes away.
  *
  * @param now epoch milliseconds
  */
@@ -51,7 +55,7 @@ export interface Failing extends ErrorFields {
   readonly since: string;
   readonly failed_at: string;
   readonly error: string;
-  /** Set if all of them have thrown `RetryAfter`. */
+  /** Set if all of these events have thrown `RetryAfter`. */
   readonly paused_until?: string;
 }
 
@@ -70,20 +74,28 @@ export function failingOf(failures: readonly FailedRetry[]): Failing {
   };
 }
 
-/** The facts of one row that has got something from an earlier attempt. A refusal matters more than a result. */
+/**
+ * Finds one row that got a stored refusal or a stored result from an earlier attempt, and returns
+ * its facts. A refusal matters more than a result.
+ */
 export function findEarlierAttempt(rows: readonly RetryRow[]): EarlierAttempt {
-  const withFact = (name: keyof EarlierAttempt) =>
+  const findRowWithFact = (name: keyof EarlierAttempt) =>
     // `readFacts` hashes the text, and a list can have thousands of rows.
     rows.find((row) => row.error_facts?.[name] && readFacts(row, row.error)[name]);
-  return toEarlierAttempt((withFact("stored_refusal") ?? withFact("stored_result"))?.error_facts);
+  return toEarlierAttempt(
+    (findRowWithFact("stored_refusal") ?? findRowWithFact("stored_result"))?.error_facts,
+  );
 }
 
 /** @param rows at least one */
 export const lastTried = (rows: readonly RetryRow[]): RetryRow =>
   rows.reduce((a, b) => (a.last_at >= b.last_at ? a : b));
 
-/** The rows that can serve as an example. Each reason and type has some: see retrying/recent.ts. */
+/**
+ * The rows that can serve as an example, because they have their texts. Rows from the sweeper's
+ * snapshot have none. Each reason and type has some full rows: see retrying/recent.ts.
+ */
 export function withTexts(rows: readonly RetryRow[]): readonly RetryRow[] {
-  const read = rows.filter(({ isFromSnapshot }) => !isFromSnapshot);
-  return read.length > 0 ? read : rows;
+  const fullRows = rows.filter(({ isFromSnapshot }) => !isFromSnapshot);
+  return fullRows.length > 0 ? fullRows : rows;
 }

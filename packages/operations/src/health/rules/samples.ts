@@ -1,4 +1,6 @@
-// What the rule in progress.ts needs to know about a queue and the function that reads it.
+// Builds the sample that the rule in progress.ts needs about a queue and the function that reads
+// it. Messages are "held" if they wait on purpose, are in a pause of `RetryAfter`, or are behind
+// such a message in their FIFO group.
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
@@ -42,18 +44,18 @@ export function queueSample(
   const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
   const answeredSince = isoTime(knownUntil - limitOf(partLimits));
   const waits = waitsOf(rows);
-  const requests = rows.filter(hasAskedForPause);
-  const isAnswering = [...waits, ...requests].some(({ last_at }) => last_at > answeredSince);
+  const pauseRequests = rows.filter(hasAskedForPause);
+  const isAnswering = [...waits, ...pauseRequests].some(({ last_at }) => last_at > answeredSince);
   // The attempt after a pause can take the timeout. While the function works through its queue, that
   // attempt can also start late.
-  const pauses = requests.filter(
+  const pauses = pauseRequests.filter(
     ({ next_at }) => next_at > answeredSince || (isAnswering && visible > 0),
   );
   const held = new Set([...waits, ...withTheirGroups(pauses, rows)]);
   // A pause that has ended without another attempt does not show that the function runs.
   const failures = failuresOf(rows).filter((row) => !held.has(row) && !hasAskedForPause(row));
-  const ofWaits = countHeld(waits, failuresOf(rows), queue, report, partLimits);
-  const ofAll = countHeld([...held], failures, queue, report, partLimits);
+  const heldByWaits = countHeld(waits, failuresOf(rows), queue, report, partLimits);
+  const heldInTotal = countHeld([...held], failures, queue, report, partLimits);
   const isInAge = waits.some(
     ({ attempts, first_at }) =>
       attempts < AGELESS_RECEIVES && now - Date.parse(first_at) > ATTEMPT_MILLISECONDS,
@@ -62,18 +64,21 @@ export function queueSample(
   const finishedAt = isoTime(report.finished_at ?? 0);
   const fresh = failures.filter(({ failing_since }) => failing_since > finishedAt);
   return {
-    // The producer has asked for the delay.
+    // Delayed messages do not count, because the producer has asked for the delay.
     waiting: visible + in_flight,
-    onPurpose: ofWaits.messages,
-    paused: requests.length > 0 ? Math.max(0, ofAll.messages - ofWaits.messages) : undefined,
-    guessed: ofAll.guessed,
+    onPurpose: heldByWaits.messages,
+    paused:
+      pauseRequests.length > 0
+        ? Math.max(0, heldInTotal.messages - heldByWaits.messages)
+        : undefined,
+    guessed: heldInTotal.guessed,
     countFirstAttempts: (at) => {
       const [from, until] = [isoTime(at), isoTime(at + limitOf(partLimits))];
       const ended = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
       return countMessagesOf(ended.filter(({ sent_at = from }) => sent_at <= from));
     },
     // With `holdsGroup`, the visible messages are already left out, and would hide those in flight.
-    isAnswering: isAnswering && !ofAll.holdsGroup,
+    isAnswering: isAnswering && !heldInTotal.holdsGroup,
     taken: in_flight,
     retrying: rows.length,
     finishedAt: report.finished_at,
@@ -82,14 +87,14 @@ export function queueSample(
     failingSince: countMessagesOf(fresh) > 1 ? Date.parse(failingOf(fresh).since) : undefined,
     overdueSince: overdue.length > 0 ? Date.parse(failingOf(overdue).since) : undefined,
     oldest: queue.oldest,
-    isAgeOfWait: delayed > 0 || ofWaits.holdsGroup || isInAge,
+    isAgeOfWait: delayed > 0 || heldByWaits.holdsGroup || isInAge,
   };
 }
 
 /**
  * How many messages these rows stand for, with those that have no row.
  *
- * @param held of waits, or of waits and pauses
+ * @param held the rows of waits, or of waits and pauses
  * @param failures rows that are known to be neither
  */
 function countHeld(
@@ -122,7 +127,7 @@ function countWaits(
 ): { known: number; begun: number } {
   if (isCapped)
     return { known: Math.round((inFlight * waits.length) / Math.max(1, rows.length)), begun: 0 };
-  const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, firstAttemptMilliseconds(waits));
+  const attemptMilliseconds = Math.min(timeoutSeconds * 1_000, measureFirstAttempt(waits));
   // If waits keep arriving, some have no row in `rows`, and would look like a stall: those that
   // began after the read, and those in their first attempt. We take their number from an equally
   // long time before the read. The attempt counts twice, because waits do not arrive evenly.
@@ -132,8 +137,8 @@ function countWaits(
   return { known: countMessagesOf(waits), begun: countMessagesOf(begun) };
 }
 
-/** How long the newest wait took to get its row. */
-function firstAttemptMilliseconds(waits: readonly RetryRow[]): number {
+/** How many milliseconds the newest wait took to get its row. */
+function measureFirstAttempt(waits: readonly RetryRow[]): number {
   if (waits.length === 0) return 0;
   const { first_at, sent_at = first_at } = waits.reduce((a, b) =>
     a.first_at > b.first_at ? a : b,

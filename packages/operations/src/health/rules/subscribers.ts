@@ -16,7 +16,7 @@ export function judgeSubscriber(
   const progress = queue?.progress;
   const failing = queue && failingOfSubscriber(queue);
   const { notes = [] } = compared.get(queueArn) ?? {};
-  const stateOf = (): c.Subscriber["state"] => {
+  const chooseState = (): c.Subscriber["state"] => {
     if (!isConfirmed) return "unconfirmed";
     if (failing || progress?.state === "stalled") return "failing";
     if (progress?.state === "behind") return "behind";
@@ -25,7 +25,7 @@ export function judgeSubscriber(
   };
   return {
     ...shown,
-    state: stateOf(),
+    state: chooseState(),
     progress,
     oldest_at: (progress ?? shown).oldest_at,
     failing,
@@ -42,7 +42,7 @@ export function failingOfSubscriber({ rows }: JudgedQueue): c.Subscriber["failin
   };
 }
 
-/** The names of those that `subscribe` has made, and whose subscription or queue is gone. */
+/** The names of the subscribers that `subscribe` has made, and whose subscription or queue is gone. */
 export const missingSubscribers = ({ inboxes, subscriptions }: TopicFacts): string[] =>
   inboxes
     .filter((table) => !subscriptions.some(({ inbox }) => inbox === table))

@@ -38,30 +38,31 @@ export function judgeSweeper(
   now: number,
 ): c.Sweeper {
   const pause = pauseOf(flag, now);
-  const [last, before] = runs;
+  const [lastRun, previousRun] = runs;
   const interval = intervalSeconds * 1_000;
-  const startedAt = Date.parse(last?.started_at ?? "");
-  const missed = Math.max(0, Math.floor((now - startedAt) / interval) - 1) || 0;
+  const startedAt = Date.parse(lastRun?.started_at ?? "");
+  const missedRuns = Math.max(0, Math.floor((now - startedAt) / interval) - 1) || 0;
   // One run may be skipped, and a run may write its row only at its end.
   const isLate = now - startedAt > 2 * interval + limits.sweeperTimeoutSeconds * 1_000;
   // A run in progress has no result yet.
-  const ended = last?.status === "running" && !wasKilled(last, now) ? before : last;
-  const state = (): c.Sweeper["state"] => {
+  const lastEndedRun =
+    lastRun?.status === "running" && !wasKilled(lastRun, now) ? previousRun : lastRun;
+  const chooseState = (): c.Sweeper["state"] => {
     if (pause) return "paused";
-    if (last === undefined) return "never_ran";
+    if (lastRun === undefined) return "never_ran";
     if (isLate) return "late";
     // `topic_fault` is an outage of SNS, not a failure of the sweeper.
-    return ended && (ended.status === "failed" || wasKilled(ended, now))
+    return lastEndedRun && (lastEndedRun.status === "failed" || wasKilled(lastEndedRun, now))
       ? "failing"
       : "on_schedule";
   };
   return {
-    state: state(),
+    state: chooseState(),
     failing_tasks: failingTasksOf(flag),
     pause,
-    last_run: last,
-    missed_runs: missed,
-    next_run_at: last && isoTime(startedAt + interval),
+    last_run: lastRun,
+    missed_runs: missedRuns,
+    next_run_at: lastRun && isoTime(startedAt + interval),
     interval_seconds: intervalSeconds,
     max_attempts: limits.maxAttempts,
   };

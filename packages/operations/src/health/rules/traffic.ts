@@ -1,4 +1,5 @@
-// What the counters of the last minutes say.
+// Derives from the counters of the last minutes what the overview says about traffic: the rates,
+// the time of the last event, and whether a deploy ignores all events.
 import { isoTime } from "@todoke/core/base/time";
 import type * as c from "../../contract.ts";
 import type { Facts, FirstFacts } from "../facts.ts";
@@ -6,35 +7,42 @@ import { perMinuteOf } from "./rates.ts";
 
 /** After a deploy, Lambda can run the old code for a few more seconds. */
 export const ROLLOUT_MILLISECONDS = 10_000;
-/** Some apps ignore most events. With fewer missing than this, the others may just not have come. */
+/**
+ * Some apps ignore most events. If fewer recorded events than this are missing, they may just not
+ * have arrived.
+ */
 const MISSING_EVENTS = 10;
 
-const handledIn = (one: c.Figures): number =>
-  one.recorded + one.duplicates + one.superseded + one.dead_lettered;
+const countHandled = (figures: c.Figures): number =>
+  figures.recorded + figures.duplicates + figures.superseded + figures.dead_lettered;
 
 export type Counters = Pick<Facts, "minutes" | "minutesReadAt">;
 
 /** What the consumer and the sweeper have done in this minute and the one before. */
 export function workOf({ minutes, minutesReadAt }: Counters) {
-  const sum = (countOf: (one: c.Figures) => number) =>
-    minutes.slice(-2).reduce((all, one) => all + countOf(one), 0);
-  const rate = (countOf: (one: c.Figures) => number) => perMinuteOf(sum(countOf), minutesReadAt);
+  const sum = (count: (figures: c.Figures) => number) =>
+    minutes.slice(-2).reduce((total, minute) => total + count(minute), 0);
+  const rate = (count: (figures: c.Figures) => number) => perMinuteOf(sum(count), minutesReadAt);
   return {
-    recorded: sum((one) => one.recorded + one.duplicates + one.superseded),
-    refused: sum((one) => one.given_back),
+    recorded: sum((minute) => minute.recorded + minute.duplicates + minute.superseded),
+    refused: sum((minute) => minute.given_back),
     perMinute: {
-      finished: rate((one) => handledIn(one) + one.ignored),
-      recorded: rate((one) => one.recorded),
-      ignored: rate((one) => one.ignored),
+      finished: rate((minute) => countHandled(minute) + minute.ignored),
+      recorded: rate((minute) => minute.recorded),
+      ignored: rate((minute) => minute.ignored),
       sent: rate(
-        (one) => one.sent_consumer + one.sent_redelivery + one.sent_sweeper + one.sent_operator,
+        (minute) =>
+          minute.sent_consumer +
+          minute.sent_redelivery +
+          minute.sent_sweeper +
+          minute.sent_operator,
       ),
     },
   };
 }
 
-export const hadEvents = (one: c.Figures): boolean =>
-  handledIn(one) + one.ignored + one.given_back > 0;
+export const hadEvents = (figures: c.Figures): boolean =>
+  countHandled(figures) + figures.ignored + figures.given_back > 0;
 
 /** The end of the last minute in which the consumer had an event, or of the hour if that has expired. */
 export function lastEventAt({ minutes, countedUntil, now }: Facts): string | undefined {
@@ -50,12 +58,13 @@ const isAfterDeploy = (time: string | undefined, { deployedAt }: Traffic): boole
 
 /** @returns the ignored events since the last deploy; 0 if they are few, or if there were others */
 export function countOnlyIgnored(facts: Traffic): number {
-  const after = facts.minutes.filter(({ at }) => isAfterDeploy(at, facts));
-  const ignored = after.reduce((sum, one) => sum + one.ignored, 0);
-  if (ignored < MISSING_EVENTS || after.some((one) => handledIn(one) > 0)) return 0;
+  const minutesAfterDeploy = facts.minutes.filter(({ at }) => isAfterDeploy(at, facts));
+  const ignored = minutesAfterDeploy.reduce((sum, minute) => sum + minute.ignored, 0);
+  if (ignored < MISSING_EVENTS || minutesAfterDeploy.some((minute) => countHandled(minute) > 0))
+    return 0;
   // An event that fails or waits is not ignored. No counter has the waits, and an outage has no rows.
   const hasRetries =
-    after.some((one) => one.given_back > 0) ||
+    minutesAfterDeploy.some((minute) => minute.given_back > 0) ||
     facts.queues[0].content?.retries.rows.some(({ first_at }) => isAfterDeploy(first_at, facts));
   return hasRetries ? 0 : ignored;
 }

@@ -1,5 +1,6 @@
-// When refused webhooks are a problem. A pause does not end it, because a webhook may get one request
-// a day. All ages count until the sweeper's last read, so nothing ends while CloudWatch is not read.
+// Decides when refused webhook requests are a problem on the overview. A time without requests does
+// not end the problem, because a webhook may get one request a day. All ages count until the
+// sweeper's last read of CloudWatch, so no problem ends while CloudWatch is not read.
 import { isoTime } from "@todoke/core/base/time";
 import type { WebhookRefusals } from "@todoke/core/ops/columns";
 import type * as c from "../../contract.ts";
@@ -8,7 +9,10 @@ import type { Facts } from "../facts.ts";
 const MINUTE = 60_000;
 /** A later refusal may not have reached CloudWatch before this time. */
 const QUIET_MILLISECONDS = 5 * MINUTE;
-/** As for the alarm. Providers retry after pauses, and each retry must not send an alert. */
+/**
+ * The same time as for the alarm. Providers retry after pauses, and not every retry should send an
+ * alert.
+ */
 const LONG_QUIET_MILLISECONDS = 60 * MINUTE;
 const LONGEST_QUIET_MILLISECONDS = 6 * LONG_QUIET_MILLISECONDS;
 /** The app may have removed or renamed the webhook. Stripe retries for this long. */
@@ -21,54 +25,62 @@ const OUTAGE_REQUESTS = 10;
 const hasAccepted = ({ accepted_at, last_at }: WebhookRefusals): boolean => accepted_at > last_at;
 
 /** With two endpoints and one secret, a webhook accepts some requests and is still broken. */
-function quietNeeded({ is_mixed, returns, count }: WebhookRefusals): number {
+function chooseQuietMilliseconds({ is_mixed, returns, count }: WebhookRefusals): number {
   if (returns >= 2) return LONGEST_QUIET_MILLISECONDS;
   const isFixed = !is_mixed && (returns === 0 || count >= OUTAGE_REQUESTS);
   return isFixed ? QUIET_MILLISECONDS : LONG_QUIET_MILLISECONDS;
 }
 
 export function isOpen(
-  one: WebhookRefusals,
-  all: readonly WebhookRefusals[],
+  refusal: WebhookRefusals,
+  refusals: readonly WebhookRefusals[],
   readAt: number,
 ): boolean {
-  if (one.is_over) return false;
-  if (one.sweeps_left > 0) return true;
-  const quiet = readAt - one.last_at;
-  if (one.webhook !== undefined)
-    return quiet < (hasAccepted(one) ? quietNeeded(one) : SILENT_MILLISECONDS);
-  // Nothing can tell that such a webhook accepts again. It may be one whose name has come late.
-  const others = all.filter((other) => other !== one && other.since <= one.last_at);
-  return quiet < LONG_QUIET_MILLISECONDS || others.some((other) => isOpen(other, all, readAt));
+  if (refusal.is_over) return false;
+  if (refusal.sweeps_left > 0) return true;
+  const quietMilliseconds = readAt - refusal.last_at;
+  if (refusal.webhook !== undefined)
+    return (
+      quietMilliseconds <
+      (hasAccepted(refusal) ? chooseQuietMilliseconds(refusal) : SILENT_MILLISECONDS)
+    );
+  // These refusals name no webhook, so nothing can tell that it accepts requests again. It may be a
+  // webhook whose name has come late.
+  const others = refusals.filter((other) => other !== refusal && other.since <= refusal.last_at);
+  return (
+    quietMilliseconds < LONG_QUIET_MILLISECONDS ||
+    others.some((other) => isOpen(other, refusals, readAt))
+  );
 }
 
 /** One cause for each webhook and reason. */
 export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "now">): c.Cause[] {
   if (webhooks === undefined) return [];
   const { refusals, read_at, failure } = webhooks;
-  const refused = refusals
-    .filter((one) => isOpen(one, refusals, read_at))
+  const causes = refusals
+    .filter((refusal) => isOpen(refusal, refusals, read_at))
     .toSorted((a, b) => b.count - a.count)
     .map(
-      (one): c.Cause => ({
+      (refusal): c.Cause => ({
         code: "webhook_refused",
-        // So an outage has its alert although a stray request has already sent one.
-        severity: one.since_accepted >= OUTAGE_REQUESTS ? "critical" : "warning",
-        webhook: one.webhook,
-        reason: one.reason,
-        count: one.count,
-        since: isoTime(one.since),
-        failed_at: isoTime(one.last_at),
-        ...(hasAccepted(one) && {
-          accepted_at: isoTime(one.accepted_at),
-          deadline: isoTime(one.last_at + quietNeeded(one)),
+        // The higher severity gives an outage its own alert, even if a stray request has already
+        // sent one.
+        severity: refusal.since_accepted >= OUTAGE_REQUESTS ? "critical" : "warning",
+        webhook: refusal.webhook,
+        reason: refusal.reason,
+        count: refusal.count,
+        since: isoTime(refusal.since),
+        failed_at: isoTime(refusal.last_at),
+        ...(hasAccepted(refusal) && {
+          accepted_at: isoTime(refusal.accepted_at),
+          deadline: isoTime(refusal.last_at + chooseQuietMilliseconds(refusal)),
         }),
       }),
     );
-  if (failure === undefined || now - failure.since < UNREAD_MILLISECONDS) return refused;
+  if (failure === undefined || now - failure.since < UNREAD_MILLISECONDS) return causes;
   const { since, error } = failure;
   return [
-    ...refused,
+    ...causes,
     { code: "webhooks_unknown", severity: "warning", since: isoTime(since), error },
   ];
 }
