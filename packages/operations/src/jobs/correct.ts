@@ -1,3 +1,5 @@
+// An operator corrects the body of a dead letter: the consumer checks the new body, and a job
+// redrives it (sends it to the event queue again).
 import { type Json, parseJson, parseStructure } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { printable, textFault } from "@todoke/core/base/text";
@@ -20,16 +22,19 @@ import { findRecorded, getDeadLetter } from "../dead-letters/view.ts";
 import { newJobWrites, runJob } from "./jobs.ts";
 
 /** Reads an open dead letter, and builds its message with another body. */
-async function withBody(id: string, body: string, context: OperationsContext) {
+async function loadWithNewBody(id: string, body: string, context: OperationsContext) {
   const row = await getDeadLetter(id, context);
   const current = (await readMessages([row], context)).get(row.message_id);
   // An undelivered notification cannot be corrected: all notifications of an event are identical.
   if (row.kind !== "dead_letter" || row.status !== "open" || current === undefined) {
     throw new ApiProblem("conflict", { detail: "Only an open dead letter can be corrected." });
   }
-  const { [ENCODING_ATTRIBUTE]: encoding, ...others } = current.messageAttributes;
+  const { [ENCODING_ATTRIBUTE]: encoding, ...otherAttributes } = current.messageAttributes;
   const isCompressed = encoding?.stringValue === GZIP_BASE64;
-  const message = { body, messageAttributes: isCompressed ? others : current.messageAttributes };
+  const message = {
+    body,
+    messageAttributes: isCompressed ? otherAttributes : current.messageAttributes,
+  };
   const isTooLarge = messageBytes(message) > limits.queueMessageBytes;
   if (isTooLarge || textFault(body) !== undefined) {
     const fault = isTooLarge ? "is larger than SQS's 1 MiB" : "has a character that SQS refuses";
@@ -45,30 +50,30 @@ export async function checkBody(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<c.BodyCheck> {
-  const { message } = await withBody(id, body, context);
+  const { message } = await loadWithNewBody(id, body, context);
   const fields: DryRunRequest = { todokeDryRun: message };
-  const invoked =
+  const invocation =
     context.consumer &&
     (await sendProbe(context.consumer, {
       fields,
       withRecord: await needsRecord(context.dynamodb, context.tables.Ops),
       abortSignal: abortBefore(timeLeft, 1_000),
     }));
-  const answer = invoked?.kind === "answered" && invoked.answer;
-  if (isStubAnswer(answer))
+  const response = invocation?.kind === "answered" && invocation.answer;
+  if (isStubAnswer(response))
     throw new ApiProblem("unavailable", { detail: "sst dev is not running." });
-  const { data } = c.BodyCheck.safeParse(answer);
+  const { data } = c.BodyCheck.safeParse(response);
   if (data === undefined) {
     throw new ApiProblem("unavailable", { detail: "The consumer failed. Its log shows why." });
   }
-  const recordedOf = await findRecorded(
+  const findRecordedEvent = await findRecorded(
     data.events.flatMap(({ event_id }) => event_id ?? []),
     context,
   );
   return {
-    events: data.events.map((one) => ({
-      ...one,
-      id_taken: recordedOf(one.event_id) !== undefined,
+    events: data.events.map((event) => ({
+      ...event,
+      id_taken: findRecordedEvent(event.event_id) !== undefined,
     })),
   };
 }
@@ -86,14 +91,14 @@ export async function correct(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<string> {
-  const { row, current, message } = await withBody(id, body, context);
+  const { row, current, message } = await loadWithNewBody(id, body, context);
   if (revision !== undefined && revision !== row.revision) throw new ApiProblem("conflict");
   const job_id = newId(context);
   const event_id = row.event_id_guessed ? undefined : row.event_id;
   const entry = entryOf("dead_letters.correct", by, context, { job_id, event_id });
   const { at, actor, reason } = entry;
   const { stored, packed } = packMessage(message);
-  const fields = changedFields(parseJson(current.body), parseJson(body), []);
+  const fields = listChangedFields(parseJson(current.body), parseJson(body), []);
   const detail = printable(fields.join(", "), 500) || undefined;
   const after: DeadLetterRow = {
     ...withHistory(row, { at, action: "corrected", actor, reason, detail, job_id }),
@@ -118,21 +123,22 @@ export async function correct(
 
 const MAX_DEPTH = 20;
 
-/** The paths whose values differ. Without the values: the history outlives the payload. */
-function changedFields(
+/** The paths whose values differ. The values are left out, because the history outlives the payload. */
+function listChangedFields(
   a: Json | undefined,
   b: Json | undefined,
   path: readonly string[],
 ): string[] {
   if (a === b) return [];
   // An envelope can hold its payload as JSON in a string.
-  const [inA, inB] = [parseStructure(a), parseStructure(b)];
-  if (inA && inB && path.length < MAX_DEPTH) return changedFields(inA, inB, path);
+  const [parsedA, parsedB] = [parseStructure(a), parseStructure(b)];
+  if (parsedA && parsedB && path.length < MAX_DEPTH)
+    return listChangedFields(parsedA, parsedB, path);
   if (!a || !b || typeof a !== "object" || typeof b !== "object" || path.length === MAX_DEPTH) {
     return [path.join(".")];
   }
   const [before, after] = [new Map(Object.entries(a)), new Map(Object.entries(b))];
   return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) =>
-    changedFields(before.get(name), after.get(name), [...path, name]),
+    listChangedFields(before.get(name), after.get(name), [...path, name]),
   );
 }

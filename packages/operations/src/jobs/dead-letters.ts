@@ -1,3 +1,5 @@
+// Runs the jobs on dead letters and undelivered notifications: redrive, discard, restore and
+// resend.
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -43,7 +45,7 @@ export async function workOnDeadLetters(
 ): Promise<"running" | "watching" | "done"> {
   const { job, context } = worker;
   if (job.state === "watching") return waitForResults(worker);
-  const act = await actionOf(request.action, worker);
+  const act = await prepareAction(request.action, worker);
   const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
   for await (const page of selectedRows(request, worker)) {
     for (const batch of inBatches(page, { maxEntries })) {
@@ -56,18 +58,18 @@ export async function workOnDeadLetters(
   if (!(await reportMissed(request, worker))) return "running";
   if (request.action === "dead_letters.restore") return "done";
   if (worker.timeLeft() < 2 * STEP_MILLISECONDS) return "running";
-  await removeCopies(kindsOf(request), worker);
+  await removeCopies(listSelectedKinds(request), worker);
   if (request.action !== "dead_letters.redrive") return "done";
   await worker.save({ state: "watching" });
   return waitForResults(worker);
 }
 
-function kindsOf({ action, letters }: DeadLetterRequest) {
+function listSelectedKinds({ action, letters }: DeadLetterRequest) {
   if (!("message_ids" in letters)) return [filterOf(action, letters).kind];
   return deadLetterKinds.filter((kind) => kind === (SCOPES[action].kind ?? kind));
 }
 
-async function actionOf(action: DeadLetterAction, { context }: Worker) {
+async function prepareAction(action: DeadLetterAction, { context }: Worker) {
   switch (action) {
     case "dead_letters.redrive":
       return redrive;
@@ -83,14 +85,15 @@ async function actionOf(action: DeadLetterAction, { context }: Worker) {
 }
 
 /**
- * A row has only the name of its subscriber. If the notification went to another one with that name,
+ * The queue URL for each subscriber name, or undefined if two subscribers share the name. A row has
+ * only the name of its subscriber. If the notification went to another subscriber with that name,
  * the row would be closed, and its own subscriber would never get it.
  */
 export function queuesByName(subscriptions: readonly Subscription[]) {
   const candidates = subscriptions.filter(({ isOfOtherComponent }) => !isOfOtherComponent);
   const byName = Map.groupBy(candidates, ({ name }) => name);
   return new Map(
-    [...byName].map(([name, [one, other]]) => [name, other ? undefined : one?.queueUrl]),
+    [...byName].map(([name, [first, second]]) => [name, second ? undefined : first?.queueUrl]),
   );
 }
 
@@ -127,7 +130,7 @@ async function redrive(rows: Rows, worker: Worker): Promise<void> {
   ]);
   const waiting = marked.filter(({ job }) => job?.id === job_id && job.outcome === "moved");
   const { sqs, queues } = worker.context;
-  await send(waiting, queues.events, worker, (batch) => {
+  await sendRows(waiting, queues.events, worker, (batch) => {
     const labelled = batch.map(({ row: { source_message_id, message_id }, ...outgoing }) => {
       return { ...outgoing, label: { source_message_id, message_id, job_id } };
     });
@@ -151,7 +154,7 @@ async function restore(rows: Rows, worker: Worker): Promise<void> {
   });
 }
 
-/** Its event had expired when the sweeper found that it was missed. */
+/** The row's event had already expired when the sweeper found that the subscriber had missed it. */
 export const lacksNotification = ({ error_facts }: DeadLetterRow): boolean =>
   error_facts?.case === "rerun_expired";
 
@@ -165,23 +168,27 @@ async function resend(
   const expired = rows.filter(lacksNotification);
   if (expired.length > 0)
     await changeRows(expired, worker, (row) => ["not_sent", row, "event_expired"]);
-  const whole = rows.filter((row) => !lacksNotification(row));
-  for (const [queueUrl, some] of Map.groupBy(whole, (row) => queues.get(row.subscriber ?? ""))) {
-    const target = subscriptions.find((one) => one.own && queueUrl && one.queueUrl === queueUrl);
+  const sendable = rows.filter((row) => !lacksNotification(row));
+  for (const [queueUrl, queueRows] of Map.groupBy(sendable, (row) =>
+    queues.get(row.subscriber ?? ""),
+  )) {
+    const target = subscriptions.find(
+      (subscription) => subscription.own && queueUrl && subscription.queueUrl === queueUrl,
+    );
     // The rows are closed before the subscriber has handled anything. This time tells the overview that
     // the work is still open. It is written first, so that the subscriber's next report is later.
     if (target) await saveResendTime(target.endpoint, worker.context.clock(), worker.context);
     const refusal = queueUrl
-      ? await sendToSubscriber(some, queueUrl, worker).then(() => undefined, refusalOf)
+      ? await sendToSubscriber(queueRows, queueUrl, worker).then(() => undefined, classifyRefusal)
       : "no_queue";
-    await changeRows(some, worker, (row, entry) =>
+    await changeRows(queueRows, worker, (row, entry) =>
       refusal ? ["not_sent", row, refusal] : ["sent", closed(row, { ...entry, action: "sent" })],
     );
   }
 }
 
 const sendToSubscriber = (rows: Rows, queueUrl: string, worker: Worker): Promise<void> =>
-  send(rows, queueUrl, worker, (batch) => {
+  sendRows(rows, queueUrl, worker, (batch) => {
     const messages = batch.map(({ row: _, message, ...ids }) => ({
       ...markResent(message),
       ...ids,
@@ -190,7 +197,7 @@ const sendToSubscriber = (rows: Rows, queueUrl: string, worker: Worker): Promise
   });
 
 /** @throws a transient error again, so that the next worker retries */
-function refusalOf(error: unknown): "no_queue" | "access_denied" {
+function classifyRefusal(error: unknown): "no_queue" | "access_denied" {
   if (/QueueDoesNotExist|NonExistentQueue/.test(String(error))) return "no_queue";
   if (/AccessDenied/.test(String(error))) return "access_denied";
   throw error;
@@ -204,7 +211,7 @@ interface Outgoing {
 }
 
 /** @throws unless SQS has accepted every message */
-async function send(
+async function sendRows(
   rows: Rows,
   queueUrl: string,
   { job, context }: Worker,

@@ -15,7 +15,7 @@ export type Reaction = Extract<
 /**
  * Reads what a subscriber would do with these notifications, if they reached it now.
  *
- * @returns a function for each of the events
+ * @returns a function that gives the reaction to each of the events
  */
 export async function readReactions(
   { endpoint, inbox }: Subscription,
@@ -26,8 +26,8 @@ export async function readReactions(
   const report = (await readSubscriberReport(endpoint, context)) ?? {};
   const readReceipts = receiptReader(report, inbox, context);
   const distinct = new Map(events.map((event) => [keyOf(event), event]));
-  const found = (await readReceipts?.([...distinct.values()])) ?? [];
-  const handled = new Set(found.map(({ event }) => keyOf(event)));
+  const receipts = (await readReceipts?.([...distinct.values()])) ?? [];
+  const handled = new Set(receipts.map(({ event }) => keyOf(event)));
   // After a change of `name`, a receipt under the new name alone makes the subscriber skip the event.
   const isCertain = readReceipts && new Set(storedNames(report).map(({ name }) => name)).size === 1;
   return (event) => {
@@ -42,6 +42,9 @@ export const nameOf = (row: Pick<c.Receipt, "event_id" | "event_type">): EventNa
   eventType: row.event_type ?? "",
 });
 
-/** Two components on one topic can publish the same id with different types. */
+/**
+ * The key includes the type, because two components on one topic can publish the same id with
+ * different types.
+ */
 export const keyOf = ({ eventId, eventType }: EventName): string =>
   JSON.stringify([eventId, eventType]);

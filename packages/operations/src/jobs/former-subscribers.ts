@@ -1,5 +1,7 @@
-// Receipts belong to one subscriber. If a handler has moved, its new subscriber has none for the earlier
-// events, and would do their work again. Only the team knows whether it is the same work, so this warns.
+// Finds the subscribers that used to handle some events, for a warning in a job's preview. Receipts
+// belong to one subscriber. If a handler has moved, its new subscriber has no receipts for the
+// earlier events, and would do their work again. Only the team knows whether it is the same work,
+// so the preview only warns.
 
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { listSubscriberReports } from "@todoke/core/ops/subscribers";
@@ -30,35 +32,46 @@ export async function findFormerSubscribers(
 ): Promise<Former[]> {
   if (rows.length === 0) return [];
   const reports = await listSubscriberReports(context);
-  const deployed = subscriptions.flatMap((one) =>
-    one.own ? { ...one, report: reports.find(({ id }) => id === one.endpoint) ?? {} } : [],
+  const deployed = subscriptions.flatMap((subscription) =>
+    subscription.own
+      ? { ...subscription, report: reports.find(({ id }) => id === subscription.endpoint) ?? {} }
+      : [],
   );
   const target = deployed.find(({ name }) => name === recipient);
-  const others = deployed.filter((one) => one !== target && !hasReceiptsOf(target, one.report));
+  const others = deployed.filter(
+    (subscriber) => subscriber !== target && !sharesReceipts(target, subscriber.report),
+  );
   // A report stays when its queue is deleted. The queue may only have been replaced, as for FIFO.
   const removed = reports.filter(
     (report) =>
       !subscriptions.some(({ endpoint }) => endpoint === report.id) &&
-      !deployed.some((one) => hasReceiptsOf(one, report) || mayContinue(one, report)),
+      !deployed.some(
+        (subscriber) => sharesReceipts(subscriber, report) || mayContinue(subscriber, report),
+      ),
   );
-  const found = await Promise.all(others.map((one) => ofDeployed(rows, one, context)));
-  return [...found.flat(), ...ofRemoved(rows, removed)];
+  const formerDeployed = await Promise.all(
+    others.map((subscriber) => findFormerDeployed(rows, subscriber, context)),
+  );
+  return [...formerDeployed.flat(), ...findFormerRemoved(rows, removed)];
 }
 
 type Deployed = Subscription & { readonly report: ProgressColumns };
 
 /** Two functions with one `name` and one inbox share their receipts. */
-const hasReceiptsOf = (one: Deployed | undefined, { names }: ProgressColumns): boolean =>
-  [...(names ?? [])].some((name) => one?.report.names?.has(name));
+const sharesReceipts = (subscriber: Deployed | undefined, { names }: ProgressColumns): boolean =>
+  [...(names ?? [])].some((name) => subscriber?.report.names?.has(name));
 
-/** It has the inbox of this report, and has not run since it got its queue. */
+/**
+ * Whether a subscriber may continue the one that wrote the `earlier` report: it has the same inbox,
+ * and has not run since it got its queue.
+ */
 const mayContinue = ({ inbox, report }: Deployed, earlier: ProgressColumns): boolean =>
-  report.names === undefined && storedNames(earlier).some((one) => one.inbox === inbox);
+  report.names === undefined && storedNames(earlier).some((stored) => stored.inbox === inbox);
 
-/** Each shows that it was handled. */
+/** Each of these columns shows that the subscriber has handled the event. */
 const COLUMNS = ["done_at", "reopened_at"];
 
-async function ofDeployed(
+async function findFormerDeployed(
   rows: readonly RecordedEvent[],
   { name: subscriber, inbox, types, report }: Deployed,
   context: OperationsContext,
@@ -69,21 +82,31 @@ async function ofDeployed(
     .filter(
       ({ eventType: type }) => types?.includes(type) === false || reportsNoHandler(report, type),
     );
-  const names = storedNames(report).flatMap((one) => (one.inbox === inbox ? one.name : []));
+  const names = storedNames(report).flatMap((stored) =>
+    stored.inbox === inbox ? stored.name : [],
+  );
   // One unreadable inbox must not prevent a replay to another subscriber.
-  const itemOf = await readSubscriberItems(events, { inbox, names }, COLUMNS, context).catch(
+  const findItem = await readSubscriberItems(events, { inbox, names }, COLUMNS, context).catch(
     () => undefined,
   );
-  const evidence = itemOf ? "receipts" : "unreadable";
+  const evidence = findItem ? "receipts" : "unreadable";
   return events
     .filter(
-      (event) => !itemOf || names.some((name) => COLUMNS.some((one) => itemOf(name, event)?.[one])),
+      (event) =>
+        !findItem ||
+        names.some((name) => COLUMNS.some((column) => findItem(name, event)?.[column])),
     )
     .map(({ eventType: event_type }) => ({ subscriber, event_type, evidence }));
 }
 
-/** Access to an inbox ends with its subscriber. So this goes by its report. */
-function ofRemoved(rows: readonly RecordedEvent[], reports: readonly ProgressColumns[]): Former[] {
+/**
+ * Todoke cannot read the inbox of a removed subscriber, so this decides by the subscriber's last
+ * report.
+ */
+function findFormerRemoved(
+  rows: readonly RecordedEvent[],
+  reports: readonly ProgressColumns[],
+): Former[] {
   return rows.flatMap(({ event_type = "", recorded_at = "" }) => {
     const ranAfter = ({ finished_at = 0 }: ProgressColumns) =>
       finished_at + REPEAT_MILLISECONDS >= Date.parse(recorded_at);

@@ -24,8 +24,8 @@ import { filterOf } from "./selection.ts";
 import { getJob } from "./view.ts";
 import { LeaseLost, startWorker, type Worker } from "./worker.ts";
 
-// A job is an action on many events or dead letters. The API starts it, and the sweeper function
-// continues it every minute. It does not depend on an open browser.
+// A job is an action on many events or dead letters. The API starts a job, and the sweeper function
+// continues it every minute. A job does not depend on an open browser.
 
 /** A job that makes no progress for this long fails. */
 const STALLED_MILLISECONDS = 60 * 60_000;
@@ -68,7 +68,7 @@ export async function newJobWrites(
   const { rate_per_second } = request;
   const job: Job = {
     id,
-    ...actionColumns(request),
+    ...buildActionColumns(request),
     expired_before: expiredBeforeOf(request, Date.parse(at), context),
     actor,
     reason,
@@ -77,18 +77,18 @@ export async function newJobWrites(
     created_at: at,
     progress_at: at,
     outcomes: [],
-    total: await totalOf(request, timeLeft, context),
+    total: await queryTotal(request, timeLeft, context),
   };
   return addJob(context.tables.Ops, job, toStored(request));
 }
 
 /**
  * Callers and pages of version 0.3 fail on a job with an action that they do not know. So a replay is
- * listed under the other action that sends to one subscriber, and `kind` names it. Workers go by the
- * stored request, and one of version 0.3 fails on that of a replay before it sends anything.
- * Version 0.6 does the same with `subscriber.rerun`.
+ * listed under the other action that sends to one subscriber, and `kind` names it. Workers use the
+ * stored request. A worker of version 0.3 fails on the request of a replay before it sends
+ * anything. A worker of version 0.6 fails in the same way on `subscriber.rerun`.
  */
-function actionColumns(request: c.JobBody): Pick<JobRow, "action" | "replay" | "is_rerun"> {
+function buildActionColumns(request: c.JobBody): Pick<JobRow, "action" | "replay" | "is_rerun"> {
   if (!isReplay(request)) return { action: request.action };
   const { subscriber, events, confirmed } = request;
   const { event_type, event_types = event_type ? [event_type] : undefined, from } = events;
@@ -99,21 +99,22 @@ function actionColumns(request: c.JobBody): Pick<JobRow, "action" | "replay" | "
 
 /**
  * A worker of version 0.4 knows only times and `event_types`. After a rollback it would ignore the
- * other conditions of a replay, and send every event. Without `events`, it fails before it sends.
+ * other conditions of a replay, and send every event. So such conditions are stored as `selection`:
+ * without `events`, that worker fails before it sends.
  */
 function toStored(request: c.JobBody) {
   if (request.action !== "subscriber.replay") return request;
-  const { events, ...others } = request;
-  const isNewer = events.event_ids || events.state || events.event_type;
-  return isNewer ? { ...others, selection: events } : request;
+  const { events, ...otherFields } = request;
+  const hasNewerConditions = events.event_ids || events.state || events.event_type;
+  return hasNewerConditions ? { ...otherFields, selection: events } : request;
 }
 
 function fromStored({ selection, ...request }: Record<string, unknown>): c.JobBody {
-  // As `newJobWrites` has written it.
+  // The cast is safe, because `buildJobWrites` has stored a valid request.
   return (selection ? { ...request, events: selection } : request) as c.JobBody;
 }
 
-async function totalOf(
+async function queryTotal(
   request: c.JobBody,
   timeLeft: TimeLeft,
   context: OperationsContext,
@@ -152,7 +153,7 @@ export async function stopJob(
 /**
  * Works on one job until it ends or the time is up, unless another worker has it.
  *
- * @returns the error, if one has kept it from any progress
+ * @returns the error, if an error has kept the job from making any progress
  */
 export async function runJob(
   id: string,
@@ -164,7 +165,7 @@ export async function runJob(
   const { progress_at } = worker.job;
   const release = (error?: string) => worker.save({ error, lease_until: isoTime(context.clock()) });
   try {
-    const state = await work(fromStored(await readJobRequest(id, context)), worker);
+    const state = await dispatchJob(fromStored(await readJobRequest(id, context)), worker);
     await (state === "done" ? worker.end("done") : release());
     return undefined;
   } catch (error) {
@@ -177,7 +178,7 @@ export async function runJob(
   }
 }
 
-function work(request: c.JobBody, worker: Worker) {
+function dispatchJob(request: c.JobBody, worker: Worker) {
   if (request.action === "event.republish") return republishEvents(request, worker);
   if (isReplay(request)) return replayEvents(request, worker);
   return workOnDeadLetters(request, worker);

@@ -16,8 +16,9 @@ import { readOutcomes } from "./rows.ts";
 import { type DeadLetterRequest, filterAsSeen, SCOPES, wasTakenBy } from "./selection.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
-// A selected dead letter can leave the selection before the job reaches it, usually through another
-// job. It then has no result. The job's last step finds such rows and says what became of them.
+// A selected dead letter can leave the selection before the job reaches it, usually because another
+// job has changed it. The dead letter then has no result. The job's last step finds such rows and
+// stores what became of them.
 
 interface Missed {
   readonly message_id: string;
@@ -25,9 +26,12 @@ interface Missed {
   readonly row: DeadLetterRow | undefined;
 }
 
-/** The lists in which they can be now, the most likely first. */
+/** The lists in which missed dead letters can be now, the most likely first. */
 const STATUSES = ["resolved", "discarded", "open"] as const;
-/** Closed dead letters are kept for 400 days. Of each list, the job's total and so many more are read. */
+/**
+ * Limits the search, because closed dead letters are kept for 400 days. From each list, the job's
+ * total and this many more rows are read.
+ */
 const EXTRA_ROWS = 2_000;
 const RESULTS_PER_TRANSACTION = 50;
 
@@ -49,7 +53,7 @@ export async function reportMissed(request: DeadLetterRequest, worker: Worker): 
     }
     return row.status === status || wasTakenBy(worker.job.id, row) ? [] : [{ message_id, row }];
   });
-  return report(missed, request, worker);
+  return saveNewResults(missed, request, worker);
 }
 
 const countMissing = async ({ job, context }: Worker): Promise<number> =>
@@ -66,12 +70,13 @@ async function searchLists(
   let { list, read, cursor } = job.missed ?? { list: 0, read: 0 };
   for (let status = STATUSES[list]; status !== undefined; status = STATUSES[list]) {
     if (worker.timeLeft() < STEP_MILLISECONDS) return false;
-    // Without the cause: a dead letter that failed again can have another one.
+    // The query leaves out the cause, because a dead letter that failed again can have another
+    // cause.
     const page = await queryRows({ kind, status, from, to }, { limit: 200, cursor }, context);
     const missed = page.rows
       .filter((row) => wasSeen(row) && !isListed(row, filter) && !wasTakenBy(job.id, row))
       .map((row) => ({ message_id: row.message_id, row }));
-    if (!(await report(missed, request, worker))) return false;
+    if (!(await saveNewResults(missed, request, worker))) return false;
     if (missed.length > 0 && (await countMissing(worker)) <= 0) break;
     read += page.rows.length;
     cursor = read < (job.total ?? 0) + EXTRA_ROWS ? page.next_cursor : undefined;
@@ -81,7 +86,7 @@ async function searchLists(
   return true;
 }
 
-function outcomeOf(
+function classifyMissed(
   row: DeadLetterRow | undefined,
   { action }: DeadLetterRequest,
 ): Pick<JobResult, "outcome" | "detail" | "other_job_id"> {
@@ -96,7 +101,7 @@ function outcomeOf(
 }
 
 /** Writes the results that the job does not have yet. @returns false if the time ran out */
-async function report(
+async function saveNewResults(
   missed: readonly Missed[],
   request: DeadLetterRequest,
   { job, context, timeLeft }: Worker,
@@ -104,7 +109,7 @@ async function report(
   const { id, action, actor } = job;
   const at = isoTime(context.clock());
   const results = missed.map(({ message_id, row }): JobResultRow => {
-    const result = { id, action, actor, at, ...outcomeOf(row, request) };
+    const result = { id, action, actor, at, ...classifyMissed(row, request) };
     return {
       // `~` sorts after the times with which the other results begin.
       id: jobResultId(id, "~", row?.position ?? message_id),
@@ -114,8 +119,8 @@ async function report(
   });
   const distinct = new Map(results.map((result) => [result.id, result]));
   const stored = await findJobResultIds(id, [...distinct.keys()], context);
-  const fresh = [...distinct.values()].filter((result) => !stored.has(result.id));
-  for (const batch of inBatches(fresh, { maxEntries: RESULTS_PER_TRANSACTION })) {
+  const newResults = [...distinct.values()].filter((result) => !stored.has(result.id));
+  for (const batch of inBatches(newResults, { maxEntries: RESULTS_PER_TRANSACTION })) {
     if (timeLeft() < STEP_MILLISECONDS) return false;
     await addCountedResults(batch, timeLeft, context);
   }

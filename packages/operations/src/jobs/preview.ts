@@ -25,8 +25,8 @@ import { expiredBeforeOf } from "./retention.ts";
 import { filterAsSeen } from "./selection.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
-// What a job that sends notifications again would do: which events it sends, and what each
-// subscriber does with them. It only reads.
+// The preview of a job that sends notifications again: which events the job would send, and what
+// each subscriber would do with them. The preview only reads.
 
 type ResendRequest = Extract<c.JobPreviewBody, { letters: unknown }>;
 type EventsRequest = Exclude<c.JobPreviewBody, ResendRequest>;
@@ -87,7 +87,7 @@ export async function previewJob(
     if (timeLeft() < 3 * STEP_MILLISECONDS) break;
   }
   const deliveries = forecasts.flatMap(({ event_type, deliveries }) =>
-    deliveries.map((one) => ({ ...one, event_type })),
+    deliveries.map((delivery) => ({ ...delivery, event_type })),
   );
   return {
     items: [
@@ -105,15 +105,15 @@ export async function previewJob(
   };
 }
 
-const countEqual = <One extends object>(all: readonly One[]) =>
-  [...Map.groupBy(all, (one) => JSON.stringify(one)).values()].flatMap((equal) =>
-    equal.slice(0, 1).map((one) => ({ ...one, count: equal.length })),
+const countEqual = <Entry extends object>(entries: readonly Entry[]) =>
+  [...Map.groupBy(entries, (entry) => JSON.stringify(entry)).values()].flatMap((equal) =>
+    equal.slice(0, 1).map((entry) => ({ ...entry, count: equal.length })),
   );
 
-const idsOf = ({ events }: EventsRequest) =>
+const listEventIds = ({ events }: EventsRequest) =>
   "event_ids" in events && events.event_ids ? [...new Set(events.event_ids)] : undefined;
 
-/** To whom else the selection can be sent. */
+/** The subscribers to which the selected events can also be sent one by one. */
 async function readRecipients(
   request: EventsRequest,
   forecasts: readonly Forecast[],
@@ -121,26 +121,34 @@ async function readRecipients(
   caller: Caller,
   context: OperationsContext,
 ): Promise<Pick<c.JobPreview, "recipients" | "only_undelivered_to">> {
-  const ids = idsOf(request) ?? [];
+  const ids = listEventIds(request) ?? [];
   const undelivered = await readUndelivered(ids, caller, context);
   const recipients = subscriptions.flatMap(({ name: subscriber, own }) => {
-    const open = undelivered.filter((one) => one.subscriber === subscriber);
-    // A resend of these would leave out a selected event that is not among them.
-    const hasAll = open.length > 0 && new Set(open.map((one) => one.event_id)).size === ids.length;
-    if (hasAll) return { subscriber, message_ids: open.map((one) => one.message_id) };
+    const open = undelivered.filter((notification) => notification.subscriber === subscriber);
+    // Resending a subscriber's undelivered notifications is offered only if they cover every
+    // selected event.
+    const hasAll =
+      open.length > 0 &&
+      new Set(open.map((notification) => notification.event_id)).size === ids.length;
+    if (hasAll)
+      return { subscriber, message_ids: open.map((notification) => notification.message_id) };
     return own ? { subscriber } : [];
   });
   const withAll = recipients.filter((recipient) => "message_ids" in recipient);
   const withSome = recipients.filter(({ subscriber }) =>
-    undelivered.some((one) => one.subscriber === subscriber),
+    undelivered.some((notification) => notification.subscriber === subscriber),
   );
-  // A pending or stopped event can only go to all, so it must not be left out by default.
+  // A pending or stopped event can only go to all subscribers, so it must not be left out by
+  // default.
   const sendsNothing = forecasts.every(({ job }) => job !== "sent");
-  const [one, other] = withAll.length === 0 && sendsNothing ? withSome : withAll;
-  return { recipients, only_undelivered_to: other ? undefined : one?.subscriber };
+  const [first, second] = withAll.length === 0 && sendsNothing ? withSome : withAll;
+  return { recipients, only_undelivered_to: second ? undefined : first?.subscriber };
 }
 
-/** The open undelivered notifications of these events. Each takes a query, so a long list gets none. */
+/**
+ * The open undelivered notifications of these events. Each event takes a query, so a long list
+ * returns none.
+ */
 async function readUndelivered(
   ids: readonly string[],
   caller: Caller,
@@ -149,8 +157,10 @@ async function readUndelivered(
   if (ids.length === 0 || ids.length > PAGE_SIZE) return [];
   if ((await readCounters("undelivered", context)).length === 0) return [];
   const read = async (eventId: string) => {
-    const letters = await deadLettersOfEvent(eventId, caller, context);
-    const open = letters.filter(({ kind, status }) => kind === "undelivered" && status === "open");
+    const deadLetters = await deadLettersOfEvent(eventId, caller, context);
+    const open = deadLetters.filter(
+      ({ kind, status }) => kind === "undelivered" && status === "open",
+    );
     const [receipt] = open.length > 0 ? await readReceipts([eventId], context) : [];
     // Another component on the topic can have an event with this id.
     return open.filter(({ event_type }) => event_type === (receipt?.event_type ?? event_type));
@@ -158,7 +168,7 @@ async function readUndelivered(
   return (await pMap(ids, read, { concurrency: limits.concurrency })).flat();
 }
 
-function sliceOf(ids: readonly string[], { at, offset = 0 }: Position) {
+function slicePage(ids: readonly string[], { at, offset = 0 }: Position) {
   const end = offset + PAGE_SIZE;
   return { some: ids.slice(offset, end), next: end < ids.length ? { at, offset: end } : undefined };
 }
@@ -166,11 +176,11 @@ function sliceOf(ids: readonly string[], { at, offset = 0 }: Position) {
 // Events, to all subscribers or to one
 
 async function readEvents(request: EventsRequest, position: Position, context: OperationsContext) {
-  const ids = idsOf(request);
+  const ids = listEventIds(request);
   if (ids) {
-    const { some, next } = sliceOf(ids, position);
-    const rows = await readRows(some, context);
-    return { rows: [...rows.values()], missing: some.length - rows.size, next };
+    const { some: pageIds, next } = slicePage(ids, position);
+    const rows = await readRows(pageIds, context);
+    return { rows: [...rows.values()], missing: pageIds.length - rows.size, next };
   }
   const { at, cursor } = position;
   const { event_types, ...filter }: c.ReplayEvents = request.events;
@@ -203,74 +213,89 @@ async function previewEvents(
 ): Promise<Page> {
   const { rows, missing, next } = await readEvents(request, position, context);
   const isRerun = request.action === "subscriber.rerun";
-  /** One for each row. */
-  function forecast(): Promise<Forecast[]> {
+  /** Returns one forecast for each row. */
+  function forecastRows(): Promise<Forecast[]> {
     if (request.action === "event.republish")
-      return throughTopic(rows, request.force, subscriptions, context);
-    if (isRerun && target) return runningAgain(rows, Date.parse(position.at), target, context);
-    return toOneQueue(rows, request.subscriber, subscriptions, context);
+      return forecastRepublish(rows, request.force, subscriptions, context);
+    if (isRerun && target) return forecastRerun(rows, Date.parse(position.at), target, context);
+    return forecastReplay(rows, request.subscriber, subscriptions, context);
   }
-  const found = await forecast();
-  const own = subscriptions.flatMap((one) => (one.own ? one.name : []));
+  const forecasts = await forecastRows();
+  const ownNames = subscriptions.flatMap((subscription) =>
+    subscription.own ? subscription.name : [],
+  );
   const atRisk = rows.filter((_, index) =>
-    found[index]?.deliveries.some((one) =>
+    forecasts[index]?.deliveries.some((delivery) =>
       target
-        ? !NO_RISK.includes(one.forecast)
-        : own.includes(one.subscriber) && MAY_RUN.includes(one.forecast),
+        ? !NO_RISK.includes(delivery.forecast)
+        : ownNames.includes(delivery.subscriber) && MAY_RUN.includes(delivery.forecast),
     ),
   );
   const former = await findFormerSubscribers(atRisk, target?.name, subscriptions, context);
-  return { forecasts: [...found, ...unsent("not_found", missing)], former, next };
+  return {
+    forecasts: [...forecasts, ...createUnsentForecasts("not_found", missing)],
+    former,
+    next,
+  };
 }
 
-/** Other events that are not run again do get the warning, because the admin will repair them in another way. */
+/**
+ * The forecasts that need no warning about former subscribers. Other events that are not run again
+ * do get the warning, because the admin will repair them in another way.
+ */
 const NO_RISK = ["handled", "filtered", "handler_gone"];
 
-/** A subscriber that has just taken over a handler has not reported it yet, or has never run. */
+/**
+ * The forecasts with which a handler may run. A subscriber that has just taken over a handler has
+ * not reported it yet, or has never run.
+ */
 const MAY_RUN = ["gets", "no_handler", "unchecked"];
 
-const unsent = (job: c.JobForecast, length: number): Forecast[] =>
+const createUnsentForecasts = (job: c.JobForecast, length: number): Forecast[] =>
   Array.from({ length }, () => ({ event_type: "", job, deliveries: [] }));
 
-/** For a job that reads no receipts itself. One unreadable inbox must not hide the other subscribers. */
-const unchecked = () => (): Reaction => "unchecked";
+/**
+ * The fallback if receipts cannot be read, for a job that reads none itself. One unreadable inbox
+ * must not hide the other subscribers.
+ */
+const assumeUnchecked = () => (): Reaction => "unchecked";
 
-async function throughTopic(
+async function forecastRepublish(
   rows: readonly InboxRow[],
   force: boolean,
   subscriptions: readonly Subscription[],
   context: OperationsContext,
 ): Promise<Forecast[]> {
-  const jobOf = (row: InboxRow): c.JobForecast => {
+  const forecastJob = (row: InboxRow): c.JobForecast => {
     const obstacle = obstacleOf(row);
     if (obstacle === "pending") return "sent";
     return obstacle ?? (force ? "sent" : "already_sent");
   };
-  const published = rows.filter((row) => jobOf(row) === "sent").map(nameOf);
+  const published = rows.filter((row) => forecastJob(row) === "sent").map(nameOf);
   const forecasters = await Promise.all(
     subscriptions.map(async (subscription) => {
       const { name: subscriber, subscriptionArn, types, isFilterDenied } = subscription;
       const takes = (type: string) => types?.includes(type) ?? true;
       const taken = published.filter(({ eventType }) => takes(eventType));
-      const reactionTo = await readReactions(subscription, taken, context).catch(unchecked);
-      const forecastOf = (row: InboxRow): c.SubscriberForecast => {
+      const reactionTo = await readReactions(subscription, taken, context).catch(assumeUnchecked);
+      const forecastDelivery = (row: InboxRow): c.SubscriberForecast => {
         if (!subscriptionArn.startsWith("arn:")) return "unconfirmed";
         if (!takes(row.event_type ?? "")) return "filtered";
         const reaction = reactionTo(nameOf(row));
         if (reaction === "handled" || reaction === "no_handler") return reaction;
         return isFilterDenied ? "unchecked" : reaction;
       };
-      return (row: InboxRow) => ({ subscriber, forecast: forecastOf(row) });
+      return (row: InboxRow) => ({ subscriber, forecast: forecastDelivery(row) });
     }),
   );
   return rows.map((row) => ({
     event_type: row.event_type ?? "",
-    job: jobOf(row),
-    deliveries: jobOf(row) === "sent" ? forecasters.map((forecast) => forecast(row)) : [],
+    job: forecastJob(row),
+    deliveries: forecastJob(row) === "sent" ? forecasters.map((forecast) => forecast(row)) : [],
   }));
 }
 
-async function toOneQueue(
+async function forecastReplay(
   rows: readonly InboxRow[],
   subscriber: string,
   subscriptions: readonly Subscription[],
@@ -282,25 +307,30 @@ async function toOneQueue(
   return rows.map((row) => {
     const reaction = reactionTo(nameOf(row));
     const skip = skipOf(row, target.types, reaction === "handled" ? reaction : undefined);
-    return ofOneSubscriber(row, subscriber, skip, reaction);
+    return toSubscriberForecast(row, subscriber, skip, reaction);
   });
 }
 
-async function runningAgain(
+async function forecastRerun(
   rows: readonly InboxRow[],
   handledBy: number,
   target: Target,
   context: OperationsContext,
 ): Promise<Forecast[]> {
-  const verdictOf = await readRerunnable(rows, { handledBy }, target, context);
+  const getVerdict = await readRerunnable(rows, { handledBy }, target, context);
   return rows.map((row) => {
-    const { skip: byReceipt, wasReopened } = verdictOf(row);
+    const { skip: byReceipt, wasReopened } = getVerdict(row);
     const skip = skipOf(row, target.types, byReceipt);
-    return ofOneSubscriber(row, target.name, skip, wasReopened ? "repeats_rerun" : "runs_again");
+    return toSubscriberForecast(
+      row,
+      target.name,
+      skip,
+      wasReopened ? "repeats_rerun" : "runs_again",
+    );
   });
 }
 
-function ofOneSubscriber(
+function toSubscriberForecast(
   { event_type = "" }: InboxRow,
   subscriber: string,
   skip: Skip | undefined,
@@ -314,16 +344,20 @@ function ofOneSubscriber(
 
 // Undelivered notifications, each to its own subscriber
 
-async function readLetters(request: ResendRequest, position: Position, context: OperationsContext) {
+async function readUndeliveredPage(
+  request: ResendRequest,
+  position: Position,
+  context: OperationsContext,
+) {
   const { letters } = request;
   if ("message_ids" in letters) {
-    const { some, next } = sliceOf([...new Set(letters.message_ids)], position);
-    const open = [...(await findDeadLetters(some, context)).values()].filter(
+    const { some: pageIds, next } = slicePage([...new Set(letters.message_ids)], position);
+    const open = [...(await findDeadLetters(pageIds, context)).values()].filter(
       ({ kind, status }) => kind === "undelivered" && status === "open",
     );
-    // One that is named by its own id and by a copy's is sent once.
+    // A notification that is named by its own id and by a copy's id is sent once.
     const rows = [...new Map(open.map((row) => [row.message_id, row])).values()];
-    return { rows, closed: some.length - open.length, next };
+    return { rows, closed: pageIds.length - open.length, next };
   }
   const { at, cursor } = position;
   const { filter, wasSeen } = filterAsSeen(request, letters, { created_at: at });
@@ -332,50 +366,57 @@ async function readLetters(request: ResendRequest, position: Position, context: 
   return { rows: page.rows.filter(wasSeen), closed: 0, next };
 }
 
-function eventOf({ event_id: eventId, event_type: eventType, event_id_guessed }: DeadLetterRow) {
+function findEventName({
+  event_id: eventId,
+  event_type: eventType,
+  event_id_guessed,
+}: DeadLetterRow) {
   return eventId && eventType && !event_id_guessed ? { eventId, eventType } : undefined;
 }
 
-/** These do not pass the topic, so neither its filters nor its deduplication apply. */
+/** Resent notifications do not pass the topic, so neither its filters nor its deduplication apply. */
 async function previewUndelivered(
   request: ResendRequest,
   position: Position,
   subscriptions: readonly Subscription[],
   context: OperationsContext,
 ): Promise<Page> {
-  const { rows, closed, next } = await readLetters(request, position, context);
+  const { rows, closed, next } = await readUndeliveredPage(request, position, context);
   const queues = queuesByName(subscriptions);
-  const whole = rows.filter((row) => !lacksNotification(row));
+  const sendable = rows.filter((row) => !lacksNotification(row));
   const forecasts = [
-    ...unsent("closed", closed),
-    ...unsent("not_found", rows.length - whole.length),
+    ...createUnsentForecasts("closed", closed),
+    ...createUnsentForecasts("not_found", rows.length - sendable.length),
   ];
   const former: Former[] = [];
-  for (const [subscriber, some] of Map.groupBy(whole, (row) => row.subscriber ?? "")) {
+  for (const [subscriber, subscriberRows] of Map.groupBy(sendable, (row) => row.subscriber ?? "")) {
     const queueUrl = queues.get(subscriber);
-    const target = subscriptions.find((one) => queueUrl && one.queueUrl === queueUrl);
-    const events = some.flatMap((row) => eventOf(row) ?? []);
-    const reactionTo = target && (await readReactions(target, events, context).catch(unchecked));
-    const earlier = new Set<string>();
-    const forecastOf = (row: DeadLetterRow): c.SubscriberForecast => {
-      const event = eventOf(row);
+    const target = subscriptions.find(
+      (subscription) => queueUrl && subscription.queueUrl === queueUrl,
+    );
+    const events = subscriberRows.flatMap((row) => findEventName(row) ?? []);
+    const reactionTo =
+      target && (await readReactions(target, events, context).catch(assumeUnchecked));
+    const seenKeys = new Set<string>();
+    const forecastDelivery = (row: DeadLetterRow): c.SubscriberForecast => {
+      const event = findEventName(row);
       if (reactionTo === undefined) return "no_queue";
       if (event === undefined) return "unchecked";
       // Each failed copy of a notification has a row. The first that is handled leaves the receipt.
-      const isCopy = earlier.has(keyOf(event));
-      earlier.add(keyOf(event));
+      const isCopy = seenKeys.has(keyOf(event));
+      seenKeys.add(keyOf(event));
       return isCopy && reactionTo(event) === "gets" ? "handled" : reactionTo(event);
     };
-    for (const row of some) {
-      const deliveries = [{ subscriber, forecast: forecastOf(row) }];
+    for (const row of subscriberRows) {
+      const deliveries = [{ subscriber, forecast: forecastDelivery(row) }];
       forecasts.push({
         event_type: row.event_type ?? "",
         job: target ? "sent" : "left_out",
         deliveries,
       });
     }
-    const atRisk = some.filter((row) => {
-      const event = eventOf(row);
+    const atRisk = subscriberRows.filter((row) => {
+      const event = findEventName(row);
       return event && reactionTo && MAY_RUN.includes(reactionTo(event));
     });
     const recorded = await readRecordedEvents(atRisk, context);
@@ -384,13 +425,16 @@ async function previewUndelivered(
   return { forecasts, former, next };
 }
 
-/** Each event once. Its time is from its receipt, which an event of another component lacks. */
+/**
+ * Lists each event of these rows once. The time is from the event's receipt. An event of another
+ * component has no receipt, and gets the row's `sent_at`.
+ */
 async function readRecordedEvents(rows: readonly DeadLetterRow[], context: OperationsContext) {
   const receipts = await readReceipts(
     rows.flatMap((row) => row.event_id ?? []),
     context,
   );
-  const times = new Map(receipts.map((one) => [keyOf(nameOf(one)), one.recorded_at]));
+  const times = new Map(receipts.map((receipt) => [keyOf(nameOf(receipt)), receipt.recorded_at]));
   const events = rows.map(({ event_id = "", event_type, sent_at }) => {
     const key = keyOf(nameOf({ event_id, event_type }));
     return [key, { event_id, event_type, recorded_at: times.get(key) ?? sent_at }] as const;

@@ -13,14 +13,18 @@ const READ_MILLISECONDS = 10_000;
 const LONG_GROUPS_MAX_DEPTH = 500;
 
 /**
- * Deletes the copies of a job's dead letters, so that the queue agrees with the job when it ends.
- * It never throws: the rows are changed, and the sweeper deletes the copies that are left.
+ * A dead letter is a row, and can also have a copy in the dead-letter queue. This deletes the
+ * copies of a job's dead letters, so that the queue agrees with the job when the job ends. Never
+ * throws: the rows are already changed, and the sweeper deletes the copies that are left.
  */
 export async function removeCopies(kinds: Iterable<DeadLetterKind>, worker: Worker): Promise<void> {
-  for (const kind of kinds) await removeFrom(kind, worker).catch(() => undefined);
+  for (const kind of kinds) await removeCopiesOfKind(kind, worker).catch(() => undefined);
 }
 
-async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Worker): Promise<void> {
+async function removeCopiesOfKind(
+  kind: DeadLetterKind,
+  { job, context, timeLeft }: Worker,
+): Promise<void> {
   const url = queueUrlOf(kind, context);
   if (url === undefined || !(await mayReceive(kind, context))) return;
   const [{ waiting, in_flight }, outcomes, { left: imported = 0 }] = await Promise.all([
@@ -38,9 +42,9 @@ async function removeFrom(kind: DeadLetterKind, { job, context, timeLeft }: Work
   const { removed, created } = await readQueue(queue, timeLeft, context);
   // A notification that was sent again can be back already. While it has no row, it must count as new.
   const depth = waiting + in_flight;
-  const known = kind === "undelivered" ? Math.min(depth, imported + created.size) : depth;
+  const knownCount = kind === "undelivered" ? Math.min(depth, imported + created.size) : depth;
   // The sweeper must not take these copies for ones that the app has taken.
-  const left = Math.max(0, known - removed.length);
+  const left = Math.max(0, knownCount - removed.length);
   await noteRemovedCopies(
     kind,
     { left, left_at: context.clock(), removed: removed.length },

@@ -2,7 +2,8 @@
 //
 // A subscriber reports its handlers when it finishes a batch. A replay often follows the deploy
 // that adds a handler, and the last report is then from the old code. So a replay never leaves an
-// event out for that. It sends, and reads the report that its own messages cause.
+// event out because of a missing handler. The replay sends the event, and then reads the report
+// that its own messages cause.
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
 import { isOneSubscriber, storedNames } from "@todoke/core/telemetry/subscriber-names";
@@ -20,7 +21,10 @@ export const reportsNoHandler = (report: ProgressColumns, eventType: string): bo
   (isOneSubscriber(report) || new Set(storedNames(report).map(({ name }) => name)).size <= 1) &&
   report.handlers?.includes(eventType) === false;
 
-/** @returns a function for the types of a batch that was just sent. It never throws. */
+/**
+ * @returns a function that finds the types without a handler, among those of a batch that was just
+ * sent. It never throws.
+ */
 export function createHandlerCheck(target: Target, { context, timeLeft }: Worker) {
   // A process does not report again within this time.
   const since = context.clock() - REPEAT_MILLISECONDS;
@@ -31,14 +35,17 @@ export function createHandlerCheck(target: Target, { context, timeLeft }: Worker
     report = await target.readReport().catch(() => report);
   };
   return async (types: readonly string[]): Promise<ReadonlyMap<string, HandlerDetail>> => {
-    const lacking = () => types.filter((type) => reportsNoHandler(report, type));
-    const isInDoubt = () => !isCurrent() && (report.handlers === undefined || lacking().length > 0);
+    const listUnhandledTypes = () => types.filter((type) => reportsNoHandler(report, type));
+    const isInDoubt = () =>
+      !isCurrent() && (report.handlers === undefined || listUnhandledTypes().length > 0);
     if (types.length === 0) return new Map();
-    if (!isCurrent() || lacking().length > 0) await readAgain();
+    if (!isCurrent() || listUnhandledTypes().length > 0) await readAgain();
     for (; pollsLeft > 0 && isInDoubt() && timeLeft() > STEP_MILLISECONDS; pollsLeft--) {
       await context.sleep(POLL_MILLISECONDS);
       await readAgain();
     }
-    return new Map(lacking().map((type) => [type, isCurrent() ? "no_handler" : "handler_unknown"]));
+    return new Map(
+      listUnhandledTypes().map((type) => [type, isCurrent() ? "no_handler" : "handler_unknown"]),
+    );
   };
 }

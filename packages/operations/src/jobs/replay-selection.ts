@@ -21,7 +21,8 @@ import { findTarget, type Target } from "./replay-target.ts";
 import { expiredBefore } from "./retention.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
-// Which events a replay sends, and in which order. The count and the job read the same pages.
+// Which events a replay sends, and in which order. A replay sends stored notifications to one
+// subscriber's queue. The count and the job read the same pages.
 
 export type Skip = c.ReplaySkip | c.RerunSkip;
 
@@ -31,7 +32,7 @@ export interface SelectedEvent {
   /** Sorts in the order of recording. */
   readonly position: string;
   readonly skip: Skip | undefined;
-  /** Of the receipt that the job must reopen. */
+  /** The key of the receipt that the job must reopen. */
   readonly key?: string | undefined;
 }
 
@@ -98,19 +99,19 @@ export async function openIds(
   target: Target,
   context: OperationsContext,
 ): Promise<(from: string | undefined) => Promise<Page>> {
-  const all = inRecordedOrder((await readRows(new Set(eventIds), context, COLUMNS)).values());
+  const ordered = inRecordedOrder((await readRows(new Set(eventIds), context, COLUMNS)).values());
   return async (from = "") => {
-    const rest = all.filter(({ position }) => position >= from);
+    const rest = ordered.filter(({ position }) => position >= from);
     const rows = rest.slice(0, IDS_PER_PAGE).map(({ row }) => row);
     return { events: await toEvents(rows, judge, target), next: rest[IDS_PER_PAGE]?.position };
   };
 }
 
 async function toEvents(rows: readonly InboxRow[], judge: JudgeReceipts, target: Target) {
-  const verdictOf = await judge(rows);
+  const getVerdict = await judge(rows);
   return rows
     .map((row): SelectedEvent => {
-      const { skip: byReceipt, key } = verdictOf(row);
+      const { skip: byReceipt, key } = getVerdict(row);
       const skip = skipOf(row, target.types, byReceipt);
       return { ...nameOf(row), position: positionOf(row), skip, key };
     })
@@ -130,7 +131,8 @@ export function skipOf(
   types: Target["types"],
   byReceipt: Skip | undefined,
 ): Skip | undefined {
-  // Adding such a type to `types` would not help.
+  // An event without a notification is not reported as filtered: adding its type to `types` would
+  // not help.
   const isSilent = row.no_notification && row.erased_at === undefined;
   if (types?.includes(row.event_type ?? "") === false && !isSilent) return "filtered";
   return byReceipt === "handled" ? byReceipt : (obstacleOf(row) ?? byReceipt);
@@ -171,12 +173,12 @@ export async function countReplay(
   const groups = Map.groupBy(events, ({ eventType, skip }) => `${skip} ${eventType}`);
   const oldest = (await queryShards({}, 1, context)).flatMap(({ entries }) => entries);
   return {
-    items: [...groups.values()].flatMap((some) =>
-      some.slice(0, 1).map(({ eventType, skip }) => ({
+    items: [...groups.values()].flatMap((group) =>
+      group.slice(0, 1).map(({ eventType, skip }) => ({
         event_type: eventType,
-        // `forReplay` gives no other.
+        // The cast is safe, because `createReplayJudge` gives no reason of a rerun.
         skip: skip as c.ReplaySkip | undefined,
-        count: some.length,
+        count: group.length,
         had_no_handler: (!skip && reportsNoHandler(target.report, eventType)) || undefined,
       })),
     ),

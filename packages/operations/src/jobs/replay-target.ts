@@ -6,7 +6,7 @@ import { ApiProblem } from "../base/problem.ts";
 import { receiptReader } from "../base/subscriber-receipts.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 
-/** The subscriber that a replay sends to. */
+/** The subscriber to whose queue a replay sends stored notifications. */
 export interface Target {
   /** As given to `subscribe`. */
   readonly name: string;
@@ -14,22 +14,25 @@ export interface Target {
   readonly queueUrl: string;
   /** Undefined if it gets all types. */
   readonly types: readonly string[] | undefined;
-  /** What its function had last reported when it was found. */
+  /** The last report of the subscriber's function, at the time when the target was looked up. */
   readonly report: ProgressColumns;
   readReport(): Promise<ProgressColumns>;
   /**
    * @param at epoch milliseconds
-   * @returns the ids of the events that it had handled by then
+   * @returns the ids of the events that the subscriber had handled by then
    */
   handledBy(at: number, events: readonly EventName[]): Promise<ReadonlySet<string>>;
 }
 
-/** @throws ApiProblem unless this component's `subscribe` has made it, and its types can be read */
+/**
+ * @throws ApiProblem unless this component's `subscribe` has made the subscriber, and its types can
+ * be read
+ */
 export async function findTarget(name: string, context: OperationsContext): Promise<Target> {
   // Not from the cache: a replay often follows the deploy that adds a type, and would skip that type.
-  const all = await listSubscriptions(context, { isFresh: true });
+  const subscriptions = await listSubscriptions(context, { isFresh: true });
   const { endpoint, queueUrl, inbox, types, isFilterDenied } =
-    all.find((one) => one.own && one.name === name) ?? {};
+    subscriptions.find((subscription) => subscription.own && subscription.name === name) ?? {};
   if (endpoint === undefined || queueUrl === undefined || inbox === undefined) {
     const detail = "This component's `subscribe` has made no subscriber with this name.";
     throw new ApiProblem("not_found", { detail });

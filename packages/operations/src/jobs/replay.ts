@@ -32,9 +32,10 @@ import { readRerunnable, reopenAll } from "./rerun.ts";
 import { type JobRow, kindOf, readOutcomes } from "./rows.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
-// A replay sends stored notifications straight to one subscriber's queue. It does not use the topic,
-// and it changes no inbox row. The sweeper closes an undelivered notification of a replayed event
-// when the subscriber has handled it. To run handled events again, it first reopens them with rerun.ts.
+// A replay sends stored notifications straight to one subscriber's queue. It does not use the
+// topic, and it changes no inbox row. The sweeper closes an undelivered notification of a replayed
+// event when the subscriber has handled it. To run handled events again, a replay first reopens
+// their receipts with rerun.ts.
 
 export type ReplayRequest = Extract<c.JobBody, { subscriber: string }>;
 
@@ -70,8 +71,8 @@ export async function replayTotal(
 
 /**
  * Works through the selected events that have no result yet, oldest first. It sends before it stores
- * the results: after a crash in between, the subscriber gets up to ten copies. It skips each
- * that it has handled.
+ * the results: after a crash in between, the subscriber gets up to ten copies. The subscriber skips
+ * each copy that it has already handled.
  */
 export async function replayEvents(
   request: ReplayRequest,
@@ -87,39 +88,41 @@ export async function replayEvents(
   const eventTypes = isRerun ? request.confirmed?.event_types : undefined;
   const judge: JudgeReceipts = isRerun
     ? (rows) => readRerunnable(rows, { jobId: job.id, handledBy, eventTypes }, target, context)
-    : // Not now: after a crash, an event that this job has sent would be reported as skipped.
+    : // Not the current time: after a crash, an event that this job has sent would look skipped.
       forReplay(Date.parse(job.created_at), target);
   const selection = { ...events, to: earliest(countedAt, events.to), countedAt, judge };
-  const read = events.event_ids
+  const readPageAt = events.event_ids
     ? await openIds(events.event_ids, judge, target, context)
     : (from: string | undefined) => readPage({ ...selection, from }, target, context);
   const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
-  const most = (events.event_ids ? undefined : confirmed?.count) ?? Number.POSITIVE_INFINITY;
-  let room = most - sumOf(await readOutcomes(job, context));
+  const maxEvents = (events.event_ids ? undefined : confirmed?.count) ?? Number.POSITIVE_INFINITY;
+  let room = maxEvents - sumOf(await readOutcomes(job, context));
   for (let from = job.cursor ?? events.from; room > 0; ) {
     if (timeLeft() < STEP_MILLISECONDS) return "running";
-    const page = await read(from);
-    const open = (await withoutResult(page.events, worker)).slice(0, room);
+    const page = await readPageAt(from);
+    const open = (await findUnprocessed(page.events, worker)).slice(0, room);
     room -= open.length;
     const skipped = open.flatMap((event): Result | [] =>
       event.skip ? { event, outcome: "ignored", detail: event.skip } : [],
     );
     for (const results of inBatches(skipped, { maxEntries: RESULTS_PER_TRANSACTION })) {
       if (timeLeft() < STEP_MILLISECONDS) return "running";
-      await store(results, worker);
+      await storeResults(results, worker);
     }
     const toSend = open.filter(({ skip }) => skip === undefined);
     for (const batch of inBatches(toSend, { maxEntries })) {
       if (!(await worker.pace(batch.length))) return "running";
-      const messages = await toMessages(batch, worker);
-      const ready = isRerun ? await reopen(messages, handledBy, target, worker) : messages;
-      const { results, error } = await send(ready, target.queueUrl, worker);
+      const messages = await loadMessages(batch, worker);
+      const ready = isRerun ? await reopenBatch(messages, handledBy, target, worker) : messages;
+      const { results, error } = await sendBatch(ready, target.queueUrl, worker);
       // A reopened notification is never skipped. Without a handler, it becomes undelivered.
       const sent = isRerun ? [] : results.filter(({ outcome }) => outcome === "sent");
       const details = await checkHandlers(sent.map(({ event }) => event.eventType));
-      const withDetail = (one: Result): Result =>
-        one.outcome === "sent" ? { ...one, detail: details.get(one.event.eventType) } : one;
-      await store(results.map(withDetail), worker);
+      const withDetail = (result: Result): Result =>
+        result.outcome === "sent"
+          ? { ...result, detail: details.get(result.event.eventType) }
+          : result;
+      await storeResults(results.map(withDetail), worker);
       if (error !== undefined) throw new Error(error);
     }
     if (page.next === undefined) break;
@@ -129,13 +132,13 @@ export async function replayEvents(
   return "done";
 }
 
-const resultId = ({ position }: SelectedEvent, { id, created_at }: JobRow): string =>
+const toResultId = ({ position }: SelectedEvent, { id, created_at }: JobRow): string =>
   jobResultId(id, created_at, position);
 
-async function withoutResult(events: readonly SelectedEvent[], { job, context }: Worker) {
-  const ids = events.map((event) => resultId(event, job));
+async function findUnprocessed(events: readonly SelectedEvent[], { job, context }: Worker) {
+  const ids = events.map((event) => toResultId(event, job));
   const stored = await findJobResultIds(job.id, ids, context);
-  return events.filter((event) => !stored.has(resultId(event, job)));
+  return events.filter((event) => !stored.has(toResultId(event, job)));
 }
 
 /** SQS will never take this message, usually because of the queue's `MaximumMessageSize`. */
@@ -150,9 +153,10 @@ interface Batch {
   readonly outgoing: readonly Outgoing[];
 }
 
-async function toMessages(events: readonly SelectedEvent[], worker: Worker): Promise<Batch> {
+async function loadMessages(events: readonly SelectedEvent[], worker: Worker): Promise<Batch> {
   const { context } = worker;
-  // Read only now: a slow job must not send what was erased after it had read the page.
+  // The notifications are read only now: a slow job must not send what was erased after it had read
+  // the page.
   const ids = events.map(({ eventId }) => eventId);
   const rows = await readRows(ids, context, ENVELOPE_COLUMNS);
   const results: Result[] = [];
@@ -163,7 +167,8 @@ async function toMessages(events: readonly SelectedEvent[], worker: Worker): Pro
     else if (obstacleOf(row) || row.notification === undefined) {
       results.push({ event, outcome: "ignored", detail: obstacleOf(row) ?? "no_notification" });
     } else {
-      // With the job's id: SQS drops a repetition after a crash, but not the message of another replay.
+      // The id includes the job's id. So SQS drops a repetition after a crash, but not the message
+      // of another replay.
       const deduplicationId = sha256Hex(`${worker.job.id} ${event.eventId}`);
       outgoing.push({
         event,
@@ -175,7 +180,7 @@ async function toMessages(events: readonly SelectedEvent[], worker: Worker): Pro
   return { results, outgoing };
 }
 
-async function reopen(
+async function reopenBatch(
   batch: Batch,
   handledBy: number,
   target: Target,
@@ -196,7 +201,7 @@ async function reopen(
 }
 
 /** @returns `error` if an event has got no result. The next worker tries it again. */
-async function send(ready: Batch, queueUrl: string, { context, timeLeft }: Worker) {
+async function sendBatch(ready: Batch, queueUrl: string, { context, timeLeft }: Worker) {
   const results = [...ready.results];
   // SQS can refuse one entry of a batch and accept the next, which would reorder a FIFO group. For
   // the same reason, a FIFO job does not go on after a refusal.
@@ -217,13 +222,13 @@ async function send(ready: Batch, queueUrl: string, { context, timeLeft }: Worke
 }
 
 /** Stores results together with their counts. @throws LeaseLost if the job was stopped */
-async function store(results: readonly Result[], worker: Worker): Promise<void> {
+async function storeResults(results: readonly Result[], worker: Worker): Promise<void> {
   if (results.length === 0) return;
   const { job, context, timeLeft } = worker;
   const at = isoTime(context.clock());
   const rows = results.map(
     ({ event, outcome, detail }): JobResultRow => ({
-      id: resultId(event, job),
+      id: toResultId(event, job),
       job_id: job.id,
       action: kindOf(job),
       actor: job.actor,

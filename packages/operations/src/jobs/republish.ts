@@ -15,32 +15,37 @@ type RepublishRequest = Extract<c.JobBody, { action: "event.republish" }>;
 /** After so many consecutive refusals by SNS, the rest is left to the next worker. */
 const MAX_REFUSALS = 5;
 
-/** Republishes the selected events that have no result yet. */
+/**
+ * Runs the job `event.republish`: publishes on the topic each selected event that has no result
+ * yet.
+ */
 export async function republishEvents(
   request: RepublishRequest,
   worker: Worker,
 ): Promise<"running" | "done"> {
   const { events, force, confirmed } = request;
-  const most = "event_ids" in events ? undefined : confirmed?.count;
+  const maxEvents = "event_ids" in events ? undefined : confirmed?.count;
   const { job, context } = worker;
-  const done = await readDone(worker);
+  const outcomeById = await readStoredOutcomes(worker);
   let progress_at = job.progress_at;
   let savedAt = context.clock();
   const save = () => {
     savedAt = context.clock();
-    const outcomes = mergeOutcomes(Array.from(done.values(), (outcome) => ({ outcome, count: 1 })));
+    const outcomes = mergeOutcomes(
+      Array.from(outcomeById.values(), (outcome) => ({ outcome, count: 1 })),
+    );
     return worker.save({ outcomes, progress_at });
   };
   let refusals = 0;
   try {
-    for await (const eventId of selectedIds(request, worker)) {
-      if (done.has(eventId)) continue;
-      if (done.size === most) break;
+    for await (const eventId of readSelectedIds(request, worker)) {
+      if (outcomeById.has(eventId)) continue;
+      if (outcomeById.size === maxEvents) break;
       if (refusals === MAX_REFUSALS || !(await worker.pace(1))) return "running";
       if (context.clock() - savedAt >= 1_000) await save();
       const outcome = await republishOne(eventId, force, worker);
       refusals = outcome === "still_pending" ? refusals + 1 : 0;
-      done.set(eventId, outcome);
+      outcomeById.set(eventId, outcome);
       progress_at = isoTime(context.clock());
     }
     return "done";
@@ -49,18 +54,18 @@ export async function republishEvents(
   }
 }
 
-async function readDone({ job, context }: Worker): Promise<Map<string, c.JobOutcome>> {
-  const done = new Map<string, c.JobOutcome>();
+async function readStoredOutcomes({ job, context }: Worker): Promise<Map<string, c.JobOutcome>> {
+  const outcomeById = new Map<string, c.JobOutcome>();
   let cursor: string | undefined;
   do {
     const page = await readResults(job.id, { cursor }, context);
-    for (const { event_id = "", outcome } of page.rows) done.set(event_id, outcome);
+    for (const { event_id = "", outcome } of page.rows) outcomeById.set(event_id, outcome);
     cursor = page.next_cursor;
   } while (cursor !== undefined);
-  return done;
+  return outcomeById;
 }
 
-async function* selectedIds({ events, confirmed }: RepublishRequest, worker: Worker) {
+async function* readSelectedIds({ events, confirmed }: RepublishRequest, worker: Worker) {
   if ("event_ids" in events) return yield* events.event_ids;
   const { job, context } = worker;
   // The filter applies as of the operator's count or the job's creation, also for "overdue".

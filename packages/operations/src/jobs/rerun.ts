@@ -1,4 +1,5 @@
-// Running again is a replay that first reopens the subscriber's receipts.
+// A rerun makes a subscriber run events again that it has already handled. It is a replay that
+// first reopens the subscriber's receipts, so that the subscriber does not skip the events.
 import { abortBefore } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import { saveReopened } from "@todoke/core/ops/reopened";
@@ -21,15 +22,16 @@ import type { Target } from "./replay-target.ts";
 import type { Worker } from "./worker.ts";
 
 /**
- * The name with which today's code writes its receipts. A function with several subscribers has none,
- * because the message would also reach those that have not handled the event.
+ * The name with which the subscriber's deployed code writes its receipts. Undefined for a function
+ * with several subscribers, because the message would also reach those that have not handled the
+ * event.
  */
-function receiptNameOf({ report, inbox }: Target): string | undefined {
+function findReceiptName({ report, inbox }: Target): string | undefined {
   const current = storedNames(report).filter(
-    (one) => report.created?.includes(`${one.inbox}/${one.name}`) ?? true,
+    (stored) => report.created?.includes(`${stored.inbox}/${stored.name}`) ?? true,
   );
   if (!hasAllNames(report) || new Set(current.map(({ name }) => name)).size !== 1) return undefined;
-  return current.find((one) => one.inbox === inbox)?.name;
+  return current.find((stored) => stored.inbox === inbox)?.name;
 }
 
 export interface Confirmed extends Rerun {
@@ -37,9 +39,9 @@ export interface Confirmed extends Rerun {
   readonly eventTypes?: readonly string[] | undefined;
 }
 
-/** Of one event. It has `key` or `skip`. */
+/** Whether one event can be run again. It has `key` or `skip`. */
 interface Verdict {
-  /** Of the receipt that can be reopened. */
+  /** The key of the receipt that can be reopened. */
   readonly key?: string | undefined;
   readonly wasReopened?: boolean;
   readonly skip?: c.RerunSkip;
@@ -51,11 +53,11 @@ export async function readRerunnable(
   target: Target,
   context: OperationsContext,
 ): Promise<(row: InboxRow) => Verdict> {
-  const name = receiptNameOf(target);
+  const name = findReceiptName(target);
   if (name === undefined) return () => ({ skip: "receipts_unknown" });
   const { inbox, report } = target;
-  const names = [...new Set(storedNames(report).map((one) => one.name))];
-  const itemOf = await readSubscriberItems(
+  const names = [...new Set(storedNames(report).map((stored) => stored.name))];
+  const findItem = await readSubscriberItems(
     rows.map(nameOf),
     { inbox, names },
     REOPEN_COLUMNS,
@@ -63,14 +65,17 @@ export async function readRerunnable(
   );
   return (row) => {
     const event = nameOf(row);
-    // The report can be older than a deploy. But a skipped event can be selected again, and a removed
-    // receipt cannot be restored.
+    // The report can be older than a deploy, and so be wrong. Skipping is still safer: a skipped
+    // event can be selected again, but a removed receipt cannot be restored.
     if (reportsNoHandler(report, event.eventType)) return { skip: "handler_gone" };
-    const item = itemOf(name, event);
-    const earlier = names.filter((one) => one !== name).map((one) => itemOf(one, event));
+    const item = findItem(name, event);
+    const earlierItems = names
+      .filter((otherName) => otherName !== name)
+      .map((otherName) => findItem(otherName, event));
     const skip =
-      earlier.map((one) => one && whyNotByEarlierName(one)).find(Boolean) ??
-      whyNotReopened(item, rerun);
+      earlierItems
+        .map((earlierItem) => earlierItem && whyNotByEarlierName(earlierItem))
+        .find(Boolean) ?? whyNotReopened(item, rerun);
     if (skip) return { skip };
     // The preview has left out an event that was still pending, and a type that had no handler.
     const isNew =
@@ -82,8 +87,9 @@ export async function readRerunnable(
 }
 
 /**
- * Call it just before their messages are sent. It first stores the row from which the sweeper checks
- * that they get a new receipt. So none is forgotten if the job is stopped, or never continues.
+ * Reopens the receipts of these events. Call it just before their messages are sent. It first
+ * stores the row from which the sweeper checks that the events get a new receipt. So no event is
+ * forgotten if the job is stopped, or never continues.
  *
  * @returns the result of {@link reopenReceipt} for each event, in the order given
  */

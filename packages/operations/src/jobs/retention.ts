@@ -15,7 +15,10 @@ export function expiredBefore(
   return event_ids === undefined && state === "sent" && from < end ? end : undefined;
 }
 
-/** The same for a job or its preview. Without `force`, a republish takes no sent event. */
+/**
+ * Like `findRetentionEnd`, for a job or its preview. Without `force`, a republish takes no sent
+ * event.
+ */
 export function expiredBeforeOf(
   request: c.JobBody | c.JobPreviewBody,
   now: number,

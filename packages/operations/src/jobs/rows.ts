@@ -1,3 +1,4 @@
+// The stored rows of jobs and of their results, with the API's types.
 import { sumOf } from "@todoke/core/base/sum";
 import { type JobResultRow, listJobResults, listOutcomeCounts } from "@todoke/core/ops/job-results";
 import type { Job } from "@todoke/core/ops/jobs";
@@ -11,7 +12,7 @@ export interface ResultRow extends JobResultRow {
   readonly outcome: c.JobOutcome;
 }
 
-/** The `action` of the request that has started it. */
+/** The `action` of the request that has started the job. */
 export function kindOf({ action, replay, is_rerun }: JobRow): c.Job["kind"] {
   if (replay === undefined) return action;
   return is_rerun ? "subscriber.rerun" : "subscriber.replay";
@@ -26,7 +27,7 @@ export async function readResults(
   { limit, cursor }: { readonly limit?: number; readonly cursor?: string | undefined },
   context: OperationsContext,
 ): Promise<{ rows: ResultRow[]; next_cursor: string | undefined }> {
-  // One more shows whether there is a next page.
+  // One row more than the limit shows whether there is a next page.
   const paging = { limit: limit && limit + 1, cursor: cursor || undefined };
   const page = await listJobResults(id, paging, context);
   // Only jobs write results, and only with the API's outcomes.
@@ -40,8 +41,8 @@ type Outcomes = c.Job["outcomes"];
 /** Adds up equal outcomes, the largest count first. */
 export function mergeOutcomes(outcomes: Outcomes): Outcomes {
   return [...Map.groupBy(outcomes, ({ outcome, detail }) => `${outcome} ${detail}`).values()]
-    .flatMap((some) =>
-      some.slice(0, 1).map(({ outcome, detail }) => ({ outcome, detail, count: sumOf(some) })),
+    .flatMap((group) =>
+      group.slice(0, 1).map(({ outcome, detail }) => ({ outcome, detail, count: sumOf(group) })),
     )
     .filter(({ count }) => count > 0)
     .toSorted((a, b) => b.count - a.count);
@@ -52,7 +53,7 @@ export async function readOutcomes(job: JobRow, context: OperationsContext): Pro
   if (job.action === "event.republish") return job.outcomes;
   // Results have only the API's outcomes.
   const counted = (await listOutcomeCounts(job.id, context)) as Outcomes;
-  // Version 0.1 counted on the job's row.
+  // Jobs that version 0.1 wrote have their counts on the job's row.
   return mergeOutcomes([...job.outcomes, ...counted]);
 }
 

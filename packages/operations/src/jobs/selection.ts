@@ -70,7 +70,8 @@ export async function* selectedRows(
     return;
   }
   const { filter, wasSeen } = filterAsSeen(request, letters, job);
-  // A row that was being written during the count has an earlier time, but was not counted.
+  // The job takes at most as many rows as the operator confirmed. A row that was being written
+  // during the count has an earlier time, but was not counted.
   let room =
     confirmed?.count === undefined
       ? Number.POSITIVE_INFINITY

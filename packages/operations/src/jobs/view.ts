@@ -1,3 +1,4 @@
+// Reads jobs and their results for the API.
 import { sumOf } from "@todoke/core/base/sum";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { isGuess } from "@todoke/core/dead-letters/row";
@@ -48,7 +49,7 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   };
 }
 
-const toJobs = (rows: readonly JobRow[], context: OperationsContext) =>
+const loadJobViews = (rows: readonly JobRow[], context: OperationsContext) =>
   pMap(rows, async (row) => toJob(row, await readOutcomes(row, context)), {
     concurrency: 16,
   });
@@ -58,7 +59,7 @@ export async function readJobs(
   context: OperationsContext,
 ): Promise<ReadonlyMap<string, c.Job>> {
   const rows = await findJobs(ids, context);
-  const jobs = await toJobs(rows.map(toJobRow), context);
+  const jobs = await loadJobViews(rows.map(toJobRow), context);
   return new Map(jobs.map((job) => [job.id, job]));
 }
 
@@ -73,7 +74,7 @@ export async function listJobs(page: PageRequest, context: OperationsContext): P
   const { rows, next_cursor } = await listNewestJobs(page, context);
   const count = () => (next_cursor === undefined ? rows.length : countJobs(context));
   const total = page.cursor ? undefined : await count();
-  return { items: await toJobs(rows.map(toJobRow), context), total, next_cursor };
+  return { items: await loadJobViews(rows.map(toJobRow), context), total, next_cursor };
 }
 
 export async function listResults(
@@ -85,21 +86,21 @@ export async function listResults(
   // The job first: if it is done, the results that are read afterwards are final.
   const [row] = (await findJobs([id], context)).map(toJobRow);
   if (row === undefined) throw new ApiProblem("not_found");
-  const listed = await readOutcomes(row, context);
-  const job = toJob(row, listed);
+  const outcomes = await readOutcomes(row, context);
+  const job = toJob(row, outcomes);
   const { rows, next_cursor } = await readResults(id, page, context);
   // Saves the reads of errors and ids that a viewer would not get.
-  const results = may(caller, "operator") ? await withContent(id, rows, context) : rows;
+  const results = may(caller, "operator") ? await loadResultDetails(id, rows, context) : rows;
   return {
     job,
     items: results.map(toResult),
-    total: sumOf(listed),
+    total: sumOf(outcomes),
     next_cursor,
   };
 }
 
 /** Adds what results do not store: the error with its ids and numbers, and some guessed ids. */
-async function withContent(
+async function loadResultDetails(
   jobId: string,
   results: readonly ResultRow[],
   context: OperationsContext,

@@ -12,7 +12,7 @@ export const STEP_MILLISECONDS = limits.stopStartingMilliseconds + 2_000;
 
 /** One process that holds the lease of a job. */
 export interface Worker {
-  /** As it was last saved. */
+  /** The job, as it was last saved. */
   readonly job: JobRow;
   readonly context: OperationsContext;
   readonly timeLeft: TimeLeft;
