@@ -1,4 +1,5 @@
-// Finds the events of a chain, wherever each of them is now. All of it is read by key.
+// Finds the events of a chain (an event, its causes and its follow-ups: see chain.ts). Each can be
+// in the inbox, a receipt, a retry row or a dead letter. All are read by key.
 
 import { queryByEvent } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
@@ -16,15 +17,15 @@ import { consumerRetriesOf } from "../retrying/of-event.ts";
 export interface Reference {
   readonly event_id?: string | undefined;
   readonly event_type?: string | undefined;
-  /** Of its SQS message, which is also the id of its dead letter. */
+  /** The id of the event's SQS message, which is also the id of its dead letter. */
   readonly message_id?: string | undefined;
-  /** Of a follow-up that went to another component. */
+  /** Set for a follow-up that went to another component. */
   readonly component?: string | undefined;
 }
 
 export interface FoundEvent extends Reference, Pick<c.ChainEvent, "state" | "at"> {
   readonly deadLetter?: DeadLetterRow | undefined;
-  /** A dead letter has it in its message: see {@link readCauseOf}. */
+  /** For a dead letter, the cause is in its message instead: see {@link readEventCause}. */
   readonly caused_by?: string | undefined;
 }
 
@@ -41,10 +42,10 @@ export async function findEvent(
 }
 
 /** @returns each reference with its event, in the order given */
-export async function findEvents<One extends Reference>(
-  references: readonly One[],
+export async function findEvents<Ref extends Reference>(
+  references: readonly Ref[],
   context: OperationsContext,
-): Promise<{ readonly reference: One; readonly event: FoundEvent }[]> {
+): Promise<{ readonly reference: Ref; readonly event: FoundEvent }[]> {
   const ids = [...new Set(references.flatMap(({ event_id }) => event_id ?? []))];
   const messageIds = [...new Set(references.flatMap(({ message_id }) => message_id || []))];
   // Receipts before rows: an event that is recorded in between must not look expired.
@@ -55,13 +56,14 @@ export async function findEvents<One extends Reference>(
   const rows = await readRows(ids, context);
 
   async function find(reference: Reference): Promise<FoundEvent> {
-    // This component can have an event with the same id and type. It says nothing about that one.
+    // The event went to another component. An event here with the same id and type says nothing
+    // about it.
     if (reference.component !== undefined) return { ...reference, state: "unknown" };
     const { event_id = "", message_id: messageId = "" } = reference;
     const row = rows.get(event_id);
     const receipt = receipts.get(event_id);
     const deadLetter = deadLetters.get(messageId);
-    const known = {
+    const common = {
       ...reference,
       deadLetter: deadLetter?.status === "open" ? deadLetter : undefined,
     };
@@ -70,26 +72,26 @@ export async function findEvents<One extends Reference>(
       const { event_type, recorded_at: at, source } = row;
       const state = stateOf(row, context.clock());
       const { message_id, caused_by } = source;
-      return { message_id, ...known, event_type, state, at, caused_by };
+      return { message_id, ...common, event_type, state, at, caused_by };
     }
     if (receipt && hasType(reference, receipt.event_type)) {
       const { event_type = reference.event_type, recorded_at: at, superseded } = receipt;
-      return { ...known, event_type, state: superseded ? "superseded" : "expired", at };
+      return { ...common, event_type, state: superseded ? "superseded" : "expired", at };
     }
     return findUnrecorded(reference, deadLetter, context);
   }
-  const withEvent = async (reference: One) => ({ reference, event: await find(reference) });
+  const withEvent = async (reference: Ref) => ({ reference, event: await find(reference) });
   return pMap(references, withEvent, { concurrency: 10 });
 }
 
-/** @param ofMessage the dead letter of the reference's message */
+/** @param messageDeadLetter the dead letter of the reference's message */
 async function findUnrecorded(
   reference: Reference,
-  ofMessage: DeadLetterRow | undefined,
+  messageDeadLetter: DeadLetterRow | undefined,
   context: OperationsContext,
 ): Promise<FoundEvent> {
   const { event_id } = reference;
-  const [retries, ofId] = await Promise.all([
+  const [retries, deadLettersWithId] = await Promise.all([
     event_id === undefined ? [] : consumerRetriesOf(event_id, context),
     event_id === undefined ? [] : queryByEvent(event_id, 10, context),
   ]);
@@ -98,12 +100,12 @@ async function findUnrecorded(
     const { event_type = reference.event_type, first_at: at, caused_by } = retry;
     return { ...reference, event_type, state: "retrying", at, caused_by };
   }
-  const certain = ofId.filter(
+  const certain = deadLettersWithId.filter(
     ({ kind, event_id_guessed, event_type }) =>
       kind === "dead_letter" && !event_id_guessed && hasType(reference, event_type),
   );
-  const all = ofMessage ? [ofMessage, ...certain] : certain;
-  const deadLetter = all.find(({ status }) => status === "open") ?? all[0];
+  const candidates = messageDeadLetter ? [messageDeadLetter, ...certain] : certain;
+  const deadLetter = candidates.find(({ status }) => status === "open") ?? candidates[0];
   if (deadLetter === undefined) return { ...reference, state: "unknown" };
   return {
     ...reference,

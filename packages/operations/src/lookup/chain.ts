@@ -18,15 +18,18 @@ import {
   readCauseOf,
 } from "./chain-events.ts";
 
-/** Lambda stops a chain sooner. A producer can name any cause, also in a circle. */
+/**
+ * Lambda stops a real chain sooner. The limit is needed because a producer can name any cause, also
+ * in a circle.
+ */
 const MAX_CAUSES = 20;
-/** The causes of the requested event are always listed. */
+/** The most events that are listed. The causes of the requested event are always listed. */
 const MAX_EVENTS = 50;
 
 /** A follow-up that is listed. */
 interface Chosen extends Reference {
   readonly subscriber?: string | undefined;
-  /** It is the requested event, or one of its causes. */
+  /** The follow-up is the requested event, or one of its causes. */
   readonly isOnPath: boolean;
 }
 
@@ -44,10 +47,10 @@ interface Inbox {
 
 /** An event that the component does not know is a chain of one, with the state `unknown`. */
 export async function readChain(start: Reference, context: OperationsContext): Promise<c.Chain> {
-  const [path, inboxes] = await Promise.all([pathTo(start, context), openInboxes(context)]);
+  const [path, inboxes] = await Promise.all([readPath(start, context), openInboxes(context)]);
   const root = toNode(path[0], { isOnPath: true });
   await addFollowUps(root, path, inboxes ?? [], context);
-  const itemsOf = (node: Node, depth: number): c.ChainEvent[] => {
+  const flattenNode = (node: Node, depth: number): c.ChainEvent[] => {
     const { event, subscriber, unlisted } = node;
     const item = {
       depth,
@@ -65,9 +68,9 @@ export async function readChain(start: Reference, context: OperationsContext): P
       unlisted,
       is_requested: node.isOnPath && depth === path.length - 1,
     };
-    return [item, ...node.followUps.flatMap((one) => itemsOf(one, depth + 1))];
+    return [item, ...node.followUps.flatMap((followUp) => flattenNode(followUp, depth + 1))];
   };
-  return { items: itemsOf(root, 0), subscribers_unknown: inboxes === undefined };
+  return { items: flattenNode(root, 0), subscribers_unknown: inboxes === undefined };
 }
 
 /** @throws ApiProblem `not_found` */
@@ -87,20 +90,24 @@ export async function readChainOfDeadLetter(
   return readChain(start, context);
 }
 
-function isSame(one: Reference, other: Reference | undefined): boolean {
-  if (one.message_id && one.message_id === other?.message_id) return true;
-  const hasSameId = one.event_id !== undefined && one.event_id === other?.event_id;
-  return hasSameId && one.event_type === other?.event_type && one.component === other.component;
+function isSame(reference: Reference, other: Reference | undefined): boolean {
+  if (reference.message_id && reference.message_id === other?.message_id) return true;
+  const hasSameId = reference.event_id !== undefined && reference.event_id === other?.event_id;
+  return (
+    hasSameId &&
+    reference.event_type === other?.event_type &&
+    reference.component === other.component
+  );
 }
 
 /** From the first known cause to the requested event. */
 type Path = readonly [FoundEvent, ...FoundEvent[]];
 
-async function pathTo(start: Reference, context: OperationsContext): Promise<Path> {
+async function readPath(start: Reference, context: OperationsContext): Promise<Path> {
   let path: Path = [await findEvent(start, context)];
   while (path.length <= MAX_CAUSES) {
     const cause = readCausedBy(await readCauseOf(path[0], context));
-    if (cause === undefined || path.some((one) => isSame(one, cause))) break;
+    if (cause === undefined || path.some((event) => isSame(event, cause))) break;
     path = [await findEvent(cause, context), ...path];
   }
   return path;
@@ -138,10 +145,14 @@ async function addFollowUps(
   for (let depth = 1; level.length > 0; depth++) {
     const handlings = await readInboxes(level, inboxes);
     const adding = level.map(async (node, index) => {
-      const found = isAlsoHere(node.event, listed) ? [] : (handlings[index] ?? []);
-      const { chosen, unlisted } = choose(found, node.isOnPath ? path[depth] : undefined, listed);
+      const nodeHandlings = isAlsoHere(node.event, listed) ? [] : (handlings[index] ?? []);
+      const { chosen, unlisted } = chooseFollowUps(
+        nodeHandlings,
+        node.isOnPath ? path[depth] : undefined,
+        listed,
+      );
       node.unlisted = unlisted;
-      node.unfinished = found.flatMap(({ subscriber, item }) =>
+      node.unfinished = nodeHandlings.flatMap(({ subscriber, item }) =>
         item.done_at ? [] : (subscriber ?? []),
       );
       const events = await findEvents(chosen, context);
@@ -152,12 +163,16 @@ async function addFollowUps(
   }
 }
 
-/** A handler can pass an event on to another component. The receipts here are then about our own. */
+/**
+ * A handler can pass an event on to another component. The receipts here then belong to this
+ * component's event with the same id, which is already listed.
+ */
 const isAlsoHere = (
   { component, event_id, event_type }: Reference,
   listed: readonly Reference[],
 ): boolean =>
-  component !== undefined && listed.some((one) => isSame(one, { event_id, event_type }));
+  component !== undefined &&
+  listed.some((reference) => isSame(reference, { event_id, event_type }));
 
 /** What a subscriber has stored about one notification. */
 interface Handling {
@@ -174,17 +189,17 @@ async function readInboxes(
   const events = nodes.flatMap(({ event: { event_id, event_type, component } }) =>
     event_id === undefined ? [] : { event_id, event_type, component },
   );
-  const all = await Promise.all(
+  const inboxItems = await Promise.all(
     inboxes.map(async ({ subscriber, read }) => ({ subscriber, items: await read(events) })),
   );
   return nodes.map(({ event }) => {
-    const index = events.findIndex((one) => isSame(one, event));
-    // The first one that lists a follow-up is shown as its sender.
+    const index = events.findIndex((candidate) => isSame(candidate, event));
+    // The first subscriber that lists a follow-up is shown as its sender.
     return [
-      ...all.flatMap(({ subscriber, items }) =>
+      ...inboxItems.flatMap(({ subscriber, items }) =>
         (items[index]?.own ?? []).map((item) => ({ subscriber, item })),
       ),
-      ...all.flatMap(({ items }) =>
+      ...inboxItems.flatMap(({ items }) =>
         (items[index]?.unknown ?? []).map((item) => ({ subscriber: undefined, item })),
       ),
     ];
@@ -197,22 +212,26 @@ async function readInboxes(
  * @param next the next event of the path. A receipt can lack it, because it lists only the first ones.
  * @param listed the chosen events are added. Two handlers can send the same event, which is listed once.
  */
-function choose(handlings: readonly Handling[], next: Reference | undefined, listed: Reference[]) {
+function chooseFollowUps(
+  handlings: readonly Handling[],
+  next: Reference | undefined,
+  listed: Reference[],
+) {
   const stored = handlings.map(({ subscriber, item }) => ({ subscriber, ...readFollowUps(item) }));
-  const named = stored.flatMap(({ subscriber, sent }) =>
-    sent.map((one) => ({ ...one, subscriber })),
+  const sentFollowUps = stored.flatMap(({ subscriber, sent }) =>
+    sent.map((followUp) => ({ ...followUp, subscriber })),
   );
-  const onPath = named.find((one) => isSame(one, next)) ?? next;
+  const onPath = sentFollowUps.find((followUp) => isSame(followUp, next)) ?? next;
   const chosen: Chosen[] = [];
   let unlisted = stored.reduce((sum, { sent_count }) => sum + sent_count, 0);
-  for (const one of new Set<Reference>(onPath ? [...named, onPath] : named)) {
-    const isOnPath = one === onPath;
-    const isListed = !isOnPath && listed.some((other) => isSame(one, other));
+  for (const followUp of new Set<Reference>(onPath ? [...sentFollowUps, onPath] : sentFollowUps)) {
+    const isOnPath = followUp === onPath;
+    const isListed = !isOnPath && listed.some((other) => isSame(followUp, other));
     if (!isOnPath && !isListed && listed.length >= MAX_EVENTS) continue;
     unlisted -= 1;
     if (isListed) continue;
-    listed.push(one);
-    chosen.push({ ...one, isOnPath });
+    listed.push(followUp);
+    chosen.push({ ...followUp, isOnPath });
   }
   return { chosen, unlisted: Math.max(0, unlisted) };
 }

@@ -27,7 +27,7 @@ export async function readDeliveries(
   const columns = ["event_id", "event_type", "no_notification", "status", "recorded_at", "sent_at"];
   const stored = await findItems(inboxOf(context), keys, { columns });
   const items = [...stored.values()];
-  // No subscriber gets it, and `not_seen` would look like a loss.
+  // An event without a notification reaches no subscriber, and `not_seen` would look like a loss.
   if (items.some(({ no_notification }) => no_notification?.BOOL)) return [];
   const event = toPublishedEvent(items, eventId);
   const [subscriptions, deadLetters] = await Promise.all([
@@ -42,26 +42,34 @@ export async function readDeliveries(
     });
   const deliveries = subscriptions.map(async (subscription): Promise<c.Delivery> => {
     const { name: subscriber } = subscription;
-    const undelivered = missed.find((one) => one.subscriber === subscriber);
+    const undelivered = missed.find((delivery) => delivery.subscriber === subscriber);
     const reading = readInbox(subscription, eventId, event?.type, context);
-    // Without its receipts, it is still undelivered as far as is known.
-    const found = await (undelivered ? reading.catch(() => UNTRACKED) : reading);
-    if (undelivered && found.state !== "handled")
-      return { ...undelivered, attempts: found.attempts };
-    // Evidence comes first: its types and handlers may have been others when it got the event.
-    if (found.state !== "not_seen" || found.reason || event === undefined)
-      return { subscriber, ...found };
-    return { subscriber, ...found, reason: await whyNotSeen(event, subscription, context) };
+    // If the subscriber's receipts cannot be read, the notification is still undelivered as far as
+    // is known.
+    const evidence = await (undelivered ? reading.catch(() => UNTRACKED) : reading);
+    if (undelivered && evidence.state !== "handled")
+      return { ...undelivered, attempts: evidence.attempts };
+    // Evidence in the inbox comes first: the subscriber may have had other types and handlers when
+    // it got the event.
+    if (evidence.state !== "not_seen" || evidence.reason || event === undefined)
+      return { subscriber, ...evidence };
+    return { subscriber, ...evidence, reason: await whyNotSeen(event, subscription, context) };
   });
-  // A subscriber that was removed or renamed meanwhile has still not got it.
-  const gone = missed.filter(
+  // A subscriber that was removed or renamed meanwhile has still not got the notification.
+  const ofRemovedSubscribers = missed.filter(
     ({ subscriber }) => !subscriptions.some(({ name }) => name === subscriber),
   );
-  const newest = [...Map.groupBy(gone, ({ subscriber }) => subscriber).values()];
-  return [...(await Promise.all(deliveries)), ...newest.flatMap((all) => all.slice(0, 1))];
+  const newest = [...Map.groupBy(ofRemovedSubscribers, ({ subscriber }) => subscriber).values()];
+  return [
+    ...(await Promise.all(deliveries)),
+    ...newest.flatMap((subscriberRows) => subscriberRows.slice(0, 1)),
+  ];
 }
 
-/** @param items its inbox row and its receipt. @returns undefined if this component does not know it */
+/**
+ * @param items the event's inbox row and its receipt. @returns undefined if this component does not
+ * know the event
+ */
 function toPublishedEvent(items: readonly Item[], eventId: string): PublishedEvent | undefined {
   const row = items.find(({ event_id }) => event_id?.S === eventId);
   const { event_type, recorded_at } = row ?? items[0] ?? {};
@@ -88,19 +96,19 @@ async function readInbox(
   if (read === undefined) return UNTRACKED;
   const [items] = await read([{ event_id: eventId, event_type: eventType }]);
   // A notification that only waits for its turn has an item too, and has not failed.
-  const own = (items?.own ?? []).filter(({ attempts }) => attempts?.N !== "0");
-  const rows = own.map((item) => toPlain(item));
+  const ownItems = (items?.own ?? []).filter(({ attempts }) => attempts?.N !== "0");
+  const rows = ownItems.map((item) => toPlain(item));
   if (rows.length === 0) return items?.unknown.length ? UNTRACKED : { state: "not_seen" };
   const unfinished = rows.filter(({ done_at }) => typeof done_at !== "number");
   const attempts = [...unfinished, ...rows]
     .map((row) => row.attempts)
     .find((count) => typeof count === "number");
-  if (hasHandled(own)) {
+  if (hasHandled(ownItems)) {
     const doneAt = Math.max(...rows.map(({ done_at }) => Number(done_at)));
-    const used_step = own.map(usedStepOf).find((used) => used !== "none") ?? "none";
+    const used_step = ownItems.map(usedStepOf).find((used) => used !== "none") ?? "none";
     return { state: "handled", at: isoTime(doneAt), attempts, used_step };
   }
-  const reopenedAt = own.find(waitsForRerun)?.reopened_at?.N;
+  const reopenedAt = ownItems.find(waitsForRerun)?.reopened_at?.N;
   if (reopenedAt !== undefined)
     return { state: "not_seen", reason: "reopened", at: isoTime(Number(reopenedAt)) };
   const isClaimed = unfinished.some(({ claimed_until }) => Number(claimed_until) > context.clock());

@@ -36,7 +36,8 @@ export async function viewEvent(
     deadLettersOfEvent(eventId, caller, context),
   ]);
   const common = { event_id: eventId, dead_letters, log_url: logUrl(context, eventId) };
-  // Only on request: existing scripts expect 404 for an expired event, not an answer without `event`.
+  // Only on request: existing scripts expect 404 for an expired event, not a response without
+  // `event`.
   const [receipt] = item || include !== "receipt" ? [] : await readReceipts([eventId], context);
   // The event may have been recorded between the two reads. It has not expired then.
   const current = receipt ? await getRow(eventId, context) : item;
@@ -47,17 +48,17 @@ export async function viewEvent(
     return {
       ...common,
       receipt,
-      timeline: [...recorded, ...timelineOf(undefined, entries)],
+      timeline: [...recorded, ...buildTimeline(undefined, entries)],
     };
   }
   const row = readRow(current);
   return {
     ...common,
     event: toEvent(row, context.clock()),
-    timeline: timelineOf(row, entries),
+    timeline: buildTimeline(row, entries),
     source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
     // Saves the reads of business rows that a viewer would not get.
-    payload: may(caller, "operator") ? await payloadOf(row, current, context) : undefined,
+    payload: may(caller, "operator") ? await readPayload(row, current, context) : undefined,
   };
 }
 
@@ -66,7 +67,7 @@ const PAYLOAD_BYTES = 5_000_000;
 /** Indenting can multiply the size of nested JSON. Above this length it is not indented. */
 const MAX_INDENTED_LENGTH = 500_000;
 
-async function payloadOf(
+async function readPayload(
   row: InboxRow,
   item: Item,
   context: HealthContext,
@@ -80,15 +81,15 @@ async function payloadOf(
       attributes: messageAttributes({ eventId, eventType }, notification),
     },
     group_id: row.source.group_id,
-    raw: showItem(item),
+    raw: formatItem(item),
   };
   let bytesLeft = PAYLOAD_BYTES - answerBytes(payload);
   const readIfItFits = async (written: WrittenRow): Promise<c.BusinessRow> => {
-    const omitted = { ...nameOf(written), omitted: true };
+    const omitted = { ...toRowName(written), omitted: true };
     if (bytesLeft < 0) return omitted;
-    const read = await readBusinessRow(written, context);
-    bytesLeft -= answerBytes(read);
-    return bytesLeft < 0 ? omitted : read;
+    const businessRow = await readBusinessRow(written, context);
+    bytesLeft -= answerBytes(businessRow);
+    return bytesLeft < 0 ? omitted : businessRow;
   };
   return { ...payload, rows: await pMap(row.wrote, readIfItFits, { concurrency: 10 }) };
 }
@@ -105,7 +106,7 @@ export async function viewBusinessRow(
   return readBusinessRow(written, context);
 }
 
-const nameOf = (row: WrittenRow): c.BusinessRow => ({ table: row.table, key: keyText(row) });
+const toRowName = (row: WrittenRow): c.BusinessRow => ({ table: row.table, key: keyText(row) });
 
 /** A key as the page shows it, and as search finds it. */
 export function keyText({ key }: WrittenRow): string {
@@ -123,14 +124,14 @@ async function readBusinessRow(
     const { Item } = await dynamodb.send(
       new GetItemCommand({ TableName: table, Key: toItem(key, table) }),
     );
-    return { ...nameOf(written), item: Item && showItem(Item) };
+    return { ...toRowName(written), item: Item && formatItem(Item) };
   } catch {
     // An unavailable or deleted table must not hide the rest of the event.
-    return { ...nameOf(written), unreadable: true };
+    return { ...toRowName(written), unreadable: true };
   }
 }
 
-function showItem(item: Item): string {
+function formatItem(item: Item): string {
   const toJson = (_: string, value: unknown) => {
     if (typeof value === "bigint" || isNumberValue(value)) return rawJSON(String(value));
     if (value instanceof Uint8Array) return Buffer.from(value).toString("base64");
@@ -164,18 +165,18 @@ export function logUrl(context: HealthContext, eventId?: string): string | undef
  * Builds the timeline, oldest first. If a manual action overwrote a state of the inbox row, its
  * audit row holds that state.
  */
-function timelineOf(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
+function buildTimeline(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
   const applied = entries.filter(({ action, before }) => action !== "event.republish" || before);
   const past = applied.flatMap(
     ({ at, action, actor, reason, job_id, subscriber, before }): c.Step[] => [
-      ...(before ? stepsOf(before) : []),
+      ...(before ? toPublishingSteps(before) : []),
       { kind: "action", at, action, actor, reason, job_id, subscriber },
     ],
   );
   // An event that was erased while pending has `no_notification`, but was not recorded that way.
   const isGivenUp = applied.some(({ action, before }) => action === "event.erase" && before);
-  const present = row && !isGivenUp ? stepsOf(row) : [];
+  const present = row && !isGivenUp ? toPublishingSteps(row) : [];
   const later = [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
   if (row === undefined) return later;
   const { envelope, receive_count, received_at: at } = row.source;
@@ -187,7 +188,7 @@ function timelineOf(row: InboxRow | undefined, entries: readonly ActionOnEvent[]
 }
 
 /** The steps for a row's publishing state. */
-function stepsOf(row: Partial<InboxRow>): c.Step[] {
+function toPublishingSteps(row: Partial<InboxRow>): c.Step[] {
   const { attempts, due_at, parked_at, sent_at, sent_by, message_id, ttl } = row;
   const facts = { attempts, last_error: row.last_error };
   if (row.status === "sent") {

@@ -31,8 +31,8 @@ import { withRetries } from "./retried.ts";
 import { searchTerms } from "./search-terms.ts";
 import { withUndelivered } from "./undelivered.ts";
 
-// Search has no index of its own, which every event would pay for. `lookUp` answers at once from
-// keys. `searchEvents` then reads the rows, newest first, one bounded step for each request.
+// Search has no index of its own, which every event would pay for. `lookUpEvents` answers at once
+// from keys. `searchEvents` then reads the rows, newest first, one bounded step for each request.
 // Viewers search only ids: a match in a key or a notification would reveal payload.
 
 const MAX_LOOKUP_HITS = 50;
@@ -46,8 +46,8 @@ export async function lookUp(
   const terms = searchTerms(text);
   const isOperator = may(caller, "operator");
   const [byPrefix, writers, deadLetters, retrying, byText, queue] = await Promise.all([
-    idsBeginningWith(terms, context),
-    isOperator ? writersOf(terms, context) : [],
+    queryIdsByPrefix(terms, context),
+    isOperator ? findWriterIds(terms, context) : [],
     Promise.all(
       terms.map((id) => deadLettersOfEvent(id, caller, context, { bodies: id === text })),
     ),
@@ -64,7 +64,7 @@ export async function lookUp(
   const withoutRow = receipts.filter(({ event_id }) => !rows.has(event_id));
   const retries = [...retrying.flat(), ...(byText?.items ?? [])];
   return {
-    events: await withMarks(
+    events: await loadEventMarks(
       hits.map((row) => toEvent(row, context.clock())),
       context,
     ),
@@ -73,14 +73,15 @@ export async function lookUp(
     superseded: withoutRow.filter(({ superseded }) => superseded).map(toReceipt),
     letters: deadLetters.flat().filter(({ status }) => status === "open"),
     closed_letters: deadLetters.flat().filter(({ status }) => status !== "open"),
-    retrying: [...new Map(retries.map((one) => [one.id, one])).values()],
+    retrying: [...new Map(retries.map((retry) => [retry.id, retry])).values()],
     retrying_incomplete: byText?.isIncomplete || undefined,
     waiting: queue && queue.waiting + queue.in_flight,
     since: byPrefix.since,
   };
 }
 
-const withMarks = async (
+/** Adds to each event where it is undelivered and where it is retrying. */
+const loadEventMarks = async (
   events: readonly c.Event[],
   context: OperationsContext,
 ): Promise<c.Event[]> => withRetries(await withUndelivered(events, context), context);
@@ -96,7 +97,7 @@ function toReceipt({ event_id, event_type, recorded_at, marked }: Receipt): c.Re
 }
 
 /** Reads the newest megabyte of each shard's index: about 150,000 events for 2,000 read units. */
-async function idsBeginningWith(terms: readonly string[], context: OperationsContext) {
+async function queryIdsByPrefix(terms: readonly string[], context: OperationsContext) {
   // The value of "order 10532" may stand anywhere in the id, as in `order-10532`.
   const page = { idTerms: terms, isNewestFirst: true };
   const pages = await Promise.all(
@@ -121,7 +122,7 @@ const newestFirst = (a: Dated, b: Dated): number =>
  * Finds the events that wrote the business row with this key. The latest 100 events reveal the
  * tables and their key names. A row that holds its event's id is found at any age.
  */
-async function writersOf(
+async function findWriterIds(
   terms: readonly string[],
   context: OperationsContext,
 ): Promise<readonly string[]> {
@@ -142,7 +143,7 @@ async function writersOf(
   const candidates = [...keyByTable].flatMap(([table, key]) =>
     terms.map((text) => ({ table, ...key, text })),
   );
-  const holders = await Promise.all(
+  const idsInRows = await Promise.all(
     candidates.map(async ({ table, name, isNumber, text }) => {
       if (isNumber && !/^\d{1,38}$/.test(text)) return [];
       const Key = toItem({ [name]: isNumber ? BigInt(text) : text }, table);
@@ -153,7 +154,7 @@ async function writersOf(
       return [event_id ?? eventId].filter((id) => typeof id === "string");
     }),
   );
-  return [...recent.map((row) => row.event_id), ...holders.flat()];
+  return [...recent.map((row) => row.event_id), ...idsInRows.flat()];
 }
 
 const ROWS_PER_SHARD = 100;
@@ -194,10 +195,10 @@ export async function searchEvents(
     const rows = await readRows(isOperator ? ids : [], context, SEARCHED_COLUMNS);
     for (const id of ids) {
       const row = rows.get(id);
-      const values = valuesOf(id, row);
+      const values = buildSearchText(id, row);
       const traceId = traceIdOf(row?.notification?.attributes);
       if (terms.some((term) => values.includes(term) || term === traceId)) hits.push(id);
-      else if (row) for (const gap of gapsOf(row)) unsearched[gap] += 1;
+      else if (row) for (const gap of listSearchGaps(row)) unsearched[gap] += 1;
       characters += row?.notification?.body.length ?? 0;
     }
     scanned += ids.length;
@@ -208,7 +209,7 @@ export async function searchEvents(
   const unfinished = await pMap(progress.shards, searchShard, { concurrency: 4 });
   const rows = [...(await readRows(hits, context)).values()].toSorted(newestFirst);
   return {
-    items: await withMarks(
+    items: await loadEventMarks(
       rows.map((row) => toEvent(row, now)),
       context,
     ),
@@ -219,17 +220,21 @@ export async function searchEvents(
   };
 }
 
-function valuesOf(id: string, row: InboxRow | undefined): string {
+function buildSearchText(id: string, row: InboxRow | undefined): string {
   const { subject = "", body = "", attributes = {} } = row?.notification ?? {};
   const keys = row?.wrote.map(keyText) ?? [];
-  // A trace is random digits, so some would hold any order's number. The depth is no content either.
-  const { traceparent: _, tracestate: __, [DEPTH_ATTRIBUTE]: ___, ...own } = attributes;
-  const values = [id, subject, row?.source.group_id, ...Object.values(own), ...keys];
+  // A trace id is random digits, so some traces would contain any order number by chance. The depth
+  // is no content either.
+  const { traceparent: _, tracestate: __, [DEPTH_ATTRIBUTE]: ___, ...appAttributes } = attributes;
+  const values = [id, subject, row?.source.group_id, ...Object.values(appAttributes), ...keys];
   return `${foldText(values.join("\n"))}\n${searchableText(body)}`;
 }
 
-/** Why an event that does not match may concern the text all the same. */
-function gapsOf({ erased_at, notification, wrote_more }: InboxRow): (keyof c.Unsearched)[] {
+/**
+ * The parts of a row that could not be searched. Because of them, an event that does not match may
+ * still concern the text.
+ */
+function listSearchGaps({ erased_at, notification, wrote_more }: InboxRow): (keyof c.Unsearched)[] {
   if (erased_at !== undefined) return ["erased"];
   const gaps: (keyof c.Unsearched)[] = [];
   if (notification === undefined) gaps.push("no_notification");

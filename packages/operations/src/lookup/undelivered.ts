@@ -12,7 +12,10 @@ import type * as c from "../contract.ts";
 /** With more undelivered notifications than this, a query for each event reads less. */
 const FEW_ROWS = 100;
 const ROWS_PER_EVENT = 50;
-/** A notification fails after its event was recorded, but SQS's clock gives that time. */
+/**
+ * A notification fails after its event was recorded. But the time of the failure is from SQS's
+ * clock, which can differ.
+ */
 const CLOCK_MARGIN_MILLISECONDS = 3_600_000;
 
 type Context = OperationsContext & SandboxContext;
@@ -21,7 +24,7 @@ type Context = OperationsContext & SandboxContext;
  * Whether a row says that a subscriber has missed an event. A discarded row still does. Only
  * {@link hasHandled} can overrule it.
  *
- * @param row one that has the event's id
+ * @param row a row that has the event's id
  * @param eventType undefined if it is not known
  */
 export const isUndelivered = (
@@ -36,7 +39,7 @@ export const isUndelivered = (
 /**
  * One function can call several subscribers. It has handled an event only when each of them has.
  *
- * @param items those of one event in the function's inbox
+ * @param items the items of one event in the function's inbox
  */
 export const hasHandled = (items: readonly Item[]): boolean =>
   items.length > 0 && items.every(({ done_at }) => done_at?.N !== undefined);
@@ -76,22 +79,26 @@ async function readUndelivered(events: readonly c.Event[], context: Context) {
     ),
   );
   if (pages.every(({ next_cursor }) => !next_cursor)) return pages.flatMap(({ rows }) => rows);
-  const ofEvent = ({ event_id }: c.Event) => queryByEvent(event_id, ROWS_PER_EVENT, context);
-  return (await pMap(events, ofEvent, { concurrency: 10 })).flat();
+  const queryEventRows = ({ event_id }: c.Event) => queryByEvent(event_id, ROWS_PER_EVENT, context);
+  return (await pMap(events, queryEventRows, { concurrency: 10 })).flat();
 }
 
-/** Those whose subscriber has a receipt by now. The sweeper closes only the open ones, and later. */
+/**
+ * The rows whose subscriber has a receipt by now. Their status does not show that: the sweeper
+ * closes only open rows, and only later.
+ */
 export async function handledLater<
   Row extends Pick<DeadLetterRow, "subscriber" | "event_id" | "event_type">,
 >(rows: readonly Row[], context: OperationsContext): Promise<Row[]> {
   if (rows.length === 0) return [];
-  const found = (await listSubscriptions(context)).map(async (subscription) => {
-    const own = rows.filter(({ subscriber }) => subscriber === subscription.name);
-    const read = own.length > 0 ? await openSubscriberInbox(subscription, context) : undefined;
+  const handledBySubscriber = (await listSubscriptions(context)).map(async (subscription) => {
+    const subscriberRows = rows.filter(({ subscriber }) => subscriber === subscription.name);
+    const read =
+      subscriberRows.length > 0 ? await openSubscriberInbox(subscription, context) : undefined;
     const items = await read?.(
-      own.map(({ event_id = "", event_type }) => ({ event_id, event_type })),
+      subscriberRows.map(({ event_id = "", event_type }) => ({ event_id, event_type })),
     );
-    return own.filter((_, index) => hasHandled(items?.[index]?.own ?? []));
+    return subscriberRows.filter((_, index) => hasHandled(items?.[index]?.own ?? []));
   });
-  return (await Promise.all(found)).flat();
+  return (await Promise.all(handledBySubscriber)).flat();
 }
