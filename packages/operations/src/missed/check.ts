@@ -1,4 +1,6 @@
-// The sweeper's task: it compares sent events with each subscriber's receipts. rule.ts decides.
+// The sweeper's check for missed notifications: it compares the sent events with each subscriber's
+// receipts. rule.ts decides what is missed. Each subscriber has one stored check, which says how
+// far it has come (`checked_to`), and why it cannot go on at present (`hold`).
 import { isDeepStrictEqual } from "node:util";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
@@ -67,12 +69,13 @@ export async function findMissed(
   if (topic === undefined) return undefined;
   const now = run.startedAt;
   const [saved, reopened] = await Promise.all([readMissedChecks(run), readReopened(run)]);
-  // Not when only the subscription is gone: that loses notifications, which are found once it is back.
+  // A check is deleted with its inbox, but not when only the subscription is gone. That loses
+  // notifications, and the check finds them once the subscription is back.
   for (const [id, { inbox }] of saved)
     if (!topic.inboxes.includes(inbox)) await deleteMissedCheck(id, run);
   // Removing a subscriber deletes all its waiting notifications. A restored inbox only has another name.
   for (const [name, batches] of reopened) {
-    if (topic.subscriptions.some((one) => one.name === name)) continue;
+    if (topic.subscriptions.some((subscription) => subscription.name === name)) continue;
     const gone = batches.filter(({ inbox }) => !topic.inboxes.includes(inbox));
     await Promise.all(gone.map((batch) => deleteReopened(batch, run)));
   }
@@ -81,22 +84,24 @@ export async function findMissed(
     const before = saved.get(missedCheckId(name, check.inbox));
     if (hasChanged(before, check, reopened.has(name))) await saveMissedCheck(name, check, run);
   }
-  const lastSweepAt = sweeper.runs.map((one) => Date.parse(one.started_at)).find((at) => at < now);
+  const lastSweepAt = sweeper.runs
+    .map((sweep) => Date.parse(sweep.started_at))
+    .find((at) => at < now);
   const turns: Turn[] = [];
-  /** Only their reopened notifications are checked. */
-  const others: Turn<{ readonly name: string }>[] = [];
+  /** Subscribers that cannot be checked in full. Only their reopened notifications are checked. */
+  const reopenedOnlyTurns: Turn<{ readonly name: string }>[] = [];
   for (const subscription of topic.subscriptions) {
     const { name, inbox } = subscription;
     if (inbox === undefined || !topic.inboxes.includes(inbox)) continue;
     const before =
       saved.get(missedCheckId(name, inbox)) ?? rule.newCheck(inbox, now, lastSweepAt ?? 0);
     const subscriber = toCheckedSubscriber(subscription, queues);
-    const { progress } = overview.subscribers?.find((one) => one.name === name) ?? {};
+    const { progress } = overview.subscribers?.find((listed) => listed.name === name) ?? {};
     if (typeof subscriber === "string") {
-      // One that has only failed so far is later checked from here.
+      // A subscriber that has only failed so far is later checked from here.
       const queue = queueOf(subscription, queues);
       const check = queue ? rule.lookAtQueue(before, queue, progress, now) : before;
-      others.push({ subscriber: { name }, check });
+      reopenedOnlyTurns.push({ subscriber: { name }, check });
       continue;
     }
     const tracked = rule.trackHandlers(before, subscriber, now);
@@ -104,9 +109,9 @@ export async function findMissed(
   }
 
   for (const step of [recheckFilter, checkResent])
-    await advance(turns, run, ({ check, subscriber }) => step(check, subscriber, run));
-  const all = [...turns, ...others];
-  await advance(all, run, async ({ check, subscriber }) => {
+    await advanceTurns(turns, run, ({ check, subscriber }) => step(check, subscriber, run));
+  const allTurns = [...turns, ...reopenedOnlyTurns];
+  await advanceTurns(allTurns, run, async ({ check, subscriber }) => {
     await checkReopened(reopened.get(subscriber.name) ?? [], check, run);
     return check;
   });
@@ -114,25 +119,28 @@ export async function findMissed(
   const isDue = ({ check, error }: Turn) =>
     error === undefined && !isHeldByFilter(check) && rule.isDue(check, lastEventAt, now);
   await checkEvents(turns.filter(isDue), run);
-  await Promise.all(all.map(({ subscriber, check }) => save(subscriber.name, check)));
-  for (const { error } of all) if (error !== undefined) throw error;
+  await Promise.all(allTurns.map(({ subscriber, check }) => save(subscriber.name, check)));
+  for (const { error } of allTurns) if (error !== undefined) throw error;
   const isDenied = turns.some(({ check }) => check.hold === "filter_denied");
   return isDenied ? "The sweeper's role lacks sns:GetSubscriptionAttributes" : undefined;
 }
 
-/** Each run looks at the queue. That alone is worth a write only if something waits for it. */
+/**
+ * Each run stores its look at the queue in the check. That change alone is worth a write only if
+ * the check waits for the queue.
+ */
 function hasChanged(before: Check | undefined, after: Check, hasReopened: boolean): boolean {
   const isWaiting = hasReopened || after.hold === "queue" || after.resend !== undefined;
-  const stored = (one = {}) =>
-    toItem(isWaiting ? one : { ...one, look: undefined, clear_to: undefined }, "Ops");
-  return !isDeepStrictEqual(stored(before), stored(after));
+  const toStoredItem = (check = {}) =>
+    toItem(isWaiting ? check : { ...check, look: undefined, clear_to: undefined }, "Ops");
+  return !isDeepStrictEqual(toStoredItem(before), toStoredItem(after));
 }
 
 /** Gives each turn its next state. One inbox that fails must not stop the other subscribers. */
-async function advance<One extends Turn<unknown>>(
-  turns: readonly One[],
+async function advanceTurns<AnyTurn extends Turn<unknown>>(
+  turns: readonly AnyTurn[],
   run: Run,
-  step: (turn: One) => Promise<Check>,
+  step: (turn: AnyTurn) => Promise<Check>,
 ) {
   const steps = turns.map(async (turn) => {
     try {
@@ -161,20 +169,23 @@ async function recheckFilter(
   return { ...check, hold, filter_read_at: now };
 }
 
-/** Subscribers that have come equally far share their pages. One that is far behind goes last. */
+/**
+ * Subscribers whose checks have come equally far share their pages. A subscriber that is far behind
+ * goes last.
+ */
 async function checkEvents(turns: readonly Turn[], run: Run): Promise<void> {
   const to = run.startedAt - rule.SETTLE;
-  let open = turns;
-  while (open.length > 0 && hasTime(run)) {
-    const from = Math.max(...open.map(({ check }) => check.checked_to));
-    const group = open.filter(({ check }) => check.checked_to === from);
+  let openTurns = turns;
+  while (openTurns.length > 0 && hasTime(run)) {
+    const from = Math.max(...openTurns.map(({ check }) => check.checked_to));
+    const group = openTurns.filter(({ check }) => check.checked_to === from);
     const keys = group.every(({ check }) => check.hold) ? KEYS_WHILE_WAITING : KEYS_PER_SHARD;
     const page = readPage(from, to, keys, run);
-    await advance(group, run, async (turn) => checkPage(await page, turn, run));
+    await advanceTurns(group, run, async (turn) => checkPage(await page, turn, run));
     const ended = group.filter(({ check }) => check.hold || check.checked_to > to);
-    open = open.filter((turn) => !ended.includes(turn));
+    openTurns = openTurns.filter((turn) => !ended.includes(turn));
   }
-  for (const turn of open) turn.check = { ...turn.check, hold: "behind" };
+  for (const turn of openTurns) turn.check = { ...turn.check, hold: "behind" };
 }
 
 interface Page {

@@ -1,5 +1,6 @@
-// The check is 20 minutes behind, so it finds one loss in many steps. An operator can close the first
-// finds before the others come. The alert of their group must then go on.
+// The check for missed notifications is 20 minutes behind, so it finds one loss in many steps. An
+// operator can close the first rows before the check finds the others. The alert of their group
+// must then go on. This file tells whether a loss can still grow.
 
 import { queryRows } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
@@ -12,7 +13,7 @@ import { toCheckedSubscriber } from "./subscriber.ts";
 
 /**
  * @param from when the group's first row was found, if that is known
- * @returns its newest resolved row and its newest discarded row, as far as it has them
+ * @returns the group's newest resolved row and its newest discarded row, as far as they exist
  */
 export async function readLastClosed(
   group: string,
@@ -27,7 +28,7 @@ export async function readLastClosed(
 
 /**
  * Whether the check can still find more of the loss that these rows belong to. A team fixes the
- * cause after the alert, so the loss can have lasted until they were closed.
+ * cause after the alert, so the loss can have lasted until the rows were closed.
  *
  * @param rows of one subscriber
  */

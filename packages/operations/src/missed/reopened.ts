@@ -1,6 +1,8 @@
-// A job that runs a handler again removes its receipt. If the new message is lost or never sent, the
-// notification becomes undelivered. The job has stored the keys, so this also works for a subscriber
-// whose other notifications cannot be checked.
+// Checks reopened notifications, for the sweeper's check for missed notifications. A job that runs
+// a handler again "reopens" a notification: it removes the receipt, and sends a new message. If
+// that message is lost or never sent, the notification becomes undelivered. The job has stored the
+// keys of the receipts in batches, so this also works for a subscriber whose other notifications
+// cannot be checked.
 import { limits } from "@todoke/core/base/limits";
 import { findItems } from "@todoke/core/inbox/reads";
 import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
@@ -21,12 +23,12 @@ const BATCHES_PER_PAGE = 25;
 
 /** @returns the oldest batches of each subscriber that has any. Without any, it makes one call. */
 export async function readReopened(table: OpsTable): Promise<ReadonlyMap<string, ReopenedBatch[]>> {
-  const found = new Map<string, ReopenedBatch[]>();
+  const bySubscriber = new Map<string, ReopenedBatch[]>();
   for (let cursor: string | undefined; ; ) {
     const rows = await readPage(cursor, table);
     const subscriber = rows[0]?.subscriber;
-    if (subscriber === undefined) return found;
-    found.set(subscriber, batchesOf(subscriber, rows));
+    if (subscriber === undefined) return bySubscriber;
+    bySubscriber.set(subscriber, filterBySubscriber(subscriber, rows));
     cursor = cursorAfterSubscriber(subscriber);
   }
 }
@@ -34,8 +36,8 @@ export async function readReopened(table: OpsTable): Promise<ReadonlyMap<string,
 const readPage = (cursor: string | undefined, table: OpsTable): Promise<ReopenedBatch[]> =>
   listReopened({ limit: BATCHES_PER_PAGE, cursor }, table);
 
-const batchesOf = (name: string, all: readonly ReopenedBatch[]): ReopenedBatch[] =>
-  all.filter(({ subscriber }) => subscriber === name);
+const filterBySubscriber = (name: string, batches: readonly ReopenedBatch[]): ReopenedBatch[] =>
+  batches.filter(({ subscriber }) => subscriber === name);
 
 /** Checks one subscriber's batches that have left its queue. @param oldest from {@link readReopened} */
 export async function checkReopened(
@@ -50,18 +52,19 @@ export async function checkReopened(
       if (!(await reportBatch(batch, check, run))) return;
       await deleteReopened(batch, run);
     }
-    page = batchesOf(page[0].subscriber, await readPage(page.at(-1)?.id, run));
+    page = filterBySubscriber(page[0].subscriber, await readPage(page.at(-1)?.id, run));
   }
 }
 
-/** @returns false if a later run must check it again */
+/** @returns false if a later run must check the batch again */
 async function reportBatch(batch: ReopenedBatch, { inbox }: Check, run: Run): Promise<boolean> {
   const subscriber = { name: batch.subscriber };
   const keys = batch.events.map(({ key }) => key);
   const items = await findItems(inboxOf(run, inbox), keys, { columns: ATTEMPTED_COLUMNS });
   const unhandled = batch.events.flatMap(({ event_id: eventId, event_type: eventType, key }) => {
     const { reopenedAt } = toAttempted(items.get(key) ?? {});
-    // With another time, another batch has it, and its message may still be in the queue.
+    // If the receipt was reopened at another time, it belongs to another batch, whose message may
+    // still be in the queue.
     return reopenedAt === batch.at ? { eventId, eventType, reopenedAt } : [];
   });
   if (unhandled.length === 0) return true;

@@ -1,4 +1,5 @@
-// Stores missed notifications as undelivered. It sends nothing, because a purge can be on purpose.
+// Stores missed notifications as undelivered, so that an operator sees them. It does not send them
+// again, because the subscriber's queue may have been purged on purpose.
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import type { TimeLeft } from "@todoke/core/base/time";
@@ -16,12 +17,12 @@ import { type CheckedSubscriber, readAttempted, readFilterHold, readRowsOf } fro
 
 /** One invocation of the sweeper function. */
 export interface Run extends OperationsContext {
-  /** Epoch milliseconds. Nothing was read before. */
+  /** Epoch milliseconds. The run has read nothing before this time. */
   readonly startedAt: number;
   readonly timeLeft: TimeLeft;
 }
 
-/** The rest is for the step that is running, and for saving how far the check has come. */
+/** The last 8 seconds are for the step that is running, and for saving how far the check has come. */
 export const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 8_000;
 
 /** One transaction at a time. So the rows keep the order of a FIFO group, also after a crash. */
@@ -46,9 +47,9 @@ export async function reportMissed(
   for (const events of inBatches(unhandled, STEP)) {
     const stop = (hold: Check["hold"], at = events[0]) => at && { checked_to: at.recordedAt, hold };
     if (!hasTime(run)) return stop("behind");
-    const unknown = await withoutRowOrReceipt(events, subscriber, run);
-    const waiting = unknown.find((event) => waitOf(check, event));
-    const missed = waiting ? unknown.slice(0, unknown.indexOf(waiting)) : unknown;
+    const unaccounted = await findUnaccounted(events, subscriber, run);
+    const waiting = unaccounted.find((event) => waitOf(check, event));
+    const missed = waiting ? unaccounted.slice(0, unaccounted.indexOf(waiting)) : unaccounted;
     if (missed.length > 0) {
       if (room === undefined) {
         const hold = await readFilterHold(subscriber, run);
@@ -65,8 +66,11 @@ export async function reportMissed(
   return undefined;
 }
 
-/** The first read of the receipts was eventually consistent, which costs half. */
-async function withoutRowOrReceipt(
+/**
+ * The events that have neither a receipt nor an undelivered row. The receipts are read again,
+ * because the first read was eventually consistent, which costs half.
+ */
+async function findUnaccounted(
   events: readonly Unhandled[],
   subscriber: CheckedSubscriber,
   run: Run,
@@ -106,7 +110,7 @@ export async function storeMissed(
     const row = rows.get(eventId);
     // An admin can run an event again on its last day, and must still learn that this has failed.
     const isExpiredRerun = reopenedAt !== undefined && row === undefined;
-    // It was erased a moment ago, or has expired.
+    // The event was erased a moment ago, or has expired.
     if (row?.notification === undefined && !isExpiredRerun) return [];
     const rerun = isExpiredRerun ? "rerun_expired" : "rerun_missed";
     const errorCase = reopenedAt === undefined ? guess : rerun;

@@ -1,4 +1,6 @@
-// Send again closes a row as soon as the queue has its message. If that is lost too, the row reopens.
+// Checks the notifications that an operator has sent again. The action Send again closes an
+// undelivered row as soon as the subscriber's queue has the message. If that message is lost too,
+// the sweeper reopens the row here.
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { queryRows } from "@todoke/core/dead-letters/queries";
@@ -21,14 +23,14 @@ const MISSED_AGAIN = {
   facts: { case: "missed_again" },
 } as const;
 
-/** It makes no call unless an operator has sent something again, and that has left the queue. */
+/** Makes no call unless an operator has sent notifications again, and they have left the queue. */
 export async function checkResent(
   check: Check,
   subscriber: CheckedSubscriber,
   run: Run,
 ): Promise<Check> {
   const latest = (subscriber.queue.resentAt ?? 0) + CLOSING_MILLISECONDS;
-  // `to` stays, so that resends which never end cannot put this off.
+  // A round keeps its `to`, so that a steady flow of resends cannot postpone the check forever.
   let { to, cursor } = check.resend ?? { to: latest };
   if (to <= check.resent_to) return check;
   if (waitOf(check, { sentAt: to }) || !(await isImported("undelivered", run.startedAt, run)))
@@ -63,8 +65,8 @@ async function reopenMissed(
   const attempted = await readAttempted(events, subscriber, run);
   const missed = events.map(async (event) => {
     const item = attempted.get(event);
-    const all = item?.doneAt === undefined ? await readRowsOf(event, subscriber, run) : [];
-    return isMissedAgain(check, event.row, item, all) ? event.row : [];
+    const eventRows = item?.doneAt === undefined ? await readRowsOf(event, subscriber, run) : [];
+    return isMissedAgain(check, event.row, item, eventRows) ? event.row : [];
   });
   await reopenRows((await Promise.all(missed)).flat(), MISSED_AGAIN, run.timeLeft, run);
 }

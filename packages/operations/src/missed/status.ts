@@ -1,4 +1,5 @@
-// How far each subscriber is checked. Without this, the absence of a card would prove nothing.
+// How far the check for missed notifications has come for each subscriber. Operators need this: if
+// the check is behind, the absence of a card proves nothing.
 import { isoTime } from "@todoke/core/base/time";
 import { type MissedCheck as Check, missedCheckId } from "@todoke/core/ops/missed-checks";
 import type * as c from "../contract.ts";
@@ -9,7 +10,10 @@ import { toCheckedSubscriber } from "./subscriber.ts";
 /** By the id of their row. */
 type Checks = ReadonlyMap<string, Check>;
 
-/** A task that does not run cannot store that it is behind. */
+/**
+ * A check counts as behind after this time, because a task that does not run cannot store that
+ * itself.
+ */
 const BEHIND_MILLISECONDS = SETTLE + IDLE_READ + 5 * 60_000;
 
 /** @param now epoch milliseconds */
@@ -26,9 +30,9 @@ export function statusOf(
   const { started_at, checked_to, hold } = check;
   const hasBegun = checked_to > started_at;
   const isBehind = now - Math.max(started_at, checked_to) > BEHIND_MILLISECONDS;
-  const usual = hasBegun ? "checked" : "starting";
+  const usualState = hasBegun ? "checked" : "starting";
   return {
-    state: hold ?? (isBehind ? "behind" : usual),
+    state: hold ?? (isBehind ? "behind" : usualState),
     started_at: isoTime(started_at),
     checked_to: hasBegun ? isoTime(checked_to) : undefined,
   };

@@ -1,4 +1,5 @@
-// Which subscribers can be checked, and what the check reads about one.
+// Which subscribers the check for missed notifications can cover, and what it reads about a
+// subscriber.
 import { GetSubscriptionAttributesCommand } from "@aws-sdk/client-sns";
 import { queryByEvent } from "@todoke/core/dead-letters/queries";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
@@ -23,7 +24,7 @@ export interface CheckedSubscriber extends Wanted {
 }
 
 export const queueOf = ({ queueArn }: SubscriptionFacts, queues: readonly QueueFacts[]) =>
-  queues.find((one) => queueArn && one.subscriber?.queueArn === queueArn);
+  queues.find((queue) => queueArn && queue.subscriber?.queueArn === queueArn);
 
 /** @returns the subscriber, or why it cannot be checked */
 export function toCheckedSubscriber(
@@ -37,14 +38,16 @@ export function toCheckedSubscriber(
   const { handlers, handlers_at: reportedAt } = report;
   if (handlers === undefined || reportedAt === undefined || !hasAllNames(report)) return "not_run";
   const names = storedNames(report);
-  // It would be unknown under which name an event must have its receipt.
-  if (new Set(names.map((one) => one.name)).size > 1) return "several_names";
-  const receiptName = names.find((one) => one.inbox === inbox)?.name;
-  // `names` also has those of earlier deploys.
-  const current = report.created?.filter((one) => one === `${inbox}/${receiptName}`).length ?? 1;
-  if (receiptName === undefined || current === 0) return "other_inbox";
-  // The report has the handlers of only one of them.
-  if (current > 1) return "several_names";
+  // With several names, it is unknown under which of them an event must have its receipt.
+  if (new Set(names.map((stored) => stored.name)).size > 1) return "several_names";
+  const receiptName = names.find((stored) => stored.inbox === inbox)?.name;
+  // `names` also has the names of earlier deploys.
+  const currentCount =
+    report.created?.filter((entry) => entry === `${inbox}/${receiptName}`).length ?? 1;
+  if (receiptName === undefined || currentCount === 0) return "other_inbox";
+  // The function has created several subscribers, and the report has the handlers of only one of
+  // them.
+  if (currentCount > 1) return "several_names";
   return { name, inbox, receiptName, queue, handlers, reportedAt, types };
 }
 
@@ -63,9 +66,11 @@ export async function readAttempted(
   { isConsistent = true } = {},
 ): Promise<ReadonlyMap<EventName, Attempted>> {
   const attempted = new Map<EventName, Attempted>();
-  let open = events;
+  let remaining = events;
   for (const index of [0, 1]) {
-    const byKey = new Map(open.map((one) => [one, subscriberKeys(receiptName, one)[index] ?? ""]));
+    const byKey = new Map(
+      remaining.map((event) => [event, subscriberKeys(receiptName, event)[index] ?? ""]),
+    );
     const options = { columns: ATTEMPTED_COLUMNS, isConsistent };
     const items = await findItems(inboxOf(context, inbox), [...byKey.values()], options);
     const displaced: EventName[] = [];
@@ -74,7 +79,7 @@ export async function readAttempted(
       if (item && !isOfType(item, event.eventType)) displaced.push(event);
       else if (item) attempted.set(event, toAttempted(item));
     }
-    open = displaced;
+    remaining = displaced;
   }
   return attempted;
 }
@@ -82,7 +87,7 @@ export async function readAttempted(
 /** One event can have a row for each subscriber, and another after each failed resend. */
 const ROWS_PER_EVENT = 500;
 
-/** Its undelivered notifications of one event, open or closed. */
+/** The subscriber's undelivered notifications of one event, open or closed. */
 export async function readRowsOf(
   event: EventName,
   { name }: Pick<CheckedSubscriber, "name">,
@@ -93,12 +98,15 @@ export async function readRowsOf(
 }
 
 /**
- * An app can give a subscription any filter, and what that drops is dropped on purpose.
+ * Whether the subscription's filter stops the check. An app can give a subscription any filter, and
+ * the notifications that such a filter drops are not missed.
  *
- * @returns undefined if it has only the filter of its `types`, or none
+ * @returns undefined if the subscription has only the filter of its `types`, or none
  */
 export async function readFilterHold({ name }: CheckedSubscriber, context: OperationsContext) {
-  const subscription = (await listSubscriptions(context)).find((one) => one.name === name);
+  const subscription = (await listSubscriptions(context)).find(
+    (candidate) => candidate.name === name,
+  );
   if (subscription === undefined) throw new Error(`The subscription of ${name} is gone`);
   const { subscriptionArn: SubscriptionArn, typesTag } = subscription;
   try {
