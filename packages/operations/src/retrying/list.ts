@@ -31,7 +31,7 @@ export interface RetryingFilter extends Omit<c.RetryingQuery, "text"> {
 interface Match {
   readonly reader: Reader;
   readonly id: string;
-  /** Its place in the list. No attempt changes it. */
+  /** The row's place in the list. No attempt changes it. */
   readonly position: string;
   /** The id of the row that holds back its FIFO group. */
   readonly holderId: string | undefined;
@@ -58,16 +58,16 @@ export async function listRetrying(
   if (filter.group !== undefined && !may(caller, "operator")) {
     throw new ApiProblem("forbidden", { role: "operator" });
   }
-  const isMatch = matcherOf(filter, caller);
+  const isMatch = createMatcher(filter, caller);
   const after = readCursor(filter.cursor, Cursor)?.after ?? "";
   const subscribers = filter.reader === "consumer" ? [] : await listSubscribers(context);
   const readers = [consumerOf(context), ...(subscribers ?? [])].filter(({ name }) =>
     filter.reader === "subscribers" ? name !== "consumer" : (filter.reader ?? name) === name,
   );
   const readPage = async (read: typeof readAllRetries) => {
-    const readOne = (one: Reader) =>
-      readQueue(one, read(one.key, cache, context), isMatch, context);
-    const parts = await pMap(readers, readOne, { concurrency: 8 });
+    const readForReader = (reader: Reader) =>
+      readQueue(reader, read(reader.key, cache, context), isMatch, context);
+    const parts = await pMap(readers, readForReader, { concurrency: 8 });
     const lists = parts.map(({ retries }) => retries);
     const matches = parts.flatMap((part) => part.matches);
     const rest = matches.filter(({ position }) => position > after).toSorted(byPosition);
@@ -100,19 +100,21 @@ export async function findRetrying(
   context: OperationsContext,
 ) {
   const subscribers = await listSubscribers(context);
-  const isMatch = matcherOf({ terms }, caller);
-  const readOne = async (reader: Reader) => {
+  const isMatch = createMatcher({ terms }, caller);
+  const readForReader = async (reader: Reader) => {
     const { rows, isCapped } = await readFirstRetries(reader.key, FIRST_ROWS, context);
-    return { matches: matchesOf(reader, rows, isMatch), isCapped };
+    return { matches: findMatches(reader, rows, isMatch), isCapped };
   };
-  const parts = await pMap([consumerOf(context), ...(subscribers ?? [])], readOne, {
+  const parts = await pMap([consumerOf(context), ...(subscribers ?? [])], readForReader, {
     concurrency: 8,
   });
   const matches = parts.flatMap((part) => part.matches).toSorted(byPosition);
   return {
     items: await readEvents(matches.slice(0, FOUND_ROWS), context),
     isIncomplete:
-      subscribers === undefined || matches.length > FOUND_ROWS || parts.some((one) => one.isCapped),
+      subscribers === undefined ||
+      matches.length > FOUND_ROWS ||
+      parts.some((part) => part.isCapped),
   };
 }
 
@@ -138,10 +140,14 @@ async function readQueue(
     in_flight: counts?.in_flight,
     has_unlisted: !isCapped && isClearlyMore(counts?.in_flight ?? 0, rows.length),
   };
-  return { queue, matches: matchesOf(reader, rows, isMatch), retries };
+  return { queue, matches: findMatches(reader, rows, isMatch), retries };
 }
 
-function matchesOf(reader: Reader, rows: readonly RetryRow[], isMatch: (row: RetryRow) => boolean) {
+function findMatches(
+  reader: Reader,
+  rows: readonly RetryRow[],
+  isMatch: (row: RetryRow) => boolean,
+) {
   const holders = new Map(rows.filter(holdsGroup).map((row) => [row.message_group_id, row]));
   return rows.filter(isMatch).map(
     (row): Match => ({
@@ -157,24 +163,26 @@ function matchesOf(reader: Reader, rows: readonly RetryRow[], isMatch: (row: Ret
 /** A few batches are always being processed, and SQS's counts can be a minute late. */
 const isClearlyMore = (inFlight: number, listed: number): boolean => inFlight > 1.1 * listed + 50;
 
-function matcherOf(
+function createMatcher(
   { reason, type, from, to, group, terms }: Partial<RetryingFilter>,
   caller: Caller,
 ): (row: RetryRow) => boolean {
   const parts = terms?.map(foldText);
   // For a viewer, even the number of matches would confirm a guess about a hidden text.
-  const textsOf = ({ event_id, waits_for, error, message_group_id }: RetryRow) =>
+  const listSearchableTexts = ({ event_id, waits_for, error, message_group_id }: RetryRow) =>
     may(caller, "operator") ? [event_id, waits_for, error, message_group_id] : [event_id];
-  const holds = (row: RetryRow, part: string) =>
-    // A message id is random digits, so some would hold any order's number.
-    part === row.message_id || textsOf(row).some((text = "") => foldText(text).includes(part));
+  const contains = (row: RetryRow, part: string) =>
+    // A message id must match as a whole: it is random digits, so some ids would contain any order
+    // number by chance.
+    part === row.message_id ||
+    listSearchableTexts(row).some((text = "") => foldText(text).includes(part));
   return (row) =>
     (reason === undefined || row.reason === reason) &&
     (type === undefined || row.event_type === type) &&
     (from === undefined || row.first_at >= from) &&
     (to === undefined || row.first_at <= to) &&
     (group === undefined || row.message_group_id === group) &&
-    (parts === undefined || parts.some((part) => holds(row, part)));
+    (parts === undefined || parts.some((part) => contains(row, part)));
 }
 
 /** Reads the whole rows. An event that has finished meanwhile is left out. */

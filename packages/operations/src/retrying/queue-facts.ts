@@ -6,7 +6,7 @@ import type * as c from "../contract.ts";
 import type { Retries } from "./rows.ts";
 
 export interface MessagingFacts {
-  /** The consumer's, and that of each subscriber which `subscribe` has made. */
+  /** The consumer's queue, and that of each subscriber which `subscribe` has made. */
   readonly queues: readonly [consumer: QueueFacts, ...subscribers: QueueFacts[]];
   /** Undefined if SNS did not answer. */
   readonly topic: TopicFacts | undefined;
@@ -21,7 +21,7 @@ export interface QueueFacts {
   readonly visibilitySeconds: number;
   /** Undefined for a subscriber that has never run, or is not made with `createSubscriber`. */
   readonly report: ProgressColumns | undefined;
-  /** When an operator last sent it its undelivered notifications again. */
+  /** When an operator last sent the subscriber's undelivered notifications again. */
   readonly resentAt?: number | undefined;
   /** Undefined if SQS did not answer. */
   readonly content: QueueContent | undefined;
@@ -44,7 +44,7 @@ export interface TopicFacts {
   readonly subscriptions: readonly SubscriptionFacts[];
   /** The inbox tables of all deployed subscribers. */
   readonly inboxes: readonly string[];
-  /** Another component has a subscriber on it, and so publishes there too. */
+  /** Another component has a subscriber on this topic, and so publishes there too. */
   readonly hasOtherComponent?: boolean;
 }
 
@@ -54,7 +54,7 @@ export interface SubscriptionFacts
     "name" | "protocol" | "types" | "waiting" | "oldest_at" | "undelivered" | "groups"
   > {
   readonly isConfirmed: boolean;
-  /** Only if `subscribe` has made it. */
+  /** Set only if `subscribe` has made the subscription. */
   readonly queueArn: string | undefined;
   readonly inbox: string | undefined;
 }

@@ -1,3 +1,5 @@
+// A "reader" is a function that reads a queue, and so can have retrying events: the consumer, or a
+// subscriber.
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { OperationsContext } from "../base/context.ts";
 import { within } from "../base/deadline.ts";
@@ -11,7 +13,10 @@ export interface Reader {
   readonly queueUrl: string;
 }
 
-/** The list is needed most during an outage, so it does not wait long for SNS or SQS. */
+/**
+ * The list of retrying events is needed most during an outage, so it does not wait long for SNS or
+ * SQS.
+ */
 export const OPTIONAL_READ_MILLISECONDS = 3_000;
 
 export const consumerOf = ({ queues }: OperationsContext): Reader => ({
@@ -28,7 +33,7 @@ export async function listOwnSubscriptions(
   return (await listing.catch(() => undefined))?.filter(({ own }) => own);
 }
 
-/** Only the subscribers that `subscribe` has made can write rows. */
+/** Only the subscribers that `subscribe` has made can write retry rows. */
 export async function listSubscribers(context: OperationsContext): Promise<Reader[] | undefined> {
   const subscriptions = await listOwnSubscriptions(context);
   return subscriptions?.flatMap(({ name, endpoint, queueUrl }) =>

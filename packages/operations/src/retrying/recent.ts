@@ -1,5 +1,6 @@
-// Reads a long list of retrying events with few rows: the sweeper's snapshot, and what must not be a
-// minute old. In any doubt it reads all rows, so a stopped sweeper only makes a request cost more.
+// Reads a long list of retrying events cheaply. It starts from the sweeper's snapshot, and reads
+// again only the rows that must not be a minute old. In any doubt it reads all rows, so a stopped
+// sweeper only makes a request cost more. A "set" is the rows with one reason and one event type.
 import { isoTime } from "@todoke/core/base/time";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { findRetryRows, listNewFailureIds } from "@todoke/core/retrying/reads";
@@ -17,11 +18,11 @@ import { readSnapshot } from "./snapshot.ts";
 
 /** The next run of the sweeper replaces a snapshot after this time. */
 const SWEEP_MILLISECONDS = 60_000;
-/** For that run to read and store the list. */
+/** The time that this run needs to read and store the list. */
 const GRACE_MILLISECONDS = 10_000;
 /** A row is written a moment after its `failing_since`, so a snapshot can lack an earlier failure. */
 const OVERLAP_MILLISECONDS = 10_000;
-/** Per shard. They show whether the list is long, and give the large sets more examples. */
+/** Per shard. These rows show whether the list is long, and give the large sets more examples. */
 const SAMPLE_ROWS = 16;
 /** A row that is read by its key costs as much as about 20 in a query. A list has four shards. */
 const ROWS_PER_NEW_FAILURE = 4 * 20;
@@ -37,49 +38,52 @@ export async function readRecentRetries(
   const sample = await readFirstRetries(reader, SAMPLE_ROWS, context);
   if (!sample.isCapped) return sample;
   const readUpdated = async () => {
-    const snapshot = await currentSnapshot(reader, cache, context);
-    return snapshot && update(snapshot, sample, reader, context);
+    const snapshot = await readCurrentSnapshot(reader, cache, context);
+    return snapshot && refreshSnapshot(snapshot, sample, reader, context);
   };
-  // It also fails after an upgrade, while DynamoDB builds the index of failures.
+  // The read also fails after an upgrade, while DynamoDB builds the index of failures.
   const updated = await readUpdated().catch((error: unknown) =>
     context.logFallback?.("retry snapshot not read", error),
   );
   return updated ?? readAllRetries(reader, cache, context);
 }
 
-function currentSnapshot(reader: QueueReader, cache: Cache, context: OperationsContext) {
-  const ageOf = (readAt: number) => context.clock() - readAt;
+function readCurrentSnapshot(reader: QueueReader, cache: Cache, context: OperationsContext) {
+  const computeAge = (readAt: number) => context.clock() - readAt;
   // A reset of the sandbox moves the clock back.
   const isCurrent = (readAt: number) =>
-    ageOf(readAt) > -GRACE_MILLISECONDS && ageOf(readAt) < SWEEP_MILLISECONDS + GRACE_MILLISECONDS;
+    computeAge(readAt) > -GRACE_MILLISECONDS &&
+    computeAge(readAt) < SWEEP_MILLISECONDS + GRACE_MILLISECONDS;
   return cache(
     `retry snapshot ${JSON.stringify(reader)}`,
     () => readSnapshot(reader, isCurrent, context),
-    (snapshot) => (snapshot ? SWEEP_MILLISECONDS - ageOf(snapshot.readAt) : GRACE_MILLISECONDS),
+    (snapshot) =>
+      snapshot ? SWEEP_MILLISECONDS - computeAge(snapshot.readAt) : GRACE_MILLISECONDS,
   );
 }
 
 /** @returns undefined if too much has changed since the snapshot */
-async function update(
+async function refreshSnapshot(
   snapshot: Retries,
   sample: Retries,
   reader: QueueReader,
   context: OperationsContext,
 ): Promise<Retries | undefined> {
   const now = context.clock();
-  const { whole, examples } = toReadAgain(snapshot.rows, now);
+  const { whole, examples } = chooseRowsToReread(snapshot.rows, now);
   // A conflict can turn into an error and keep its `failing_since`. No card would show that.
   if (examples.flat().some(({ reason }) => isConflict(reason))) return undefined;
   const failures = await readFailureKeys(reader, snapshot, context);
   if (failures === undefined) return undefined;
   const ids = new Set([...failures, ...[...whole, ...examples.flat()].map(({ id }) => id)]);
-  const found = await findRetryRows(reader, [...ids], context);
-  const current = [...sample.rows, ...found.filter((row) => isRetrying(row, now))];
+  const rereadRows = await findRetryRows(reader, [...ids], context);
+  const current = [...sample.rows, ...rereadRows.filter((row) => isRetrying(row, now))];
   const fresh = new Map(current.map((row) => [row.id, row]));
   // A set that has lost most of its examples may now be small, or finished.
-  const hasStayed = (row: RetryRow) => setOf(row) === setOf(fresh.get(row.id));
-  if (examples.some((some) => some.filter(hasStayed).length < some.length / 2)) return undefined;
-  const rows = merge(snapshot.rows, ids, fresh);
+  const hasStayed = (row: RetryRow) => toSetKey(row) === toSetKey(fresh.get(row.id));
+  if (examples.some((setExamples) => setExamples.filter(hasStayed).length < setExamples.length / 2))
+    return undefined;
+  const rows = mergeFreshRows(snapshot.rows, ids, fresh);
   return {
     ...snapshot,
     rows,
@@ -87,7 +91,10 @@ async function update(
   };
 }
 
-/** @returns the ids of the rows that have begun to fail since; undefined if all rows cost less */
+/**
+ * @returns the ids of the rows that have begun to fail since the snapshot; undefined if reading all
+ * rows costs less
+ */
 function readFailureKeys(
   reader: QueueReader,
   { readAt, rows }: Retries,
@@ -98,19 +105,20 @@ function readFailureKeys(
 }
 
 /** A set has the rows that can share a card: those with one reason and one type. Pauses are apart from errors. */
-const setOf = (row: RetryRow | undefined) =>
+const toSetKey = (row: RetryRow | undefined) =>
   row && `${row.reason} ${row.dependency} ${hasAskedForPause(row)} ${row.event_type}`;
 
 /** The rows of the smallest sets, and some examples of each other set. */
-function toReadAgain(
+function chooseRowsToReread(
   rows: readonly RetryRow[],
   now: number,
 ): { whole: RetryRow[]; examples: RetryRow[][] } {
   const time = isoTime(now);
-  const lastAttemptOf = ({ last_at, next_at }: RetryRow) => (next_at < time ? next_at : last_at);
+  const estimateLastAttempt = ({ last_at, next_at }: RetryRow) =>
+    next_at < time ? next_at : last_at;
   const whole: RetryRow[] = [];
   const examples: RetryRow[][] = [];
-  for (const set of [...Map.groupBy(rows, setOf).values()].toSorted(
+  for (const set of [...Map.groupBy(rows, toSetKey).values()].toSorted(
     (a, b) => a.length - b.length,
   )) {
     if (whole.length + set.length <= EXACT_ROWS) {
@@ -119,31 +127,35 @@ function toReadAgain(
     }
     // A card shows the oldest row and the last attempt. The other two are random, as their ids are.
     const oldest = set.reduce((a, b) => (a.first_at <= b.first_at ? a : b));
-    const last = set.reduce((a, b) => (lastAttemptOf(a) >= lastAttemptOf(b) ? a : b));
+    const last = set.reduce((a, b) => (estimateLastAttempt(a) >= estimateLastAttempt(b) ? a : b));
     examples.push([...new Set([oldest, last, ...set.slice(-2)])]);
   }
   return { whole, examples };
 }
 
-/** @param asked the ids that were read again. One that is not in `fresh` is finished. */
-function merge(
+/**
+ * @param rereadIds the ids that were read again. A row among them that is not in `fresh` is
+ * finished.
+ */
+function mergeFreshRows(
   old: readonly RetryRow[],
-  asked: ReadonlySet<string>,
+  rereadIds: ReadonlySet<string>,
   fresh: ReadonlyMap<string, RetryRow>,
 ): RetryRow[] {
-  // A fresh row has the real name of its group. The others need the same, to stay in one group.
+  // A fresh row has the real name of its FIFO group. The snapshot's other rows of that group need
+  // the same name, to stay in one group.
   const names = new Map<string | undefined, string>();
   for (const { id, message_group_id } of old) {
     const name = fresh.get(id)?.message_group_id;
     if (message_group_id !== undefined && name !== undefined) names.set(message_group_id, name);
   }
-  const known = new Set(old.map(({ id }) => id));
+  const oldIds = new Set(old.map(({ id }) => id));
   const updated = old.flatMap((row) => {
-    if (asked.has(row.id) || fresh.has(row.id)) return fresh.get(row.id) ?? [];
+    if (rereadIds.has(row.id) || fresh.has(row.id)) return fresh.get(row.id) ?? [];
     const name = names.get(row.message_group_id);
     return name === undefined ? row : { ...row, message_group_id: name };
   });
   // BatchGetItem has no order, and the cards must keep theirs from one request to the next.
-  const added = [...fresh.values()].filter(({ id }) => !known.has(id));
+  const added = [...fresh.values()].filter(({ id }) => !oldIds.has(id));
   return [...updated, ...added.toSorted((a, b) => (a.id < b.id ? -1 : 1))];
 }

@@ -8,13 +8,13 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 
 export interface RetryRow extends Omit<StoredRetry, "expires_at"> {
-  /** It has no event id and no texts, and its group has another name. */
+  /** A row from the sweeper's snapshot has no event id and no texts, and its group has another name. */
   readonly isFromSnapshot?: true;
 }
 
 export interface Retries {
   readonly rows: readonly RetryRow[];
-  /** There are more rows. These are a random sample, because their ids are. */
+  /** There are more rows. `rows` is then a random sample, because the ids are random. */
   readonly isCapped: boolean;
   /** How many rows were read, with those that no longer count. */
   readonly scanned: number;
@@ -34,7 +34,7 @@ export const NO_RETRIES: Retries = {
   source: "table",
 };
 
-/** Per shard, of every request. */
+/** The rows per shard that every request reads. */
 export const FIRST_ROWS = 50;
 /** Per shard. All are read, so that thousands of waits cannot hide a few failures. */
 const MOST_ROWS = 3_000;
@@ -49,12 +49,12 @@ export async function readAllRetries(
 ): Promise<Retries> {
   const first = await readFirstRetries(reader, FIRST_ROWS, context);
   if (!first.isCapped) return first;
-  const all = await cache(
+  const retries = await cache(
     `retries ${JSON.stringify(reader)}`,
     () => readFirstRetries(reader, MOST_ROWS, context),
     ({ scanned }) => scanned * MILLISECONDS_PER_ROW,
   );
-  return { ...all, source: "cache" };
+  return { ...retries, source: "cache" };
 }
 
 export async function readFirstRetries(
@@ -76,6 +76,9 @@ export async function readFirstRetries(
 export const isRetrying = (row: StoredRetry, now: number): boolean =>
   isCurrent(row, now) && !isGivenUp(row, now);
 
-/** SQS has moved its message, and no attempt is left to delete the row. A wait ends with an attempt. */
+/**
+ * SQS has moved the row's message to the dead-letter queue, and no attempt is left to delete the
+ * row. A wait is different: it ends with an attempt.
+ */
 const isGivenUp = ({ reason, deadline }: RetryRow, now: number): boolean =>
   !isWait(reason) && Date.parse(deadline) < now;

@@ -1,6 +1,7 @@
-// A long list of retrying events, as the sweeper last read it. It has each row's reason, type and
-// times, so the overview's rules need no second form of them. It has nothing that a viewer may not
-// see, and nothing to erase: no event id, no text, and no group's name.
+// Saves and reads the snapshot: a long list of retrying events, as the sweeper last read it. The
+// snapshot has each row's reason, type and times, so the overview's rules need no second form of
+// them. It has nothing that a viewer may not see, and nothing to erase: no event id, no text, and
+// no group's name.
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import type { QueueReader } from "@todoke/core/ops/kinds";
@@ -20,10 +21,10 @@ export async function saveSnapshot(
 ): Promise<void> {
   if (rows.length < LEAST_ROWS) return;
   const parts = snapshotParts(reader);
-  const kept = withoutTexts(rows);
-  const size = Math.ceil(kept.length / parts.length);
+  const strippedRows = withoutTexts(rows);
+  const size = Math.ceil(strippedRows.length / parts.length);
   const saves = parts.map(async (part, index) => {
-    const json = JSON.stringify(kept.slice(index * size, (index + 1) * size));
+    const json = JSON.stringify(strippedRows.slice(index * size, (index + 1) * size));
     const columns = { read_at: readAt, capped: isCapped, rows: await promisify(gzip)(json) };
     const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
     await saveSnapshotPart(part, columns, context, { abortSignal });
@@ -58,7 +59,7 @@ function withoutTexts(rows: readonly RetryRow[]): RetryRow[] {
 
 /**
  * @param isCurrent by the time of the sweeper's read, in epoch milliseconds
- * @returns undefined if there is no current one, or if its parts are from different runs
+ * @returns undefined if there is no current snapshot, or if its parts are from different runs
  */
 export async function readSnapshot(
   reader: QueueReader,
@@ -70,7 +71,7 @@ export async function readSnapshot(
   if (first === undefined || !isCurrent(first.read_at)) return undefined;
   const parts = [
     first,
-    ...(await Promise.all(otherParts.map((one) => readSnapshotPart(one, context)))),
+    ...(await Promise.all(otherParts.map((part) => readSnapshotPart(part, context)))),
   ];
   const rows: RetryRow[][] = [];
   for (const part of parts) {

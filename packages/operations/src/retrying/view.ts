@@ -5,6 +5,7 @@ import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import type { Reader } from "./readers.ts";
 
+/** Converts a stored retry row to the retrying event that the API returns. */
 export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.RetryingEvent {
   const { message_id, event_id, event_type, reason, dependency, attempts } = row;
   const { first_at, last_at, next_at, deadline, error, waits_for, message_group_id } = row;
@@ -29,6 +30,7 @@ export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.Re
   };
 }
 
+/** Whether the event holds back the later messages of its FIFO group. */
 export const holdsGroup = (row: {
   reason: string;
   message_group_id?: string | undefined;
