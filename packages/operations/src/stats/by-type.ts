@@ -28,14 +28,18 @@ const RANGES = {
   week: { step: "hour", periods: 7 * 24 },
 } as const;
 
-/** Of the range, and again of the hours that the sweeper has not summed up. */
+/**
+ * The most pages of counters that are read for the range, and again for the hours that the sweeper
+ * has not summed up.
+ */
 const MOST_PAGES = 4;
 /** A subscriber can retry any type that another program has published on the topic. */
 const MOST_TYPES = 2_000;
 
 /**
- * A type's name is cut to 200 characters, so the link of a longer one finds no events. One save of
- * the counters has room for about 80 types without a sent notification. The others count as untyped.
+ * Reads the figures for the page Types. A type's name is cut to 200 characters, so the link of a
+ * longer one finds no events. One save of the counters has room for about 80 types without a sent
+ * notification. The others count as untyped.
  *
  * @param cache see {@link readRecentRetries}
  */
@@ -53,7 +57,7 @@ export async function readTypeFigures(
   const ignored = sumIgnored(counted.inRange, (name) => counted.lasts.has(name));
   const names = new Set(
     [counted.types, counted.lasts, ignored.all, deadLetters, undelivered, retrying.types].flatMap(
-      (one) => [...one.keys()],
+      (byType) => [...byType.keys()],
     ),
   );
   const items = [...names].map((name): c.FiguresOfType => {
@@ -87,10 +91,11 @@ export async function readTypeFigures(
   };
 }
 
-const totalOf = (type: c.FiguresOfType): number =>
+const sumFigures = (type: c.FiguresOfType): number =>
   type.dead_letters + type.undelivered + type.retrying + type.recorded;
 
-const byImportance = (a: c.FiguresOfType, b: c.FiguresOfType): number => totalOf(b) - totalOf(a);
+const byImportance = (a: c.FiguresOfType, b: c.FiguresOfType): number =>
+  sumFigures(b) - sumFigures(a);
 
 function byName({ event_type: a }: c.FiguresOfType, { event_type: b }: c.FiguresOfType): number {
   if (a === undefined || b === undefined) return a === undefined ? 1 : -1;
@@ -106,20 +111,20 @@ async function readCounted(
   const now = context.clock();
   const { step, periods } = RANGES[range];
   const { milliseconds } = STEPS[step];
-  const wanted = now - (now % milliseconds) - periods * milliseconds;
+  const wantedFrom = now - (now % milliseconds) - periods * milliseconds;
   const newestFirst = { isNewestFirst: true, mostPages: MOST_PAGES };
-  const [known, recent] = await Promise.all([
+  const [knownTypes, recent] = await Promise.all([
     readKnownTypes(context),
     readCounterRows(
-      { ...newestFirst, step, from: periodOf(step, wanted), to: periodOf(step, now) },
+      { ...newestFirst, step, from: periodOf(step, wantedFrom), to: periodOf(step, now) },
       context,
     ),
   ]);
   // Of the oldest period that was read, some rows can be missing.
-  const from = recent.isCapped ? (recent.rows.at(-1)?.start ?? now) + milliseconds : wanted;
+  const from = recent.isCapped ? (recent.rows.at(-1)?.start ?? now) + milliseconds : wantedFrom;
   const [earlier, stored] = await Promise.all([
     readCounterRows(
-      { ...newestFirst, step: "hour", from: known.read_to, to: periodOf("hour", from - 1) },
+      { ...newestFirst, step: "hour", from: knownTypes.read_to, to: periodOf("hour", from - 1) },
       context,
     ),
     countStoredRows(from, cache, context),
@@ -137,7 +142,7 @@ async function readCounted(
     .filter(([event_type]) => event_type !== NO_TYPE)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
   const lasts = latestOfEach(
-    [...known.types, ...rows.flatMap((row) => row.lasts), ...storedLasts],
+    [...knownTypes.types, ...rows.flatMap((row) => row.lasts), ...storedLasts],
     now,
   );
   return {
@@ -158,7 +163,7 @@ function withUncounted(counted: ByType, stored: ByType): ByType {
     const missing = recorded - (counted.get(name)?.recorded ?? 0);
     if (name === NO_TYPE || missing <= 0) continue;
     addToType(types, name, { recorded: missing });
-    // They may have been counted without their type, as before an upgrade.
+    // The missing events may have been counted without their type, as before an upgrade.
     const untyped = types.get(NO_TYPE);
     if (untyped === undefined) continue;
     const rest = { ...untyped, recorded: Math.max(0, untyped.recorded - missing) };
@@ -186,15 +191,15 @@ async function countRetrying(cache: Cache, context: OperationsContext) {
     readRecentRetries("consumer", cache, context),
     readSubscribers(),
   ]);
-  const all = [consumer, ...(subscribers ?? [])];
-  const rows = all.flatMap((one) => one.rows);
+  const lists = [consumer, ...(subscribers ?? [])];
+  const rows = lists.flatMap((list) => list.rows);
   return {
     types: addTo(
       new Map(),
       rows.map(({ event_type = NO_TYPE }) => [event_type, 1]),
     ),
-    countedAt: countedAt(all),
-    isLowerBound: subscribers === undefined || all.some(({ isCapped }) => isCapped),
-    scanned: all.reduce((sum, { scanned }) => sum + scanned, 0),
+    countedAt: countedAt(lists),
+    isLowerBound: subscribers === undefined || lists.some(({ isCapped }) => isCapped),
+    scanned: lists.reduce((sum, { scanned }) => sum + scanned, 0),
   };
 }

@@ -29,7 +29,10 @@ export interface CounterRow {
   readonly ignored: readonly IgnoredCount[];
   /** Some of the events that `ignored` has under `NO_TYPE`. */
   readonly samples: readonly IgnoredCount[];
-  /** Messages that state no type, and all that versions up to 0.4 have ignored. */
+  /**
+   * Ignored messages that state no type. In rows that versions up to 0.4 wrote, all ignored
+   * messages.
+   */
   readonly ignoredWithoutType: number;
 }
 
@@ -49,13 +52,14 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const { idLength } = STEPS[step];
   const id = item.id?.S ?? "";
   const start = Date.parse(`${id.slice(0, idLength)}${step === "hour" ? ":00" : ""}Z`);
-  const numberIn = (column: string) => Number(item[column]?.N ?? 0);
+  const getNumber = (column: string) => Number(item[column]?.N ?? 0);
   const types = new Map<string, TypeCounts>();
-  for (const column of Object.keys(item)) readTypeColumn(types, column, numberIn(column));
-  // Versions up to 0.3 counted no types. A row's id does not say whose events its totals are.
+  for (const column of Object.keys(item)) readTypeColumn(types, column, getNumber(column));
+  // Rows that versions up to 0.3 wrote have no counts by type. A row's id does not say which types
+  // its totals belong to, so they count as untyped.
   addToType(types, NO_TYPE, {
-    recorded: Math.max(0, numberIn("recorded") - numberIn(TYPED.recorded)),
-    duplicates: Math.max(0, numberIn("duplicates") - numberIn(TYPED.duplicates)),
+    recorded: Math.max(0, getNumber("recorded") - getNumber(TYPED.recorded)),
+    duplicates: Math.max(0, getNumber("duplicates") - getNumber(TYPED.duplicates)),
   });
   const lasts = [...types]
     .filter(([event_type, { recordedAt }]) => event_type !== NO_TYPE && recordedAt > 0)
@@ -64,7 +68,10 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const sentType = typeLabel(id.slice(idLength + 1));
   if (sentType !== "") lasts.push({ event_type: sentType, at: start, is_rough: true });
   const ignored = readIgnoredColumns(item, start, step === "minute");
-  const ignoredWithoutType = ignored.reduce((rest, one) => rest - one.count, numberIn("ignored"));
+  const ignoredWithoutType = ignored.reduce(
+    (rest, entry) => rest - entry.count,
+    getNumber("ignored"),
+  );
   return {
     id,
     start,

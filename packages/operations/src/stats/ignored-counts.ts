@@ -3,11 +3,14 @@ import { addTo, type Sums } from "@todoke/core/telemetry/counters";
 import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
 import type { CounterRow } from "./counter-rows.ts";
 
-/** Each row can name other types, and invented ones must not hide the app's own. */
+/**
+ * The most ignored types that are listed. Each row can name other types, and invented ones must not
+ * hide the app's own.
+ */
 const MOST_IGNORED_TYPES = 200;
 
 /**
- * @param isRecorded such a type is always listed
+ * @param isRecorded whether the app has recorded events of a type. Such a type is always listed.
  * @returns `overLimit`: the events that are under `NO_TYPE` because there were too many types
  */
 export function sumIgnored(rows: readonly CounterRow[], isRecorded: (type: string) => boolean) {
@@ -25,10 +28,13 @@ export function sumIgnored(rows: readonly CounterRow[], isRecorded: (type: strin
   );
   const all: Sums = new Map();
   const byWildcard: Sums = new Map();
-  for (const one of counts) {
-    const entry = [unlisted.has(one.eventType) ? NO_TYPE : one.eventType, one.count] as const;
+  for (const ignored of counts) {
+    const entry = [
+      unlisted.has(ignored.eventType) ? NO_TYPE : ignored.eventType,
+      ignored.count,
+    ] as const;
     addTo(all, [entry]);
-    if (one.byWildcard) addTo(byWildcard, [entry]);
+    if (ignored.byWildcard) addTo(byWildcard, [entry]);
   }
   const overLimit = all.get(NO_TYPE) ?? 0;
   addTo(

@@ -45,15 +45,15 @@ export function stateOf(type: TrackedType): "handled" | "unreported" | "reported
 
 type InMinute = IgnoredCount & { readonly start: number };
 
-const ignoredIn = (rows: readonly CounterRow[]): InMinute[] =>
+const listIgnoredCounts = (rows: readonly CounterRow[]): InMinute[] =>
   rows
     .flatMap(({ start, ignored, samples }) =>
-      [...ignored, ...samples].map((one) => ({ ...one, start })),
+      [...ignored, ...samples].map((entry) => ({ ...entry, start })),
     )
     .filter(({ eventType }) => eventType !== NO_TYPE);
 
 export const wildcardTypesIn = (rows: readonly CounterRow[]): string[] => [
-  ...new Set(ignoredIn(rows).flatMap((one) => (one.byWildcard ? one.eventType : []))),
+  ...new Set(listIgnoredCounts(rows).flatMap((entry) => (entry.byWildcard ? entry.eventType : []))),
 ];
 
 /** @param history recorded events that the rows may lack */
@@ -64,30 +64,32 @@ export function trackIgnored(
 ): IgnoredColumns {
   const lasts = Map.groupBy(
     [...history, ...rows.flatMap((row) => row.lasts)],
-    (one) => one.event_type,
+    (last) => last.event_type,
   );
-  const known = new Set(state.recorded);
+  const knownHashes = new Set(state.recorded);
   const recorded_by = [...lasts]
-    .flatMap(([name, ofType]) => (known.has(shortHash(name)) ? [] : ofType))
+    .flatMap(([name, ofType]) => (knownHashes.has(shortHash(name)) ? [] : ofType))
     .reduce((latest, { at }) => Math.max(latest, at), state.recorded_by);
-  const recorded = new Set([...known, ...[...lasts.keys()].map(shortHash)]);
-  const ignored = Map.groupBy(ignoredIn(rows), (one) => one.eventType);
-  const tracked = new Map(state.types.map((one) => [one.event_type, one]));
-  const found = wildcardTypesIn(rows).filter((name) => recorded.has(shortHash(name)));
-  const types = [...new Set([...tracked.keys(), ...found])].slice(0, MOST_TRACKED).map((name) => {
-    const events = ignored.get(name) ?? [];
-    return advance(tracked.get(name) ?? untracked(name), {
-      losses: events.filter((one) => one.byWildcard),
-      namedAt: events.flatMap((one) => (one.byWildcard ? [] : one.lastAt)),
-      // A rough time can be that of an old event, which the sweeper has sent after an outage.
-      recordedAt: (lasts.get(name) ?? []).flatMap((one) => (one.is_rough ? [] : one.at)),
-      knownSince: known.has(shortHash(name)) ? state.recorded_by : undefined,
+  const recorded = new Set([...knownHashes, ...[...lasts.keys()].map(shortHash)]);
+  const ignored = Map.groupBy(listIgnoredCounts(rows), (entry) => entry.eventType);
+  const tracked = new Map(state.types.map((type) => [type.event_type, type]));
+  const lostTypeNames = wildcardTypesIn(rows).filter((name) => recorded.has(shortHash(name)));
+  const types = [...new Set([...tracked.keys(), ...lostTypeNames])]
+    .slice(0, MOST_TRACKED)
+    .map((name) => {
+      const events = ignored.get(name) ?? [];
+      return advanceType(tracked.get(name) ?? createTrackedType(name), {
+        losses: events.filter((entry) => entry.byWildcard),
+        namedAt: events.flatMap((entry) => (entry.byWildcard ? [] : entry.lastAt)),
+        // A rough time can be that of an old event, which the sweeper has sent after an outage.
+        recordedAt: (lasts.get(name) ?? []).flatMap((last) => (last.is_rough ? [] : last.at)),
+        knownSince: knownHashes.has(shortHash(name)) ? state.recorded_by : undefined,
+      });
     });
-  });
   return { ...state, recorded: [...recorded].slice(-MOST_RECORDED), recorded_by, types };
 }
 
-const untracked = (event_type: string): TrackedType => ({
+const createTrackedType = (event_type: string): TrackedType => ({
   event_type,
   count: 0,
   since: 0,
@@ -100,25 +102,28 @@ const untracked = (event_type: string): TrackedType => ({
 /** What the rows show of one type. Times are epoch milliseconds. */
 interface Seen {
   readonly losses: readonly InMinute[];
-  /** When the app ignored it on purpose, by its name or with a function. */
+  /** When the app ignored the type on purpose, by its name or with a function. */
   readonly namedAt: readonly number[];
   readonly recordedAt: readonly number[];
-  /** It had been recorded by this time. Undefined if only these rows show that it was ever recorded. */
+  /**
+   * The type had been recorded by this time. Undefined if only these rows show that it was ever
+   * recorded.
+   */
   readonly knownSince: number | undefined;
 }
 
-function advance(before: TrackedType, seen: Seen): TrackedType {
-  const last_at = Math.max(before.last_at, ...seen.losses.map((one) => one.lastAt));
-  return countLosses(nextState(before, last_at, seen), seen.losses);
+function advanceType(before: TrackedType, seen: Seen): TrackedType {
+  const last_at = Math.max(before.last_at, ...seen.losses.map((loss) => loss.lastAt));
+  return countLosses(computeNextState(before, last_at, seen), seen.losses);
 }
 
-function nextState(before: TrackedType, last_at: number, seen: Seen): TrackedType {
+function computeNextState(before: TrackedType, last_at: number, seen: Seen): TrackedType {
   switch (stateOf(before)) {
     case "handled": {
-      const handled_at = Math.max(before.handled_at, ...handledTimes(before, last_at, seen));
+      const handled_at = Math.max(before.handled_at, ...listHandledTimes(before, last_at, seen));
       const sweeps_left = last_at >= handled_at ? limits.sweepsPerAlert : before.sweeps_left;
-      // A problem that has ended and comes back is counted from zero.
-      return { ...untracked(before.event_type), last_at, handled_at, sweeps_left };
+      // A problem that has ended and occurs again is counted from zero.
+      return { ...createTrackedType(before.event_type), last_at, handled_at, sweeps_left };
     }
     case "unreported":
       return { ...before, last_at };
@@ -137,7 +142,7 @@ function nextState(before: TrackedType, last_at: number, seen: Seen): TrackedTyp
  * An app may ignore a type for months, and then define it. Those ignored events are no loss. But if an
  * event was ignored after the type was first recorded, a later fix must not hide it.
  */
-function handledTimes(before: TrackedType, last_at: number, seen: Seen): readonly number[] {
+function listHandledTimes(before: TrackedType, last_at: number, seen: Seen): readonly number[] {
   const { recordedAt, namedAt, knownSince } = seen;
   const firstRecorded = Math.min(knownSince ?? Infinity, ...recordedAt);
   const isNewLoss = last_at >= Math.max(firstRecorded, before.handled_at);
@@ -147,10 +152,10 @@ function handledTimes(before: TrackedType, last_at: number, seen: Seen): readonl
 
 /** Adds the losses since `handled_at` that `count` does not have yet. */
 function countLosses(type: TrackedType, losses: readonly InMinute[]): TrackedType {
-  const lost = losses.filter((one) => one.lastAt >= type.handled_at);
+  const lost = losses.filter((loss) => loss.lastAt >= type.handled_at);
   const sums: Sums = addTo(
     new Map(),
-    lost.map((one) => [String(one.start), one.count]),
+    lost.map((loss) => [String(loss.start), loss.count]),
   );
   const minutes = { ...type.minutes };
   let { count } = type;
@@ -159,7 +164,7 @@ function countLosses(type: TrackedType, losses: readonly InMinute[]): TrackedTyp
     count += Math.max(0, sum - counted);
     minutes[start] = Math.max(counted, sum);
   }
-  const starts = lost.map((one) => Math.max(one.firstAt, type.handled_at));
+  const starts = lost.map((loss) => Math.max(loss.firstAt, type.handled_at));
   return { ...type, count, since: Math.min(type.since || type.last_at, ...starts), minutes };
 }
 
@@ -170,14 +175,14 @@ function countLosses(type: TrackedType, losses: readonly InMinute[]): TrackedTyp
 export function forgetBefore(state: IgnoredColumns, read_from: number): IgnoredColumns {
   const types = state.types
     .filter(
-      (one) =>
-        isStillIgnored(one) ||
-        Math.min(one.handled_at, one.last_at + ENDED_MILLISECONDS) >= read_from,
+      (type) =>
+        isStillIgnored(type) ||
+        Math.min(type.handled_at, type.last_at + ENDED_MILLISECONDS) >= read_from,
     )
-    .map((one) => ({
-      ...one,
+    .map((type) => ({
+      ...type,
       minutes: Object.fromEntries(
-        Object.entries(one.minutes).filter(([start]) => Number(start) >= read_from),
+        Object.entries(type.minutes).filter(([start]) => Number(start) >= read_from),
       ),
     }));
   return { ...state, types, read_from };

@@ -21,18 +21,21 @@ const BYTES_BESIDE_NAME = 45;
 /** The latest entry of each type within the look-back, the newest first. */
 export function latestOfEach(lasts: readonly LastOfType[], now: number): LastOfType[] {
   const latest = new Map<string, LastOfType>();
-  for (const one of lasts) {
-    const known = latest.get(one.event_type);
-    if (known === undefined || isBetter(one, known)) latest.set(one.event_type, one);
+  for (const entry of lasts) {
+    const current = latest.get(entry.event_type);
+    if (current === undefined || isBetter(entry, current)) latest.set(entry.event_type, entry);
   }
   return [...latest.values()]
     .filter(({ at }) => at >= now - LOOK_BACK_MILLISECONDS)
     .toSorted((a, b) => b.at - a.at);
 }
 
-/** A later rough time can be that of an old event, which the sweeper has sent after an outage. */
-const isBetter = (one: LastOfType, other: LastOfType): boolean =>
-  one.is_rough === other.is_rough ? one.at > other.at : other.is_rough;
+/**
+ * An exact time wins over a rough one. A later rough time can be that of an old event, which the
+ * sweeper has sent after an outage.
+ */
+const isBetter = (candidate: LastOfType, other: LastOfType): boolean =>
+  candidate.is_rough === other.is_rough ? candidate.at > other.at : other.is_rough;
 
 /** Before the sweeper's first step, the summary is empty and ends where the look-back begins. */
 export async function readKnownTypes(context: OperationsContext): Promise<KnownTypesColumns> {
@@ -50,17 +53,17 @@ export async function readKnownTypes(context: OperationsContext): Promise<KnownT
  */
 export async function extendKnownTypes(context: OperationsContext): Promise<boolean> {
   const now = context.clock();
-  const known = await readKnownTypes(context);
+  const summary = await readKnownTypes(context);
   const to = periodOf("hour", now - SETTLED_MILLISECONDS);
   const { rows, isCapped } = await readCounterRows(
-    { step: "hour", from: known.read_to, to, isNewestFirst: false, mostPages: 1 },
+    { step: "hour", from: summary.read_to, to, isNewestFirst: false, mostPages: 1 },
     context,
   );
   const read_to = rows.at(-1)?.id;
-  if (read_to === undefined || read_to === known.read_to) return false;
-  const all = latestOfEach([...known.types, ...rows.flatMap(({ lasts }) => lasts)], now);
-  const [types = []] = inBatches(all, {
-    maxEntries: all.length,
+  if (read_to === undefined || read_to === summary.read_to) return false;
+  const latestTypes = latestOfEach([...summary.types, ...rows.flatMap(({ lasts }) => lasts)], now);
+  const [types = []] = inBatches(latestTypes, {
+    maxEntries: latestTypes.length,
     maxBytes: SUMMARY_BYTES,
     bytesOf: ({ event_type }) => utf8Bytes(event_type) + BYTES_BESIDE_NAME,
   });
