@@ -20,7 +20,7 @@ export type { Card } from "./cards/card.ts";
 export { retryingPath } from "./cards/facts.ts";
 export { taskCard } from "./cards/tasks.ts";
 
-function rankOf({ code, severity }: Cause): number {
+function getRank({ code, severity }: Cause): number {
   const { rank, rankAsInfo = rank } = causeTable[code];
   return severity === "info" ? rankAsInfo : rank;
 }
@@ -30,16 +30,16 @@ const PENDING_PATH = "/events?state=pending";
 /** One card per cause, or per group of dead letters, in the order of their effect. */
 export const cardsOf = (overview: Overview, format: Format): Card[] =>
   overview.causes
-    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .toSorted((a, b) => getRank(a) - getRank(b))
     .map((cause) => factsOf(cause, overview, format))
     .flatMap((facts) =>
-      [describe(facts)].flat().map((wording) => ({
+      [describeCause(facts)].flat().map((wording) => ({
         cause: facts.cause,
         count: countOf(facts),
         effect: "",
-        ...errorOf(facts, wording.title),
+        ...chooseShownError(facts, wording.title),
         notes: [],
-        href: pageOf(facts.cause, overview),
+        href: choosePage(facts.cause, overview),
         ...wording,
       })),
     );
@@ -48,12 +48,15 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
 export const unsentPath = (overview: Overview | undefined): string =>
   overview?.backlog.stale.count ? "/events?state=stale" : PENDING_PATH;
 
-function pageOf({ code }: Cause, overview: Overview): string {
+function choosePage({ code }: Cause, overview: Overview): string {
   const { page } = causeTable[code];
   return page === PENDING_PATH ? unsentPath(overview) : page;
 }
 
-function errorOf({ cause, cards }: CardFacts, title: string): Pick<Card, "error" | "errorHint"> {
+function chooseShownError(
+  { cause, cards }: CardFacts,
+  title: string,
+): Pick<Card, "error" | "errorHint"> {
   if (saysNothing(cause))
     return { error: undefined, errorHint: cards.errorHint(cause.error_function) };
   // A viewer's error can be cut down to "Postgres", which the title has said.
@@ -73,7 +76,7 @@ const describers = {
 
 const hasDescriber = (code: Cause["code"]): code is keyof typeof describers => code in describers;
 
-function describe(facts: CardFacts): Wording | Wording[] {
+function describeCause(facts: CardFacts): Wording | Wording[] {
   const { cause, format } = facts;
   if (hasDescriber(cause.code)) return describers[cause.code](facts);
   // Any other cause needs only its words. Without them, this does not compile.

@@ -3,7 +3,7 @@ import type { words as english } from "../locales/en.ts";
 /** English defines the keys. The compiler checks that Japanese has all of them. */
 export type Words = typeof english;
 
-/** Functions, because the page changes them while it runs. */
+/** The settings are functions, because the page changes them while it runs. */
 interface FormatSettings {
   readonly t: () => Words;
   readonly language: () => string;
@@ -31,7 +31,7 @@ const minutes = { hour: "2-digit", minute: "2-digit" } as const;
 const seconds = { ...minutes, second: "2-digit" } as const;
 const day = { month: "short", day: "numeric" } as const;
 
-const timeOf = (at: At): number => new Date(at).getTime();
+const toEpochMilliseconds = (at: At): number => new Date(at).getTime();
 
 /** Numbers and times in the reader's language and time zone. */
 export function createFormat({ t, language, zone, now }: FormatSettings) {
@@ -54,7 +54,7 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
       .flatMap(([unit, size], index) => {
         const value = Math.floor(left / size);
         left -= value * size;
-        return index === 0 || value > 0 ? [unitText(value, unit)] : [];
+        return index === 0 || value > 0 ? [formatUnit(value, unit)] : [];
       })
       .join(language() === "ja" ? "" : " ");
   }
@@ -69,11 +69,11 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
   /** "412 ms", "1.4 s", and from ten seconds as any other duration. */
   function milliseconds(value: number): string {
     if (value >= 10_000) return duration(value / 1_000);
-    if (value < 1_000) return unitText(Math.round(value), "millisecond");
-    return unitText(Math.round(value / 100) / 10, "second");
+    if (value < 1_000) return formatUnit(Math.round(value), "millisecond");
+    return formatUnit(Math.round(value / 100) / 10, "second");
   }
 
-  function unitText(value: number, unit: (typeof UNITS)[number][0] | "millisecond"): string {
+  function formatUnit(value: number, unit: (typeof UNITS)[number][0] | "millisecond"): string {
     const isJapanese = language() === "ja";
     const text = value.toLocaleString(language(), {
       style: "unit",
@@ -86,10 +86,10 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
 
   function format(at: At, options: Intl.DateTimeFormatOptions): string {
     const timeZone = zone();
-    const all = { hourCycle: "h23", ...options, ...(timeZone && { timeZone }) } as const;
-    const key = `${language()} ${JSON.stringify(all)}`;
+    const fullOptions = { hourCycle: "h23", ...options, ...(timeZone && { timeZone }) } as const;
+    const key = `${language()} ${JSON.stringify(fullOptions)}`;
     // Cached: creating a formatter is slow, and a list formats hundreds of times each second.
-    const formatter = formats.get(key) ?? new Intl.DateTimeFormat(language(), all);
+    const formatter = formats.get(key) ?? new Intl.DateTimeFormat(language(), fullOptions);
     formats.set(key, formatter);
     return formatter.format(new Date(at));
   }
@@ -99,19 +99,19 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
   /** "09:12" */
   const minute = (at: At): string => format(at, minutes);
 
-  const isThis = (at: At, options: Intl.DateTimeFormatOptions): boolean =>
+  const isSameAsNow = (at: At, options: Intl.DateTimeFormatOptions): boolean =>
     format(at, options) === format(now(), options);
 
   /** "09:12:33" for today, "May 20, 09:12" for this year, "May 20, 2025, 09:12" for other years. */
   function moment(at: At): string {
-    if (isThis(at, { dateStyle: "short" })) return clock(at);
-    if (isThis(at, { year: "numeric" })) return format(at, { ...day, ...minutes });
+    if (isSameAsNow(at, { dateStyle: "short" })) return clock(at);
+    if (isSameAsNow(at, { year: "numeric" })) return format(at, { ...day, ...minutes });
     return format(at, { ...day, ...minutes, year: "numeric" });
   }
 
   /** For a narrow column: "May 20, 2025" for other years. A sentence needs {@link moment}. */
   const shortMoment = (at: At): string =>
-    isThis(at, { year: "numeric" }) ? moment(at) : format(at, { ...day, year: "numeric" });
+    isSameAsNow(at, { year: "numeric" }) ? moment(at) : format(at, { ...day, year: "numeric" });
 
   /** Date, time with milliseconds, and time zone. */
   const fullMoment = (at: At): string =>
@@ -125,11 +125,11 @@ export function createFormat({ t, language, zone, now }: FormatSettings) {
     });
 
   /** "3m 12s": the time since `at` by the server's clock, updated every second. */
-  const age = (at: At): string => duration((now() - timeOf(at)) / 1_000);
+  const age = (at: At): string => duration((now() - toEpochMilliseconds(at)) / 1_000);
 
   /** "3m 12s ago", "in 2d 4h". @param units 1 where there is little room */
   function relative(at: At, units = 2): string {
-    const since = (now() - timeOf(at)) / 1_000;
+    const since = (now() - toEpochMilliseconds(at)) / 1_000;
     if (Math.abs(since) < 1) return t().common.justNow;
     const text = duration(Math.abs(since), units);
     return since > 0 ? t().common.ago(text) : t().common.ahead(text);

@@ -2,7 +2,10 @@ import type { Overview } from "@todoke/operations/contract";
 import type { Card } from "./cards.ts";
 import type { Format } from "./format.ts";
 
-/** Whether to act. Where a problem is the reason, its card says it. */
+/**
+ * The overview's heading, which says whether to act. If a problem is the reason, its card explains
+ * it.
+ */
 export interface Heading {
   readonly verdict: string;
   /** Why the state is unknown. */
@@ -12,13 +15,14 @@ export interface Heading {
 export function headingOf(overview: Overview, cards: readonly Card[], { t }: Format): Heading {
   const { state } = t().overview;
   if (cards.some(({ cause }) => cause.severity !== "info")) return { verdict: state.act };
-  // The absence of errors is no evidence.
+  // If a service does not answer, the absence of errors proves nothing.
   if (overview.unanswered.length > 0) {
     return { verdict: state.unknown, why: state.unanswered(overview.unanswered.join(", ")) };
   }
   const unknown = overview.subscribers?.find(({ progress }) => progress?.state === "unknown");
   if (unknown) {
-    // Its queue was read, so it has never run, or is not made with `createSubscriber`.
+    // If notifications wait, the queue was read. The subscriber has then never run, or is not made
+    // with `createSubscriber`.
     const why = unknown.progress?.waiting ? state.silent : state.noProgress;
     return { verdict: state.unknown, why: why(unknown.name) };
   }
@@ -26,7 +30,7 @@ export function headingOf(overview: Overview, cards: readonly Card[], { t }: For
   return { verdict: overview.is_new ? state.nothingYet : state.healthy };
 }
 
-/** What a pipeline without problems does. It is known for this minute and the one before. */
+/** What a pipeline without problems has done in this minute and the one before. */
 export function activityOf({ pipeline, event_queue }: Overview, format: Format): string {
   const { activity } = format.t().overview;
   const { consumer, publishing, recorded_per_minute, ignored_per_minute, last_event_at } = pipeline;

@@ -1,3 +1,5 @@
+// Chooses the title and the advice for the reason of a dead letter or an undelivered notification.
+// The dashboard's pages, the overview's cards and the alerts use them.
 import type { DeadLetterGroup, OwnTextReason } from "@todoke/operations/contract";
 import type { ReasonWords } from "../locales/en/dead-letters.ts";
 import { describeEarlierAttemptOfAny, type EarlierAttempt } from "./earlier-attempt.ts";
@@ -9,20 +11,26 @@ export type Advised = Pick<
 > &
   EarlierAttempt;
 
-/** Nothing has failed, so it has no error. Its times say when the sweeper found it. */
+/**
+ * A missed notification has no error, because nothing has failed. Its times say when the sweeper
+ * found it.
+ */
 export const isMissed = ({ reason }: { readonly reason?: string | undefined }): boolean =>
   reason === "missed";
 
-/** Its event had expired when the sweeper found it, so it cannot be sent. */
+/**
+ * The event had expired when the sweeper found the missed notification, so the notification cannot
+ * be sent.
+ */
 export const lacksNotification = ({ error_case }: Pick<Advised, "error_case">): boolean =>
   error_case === "rerun_expired";
 
 /** @returns undefined for a reason that this version does not know */
 export function textsOf({ reason, error_case }: Advised, { t }: Format) {
   const { reasons, undeliveredReasons } = t().deadLetters;
-  const all: ReasonWords<string> = { ...reasons, ...undeliveredReasons };
+  const allReasons: ReasonWords<string> = { ...reasons, ...undeliveredReasons };
   const cases: ReasonWords<string> = t().missed.cases;
-  return cases[error_case ?? ""] ?? all[reason];
+  return cases[error_case ?? ""] ?? allReasons[reason];
 }
 
 /** The page imports only types from the server. The compiler keeps this equal to core's table. */
@@ -39,7 +47,10 @@ export const titleOfReason = (cause: Advised, format: Format): string =>
   textsOf(cause, format)?.title ?? cause.reason;
 
 /** @returns what to do, if the stored facts show which of a reason's causes it is */
-function actionByFacts({ reason, error_case, sender }: Advised, { t }: Format): string | undefined {
+function chooseActionByFacts(
+  { reason, error_case, sender }: Advised,
+  { t }: Format,
+): string | undefined {
   const { byCase, bySender } = t().deadLetters;
   return byCase[error_case ?? ""] ?? (sender && bySender[reason]?.(sender));
 }
@@ -60,7 +71,7 @@ export function adviceOf(
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = textsOf(group, format);
   if (texts === undefined) return "";
-  const byFacts = actionByFacts(group, format);
+  const byFacts = chooseActionByFacts(group, format);
   const steps = isBrief
     ? (byFacts ?? words.likely[group.reason] ?? texts.action)
     : [byFacts, texts.action].filter(Boolean).join(words.otherwise);

@@ -2,7 +2,8 @@ import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
 /**
- * It has a title only if the queue has grown.
+ * The wording of the card for a consumer or a subscriber that is behind. The result has a title
+ * only if the queue has grown.
  *
  * @param queued the sentence that says how much waits
  */

@@ -1,31 +1,34 @@
 import type { Cause, DeadLetterGroup } from "@todoke/operations/contract";
 
-/** One problem in words: its cause, its effect and what to do. */
+/**
+ * One problem in words: its cause, its effect and what to do. The overview shows it, and an alert
+ * sends it.
+ */
 export interface Card {
   readonly cause: Cause;
   /** Short enough for the subject of an alert. */
   readonly title: string;
-  /** With its unit. Absent if it is not known, or if the title has it. */
+  /** How much work is affected, with its unit. Absent if that is not known, or if the title has it. */
   readonly count?: string | undefined;
-  /** It stands for groups that have no card of their own. */
+  /** The card stands for the groups that have no card of their own. */
   readonly isRest?: boolean;
   /** How many, and since when if the title does not say it. */
   readonly effect: string;
-  /** It marks code with backticks. */
+  /** What to do. Backticks mark code. */
   readonly advice: string;
-  /** What is left to do when it is over. The alert of its end says it. */
+  /** What is left to do when the problem is over. The alert about its end includes this. */
   readonly afterwards?: string;
   readonly group?: DeadLetterGroup;
   readonly error: string | undefined;
-  /** In place of an error that says nothing without its message: who can read that. */
+  /** Replaces an error that says nothing without its message. It says who can read the message. */
   readonly errorHint?: string | undefined;
   /** Times and other facts, in small print. */
   readonly notes: readonly (string | false | undefined)[];
-  /** The note that says when it began. An alert says that in its own words. */
+  /** The note that says when the problem began. An alert says that in its own words. */
   readonly sinceNote?: string;
   readonly button?: string;
   readonly href: string;
-  /** What differs in its alert, which is read later. */
+  /** The fields that differ in the card's alert, because an alert is read later. */
   readonly inAlert?: Pick<Card, "advice" | "href">;
 }
 

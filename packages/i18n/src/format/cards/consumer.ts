@@ -1,4 +1,4 @@
-// The consumer fails, is behind, or does not run.
+// The overview's cards for a consumer that fails, is behind, or does not run.
 
 import type { Overview } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
@@ -17,7 +17,7 @@ export const consumerCards = {
       // A message that has crashed the function stays in flight until its retry.
       const takesNothing = facts.overview.event_queue?.in_flight === 0;
       return {
-        ...ofConsumer(facts),
+        ...buildCommonWording(facts),
         title: cards.consumerStalled,
         effect: cards.nothingFinished(since) + queued,
         advice: takesNothing ? cards.advice.notInvoked : cards.advice.stalled,
@@ -26,7 +26,7 @@ export const consumerCards = {
     const advice = cards.advice[likelyCauseOf(source, cause)];
     if (cause.failed_minutes) {
       return {
-        ...ofConsumer(facts),
+        ...buildCommonWording(facts),
         ...toRetrying(),
         title: cards.recurs(cards.sources[source]),
         effect: cards.failedMinutes(number(cause.failed_minutes)) + queued,
@@ -34,13 +34,13 @@ export const consumerCards = {
       };
     }
     const title = outageTitle(cards.outages[source](since), cards.sources[source]);
-    return { ...ofConsumer(facts), title, advice };
+    return { ...buildCommonWording(facts), title, advice };
   },
 
   consumer_behind(facts: CardFacts): Wording {
     const { cards, waited, queued } = facts;
     return {
-      ...ofConsumer(facts),
+      ...buildCommonWording(facts),
       title: cards.consumerBehind(waited),
       ...describeBehind(cards.sources.consumer, queued, facts),
     };
@@ -48,7 +48,11 @@ export const consumerCards = {
 
   consumer_slow(facts: CardFacts): Wording {
     const { cards, waited } = facts;
-    return { ...ofConsumer(facts), title: cards.consumerSlow(waited), advice: cards.advice.slow };
+    return {
+      ...buildCommonWording(facts),
+      title: cards.consumerSlow(waited),
+      advice: cards.advice.slow,
+    };
   },
 
   load_failing(facts: CardFacts): Wording {
@@ -104,7 +108,7 @@ export const consumerCards = {
   },
 };
 
-function ofConsumer({
+function buildCommonWording({
   cause,
   overview,
   buttons,

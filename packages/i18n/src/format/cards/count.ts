@@ -4,7 +4,7 @@ import type { CardFacts } from "./facts.ts";
 export function countOf({ cause, overview, format, its, pending }: CardFacts): string | undefined {
   const { units } = format.t().overview;
   const { event_queue: queue } = overview;
-  const inUnit = (unit: keyof typeof units, count: number | undefined) =>
+  const formatWithUnit = (unit: keyof typeof units, count: number | undefined) =>
     count === undefined ? undefined : units[unit](format.number(count));
   switch (cause.code) {
     case "not_recording":
@@ -13,13 +13,13 @@ export function countOf({ cause, overview, format, its, pending }: CardFacts): s
     case "consumer_paused":
     case "dev_not_running":
     case "awaiting_retry":
-      return inUnit("waiting", queue && queue.waiting + queue.in_flight);
+      return formatWithUnit("waiting", queue && queue.waiting + queue.in_flight);
     case "subscriber_stalled":
     case "subscriber_failing":
     case "subscriber_behind":
     case "subscriber_slow":
     case "sent_again":
-      return inUnit("waiting", its?.waiting);
+      return formatWithUnit("waiting", its?.waiting);
     case "not_announcing":
     case "sweeper_late":
     case "sweeper_failing":
@@ -29,13 +29,13 @@ export function countOf({ cause, overview, format, its, pending }: CardFacts): s
     case "no_database":
     case "commit_unknown":
     case "type_ignored":
-      return inUnit("events", cause.count);
+      return formatWithUnit("events", cause.count);
     case "webhook_refused":
-      return inUnit("requests", cause.count);
+      return formatWithUnit("requests", cause.count);
     case "lost_work":
-      return inUnit("warnings", cause.count);
+      return formatWithUnit("warnings", cause.count);
     case "not_yet":
-      return cause.severity === "info" ? inUnit("events", cause.count) : undefined;
+      return cause.severity === "info" ? formatWithUnit("events", cause.count) : undefined;
     default:
       return undefined;
   }

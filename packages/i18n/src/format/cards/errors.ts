@@ -1,7 +1,11 @@
 import type { Cause } from "@todoke/operations/contract";
 import { shortError } from "@todoke/operations/contract/causes";
 
-/** The message can quote a payload. Without it, viewers and alerts may get only "write() failed: Error". */
+/**
+ * Whether an error's text tells the reader nothing, so that a card shows a hint instead. An error's
+ * message can quote a payload, so viewers and alerts do not get it. They may then get only "write()
+ * failed: Error".
+ */
 export function saysNothing(
   fields: Pick<Cause, "error" | "error_function" | "error_class">,
 ): boolean {

@@ -3,7 +3,7 @@ import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
 import type { Format } from "../format.ts";
 import { describeHeldGroups } from "../held-groups.ts";
 
-/** The list of the events that the consumer, or a subscriber, retries. */
+/** The path of the page that lists the events which the consumer, or a subscriber, retries. */
 export function retryingPath(
   subscriber: string | undefined,
   filter: Readonly<Partial<Record<"reason" | "type" | "group", string | undefined>>> = {},
@@ -15,7 +15,7 @@ export function retryingPath(
   return `/retrying?${query}`;
 }
 
-/** Without a newer attempt, the page does not claim that a service still fails. */
+/** If the last failure is older than this, the page does not claim that a service still fails. */
 const CURRENT_MILLISECONDS = 25_000;
 
 export type CardFacts = ReturnType<typeof factsOf>;

@@ -1,4 +1,4 @@
-// Dead letters and undelivered notifications. Each group has its own card.
+// The overview's cards for dead letters and undelivered notifications. Each group has its own card.
 
 import type { DeadLetterGroup, Overview } from "@todoke/operations/contract";
 import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
@@ -34,15 +34,15 @@ function describeGroups(
 ): Wording[] {
   const { cards, buttons } = format.t().overview;
   const groups = overview.groups.filter((group) => group.kind === kind);
-  const others = total - groups.reduce((sum, { count }) => sum + count, 0);
+  const otherCount = total - groups.reduce((sum, { count }) => sum + count, 0);
   const rest = {
-    title: cards.count[kind](format.number(others)),
+    title: cards.count[kind](format.number(otherCount)),
     isRest: true,
     advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet[kind],
     button: buttons[kind],
     href: `/dead-letters?kind=${kind}`,
   };
-  // Its list would be empty.
+  // The sweeper cannot import the dead letters, so the list that the card links to would be empty.
   const isUnread =
     groups.length === 0 &&
     overview.sweeper.failing_tasks?.some(({ name }) => name === "dead letters");
@@ -53,7 +53,7 @@ function describeGroups(
   };
   return [
     ...groups.map((group) => withJob(describeGroup(group, format), group, format)),
-    ...(others > 0 ? [{ ...rest, ...(isUnread && unread) }] : []),
+    ...(otherCount > 0 ? [{ ...rest, ...(isUnread && unread) }] : []),
   ];
 }
 
@@ -64,7 +64,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { id, kind, reason, event_type: type, out_of = 0, deployed_at } = group;
   const count = number(group.count);
   const isCrash = reason === "ended_process";
-  const titleOf = () => {
+  const chooseTitle = () => {
     if (kind === "undelivered")
       return cards.undelivered(count, group.subscriber ?? cards.noSubscriber, type ?? "");
     if (isCrash) return cards.crashed(count, type ?? "");
@@ -77,13 +77,13 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const isEmpty = saysNothing({ ...group, error: text });
   // The title names a crash.
   const error = isCrash || isEmpty ? undefined : text;
-  const isSaid = isCrash || (error && !hasOwnText(reason));
+  const isCauseStated = isCrash || (error && !hasOwnText(reason));
   const sinceNote = cards.since(moment(group.first_at));
   const needsOtherStep = reason === "handler_removed" || lacksNotification(group);
   const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
-    title: titleOf(),
-    effect: isSaid ? "" : t().overview.state.sentence(titleOfReason(group, format)),
+    title: chooseTitle(),
+    effect: isCauseStated ? "" : t().overview.state.sentence(titleOfReason(group, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
         ? (sendAgain + describeEarlierAttemptOfAny(group, format)).trim()
@@ -104,7 +104,10 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   };
 }
 
-/** The title and the severity stay, because the rows are open until the job has succeeded. */
+/**
+ * Adds the job that works on the group. The title and the severity stay, because the rows are open
+ * until the job has succeeded.
+ */
 function withJob(
   card: Wording,
   { job, kind, last_at }: DeadLetterGroup,

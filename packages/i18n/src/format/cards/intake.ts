@@ -1,4 +1,4 @@
-// Events that are refused or deleted before they are recorded.
+// The overview's cards for events that are refused or deleted before they are recorded.
 
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";

@@ -1,4 +1,4 @@
-// Warnings that mean lost or doubled work.
+// The overview's card for warnings that mean lost or doubled work.
 
 import type { Cause, LostWorkCode } from "@todoke/operations/contract";
 import type { Effect } from "../../locales/en/lost-work.ts";
@@ -32,11 +32,17 @@ export function formatTitle(cause: Cause, { t }: Format): string {
   return t().lostWork.title(subscriber, event_types?.[0] ?? "", findEffect(cause));
 }
 
-/** A renamed subscriber doubles copies of earlier events, and no list has those. */
+/**
+ * Whether the affected events can be listed. A renamed subscriber handles copies of earlier events
+ * twice, and no list has those events.
+ */
 export const hasAffectedEvents = ({ code, reason }: Cause): boolean =>
   code === "lost_work" && reason !== "subscriber_renamed";
 
-/** Exactly its events if all their ids are stored, and otherwise those of its time. */
+/**
+ * The list has exactly the problem's events if all their ids are stored. Otherwise it has all
+ * events of the problem's time.
+ */
 export function affectedPath(cause: Cause): string {
   const {
     event_types,
@@ -53,10 +59,11 @@ export function affectedPath(cause: Cause): string {
   return `/events?${query}`;
 }
 
+/** What the card adds if an operator has marked the problem as fixed, and it has returned. */
 export function describeMark({ fixed_up_to, since = "" }: Cause, { t, moment }: Format): string {
   if (fixed_up_to === undefined) return "";
   const words = t().lostWork;
-  // Those events must not be repaired twice.
+  // The card says which events were already marked, because they must not be repaired twice.
   return words.returned + (since <= fixed_up_to ? words.hasMarked(moment(fixed_up_to)) : "");
 }
 
@@ -76,7 +83,8 @@ export const lostWorkCards = {
       title: formatTitle(cause, format),
       effect: words.warning(cause),
       advice: describeMark(cause, format) + next.advice + lastSeen,
-      // A list up to this moment would lack the later losses, and those get no alert.
+      // An alert has no link to the list. A list up to this moment would lack the later losses, and
+      // those get no alert.
       ...(hasAffectedEvents(cause) && {
         inAlert: { advice: describeMark(cause, format) + fix + lastSeen, href: "/" },
       }),

@@ -1,5 +1,6 @@
-// The likely cause of an outage. It goes by AWS's name for the error, or by Postgres's SQLSTATE,
-// because viewers and alerts get only those. The runbook has the rarer causes.
+// Chooses the advice on an outage's card, by its likely cause. It uses only AWS's name for the
+// error, or Postgres's SQLSTATE, because viewers and alerts get only those. The runbook has the
+// rarer causes.
 
 import type { Cause, Source } from "@todoke/operations/contract";
 import type { Words } from "../format.ts";

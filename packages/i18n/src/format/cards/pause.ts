@@ -1,7 +1,10 @@
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
-/** @returns what replaces the words of a failure, if all its events have thrown `RetryAfter` */
+/**
+ * The wording that replaces that of a failure on a card, if all the failing events have thrown
+ * `RetryAfter`. Undefined otherwise.
+ */
 export function describeRequestedPause(
   name: string,
   { cause, cards, format, held, overview }: CardFacts,

@@ -1,4 +1,4 @@
-// Notifications that are not sent, and the sweeper that retries them.
+// The overview's cards for notifications that are not sent, and for the sweeper that retries them.
 
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
@@ -49,13 +49,16 @@ export const publishingCards = {
 
   sweeper_late(facts: CardFacts): Wording {
     const { cards, since } = facts;
-    return { ...ofSweeper(facts), title: since ? cards.sweeperLate(since) : cards.sweeperNever };
+    return {
+      ...buildSweeperWording(facts),
+      title: since ? cards.sweeperLate(since) : cards.sweeperNever,
+    };
   },
 
   sweeper_failing(facts: CardFacts): Wording {
     const { cards } = facts;
     return {
-      ...ofSweeper(facts),
+      ...buildSweeperWording(facts),
       title: cards.sweeperFailing,
       advice: cards.advice.sweeperFailing,
     };
@@ -67,7 +70,7 @@ export const publishingCards = {
     const { sweeper } = overview;
     const { by = "", reason = "", until } = sweeper.pause ?? {};
     return {
-      ...ofSweeper(facts),
+      ...buildSweeperWording(facts),
       title: cards.sweeperPaused(by, since),
       advice: cards.advice.sweeperPaused,
       notes: [cards.reason(reason), until && cards.resumes(relative(until))],
@@ -75,7 +78,7 @@ export const publishingCards = {
   },
 };
 
-function ofSweeper({ cards, buttons, pending }: CardFacts): Omit<Wording, "title"> {
+function buildSweeperWording({ cards, buttons, pending }: CardFacts): Omit<Wording, "title"> {
   return {
     effect: cards.notRetried(pending),
     advice: cards.advice.sweeper,

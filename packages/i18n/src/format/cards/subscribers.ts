@@ -1,4 +1,4 @@
-// A subscriber fails, is behind, or misses a type.
+// The overview's cards for a subscriber that fails, is behind, or misses a type.
 
 import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";
@@ -9,19 +9,19 @@ export const subscriberCards = {
   subscriber_stalled(facts: CardFacts): Wording {
     const { cause, cards, since, subscriber } = facts;
     return {
-      ...ofSubscriber(facts),
+      ...buildCommonWording(facts),
       title: cards.stalled(subscriber),
-      effect: cards.nothingFinished(since) + ofSubscriber(facts).effect,
-      advice: cause.error ? subscriberAdvice(facts) : cards.advice.stalled,
+      effect: cards.nothingFinished(since) + buildCommonWording(facts).effect,
+      advice: cause.error ? buildSubscriberAdvice(facts) : cards.advice.stalled,
     };
   },
 
   subscriber_failing(facts: CardFacts): Wording {
     const { cards, since, subscriber, outageTitle } = facts;
     return {
-      ...ofSubscriber(facts),
+      ...buildCommonWording(facts),
       title: outageTitle(cards.failing(subscriber, since), subscriber),
-      advice: subscriberAdvice(facts),
+      advice: buildSubscriberAdvice(facts),
       ...describeRequestedPause(subscriber, facts),
     };
   },
@@ -29,16 +29,16 @@ export const subscriberCards = {
   subscriber_behind(facts: CardFacts): Wording {
     const { cards, waited, subscriber } = facts;
     return {
-      ...ofSubscriber(facts),
+      ...buildCommonWording(facts),
       title: cards.behind(subscriber, waited),
-      ...describeBehind(subscriber, ofSubscriber(facts).effect, facts),
+      ...describeBehind(subscriber, buildCommonWording(facts).effect, facts),
     };
   },
 
   subscriber_slow(facts: CardFacts): Wording {
     const { cards, waited, subscriber } = facts;
     return {
-      ...ofSubscriber(facts),
+      ...buildCommonWording(facts),
       title: cards.slow(subscriber, waited),
       advice: cards.advice.slow,
     };
@@ -62,7 +62,7 @@ export const subscriberCards = {
   },
 };
 
-function ofSubscriber({
+function buildCommonWording({
   cause,
   format,
   cards,
@@ -82,6 +82,6 @@ function ofSubscriber({
   };
 }
 
-function subscriberAdvice({ cards, groupsWait, earlierAttempt }: CardFacts): string {
+function buildSubscriberAdvice({ cards, groupsWait, earlierAttempt }: CardFacts): string {
   return cards.advice.subscriber + groupsWait + earlierAttempt;
 }

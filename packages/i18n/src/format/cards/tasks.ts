@@ -1,4 +1,4 @@
-// The sweeper's tasks that keep failing.
+// The overview's card for a task of the sweeper that keeps failing.
 
 import type { Cause } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
@@ -8,7 +8,7 @@ import type { CardFacts } from "./facts.ts";
 /** AWS's names of a refused permission. */
 const DENIED = /AccessDenied|Authorization/;
 
-/** It needs no overview, because the task that reads it can fail too. */
+/** Takes no overview, because the task that reads the overview can fail too. */
 export function taskCard(cause: Cause, { t, moment, relative }: Format): Card {
   const { reason: name = "", error = "", since = "", failed_at = "" } = cause;
   const { cards, buttons } = t().overview;

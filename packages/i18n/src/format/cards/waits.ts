@@ -1,4 +1,4 @@
-// Events that wait on purpose, in the consumer or in a subscriber.
+// The overview's card for events that wait on purpose, in the consumer or in a subscriber.
 
 import type { Cause } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
@@ -21,17 +21,19 @@ export const waitCards = {
   }: CardFacts): Wording {
     const { moment, relative, number } = format;
     const { reason, count = 0, past_half = 0, deadline } = cause;
-    const usual =
+    const usualTitle =
       reason === "not_committed" ? cards.notCommitted(types) : cards.notYet(types, subscriber);
     return {
       title:
-        cause.severity === "info" ? usual : cards.waitEnds(number(past_half), types, subscriber),
+        cause.severity === "info"
+          ? usualTitle
+          : cards.waitEnds(number(past_half), types, subscriber),
       effect:
         (deadline ? cards.waits(number(count), moment(deadline), relative(deadline, 1)) : "") +
         held,
       advice:
         (cause.severity === "info" ? "" : cards.advice.waitEnds) +
-        adviceForWait(cause, format) +
+        chooseWaitAdvice(cause, format) +
         groupsWait +
         earlierAttempt,
       notes: [sinceNote, latest],
@@ -41,7 +43,7 @@ export const waitCards = {
   },
 };
 
-function adviceForWait({ reason, subscriber }: Cause, { t }: Format): string {
+function chooseWaitAdvice({ reason, subscriber }: Cause, { t }: Format): string {
   const { advice } = t().overview.cards;
   if (reason === "row_missing") return advice.rowMissing;
   if (reason === "not_committed") return advice.notCommitted;
