@@ -271,7 +271,7 @@ export const words = {
     quietSinceDeploy: "None since the deploy",
     redriveNow: (deploy: string) =>
       `No failure since the deploy of ${deploy}. If it has the fix, redrive.`,
-    outOf: (count: string, all: string) => `${count} of ${all}`,
+    outOf: (count: string, total: string) => `${count} of ${total}`,
     since: (time: string, deploy?: string) =>
       `Since ${time}${deploy ? `, after the deploy at ${deploy}` : ""}`,
     latest: (time: string) => `Latest: ${time}`,

@@ -1,3 +1,5 @@
+// The English texts of the overview: its heading, its charts, and the card of each problem. Alerts
+// use the same texts.
 import { of } from "./plural.ts";
 
 /** The fields of a cause, as text. */
@@ -260,8 +262,8 @@ export const words = {
           `${of(count, "message group is", "message groups are")} held back. `,
         heldMessages: (count: string) =>
           `Up to ${of(count, "later message waits", "later messages wait")}. `,
-        onlyDelivered: (listed: string, all: string) =>
-          `Retrying lists ${listed} of the ${all} in the queue: SQS has not delivered the others yet. `,
+        onlyDelivered: (listed: string, total: string) =>
+          `Retrying lists ${listed} of the ${total} in the queue: SQS has not delivered the others yet. `,
         groupsWait: " Their message groups wait too.",
         hotRow: " Or use one message group for each row.",
         behind: " A message group is processed one batch at a time.",
@@ -291,8 +293,8 @@ export const words = {
       oldestFrom: (at: string) => `The oldest is from ${at}. `,
       notRetried: (count: string) => `Pending events (${count}) are not retried. `,
       failed: (count: string, type: string) => `${of(count, `${type} event`)} failed`,
-      failedOf: (count: string, all: string, type: string) =>
-        `${count} of ${all} ${type} events failed`,
+      failedOf: (count: string, total: string, type: string) =>
+        `${count} of ${total} ${type} events failed`,
       messagesFailed: (count: string) => `${of(count, "message")} failed`,
       crashed: (count: string, type: string) =>
         `${of(count, type ? `${type} event` : "message")} crashed the consumer`,

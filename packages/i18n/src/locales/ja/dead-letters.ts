@@ -244,7 +244,7 @@ export const words: typeof english = {
     quietSinceDeploy: "デプロイ後は発生なし",
     redriveNow: (deploy) =>
       `${deploy} のデプロイ以降、失敗していません。修正済みであれば再処理してください。`,
-    outOf: (count, all) => `${all} 件中 ${count} 件`,
+    outOf: (count, total) => `${total} 件中 ${count} 件`,
     since: (time, deploy) => `${time} から${deploy ? `（${deploy} のデプロイ後）` : ""}`,
     latest: (time) => `最新：${time}`,
     outdated: "変更あり（再読み込み）",

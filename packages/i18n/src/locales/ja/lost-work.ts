@@ -5,7 +5,7 @@ export const actions = { "lost_work.mark_fixed": "処理の欠落を対応済み
 
 type Parts = Readonly<Partial<Record<string, string>>>;
 
-const warningsOf = ({
+const buildWarningTexts = ({
   key = "…",
   before = "…",
   after = "…",
@@ -40,9 +40,10 @@ const warningsOf = ({
 });
 
 function translate({ reason = "", warning = "", warning_parts: parts }: Cause): string {
-  const text = new Map(Object.entries(warningsOf(parts ?? {}))).get(reason);
+  const text = new Map(Object.entries(buildWarningTexts(parts ?? {}))).get(reason);
   if (text === undefined) return warning;
-  // Version 0.6 has stored names and the place only in the English text.
+  // Rows that version 0.6 wrote have no parts: the names and the place are only in the English
+  // text.
   const details = parts ? parts.at : warning;
   return details ? `${text}（${details}）` : text;
 }

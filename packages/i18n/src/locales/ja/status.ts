@@ -1,3 +1,4 @@
+// The Japanese texts of the overview and the alerts. ../en/status.ts defines the keys.
 import type { words as english } from "../en/status.ts";
 
 export const words: typeof english = {
@@ -255,8 +256,8 @@ export const words: typeof english = {
           "該当するイベントは SQS が再試行します。処理が続くのは、ほかのメッセージグループだけです。",
         heldGroups: (count) => `${count} 個のメッセージグループが止まっています。`,
         heldMessages: (count) => `後続の最大 ${count} 件が待機中です。`,
-        onlyDelivered: (listed, all) =>
-          `キューの ${all} 件のうち、「再試行中」に表示されるのは SQS が配信済みの ${listed} 件です。`,
+        onlyDelivered: (listed, total) =>
+          `キューの ${total} 件のうち、「再試行中」に表示されるのは SQS が配信済みの ${listed} 件です。`,
         groupsWait: "同じメッセージグループの後続も待機します。",
         hotRow: "行ごとにメッセージグループを分ける方法もあります。",
         behind: "同じメッセージグループは 1 バッチずつ処理されます。",
@@ -283,7 +284,7 @@ export const words: typeof english = {
       oldestFrom: (at) => `最も古いものは ${at} からです。`,
       notRetried: (count) => `未送信のイベント（${count} 件）は再試行されません。`,
       failed: (count, type) => `${type} が ${count} 件失敗しました`,
-      failedOf: (count, all, type) => `${type} が ${all} 件中 ${count} 件失敗しました`,
+      failedOf: (count, total, type) => `${type} が ${total} 件中 ${count} 件失敗しました`,
       messagesFailed: (count) => `${count} 件のメッセージを処理できませんでした`,
       crashed: (count, type) =>
         `${count} 件の${type ? ` ${type} ` : "メッセージ"}でコンシューマーがクラッシュしました`,
