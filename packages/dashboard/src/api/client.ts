@@ -3,26 +3,29 @@ import type * as c from "@todoke/operations/contract";
 import { type ClientResponse, hc } from "hono/client";
 import { createRoot, createSignal, onCleanup } from "solid-js";
 
-// The API client. Each answer also updates three signals: whether the API is reachable, the
+// The API client. Each response also updates three signals: whether the API is reachable, the
 // server's time, and whether the token is valid.
 
-/** The typed routes: `ask(api.overview.$get())`. */
-export const api = hc<Api>("", { fetch: send }).api.v1;
+/** The typed routes: `sendRequest(api.overview.$get())`. */
+export const api = hc<Api>("", { fetch: fetchFromApi }).api.v1;
 
 /**
- * Returns the body of an answer.
+ * Returns the body of the response.
  *
  * @throws Refused if the API answers with a problem, Unanswered if it does not answer
  */
 export async function ask<R extends { json(): Promise<unknown> }>(
   request: Promise<R>,
-): Promise<R extends ClientResponse<infer Answer, 200, "json"> ? Answer : never> {
+): Promise<R extends ClientResponse<infer Body, 200, "json"> ? Body : never> {
   const response = await request;
-  // `send` has thrown for every status but 200.
+  // `fetchFromApi` has thrown for every status but 200.
   return (await response.json()) as never;
 }
 
-/** As {@link ask}, for an answer with a count. `read_at` is the API's time just before it counted. */
+/**
+ * As {@link sendRequest}, for a response with a count. `read_at` is the API's time just before it
+ * counted.
+ */
 export async function askCount<R extends { json(): Promise<unknown>; headers: Headers }>(
   request: Promise<R>,
 ) {
@@ -43,7 +46,7 @@ export class Refused extends Error {
   }
 }
 
-/** Why there is no answer. `not_api`: a proxy answered instead. */
+/** Why there is no response. `not_api`: a proxy answered instead. */
 export type NetworkFailure = "offline" | "unreachable" | "timeout" | "not_api";
 
 export class Unanswered extends Error {
@@ -74,12 +77,12 @@ for (const name of ["online", "offline"]) {
 /** Whether the latest requests reached the API. Times are by this browser's clock. */
 export const reach = { silent, answeredAt, offline, slow: () => slowRequests() > 0 };
 
-async function send(input: RequestInfo | URL, init: RequestInit = {}): Promise<Response> {
+async function fetchFromApi(input: RequestInfo | URL, init: RequestInit = {}): Promise<Response> {
   const headers = new Headers(init.headers);
   const token = readToken();
   if (token) headers.set("x-ops-token", token);
   if (typeof init.body === "string") await addBodyHash(headers, init.body);
-  const askedAt = Date.now();
+  const requestedAt = Date.now();
   const timeout = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   let isSlow = false;
   // Only reads count as slow: an action may run for many seconds.
@@ -90,10 +93,10 @@ async function send(input: RequestInfo | URL, init: RequestInit = {}): Promise<R
   try {
     const signal = init.signal ? AbortSignal.any([init.signal, timeout]) : timeout;
     const response = await fetch(input, { ...init, headers, signal, cache: "no-store" });
-    const problem = await problemIn(response);
+    const problem = await readProblem(response);
     setSilent(undefined);
     setAnsweredAt(Date.now());
-    syncClock(response.headers.get("x-time"), askedAt);
+    syncClock(response.headers.get("x-time"), requestedAt);
     if (problem?.status === 401) {
       setSignedOut(
         token === null ? "never" : problem.code === "token_expired" ? "expired" : "unknown",
@@ -107,7 +110,7 @@ async function send(input: RequestInfo | URL, init: RequestInit = {}): Promise<R
     if (error instanceof Refused || init.signal?.aborted) throw error;
     const why = timeout.aborted ? "timeout" : navigator.onLine ? "unreachable" : "offline";
     const failure = error instanceof Unanswered ? error.failure : why;
-    setSilent((before) => ({ failure, since: before?.since ?? askedAt }));
+    setSilent((before) => ({ failure, since: before?.since ?? requestedAt }));
     throw new Unanswered(failure);
   } finally {
     clearTimeout(slowTimer);
@@ -128,8 +131,8 @@ async function addBodyHash(headers: Headers, body: string): Promise<void> {
   headers.set("x-amz-content-sha256", hex.join(""));
 }
 
-/** @throws Unanswered if the answer is not from the API, such as a proxy's HTML error page */
-async function problemIn(response: Response): Promise<c.Problem | undefined> {
+/** @throws Unanswered if the response is not from the API, such as a proxy's HTML error page */
+async function readProblem(response: Response): Promise<c.Problem | undefined> {
   const type = response.headers.get("content-type") ?? "";
   if (response.ok && type.startsWith("application/json")) return undefined;
   if (!type.startsWith("application/problem+json")) throw new Unanswered("not_api");
@@ -157,10 +160,10 @@ export const aheadMilliseconds = ahead;
 /** Smaller differences come from network delay. Following them would make ages jump. */
 const TOLERANCE_MILLISECONDS = 2_000;
 
-function syncClock(time: string | null, askedAt: number): void {
-  const answered = Date.now();
-  const difference = Date.parse(time ?? "") - (askedAt + answered) / 2;
-  const tolerance = (answered - askedAt) / 2 + TOLERANCE_MILLISECONDS;
+function syncClock(time: string | null, requestedAt: number): void {
+  const respondedAt = Date.now();
+  const difference = Date.parse(time ?? "") - (requestedAt + respondedAt) / 2;
+  const tolerance = (respondedAt - requestedAt) / 2 + TOLERANCE_MILLISECONDS;
   if (Math.abs(difference - ahead()) > tolerance) {
     setAhead(Math.abs(difference) > tolerance ? difference : 0);
   }
@@ -175,11 +178,11 @@ const [signedOut, setSignedOut] = createSignal<SignedOut>();
 export { signedOut };
 
 const TOKEN = "todoke.token";
-let inMemory: string | null = null;
+let tokenInMemory: string | null = null;
 
 /** Uses session storage, so that closing the tab signs the user out. */
 export function keepToken(token: string | null): void {
-  inMemory = token;
+  tokenInMemory = token;
   try {
     if (token === null) sessionStorage.removeItem(TOKEN);
     else sessionStorage.setItem(TOKEN, token);
@@ -190,8 +193,8 @@ export function keepToken(token: string | null): void {
 
 export function readToken(): string | null {
   try {
-    return inMemory ?? sessionStorage.getItem(TOKEN);
+    return tokenInMemory ?? sessionStorage.getItem(TOKEN);
   } catch {
-    return inMemory;
+    return tokenInMemory;
   }
 }

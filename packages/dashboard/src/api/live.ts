@@ -11,7 +11,8 @@ import { createStore, reconcile, unwrap } from "solid-js/store";
 import { settings } from "../settings/settings.ts";
 import { reach, signedOut } from "./client.ts";
 
-// Polling, and the cache of the API's answers.
+// Polling, and the cache of the API's responses. `createPolled` polls one route, and `createList` a
+// paged list.
 
 export const POLL_SECONDS = 5;
 const ROWS_PER_SECOND = 20;
@@ -22,7 +23,7 @@ const RETRY_SECONDS = 3;
 
 const [visible, setVisible] = createSignal(!document.hidden);
 document.addEventListener("visibilitychange", () => setVisible(!document.hidden));
-/** Updates are paused while a dialog is open or rows are selected. */
+/** The reasons that pause polling at present: a dialog is open, or rows are selected. */
 const [holds, setHolds] = createSignal<readonly ("dialog" | "selecting")[]>([]);
 const [boosted, setBoosted] = createSignal(false);
 const [refreshes, setRefreshes] = createSignal(0);
@@ -57,12 +58,12 @@ export function boost(): void {
 }
 
 /** Pauses polling while `when` is true and the component is mounted. */
-export function createHold(why: "dialog" | "selecting", when: () => boolean = () => true): void {
+export function createHold(reason: "dialog" | "selecting", when: () => boolean = () => true): void {
   createEffect(() => {
     if (!when()) return;
-    setHolds((before) => [...before, why]);
+    setHolds((before) => [...before, reason]);
     onCleanup(() => {
-      const at = holds().indexOf(why);
+      const at = holds().indexOf(reason);
       setHolds((before) => before.toSpliced(at, 1));
     });
   });
@@ -71,7 +72,11 @@ export function createHold(why: "dialog" | "selecting", when: () => boolean = ()
 createRoot(() => {
   // Reload when the network is back or the user has signed in.
   createEffect(
-    on([reach.offline, signedOut], ([off, out]) => off || out || refresh(), { defer: true }),
+    on(
+      [reach.offline, signedOut],
+      ([isOffline, isSignedOut]) => isOffline || isSignedOut || refresh(),
+      { defer: true },
+    ),
   );
 });
 
@@ -79,7 +84,7 @@ createRoot(() => {
  * Calls `work` at once, and again some seconds after it has ended, never twice at a time.
  *
  * @param everySeconds undefined: only on `refresh`
- * @param hasFailed if so, it is retried also while polling is paused
+ * @param hasFailed if so, `work` is retried even while polling is paused
  */
 function createPolling(
   work: () => Promise<void>,
@@ -118,80 +123,86 @@ function createPolling(
   return run;
 }
 
-interface Known<T> {
+interface PollState<T> {
   data: T | undefined;
-  /** Of the last request. An earlier answer stays in `data`. */
+  /** The error of the last request. An earlier response stays in `data`. */
   error: unknown;
   asking: boolean;
-  /** The time of the last answer, in epoch milliseconds by this browser's clock. */
+  /** The time of the last response, in epoch milliseconds by this browser's clock. */
   at: number;
 }
 
-/** The last answer and the state of the request. Shown with `<Loaded>`. */
-export interface Polled<T> extends Readonly<Known<T>> {
+/** The last response and the state of the request. Shown with `<Loaded>`. */
+export interface Polled<T> extends Readonly<PollState<T>> {
   readonly ask: () => Promise<void>;
-  /** Stores an answer that a write has returned. */
-  take(answer: T): void;
+  /** Stores a response that a write has returned. */
+  take(response: T): void;
 }
 
-/** A page that is opened again shows its last answer until the new one arrives. */
-const kept = new Map<string, unknown>();
-const KEPT = 30;
+/** A page that is opened again shows its last response until the new one arrives. */
+const cachedStores = new Map<string, unknown>();
+const MAX_CACHED_STORES = 30;
 
-function keep<T>(name: string, make: () => T): T {
-  // Answers that are cached under one name have the same type.
-  const found = (kept.get(name) as T | undefined) ?? make();
-  kept.delete(name);
-  kept.set(name, found);
-  for (const old of [...kept.keys()].slice(0, -KEPT)) kept.delete(old);
-  return found;
+function getOrCreateStore<T>(name: string, create: () => T): T {
+  // Stores that are cached under one name have the same type.
+  const store = (cachedStores.get(name) as T | undefined) ?? create();
+  cachedStores.delete(name);
+  cachedStores.set(name, store);
+  for (const old of [...cachedStores.keys()].slice(0, -MAX_CACHED_STORES)) cachedStores.delete(old);
+  return store;
 }
 
 /**
- * Polls one route. Each answer is merged into the previous one, so that only changes are rendered.
+ * Polls one route. Each response is merged into the previous one, so that only changes are
+ * rendered.
  */
 export function createPolled<T extends object>(
   name: string,
-  ask: (signal: AbortSignal) => Promise<T>,
-  everySeconds: number | "once" | ((answer: T | undefined) => number) = POLL_SECONDS,
+  fetchData: (signal: AbortSignal) => Promise<T>,
+  everySeconds: number | "once" | ((response: T | undefined) => number) = POLL_SECONDS,
 ): Polled<T> {
-  const [known, setKnown] = keep(name, () =>
-    createStore<Known<T>>({ data: undefined, error: undefined, asking: false, at: 0 }),
+  const [state, setState] = getOrCreateStore(name, () =>
+    createStore<PollState<T>>({ data: undefined, error: undefined, asking: false, at: 0 }),
   );
-  const left = new AbortController();
-  onCleanup(() => left.abort());
+  const controller = new AbortController();
+  onCleanup(() => controller.abort());
   // Solid's setter types cannot be resolved for a generic T.
-  const take = (answer: T) =>
-    setKnown(
-      reconcile({ data: answer, error: undefined, asking: false, at: Date.now() } as Known<T>),
+  const take = (response: T) =>
+    setState(
+      reconcile({
+        data: response,
+        error: undefined,
+        asking: false,
+        at: Date.now(),
+      } as PollState<T>),
     );
   const run = createPolling(
     async () => {
-      setKnown("asking", true);
+      setState("asking", true);
       try {
-        take(await ask(left.signal));
+        take(await fetchData(controller.signal));
       } catch (error) {
-        if (!left.signal.aborted) setKnown({ error, asking: false });
+        if (!controller.signal.aborted) setState({ error, asking: false });
       }
     },
     () => {
-      if (typeof everySeconds === "function") return everySeconds(known.data);
+      if (typeof everySeconds === "function") return everySeconds(state.data);
       return everySeconds === "once" ? undefined : everySeconds;
     },
-    () => known.error !== undefined,
+    () => state.error !== undefined,
   );
   return {
     get data() {
-      return known.data;
+      return state.data;
     },
     get error() {
-      return known.error;
+      return state.error;
     },
     get asking() {
-      return known.asking;
+      return state.asking;
     },
     get at() {
-      return known.at;
+      return state.at;
     },
     ask: run,
     take,
@@ -224,7 +235,7 @@ interface List<Item> {
  * A paged list whose rows never move by themselves, so that a click cannot hit the wrong row.
  * Polling updates rows in place. New rows are only counted until `show` is called.
  *
- * @param ask loads one page; without a cursor, the first
+ * @param fetchPage loads one page; without a cursor, the first
  * @param options.seen the index of the first visible row, whose page is polled too
  * @param options.prepends for logs: new rows appear at once, at the top
  * @param options.drains rows leave this list when they are resolved
@@ -232,7 +243,7 @@ interface List<Item> {
  */
 export function createList<Item extends object>(
   name: string,
-  ask: (cursor: string | undefined, signal: AbortSignal) => Promise<PageOf<Item>>,
+  fetchPage: (cursor: string | undefined, signal: AbortSignal) => Promise<PageOf<Item>>,
   idOf: (item: Item) => string,
   options: {
     readonly prepends?: boolean;
@@ -241,7 +252,7 @@ export function createList<Item extends object>(
     readonly everySeconds?: (total: number | undefined, fresh: number) => number | undefined;
   } = {},
 ) {
-  const nothing = (): List<Item> => ({
+  const createEmptyList = (): List<Item> => ({
     items: [],
     pages: [],
     next: undefined,
@@ -252,12 +263,12 @@ export function createList<Item extends object>(
     loading: false,
     error: undefined,
   });
-  const [list, setList] = keep(name, () => createStore(nothing()));
-  const left = new AbortController();
-  onCleanup(() => left.abort());
-  const begin = ({ items, next_cursor }: PageOf<Item>) =>
+  const [list, setList] = getOrCreateStore(name, () => createStore(createEmptyList()));
+  const controller = new AbortController();
+  onCleanup(() => controller.abort());
+  const restartList = ({ items, next_cursor }: PageOf<Item>) =>
     setList({
-      ...nothing(),
+      ...createEmptyList(),
       items: [...items],
       pages: [{ at: 0, cursor: undefined }],
       next: next_cursor,
@@ -265,11 +276,11 @@ export function createList<Item extends object>(
     });
 
   /** Compares a reloaded page with the rows that are shown. */
-  function compare(index: number, { items: answer, next_cursor }: PageOf<Item>): void {
-    const known = new Set(list.items.map(idOf));
-    const now = new Map(answer.map((item) => [idOf(item), item]));
+  function compare(index: number, { items: reloaded, next_cursor }: PageOf<Item>): void {
+    const shownIds = new Set(list.items.map(idOf));
+    const reloadedById = new Map(reloaded.map((item) => [idOf(item), item]));
     for (const [at, item] of list.items.entries()) {
-      const newer = now.get(idOf(item));
+      const newer = reloadedById.get(idOf(item));
       // Solid's setter types cannot be resolved for a generic Item.
       if (newer) setList("items", at, reconcile(newer) as never);
     }
@@ -277,16 +288,16 @@ export function createList<Item extends object>(
     const shown = list.items.slice(list.pages[index]?.at, end).map(idOf);
     if (options.drains) {
       // Rows missing at the end of a page may have moved to the next one.
-      const last = shown.findLastIndex((id) => now.has(id));
+      const last = shown.findLastIndex((id) => reloadedById.has(id));
       const gone = shown
         .slice(0, last < 0 || !next_cursor ? undefined : last)
-        .filter((id) => !now.has(id));
+        .filter((id) => !reloadedById.has(id));
       const elsewhere = list.gone.filter((id) => !shown.includes(id));
       setList("gone", [...elsewhere, ...gone]);
     }
     if (index > 0) return;
-    const joint = answer.findIndex((item) => known.has(idOf(item)));
-    const fresh = joint < 0 ? answer : answer.slice(0, joint);
+    const firstShownIndex = reloaded.findIndex((item) => shownIds.has(idOf(item)));
+    const fresh = firstShownIndex < 0 ? reloaded : reloaded.slice(0, firstShownIndex);
     if (!options.prepends) setList("fresh", options.drains ? 0 : fresh.length);
     else if (fresh.length > 0) {
       setList("items", (before) => [...fresh, ...unwrap(before)]);
@@ -297,23 +308,23 @@ export function createList<Item extends object>(
   const run = createPolling(
     async () => {
       try {
-        const first = await ask(undefined, left.signal);
+        const first = await fetchPage(undefined, controller.signal);
         // If more than a page is new, a log would have a gap, so it starts again.
-        const joins = first.items.some((item) =>
-          list.items.some((one) => idOf(one) === idOf(item)),
+        const overlaps = first.items.some((item) =>
+          list.items.some((shownItem) => idOf(shownItem) === idOf(item)),
         );
         // A filter can leave pages empty. Starting again would read them all at each poll.
         const isEmpty =
           list.items.length === 0 && (list.pages.length < 2 || first.items.length > 0);
-        if (!list.loaded || isEmpty || (options.prepends && !joins)) begin(first);
+        if (!list.loaded || isEmpty || (options.prepends && !overlaps)) restartList(first);
         else compare(0, first);
         setList("total", first.total);
         const index = list.pages.findLastIndex(({ at }) => at <= (options.seen?.() ?? 0));
         const cursor = list.pages[index]?.cursor;
-        if (cursor) compare(index, await ask(cursor, left.signal));
+        if (cursor) compare(index, await fetchPage(cursor, controller.signal));
         setList("error", undefined);
       } catch (error) {
-        if (!left.signal.aborted) setList({ error });
+        if (!controller.signal.aborted) setList({ error });
       }
     },
     () => (options.everySeconds ? options.everySeconds(list.total, list.fresh) : POLL_SECONDS),
@@ -330,24 +341,24 @@ export function createList<Item extends object>(
       if (next === undefined || list.loading) return;
       setList({ loading: true, error: undefined });
       try {
-        const page = await ask(next, left.signal);
+        const page = await fetchPage(next, controller.signal);
         // The list was reloaded meanwhile.
         if (list.next !== next) return;
-        const known = new Set(list.items.map(idOf));
-        const items = page.items.filter((item) => !known.has(idOf(item)));
+        const shownIds = new Set(list.items.map(idOf));
+        const items = page.items.filter((item) => !shownIds.has(idOf(item)));
         setList({
           items: [...unwrap(list.items), ...items],
           pages: [...list.pages, { at: list.items.length, cursor: next }],
           next: page.next_cursor,
         });
       } catch (error) {
-        if (!left.signal.aborted) setList({ error });
+        if (!controller.signal.aborted) setList({ error });
       }
       setList({ loading: false });
     },
     /** Reloads the list from its first page. */
     async show(): Promise<void> {
-      setList(nothing());
+      setList(createEmptyList());
       await run();
     },
   };

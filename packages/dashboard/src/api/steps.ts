@@ -4,13 +4,14 @@ import { createSignal, onCleanup, onMount } from "solid-js";
 export const STEPS_WITHOUT_ASKING = 100;
 
 /**
- * Follows `next_cursor` until the last answer, while the calling component exists. It pauses after
- * an error or 100 steps, and `resume` continues from there.
+ * Runs a read that needs several requests, such as a search. It follows `next_cursor` until the
+ * last response, while the calling component exists. It pauses after an error or 100 steps, and
+ * `resume` continues from there.
  */
-export function createSteps<Answer extends { readonly next_cursor?: string | undefined }>(
-  step: (cursor: string | undefined, signal: AbortSignal) => Promise<Answer>,
+export function createSteps<StepResponse extends { readonly next_cursor?: string | undefined }>(
+  fetchStep: (cursor: string | undefined, signal: AbortSignal) => Promise<StepResponse>,
 ) {
-  const [answers, setAnswers] = createSignal<readonly Answer[]>([]);
+  const [answers, setAnswers] = createSignal<readonly StepResponse[]>([]);
   const [state, setState] = createSignal<"running" | "paused" | "done">("running");
   const [error, setError] = createSignal<unknown>();
   const controller = new AbortController();
@@ -21,9 +22,9 @@ export function createSteps<Answer extends { readonly next_cursor?: string | und
     setError(undefined);
     try {
       for (let count = 0; count < STEPS_WITHOUT_ASKING; count++) {
-        const answer = await step(answers().at(-1)?.next_cursor, controller.signal);
-        setAnswers((before) => [...before, answer]);
-        if (answer.next_cursor === undefined) return void setState("done");
+        const response = await fetchStep(answers().at(-1)?.next_cursor, controller.signal);
+        setAnswers((before) => [...before, response]);
+        if (response.next_cursor === undefined) return void setState("done");
       }
     } catch (thrown) {
       setError(thrown);
