@@ -14,16 +14,19 @@ export interface ButtonProps {
   readonly look?: "plain" | "main" | "caution" | "danger" | "quiet" | undefined;
   readonly small?: boolean;
   readonly busy?: boolean;
-  /** The lowest role that may press it. */
+  /** The lowest role that may press the button. */
   readonly needs?: Role;
-  /** Why it cannot be pressed. Unlike a disabled button, it stays focusable and shows this reason. */
+  /**
+   * Why the button cannot be pressed. Unlike a disabled button, it stays focusable and shows this
+   * reason.
+   */
   readonly refusal?: string | undefined;
   readonly expanded?: boolean;
 }
 
 export function Button(props: ButtonProps): JSX.Element {
   const id = createUniqueId();
-  const why = () =>
+  const disabledReason = () =>
     (props.needs && refusalFor(props.needs)) ??
     props.refusal ??
     (props.busy ? t().common.busy : undefined);
@@ -36,20 +39,20 @@ export function Button(props: ButtonProps): JSX.Element {
           "button-small": props.small === true,
           "button-icon": props.children === undefined,
         }}
-        aria-disabled={why() === undefined ? undefined : "true"}
-        aria-describedby={why() === undefined ? undefined : id}
+        aria-disabled={disabledReason() === undefined ? undefined : "true"}
+        aria-describedby={disabledReason() === undefined ? undefined : id}
         aria-label={props.label}
         aria-expanded={props.expanded}
         aria-busy={props.busy}
-        title={why() ?? props.label}
-        onClick={() => why() === undefined && props.onPress()}
+        title={disabledReason() ?? props.label}
+        onClick={() => disabledReason() === undefined && props.onPress()}
       >
         <Show when={props.icon}>{(icon) => <Icon name={icon()} />}</Show>
         {props.children}
       </button>
-      <Show when={why()}>
+      <Show when={disabledReason()}>
         <span class="unseen" id={id}>
-          {why()}
+          {disabledReason()}
         </span>
       </Show>
     </>

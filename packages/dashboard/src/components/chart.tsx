@@ -8,7 +8,10 @@ export interface Series {
   readonly label: string;
   /** One per period. Undefined: there was nothing to measure. */
   readonly values: readonly (number | undefined)[];
-  /** A colour and a shade of charts.css. Series are stacked, except one that is `behind` them. */
+  /**
+   * A colour and a shade of charts.css. Series are stacked, except one with the fill `behind`,
+   * which is drawn behind them.
+   */
   readonly fill: 1 | 2 | 3 | 4 | 5 | "bad" | "behind";
 }
 
@@ -32,24 +35,24 @@ interface ChartProps {
 
 /** Values for `steps`. */
 export const COUNTS = [0, 1, 2, 3, 4, 5].flatMap((zeros) =>
-  [1, 2, 5].map((one) => one * 10 ** zeros),
+  [1, 2, 5].map((digit) => digit * 10 ** zeros),
 );
 const SECONDS = [
   ...[1, 2, 5, 10, 15, 30, 60, 120, 300, 600, 900, 1_800],
   ...[3_600, 7_200, 14_400, 21_600, 43_200, 86_400, 604_800],
 ];
 export const MILLISECONDS = [
-  ...COUNTS.filter((one) => one < 1_000),
-  ...SECONDS.map((one) => one * 1_000),
+  ...COUNTS.filter((count) => count < 1_000),
+  ...SECONDS.map((seconds) => seconds * 1_000),
 ];
 
-const stepFor = (range: number, steps: readonly number[], most: number): number =>
-  steps.find((step) => range / step <= most) ?? range;
+const chooseStep = (range: number, steps: readonly number[], maxSteps: number): number =>
+  steps.find((step) => range / step <= maxSteps) ?? range;
 
-const sumOf = (values: Series["values"]): number =>
+const sumValues = (values: Series["values"]): number =>
   values.reduce((sum: number, value) => sum + (value ?? 0), 0);
 
-const textOf = (value: number | undefined, { format }: ChartProps): string =>
+const formatValue = (value: number | undefined, { format }: ChartProps): string =>
   value === undefined ? t().common.none : format(value);
 
 const isMeasured = (index: number, { series }: ChartProps): boolean =>
@@ -63,7 +66,7 @@ export function Chart(props: ChartProps): JSX.Element {
   const [asTable, setAsTable] = createSignal(false);
   return (
     <Show
-      when={props.series.some(({ values }) => sumOf(values) > 0)}
+      when={props.series.some(({ values }) => sumValues(values) > 0)}
       fallback={<p class="quiet chart-none">{t().chart.nothing(props.title)}</p>}
     >
       <Panel
@@ -92,29 +95,32 @@ function Plot(props: ChartProps): JSX.Element {
   /** Which bar the pointer is on. */
   const [pointed, setPointed] = createSignal<number>();
   const stacked = createMemo(() => props.series.filter(({ fill }) => fill !== "behind"));
-  const most = createMemo(() =>
+  const maxValue = createMemo(() =>
     Math.max(
       1,
       ...props.series.flatMap(({ values }) => values.map((value) => value ?? 0)),
-      ...props.times.map((_, index) => sumOf(stacked().map(({ values }) => values[index]))),
+      ...props.times.map((_, index) => sumValues(stacked().map(({ values }) => values[index]))),
     ),
   );
-  const step = createMemo(() => stepFor(most(), props.steps, 4));
-  const top = createMemo(() => Math.ceil(most() / step()) * step());
+  const step = createMemo(() => chooseStep(maxValue(), props.steps, 4));
+  const top = createMemo(() => Math.ceil(maxValue() / step()) * step());
   const marks = () => Array.from({ length: top() / step() + 1 }, (_, index) => index * step());
   const from = () => props.times[0] ?? 0;
   const length = () => props.times.length * props.periodMilliseconds;
   const x = (time: number) => `${((time - from()) / length()) * 100}%`;
   const y = (value: number) => `${(value / top()) * 100}%`;
-  const hours = () => {
-    const every = stepFor(length() / 1_000, SECONDS, 4.5) * 1_000;
+  const timeMarks = () => {
+    const every = chooseStep(length() / 1_000, SECONDS, 4.5) * 1_000;
     const first = Math.ceil(from() / every) * every;
     return Array.from(
       { length: Math.ceil((from() + length() - first) / every) },
       (_, index) => first + index * every,
     );
   };
-  function point({ clientX, currentTarget }: PointerEvent & { currentTarget: Element }): void {
+  function trackPointer({
+    clientX,
+    currentTarget,
+  }: PointerEvent & { currentTarget: Element }): void {
     const { left, width } = currentTarget.getBoundingClientRect();
     const index = Math.floor(((clientX - left) / width) * props.times.length);
     setPointed(Math.max(0, Math.min(props.times.length - 1, index)));
@@ -124,7 +130,7 @@ function Plot(props: ChartProps): JSX.Element {
       .map(({ label, values }) => {
         const last = values.findLast((value) => value !== undefined);
         const highest = Math.max(...values.map((value) => value ?? 0));
-        return t().chart.summary(label, textOf(last, props), props.format(highest));
+        return t().chart.summary(label, formatValue(last, props), props.format(highest));
       })
       .join("; ");
   return (
@@ -133,9 +139,9 @@ function Plot(props: ChartProps): JSX.Element {
         class="plot-field"
         role="img"
         aria-label={summary()}
-        onPointerDown={point}
-        onPointerMove={point}
-        // A finger leaves when it is lifted, and its bar must stay chosen.
+        onPointerDown={trackPointer}
+        onPointerMove={trackPointer}
+        // On a touch screen, lifting the finger fires this event. The bar must stay chosen then.
         onPointerLeave={({ pointerType }) => pointerType === "touch" || setPointed(undefined)}
       >
         <For each={marks()}>
@@ -166,7 +172,7 @@ function Plot(props: ChartProps): JSX.Element {
             </div>
           )}
         </Index>
-        <For each={hours()}>
+        <For each={timeMarks()}>
           {(time) => (
             <span class="mark-x" style={{ "--at": x(time) }}>
               {minute(time)}
@@ -186,9 +192,9 @@ function Legend(props: ChartProps & { pointed: number | undefined }): JSX.Elemen
   const latest = () => props.times.findLastIndex((_, index) => isMeasured(index, props));
   /** The bar whose figures are shown. Undefined: all bars together. */
   const shown = () => props.pointed ?? (props.legend === "latest" ? latest() : undefined);
-  const valueIn = ({ values }: Series) => {
+  const getShownValue = ({ values }: Series) => {
     const index = shown();
-    return index === undefined ? sumOf(values) : values[index];
+    return index === undefined ? sumValues(values) : values[index];
   };
   const period = () => {
     const index = shown();
@@ -203,7 +209,7 @@ function Legend(props: ChartProps & { pointed: number | undefined }): JSX.Elemen
         {(series) => (
           <span class="legend-item">
             <span class={`swatch fill fill-${series().fill}`} />
-            {series().label} <strong>{textOf(valueIn(series()), props)}</strong>
+            {series().label} <strong>{formatValue(getShownValue(series()), props)}</strong>
           </span>
         )}
       </Index>
@@ -232,7 +238,7 @@ function ChartTable(props: ChartProps): JSX.Element {
                 </Show>
               </th>
               <For each={props.series}>
-                {({ values }) => <td class="number">{textOf(values[index], props)}</td>}
+                {({ values }) => <td class="number">{formatValue(values[index], props)}</td>}
               </For>
             </tr>
           )}

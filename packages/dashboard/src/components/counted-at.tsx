@@ -1,7 +1,10 @@
 import { type JSX, Show } from "solid-js";
 import { clock, t } from "../text/text.ts";
 
-/** Says that the large counts of an answer are older than the answer. */
+/**
+ * Shows when the large counts of a response were made. They can be cached, and so be older than the
+ * response.
+ */
 export function CountedAt(props: { at: string | undefined }): JSX.Element {
   return (
     <Show when={props.at}>

@@ -7,8 +7,8 @@ import { ProblemNote } from "./loaded.tsx";
 
 /**
  * Saves a whole list as CSV. The browser reads the list page by page, so Lambda's limit on the size
- * of an answer does not apply, and the file holds only what the API shows to this role.
- * If a page fails, no file is saved. A second press cancels the export.
+ * of a response does not apply, and the file holds only what the API shows to this role. If a page
+ * fails, no file is saved. A second press cancels the export.
  */
 export function ExportButton<const Column extends string>(props: {
   /** Part of the file's name. */
@@ -28,7 +28,7 @@ export function ExportButton<const Column extends string>(props: {
   let controller = new AbortController();
   onCleanup(() => controller.abort());
 
-  async function run(): Promise<void> {
+  async function exportList(): Promise<void> {
     controller = new AbortController();
     const { signal } = controller;
     const { name, columns, load } = props;
@@ -43,7 +43,7 @@ export function ExportButton<const Column extends string>(props: {
         for (const item of page.items) rows.push(columns.map((column) => item[column]));
         cursor = page.next_cursor;
       } while (cursor !== undefined);
-      save(name, toCsv([columns, ...rows]));
+      downloadCsv(name, toCsv([columns, ...rows]));
     } catch (thrown) {
       if (!signal.aborted) setError(thrown);
     } finally {
@@ -61,18 +61,18 @@ export function ExportButton<const Column extends string>(props: {
         icon="download"
         look="quiet"
         small
-        onPress={() => (rowsRead() === undefined ? void run() : controller.abort())}
+        onPress={() => (rowsRead() === undefined ? void exportList() : controller.abort())}
       >
         {label()}
       </Button>
       <Show when={error()}>
-        <ProblemNote error={error()} onRetry={() => void run()} />
+        <ProblemNote error={error()} onRetry={() => void exportList()} />
       </Show>
     </>
   );
 }
 
-function save(name: string, csv: string): void {
+function downloadCsv(name: string, csv: string): void {
   const time = new Date(now()).toISOString().replaceAll(/[-:]|\.\d+/g, "");
   const link = document.createElement("a");
   link.download = `todoke-${name}-${time}.csv`;

@@ -18,6 +18,8 @@ import { Button } from "./button.tsx";
 import { Icon } from "./icon.tsx";
 import { Id } from "./values.tsx";
 
+// This file has what a page shows in place of its data: while it loads, when it is empty, or after
+// an error.
 const drawings = {
   // A dot on its way to an open ring.
   nothing: "M58 22a20 20 0 1 1 0 28M6 36h8M20 36h8M34 36h8M42 36a3 3 0 1 0 6 0 3 3 0 0 0-6 0",
@@ -119,8 +121,8 @@ const [refreshErrors, setRefreshErrors] = createSignal<readonly string[]>([]);
  */
 function RefreshError(props: { error: unknown }): JSX.Element {
   const id = createUniqueId();
-  onMount(() => setRefreshErrors((before) => [...before, id]));
-  onCleanup(() => setRefreshErrors((before) => before.filter((other) => other !== id)));
+  onMount(() => setRefreshErrors((ids) => [...ids, id]));
+  onCleanup(() => setRefreshErrors((ids) => ids.filter((other) => other !== id)));
   return (
     <Show when={refreshErrors()[0] === id}>
       <div class="refresh-error">
@@ -160,23 +162,23 @@ const isForbidden = (error: unknown): error is Refused =>
   error instanceof Refused && error.problem.code === "forbidden";
 
 /**
- * Renders an answer, a placeholder while it loads, or the error. If a later request fails, the old
- * answer stays in place.
+ * Renders the data of a polled request, a placeholder while it loads, or the error. If a later
+ * request fails, the old data stays in place.
  */
 export function Loaded<T extends object>(props: {
   of: Polled<T>;
-  children: (answer: () => T) => JSX.Element;
+  children: (data: () => T) => JSX.Element;
 }): JSX.Element {
   const note = () => <ProblemNote error={props.of.error} onRetry={() => void props.of.ask()} />;
   return (
     <Switch fallback={<Skeleton />}>
       <Match when={props.of.data}>
-        {(answer) => (
+        {(data) => (
           <>
             <Show when={props.of.error instanceof Refused}>
               <RefreshError error={props.of.error} />
             </Show>
-            {props.children(answer)}
+            {props.children(data)}
           </>
         )}
       </Match>

@@ -34,7 +34,12 @@ const tones = {
   no_notification: "good",
 } as const;
 
-/** @param props.isMissed a subscriber did not get it, or that is unknown, so "Sent" must not look like a success */
+/**
+ * The state of an event's notification. Without a state, the event is shown as not recorded.
+ *
+ * @param props.isMissed a subscriber did not get the notification, or it is unknown whether it did.
+ * Then "Sent" must not look like a success.
+ */
 export function StatePill(props: {
   state: EventState | undefined;
   isMissed?: boolean;

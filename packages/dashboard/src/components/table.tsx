@@ -11,7 +11,7 @@ export function Table(props: {
   label: string;
   columns: readonly string[];
   texts: number;
-  /** Cards also with fewer columns, because one holds a long text. */
+  /** Use cards also with three columns or fewer, for a table in which a column holds a long text. */
   cards?: boolean;
   children: JSX.Element;
 }): JSX.Element {

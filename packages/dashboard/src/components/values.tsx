@@ -26,9 +26,9 @@ export function Moment(props: {
  * Invisible characters and those that change the text direction: control and zero-width characters,
  * unusual spaces, and a space at either end.
  */
-const HIDDEN = /([\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]|(?! )\p{Zs}|^ | $)/u;
+const HIDDEN_CHARACTER = /([\p{C}\p{Zl}\p{Zp}\p{Default_Ignorable_Code_Point}]|(?! )\p{Zs}|^ | $)/u;
 
-const codeOf = (character: string): string =>
+const formatCodePoint = (character: string): string =>
   `U+${(character.codePointAt(0) ?? 0).toString(16).toUpperCase().padStart(4, "0")}`;
 
 /**
@@ -40,10 +40,10 @@ export function Id(props: { text: string; whole?: boolean; copy?: boolean }): JS
     <>
       <span class="id" classList={{ "id-whole": props.whole === true }} title={props.text}>
         <bdi dir="ltr">
-          <For each={props.text.split(HIDDEN)}>
+          <For each={props.text.split(HIDDEN_CHARACTER)}>
             {(part, index) => (
               <Show when={index() % 2 === 1} fallback={part}>
-                <span class="hidden-character">{codeOf(part)}</span>
+                <span class="hidden-character">{formatCodePoint(part)}</span>
               </Show>
             )}
           </For>
