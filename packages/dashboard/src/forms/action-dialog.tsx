@@ -36,10 +36,13 @@ export function ActionDialog(props: {
   refusal?: string | undefined;
   /** What the user must type to confirm. */
   phrase?: string | undefined;
-  /** It holds more work than a reason: Cancel, Back and closing the tab also ask first. */
+  /**
+   * The dialog holds edits besides the reason. Then Cancel, Back and closing the tab also ask for
+   * confirmation.
+   */
   edited?: boolean;
   /** @returns the toast to show afterwards */
-  act: (reason: string, once: Once) => Promise<Toast | undefined>;
+  act: (reason: string, idempotency: Once) => Promise<Toast | undefined>;
   onRefused?: (error: Refused) => void;
   onClose: () => void;
   children?: JSX.Element;
@@ -47,14 +50,15 @@ export function ActionDialog(props: {
   const [reason, setReason] = createSignal("");
   const [busy, setBusy] = createSignal(false);
   const [error, setError] = createSignal<unknown>();
-  const key = crypto.randomUUID();
-  const left = () => REASON_MAX - reason().length;
-  const [typed, setTyped] = createSignal("");
-  const request = () => t().deadLetters.confirm(props.phrase ?? "");
-  function why(): string | undefined {
+  const idempotencyKey = crypto.randomUUID();
+  const charactersLeft = () => REASON_MAX - reason().length;
+  const [typedPhrase, setTypedPhrase] = createSignal("");
+  const phrasePrompt = () => t().deadLetters.confirm(props.phrase ?? "");
+  function disabledReason(): string | undefined {
     if (reason().trim().length < REASON_MIN) return t().common.reasonHint;
     return (
-      props.refusal ?? (props.phrase && !isConfirmed(typed(), props.phrase) ? request() : undefined)
+      props.refusal ??
+      (props.phrase && !isConfirmed(typedPhrase(), props.phrase) ? phrasePrompt() : undefined)
     );
   }
 
@@ -69,17 +73,19 @@ export function ActionDialog(props: {
   onCleanup(() => removeEventListener("beforeunload", beforeUnload));
   const cancel = () => (props.edited ? askToLeave(props.onClose) : props.onClose());
 
-  async function act(): Promise<void> {
+  async function submit(): Promise<void> {
     setBusy(true);
     setError(undefined);
     try {
-      const toast = await props.act(reason().trim(), { header: { "idempotency-key": key } });
-      done(toast);
+      const toast = await props.act(reason().trim(), {
+        header: { "idempotency-key": idempotencyKey },
+      });
+      finish(toast);
     } catch (failure) {
       if (!(failure instanceof Refused)) return void setError(failure);
-      // An earlier attempt succeeded, and only its answer was lost.
+      // An earlier attempt succeeded, and only its response was lost.
       if (failure.problem.code === "repeated") {
-        return done({ tone: "good", text: t().problems.repeated });
+        return finish({ tone: "good", text: t().problems.repeated });
       }
 
       props.onRefused?.(failure);
@@ -88,7 +94,7 @@ export function ActionDialog(props: {
       setBusy(false);
     }
   }
-  function done(toast: Toast | undefined): void {
+  function finish(toast: Toast | undefined): void {
     if (toast) showToast(toast);
     boost();
     props.onClose();
@@ -106,11 +112,13 @@ export function ActionDialog(props: {
     >
       {props.children}
       <Show when={props.phrase}>
-        <TextField mono label={request()} value={typed()} onInput={setTyped} />
+        <TextField mono label={phrasePrompt()} value={typedPhrase()} onInput={setTypedPhrase} />
       </Show>
       <TextArea
         label={t().common.reason}
-        hint={left() < 100 ? t().common.left(number(left())) : t().common.reasonHint}
+        hint={
+          charactersLeft() < 100 ? t().common.left(number(charactersLeft())) : t().common.reasonHint
+        }
         most={REASON_MAX}
         autofocus
         placeholder={props.placeholder}
@@ -125,8 +133,8 @@ export function ActionDialog(props: {
           look={props.look ?? "main"}
           needs={props.needs}
           busy={busy()}
-          refusal={why()}
-          onPress={() => void act()}
+          refusal={disabledReason()}
+          onPress={() => void submit()}
         >
           {props.submit}
         </Button>

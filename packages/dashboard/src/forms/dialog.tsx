@@ -17,31 +17,34 @@ export function Dialog(props: {
   typed?: boolean;
   /** The dialog cannot be closed while this is set. */
   locked?: boolean;
-  /** Gets the question that Escape asks, for other ways out of the dialog. */
+  /**
+   * Receives the function that Escape uses to confirm leaving, so that the caller can use it for
+   * other ways out of the dialog.
+   */
   ref?: (ask: AskToLeave) => void;
   children: JSX.Element;
 }): JSX.Element {
   createHold("dialog");
   const titleId = createUniqueId();
-  const before = document.activeElement;
+  const previousFocus = document.activeElement;
   let dialog!: HTMLDialogElement;
   const [confirming, setConfirming] = createSignal<{ readonly leave: () => void }>();
   onMount(() => dialog.showModal());
   onCleanup(() => {
     dialog.close();
     // If the element that had the focus was removed, focus the main area.
-    const home = before?.isConnected ? before : document.querySelector("main");
-    if (home instanceof HTMLElement) home.focus({ preventScroll: true });
+    const focusTarget = previousFocus?.isConnected ? previousFocus : document.querySelector("main");
+    if (focusTarget instanceof HTMLElement) focusTarget.focus({ preventScroll: true });
   });
-  const ask: AskToLeave = (leave) => {
+  const askToLeave: AskToLeave = (leave) => {
     if (props.locked) return;
     if (!props.typed) return leave();
     setConfirming({ leave });
     // The question is at the top, and a long dialog may be scrolled to its end.
     dialog.scrollTop = 0;
   };
-  props.ref?.(ask);
-  const close = () => (confirming() ? setConfirming(undefined) : ask(props.onClose));
+  props.ref?.(askToLeave);
+  const close = () => (confirming() ? setConfirming(undefined) : askToLeave(props.onClose));
   return (
     <dialog
       ref={dialog}
@@ -53,10 +56,11 @@ export function Dialog(props: {
         event.preventDefault();
         close();
       }}
-      // A phone's back gesture. The browser does not let a second one be prevented.
+      // A phone's back gesture fires `cancel`. The browser does not let the page prevent a second
+      // one.
       onCancel={(event) => {
         event.preventDefault();
-        ask(props.onClose);
+        askToLeave(props.onClose);
       }}
       onClose={() => dialog.isConnected && dialog.showModal()}
     >

@@ -8,15 +8,15 @@ interface Labelled {
 
 /** A control with its label, and its hint or validation error. */
 function Field(
-  props: Labelled & { children: (id: string, described: string | undefined) => JSX.Element },
+  props: Labelled & { children: (id: string, describedBy: string | undefined) => JSX.Element },
 ): JSX.Element {
   const id = createUniqueId();
-  const described = () => (props.hint || props.wrong ? `${id}-hint` : undefined);
+  const describedBy = () => (props.hint || props.wrong ? `${id}-hint` : undefined);
   return (
     <div class="field">
       <label for={id}>{props.label}</label>
-      {props.children(id, described())}
-      <Show when={described()}>
+      {props.children(id, describedBy())}
+      <Show when={describedBy()}>
         <p id={`${id}-hint`} class="field-hint" classList={{ "field-wrong": !!props.wrong }}>
           {props.wrong || props.hint}
         </p>
@@ -41,7 +41,7 @@ export function TextField(
 ): JSX.Element {
   return (
     <Field label={props.label} hint={props.hint} wrong={props.wrong}>
-      {(id, described) => (
+      {(id, describedBy) => (
         <>
           <input
             id={id}
@@ -55,7 +55,7 @@ export function TextField(
             autocomplete={props.type === "password" ? "current-password" : "off"}
             spellcheck={false}
             list={props.options ? `${id}-options` : undefined}
-            aria-describedby={described}
+            aria-describedby={describedBy}
             aria-invalid={props.wrong ? "true" : undefined}
             onInput={(event) => props.onInput?.(event.currentTarget.value)}
             onChange={(event) => props.onChange?.(event.currentTarget.value)}
@@ -86,7 +86,7 @@ export function TextArea(
 ): JSX.Element {
   return (
     <Field label={props.label} hint={props.hint} wrong={props.wrong}>
-      {(id, described) => (
+      {(id, describedBy) => (
         <textarea
           // The caret starts at the end, and the focus would scroll a long text there.
           ref={(element) => onMount(() => element.setSelectionRange(0, 0))}
@@ -98,7 +98,7 @@ export function TextArea(
           autofocus={props.autofocus}
           spellcheck={!props.mono}
           placeholder={props.placeholder}
-          aria-describedby={described}
+          aria-describedby={describedBy}
           value={props.value}
           onInput={(event) => props.onInput(event.currentTarget.value)}
         />
@@ -116,11 +116,11 @@ interface Choice<Value> extends Labelled {
 export function Select<Value extends string | number>(props: Choice<Value>): JSX.Element {
   return (
     <Field label={props.label} hint={props.hint}>
-      {(id, described) => (
+      {(id, describedBy) => (
         <select
           id={id}
           class="input select"
-          aria-describedby={described}
+          aria-describedby={describedBy}
           onChange={({ currentTarget }) => {
             const chosen = props.options[currentTarget.selectedIndex];
             if (chosen) props.onChange(chosen.value);
