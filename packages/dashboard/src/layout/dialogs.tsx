@@ -43,7 +43,7 @@ export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
       <Checkbox
         checked={settings.shortcuts}
         hint={words().shortcutsHint}
-        onChange={(on) => choose({ shortcuts: on })}
+        onChange={(enabled) => choose({ shortcuts: enabled })}
       >
         {t().frame.shortcuts.title}
       </Checkbox>
@@ -66,17 +66,18 @@ export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
 
 /** Lists the shortcuts of the current page. */
 export function ShortcutHelp(props: { onClose: () => void }): JSX.Element {
-  const of = (group: string) => shortcuts().filter((shortcut) => shortcut.group === group);
+  const filterShortcuts = (group: string) =>
+    shortcuts().filter((shortcut) => shortcut.group === group);
   return (
     <Dialog title={t().frame.shortcuts.title} onClose={props.onClose}>
       <div class="keys">
         <For each={["everywhere", "list", "go"] as const}>
           {(group) => (
-            <Show when={of(group).length > 0}>
+            <Show when={filterShortcuts(group).length > 0}>
               <section>
                 <h3>{t().frame.shortcuts[group]}</h3>
                 <dl>
-                  <For each={of(group)}>
+                  <For each={filterShortcuts(group)}>
                     {({ keys, label }) => (
                       <div>
                         <dt>{label()}</dt>

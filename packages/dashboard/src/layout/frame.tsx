@@ -22,23 +22,24 @@ import { Banners, Toasts } from "./messages.tsx";
 import { PlaceLink, places, Search, shownPlaces, tabs } from "./navigation.tsx";
 
 /** The bar on a phone has room for four pages. The others are under "More". */
-const IN_THE_BAR = 4;
+const PAGES_IN_PHONE_BAR = 4;
 
 /** The previous URL in this tab, or "". */
 export let cameFrom = "";
 
+/** The layout around every page: the navigation, banners, toasts and global shortcuts. */
 export function Frame(props: { children?: JSX.Element }): JSX.Element {
   const route = useLocation();
   const navigate = useNavigate();
-  const [open, setOpen] = createSignal<"settings" | "shortcuts" | "more">();
-  const close = () => setOpen(undefined);
+  const [openDialog, setOpenDialog] = createSignal<"settings" | "shortcuts" | "more">();
+  const close = () => setOpenDialog(undefined);
   // A dialog belongs to the page that it was opened on.
   createEffect(on(() => route.pathname, close, { defer: true }));
   createEffect(
     on(
       () => route.pathname + route.search,
-      (_, before = "") => {
-        cameFrom = before;
+      (_, previous = "") => {
+        cameFrom = previous;
       },
     ),
   );
@@ -53,7 +54,7 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
       keys: "?",
       group: "everywhere",
       label: () => t().frame.shortcuts.help,
-      run: () => setOpen("shortcuts"),
+      run: () => setOpenDialog("shortcuts"),
     },
     { keys: ".", group: "everywhere", label: () => t().frame.refresh, run: refresh },
     ...[...places, ...tabs].map(({ id, key, path }) => ({
@@ -64,7 +65,10 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
     })),
   );
   const foot = () => (
-    <Foot onSettings={() => setOpen("settings")} onShortcuts={() => setOpen("shortcuts")} />
+    <Foot
+      onSettings={() => setOpenDialog("settings")}
+      onShortcuts={() => setOpenDialog("shortcuts")}
+    />
   );
   return (
     <div class="layout">
@@ -77,7 +81,7 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
           <span>
             Todoke <span lang="ja">届け</span>
             <Show when={me.data}>
-              {(known) => <small class="brand-stage">{t().frame.stage(known().stage)}</small>}
+              {(user) => <small class="brand-stage">{t().frame.stage(user().stage)}</small>}
             </Show>
           </span>
         </a>
@@ -87,13 +91,13 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
           <ul>
             <For each={shownPlaces()}>
               {(place, index) => (
-                <li classList={{ "in-more": index() >= IN_THE_BAR }}>
+                <li classList={{ "in-more": index() >= PAGES_IN_PHONE_BAR }}>
                   <PlaceLink place={place} />
                 </li>
               )}
             </For>
             <li class="more">
-              <button type="button" class="place" onClick={() => setOpen("more")}>
+              <button type="button" class="place" onClick={() => setOpenDialog("more")}>
                 <Icon name="more" />
                 <span>{t().frame.more}</span>
               </button>
@@ -111,10 +115,10 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
           </ErrorBoundary>
         </main>
       </div>
-      <Show when={open() === "more"}>
+      <Show when={openDialog() === "more"}>
         <Dialog title={t().frame.more} onClose={close}>
           <ul>
-            <For each={shownPlaces().slice(IN_THE_BAR)}>
+            <For each={shownPlaces().slice(PAGES_IN_PHONE_BAR)}>
               {(place) => (
                 <li>
                   <PlaceLink place={place} />
@@ -125,10 +129,10 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
           {foot()}
         </Dialog>
       </Show>
-      <Show when={open() === "settings"}>
+      <Show when={openDialog() === "settings"}>
         <SettingsDialog onClose={close} />
       </Show>
-      <Show when={open() === "shortcuts"}>
+      <Show when={openDialog() === "shortcuts"}>
         <ShortcutHelp onClose={close} />
       </Show>
     </div>
@@ -145,7 +149,10 @@ export function Logo(): JSX.Element {
   );
 }
 
-/** The component that all pages are about, and the dashboards of the others. */
+/**
+ * The name of the Todoke component that this dashboard shows, and links to the dashboards of the
+ * other components.
+ */
 function Components(): JSX.Element {
   return (
     <Show when={me.data?.component}>
@@ -176,14 +183,14 @@ function Foot(props: { onSettings: () => void; onShortcuts: () => void }): JSX.E
   return (
     <div class="foot">
       <Show when={me.data}>
-        {(known) => (
+        {(user) => (
           <div class="who">
             <Icon name="person" />
             <div>
-              <p>{t().frame.signedIn(known().name, t().common.roles[known().role])}</p>
+              <p>{t().frame.signedIn(user().name, t().common.roles[user().role])}</p>
               <p class="quiet">
-                {t().frame.stage(known().stage)}
-                <Show when={known().read_only}> · {t().frame.readOnly}</Show>
+                {t().frame.stage(user().stage)}
+                <Show when={user().read_only}> · {t().frame.readOnly}</Show>
               </p>
             </div>
           </div>

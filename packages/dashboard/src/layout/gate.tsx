@@ -10,7 +10,9 @@ import { clock, t } from "../text/text.ts";
 import { Logo } from "./frame.tsx";
 
 /**
- * Renders the pages at once, so that their requests run in parallel with `GET /me`. The first
+ * Wraps the app, and shows the sign-in form when the API needs a token.
+ *
+ * The pages are rendered at once, so that their requests run in parallel with `GET /me`. The first
  * sign-in fills the window. A later one is a dialog, so that typed input is kept.
  */
 export function Gate(props: { children: JSX.Element }): JSX.Element {
@@ -20,10 +22,10 @@ export function Gate(props: { children: JSX.Element }): JSX.Element {
         <>
           {props.children}
           <Show when={signedOut()}>
-            {(why) => (
+            {(reason) => (
               <Dialog title={t().signIn.title} locked onClose={() => undefined}>
                 <p>{t().signIn.resume}</p>
-                <SignIn why={why()} />
+                <SignIn why={reason()} />
               </Dialog>
             )}
           </Show>
@@ -31,18 +33,18 @@ export function Gate(props: { children: JSX.Element }): JSX.Element {
       }
     >
       <Match when={me.data === undefined && signedOut()}>
-        {(why) => (
+        {(reason) => (
           <main class="standalone">
             <div class="stack panel">
               <Logo />
               <h1>{t().signIn.title}</h1>
-              <SignIn why={why()} />
+              <SignIn why={reason()} />
             </div>
           </main>
         )}
       </Match>
       <Match when={me.data === undefined && reach.silent()}>
-        {(silent) => (
+        {(outage) => (
           <main class="standalone">
             <Empty
               kind="bad"
@@ -55,7 +57,7 @@ export function Gate(props: { children: JSX.Element }): JSX.Element {
             >
               <p>{t().silent.body}</p>
               <p class="quiet">
-                {t().problems[silent().failure]} {t().silent.since(clock(silent().since))}
+                {t().problems[outage().failure]} {t().silent.since(clock(outage().since))}
               </p>
             </Empty>
           </main>

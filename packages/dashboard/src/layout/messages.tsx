@@ -10,7 +10,10 @@ import { clock, t } from "../text/text.ts";
 
 const toastIcons = { good: "check", warn: "warning", bad: "stop" } as const;
 
-/** Rendered even when empty: screen readers ignore a live region that appears with its text. */
+/**
+ * The list of toasts. It is rendered even when empty: screen readers ignore a live region that
+ * appears with its text.
+ */
 export function Toasts(): JSX.Element {
   return (
     <section class="toasts" aria-label={t().frame.toasts} aria-live="polite">
@@ -39,7 +42,7 @@ export function Banners(): JSX.Element {
   const since = () => clock(reach.answeredAt() ?? reach.silent()?.since ?? Date.now());
   // These two pages show the pause in their content.
   const pause = () => !["/", "/sweeper"].includes(route.pathname) && overview.data?.sweeper.pause;
-  const consumer = () => route.pathname !== "/" && overview.data?.consumer?.state;
+  const consumerState = () => route.pathname !== "/" && overview.data?.consumer?.state;
   return (
     <div class="banners">
       <Show when={reach.offline() || reach.silent()}>
@@ -51,7 +54,7 @@ export function Banners(): JSX.Element {
           </Button>
         </div>
       </Show>
-      <Show when={consumer() !== "running" && consumer()}>
+      <Show when={consumerState() !== "running" && consumerState()}>
         {(state) => (
           <div class="banner tone-warn" role="status">
             <Icon name="pause" />
@@ -63,10 +66,10 @@ export function Banners(): JSX.Element {
         )}
       </Show>
       <Show when={pause()}>
-        {(known) => (
+        {(pause) => (
           <div class="banner tone-warn" role="status">
             <Icon name="pause" />
-            <p>{t().frame.paused(known().by, known().reason)}</p>
+            <p>{t().frame.paused(pause().by, pause().reason)}</p>
             <a class="button button-plain button-small" href="/sweeper">
               {t().frame.toSweeper}
             </a>

@@ -5,7 +5,7 @@ import { Icon, type IconName } from "../components/icon.tsx";
 import { me, overview } from "../state/session.ts";
 import { t } from "../text/text.ts";
 
-/** The pages in the navigation. The shortcut is `g`, then `key`. */
+/** The pages in the navigation, called places. The shortcut of each is `g`, then `key`. */
 export const places = [
   { id: "overview", path: "/", key: "o" },
   { id: "events", path: "/events", key: "e" },
@@ -25,7 +25,7 @@ export const tabs = [
 ] as const;
 
 /** The path of the place that an address belongs to. */
-function placeOf(address: string): string {
+function toPlacePath(address: string): string {
   const [first = ""] = /^\/[^/?]*/.exec(address) ?? [];
   return tabs.some(({ path }) => path === first) ? "/events" : first;
 }
@@ -65,21 +65,21 @@ export function Search(): JSX.Element {
 
 export function PlaceLink(props: { place: Place }): JSX.Element {
   const route = useLocation();
-  const isHere = () => placeOf(route.pathname) === props.place.path;
+  const isCurrent = () => toPlacePath(route.pathname) === props.place.path;
   /** The most urgent problem that this page shows. */
   const problem = () =>
     props.place.path !== "/" &&
     overview.data?.causes.find(
       ({ code, severity }) =>
-        severity !== "info" && placeOf(causeTable[code].page) === props.place.path,
+        severity !== "info" && toPlacePath(causeTable[code].page) === props.place.path,
     );
   return (
-    <a class="place" href={props.place.path} aria-current={isHere() ? "page" : undefined}>
+    <a class="place" href={props.place.path} aria-current={isCurrent() ? "page" : undefined}>
       <Icon name={props.place.id} />
       <span>{t().frame.places[props.place.id]}</span>
       <Show when={problem()}>
-        {(known) => (
-          <span class={`badge badge-${known().severity}`} title={t().frame.badge}>
+        {(cause) => (
+          <span class={`badge badge-${cause().severity}`} title={t().frame.badge}>
             <span aria-hidden="true">!</span>
             <span class="unseen">({t().frame.badge})</span>
           </span>

@@ -58,8 +58,8 @@ function LiveSwitch(): JSX.Element {
     if (reach.offline()) return "offline";
     if (reach.silent() || overview.error) return "silent";
     if (reach.slow()) return "slow";
-    const why = paused();
-    return why === undefined ? "on" : why === "off" ? "off" : "waiting";
+    const pauseReason = paused();
+    return pauseReason === undefined ? "on" : pauseReason === "off" ? "off" : "waiting";
   };
   const hint = () => {
     const { live } = t().frame;
