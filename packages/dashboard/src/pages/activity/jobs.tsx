@@ -19,18 +19,22 @@ import { periodText } from "../../rows/list-bar.tsx";
 import { showToast } from "../../state/toasts.ts";
 import { duration, moment, number, t } from "../../text/text.ts";
 
-// Jobs run on the server. The page starts them, shows their progress and stops them.
+// A job is a bulk action, such as a redrive of dead letters, and runs on the server. This file
+// starts jobs, shows their progress and results, and stops them.
 
-const ACCEPTED_MILLISECONDS = 1_500;
+const ACCEPT_WAIT_MILLISECONDS = 1_500;
 
 /**
- * Waits only until a job is accepted. The API works on it for up to 20 seconds before it answers,
- * but it refuses at once.
+ * Waits only until a job is accepted. The API works on an accepted job for up to 20 seconds before
+ * it responds, but it refuses a job at once. So a short wait without a refusal counts as accepted.
  */
-export async function untilAccepted(answer: Promise<unknown>): Promise<undefined> {
-  await Promise.race([answer, new Promise((done) => setTimeout(done, ACCEPTED_MILLISECONDS))]);
-  answer.then(boost, (error: unknown) => {
-    // A lost answer does not stop the job.
+export async function untilAccepted(response: Promise<unknown>): Promise<undefined> {
+  await Promise.race([
+    response,
+    new Promise((resolve) => setTimeout(resolve, ACCEPT_WAIT_MILLISECONDS)),
+  ]);
+  response.then(boost, (error: unknown) => {
+    // A lost response does not stop the job.
     if (error instanceof Refused)
       showToast({ tone: "bad", text: t().problems[error.problem.code] });
   });
@@ -38,9 +42,9 @@ export async function untilAccepted(answer: Promise<unknown>): Promise<undefined
 
 export const expiredText = (before: string): string => t().sendAgain.expiredBefore(moment(before));
 
-export const startJob = (json: JobBody, once: Once): Promise<undefined> =>
+export const startJob = (json: JobBody, idempotency: Once): Promise<undefined> =>
   untilAccepted(
-    ask(api.jobs.$post({ json, ...once })).then(({ expired_before }) => {
+    ask(api.jobs.$post({ json, ...idempotency })).then(({ expired_before }) => {
       // Without a chosen time, the note on the job is enough.
       const hasTime = "events" in json && "from" in json.events && json.events.from;
       if (expired_before && hasTime) showToast({ tone: "warn", text: expiredText(expired_before) });
@@ -53,13 +57,13 @@ type Outcome = Pick<JobResult, "outcome" | "detail">;
 
 type Causes = Readonly<Record<string, string>>;
 
-const sendingCauses = (): Causes => ({ ...t().sendAgain.forecasts, ...t().sendAgain.causes });
+const sendCauseTexts = (): Causes => ({ ...t().sendAgain.forecasts, ...t().sendAgain.causes });
 
-/** Why an event is not run again. */
-export const rerunCauses = (): Causes => ({ ...sendingCauses(), ...t().runAgain.skips });
+/** The texts that say why an event is not run again, by code. */
+export const rerunCauses = (): Causes => ({ ...sendCauseTexts(), ...t().runAgain.skips });
 
 /** The name of an outcome, and its cause if it has one. */
-function outcomeWords(
+function describeOutcome(
   { outcome, detail }: Outcome,
   { action, kind, replay }: Job,
 ): [string, (string | undefined)?] {
@@ -71,20 +75,20 @@ function outcomeWords(
   // The job ends when the queue has the message. It does not wait for the handler.
   if (isRerun && outcome === "sent") return [t().runAgain.queued];
   const name = replay && outcome === "ignored" ? sendAgain.skipped : jobs.outcome[outcome];
-  const causes = isRerun ? rerunCauses() : sendingCauses();
+  const causes = isRerun ? rerunCauses() : sendCauseTexts();
   return [name, detail && (causes[detail] ?? reasonTitle(detail))];
 }
 
 /** "71 failed again (Does not fit the schema), 7 recorded" */
-const outcomesText = (job: Job): string =>
+const formatOutcomes = (job: Job): string =>
   job.outcomes
-    .map((one) => {
-      const [name, cause] = outcomeWords(one, job);
-      return t().jobs.of(name, number(one.count), cause);
+    .map((outcome) => {
+      const [name, cause] = describeOutcome(outcome, job);
+      return t().jobs.of(name, number(outcome.count), cause);
     })
     .join(t().jobs.list);
 
-const UNSUCCESSFUL = [
+const UNSUCCESSFUL_OUTCOMES = [
   "came_back",
   "split",
   "moved",
@@ -95,7 +99,7 @@ const UNSUCCESSFUL = [
 ];
 
 /** The details of `conflict` which say that someone else has done what the job was for. */
-const GOALS: Readonly<Record<Job["action"], readonly string[]>> = {
+const SUCCESSFUL_CONFLICTS: Readonly<Record<Job["action"], readonly string[]>> = {
   "event.republish": [],
   "dead_letters.redrive": ["resolved", "resolved_by_job"],
   "undelivered.resend": ["resolved", "resolved_by_job"],
@@ -105,11 +109,13 @@ const GOALS: Readonly<Record<Job["action"], readonly string[]>> = {
 
 function isSuccess({ outcome, detail = "" }: Outcome, { action }: Job): boolean {
   if (detail === "no_handler" || detail === "handler_unknown") return false;
-  return outcome === "conflict" ? GOALS[action].includes(detail) : !UNSUCCESSFUL.includes(outcome);
+  return outcome === "conflict"
+    ? SUCCESSFUL_CONFLICTS[action].includes(detail)
+    : !UNSUCCESSFUL_OUTCOMES.includes(outcome);
 }
 
-export const countOf = (counted: readonly { readonly count: number }[]): number =>
-  counted.reduce((sum, { count }) => sum + count, 0);
+export const countOf = (entries: readonly { readonly count: number }[]): number =>
+  entries.reduce((sum, { count }) => sum + count, 0);
 
 const tones = {
   running: "calm",
@@ -122,12 +128,13 @@ const tones = {
 /** A job's state, its outcomes so far, and the button that stops it. */
 export function JobProgress(props: { job: Job }): JSX.Element {
   const [error, setError] = createSignal<unknown>();
-  const done = () => countOf(props.job.outcomes);
-  const succeeded = () => countOf(props.job.outcomes.filter((one) => isSuccess(one, props.job)));
-  const isPartial = () => props.job.state === "done" && succeeded() < done();
+  const processed = () => countOf(props.job.outcomes);
+  const succeeded = () =>
+    countOf(props.job.outcomes.filter((outcome) => isSuccess(outcome, props.job)));
+  const isPartial = () => props.job.state === "done" && succeeded() < processed();
   const state = () =>
     isPartial()
-      ? t().jobs.succeeded(number(succeeded()), number(done()))
+      ? t().jobs.succeeded(number(succeeded()), number(processed()))
       : t().jobs.states[props.job.state];
   const total = () => (props.job.total === undefined ? undefined : number(props.job.total));
   async function stop(): Promise<void> {
@@ -145,13 +152,16 @@ export function JobProgress(props: { job: Job }): JSX.Element {
       <p>
         <Pill tone={isPartial() ? "warn" : tones[props.job.state]}>{state()}</Pill>{" "}
         {t().jobs[props.job.action === "dead_letters.redrive" ? "redriven" : "processed"](
-          number(done()),
+          number(processed()),
           total(),
         )}
-        <Show when={done() > 0}> {outcomesText(props.job)}</Show>
+        <Show when={processed() > 0}> {formatOutcomes(props.job)}</Show>
         <Show when={props.job.replay}>
           {(replay) => (
-            <span class="quiet small replay-selection"> {selectionText(replay(), props.job)}</span>
+            <span class="quiet small replay-selection">
+              {" "}
+              {formatReplaySelection(replay(), props.job)}
+            </span>
           )}
         </Show>
       </p>
@@ -160,7 +170,7 @@ export function JobProgress(props: { job: Job }): JSX.Element {
       </Show>
       <Show when={isOpen(props.job)}>
         <Show when={props.job.total} fallback={<progress aria-label={state()} />}>
-          {(most) => <progress aria-label={state()} max={most()} value={done()} />}
+          {(max) => <progress aria-label={state()} max={max()} value={processed()} />}
         </Show>
         <Button small needs="operator" onPress={() => void stop()}>
           {t().jobs.stop}
@@ -173,7 +183,7 @@ export function JobProgress(props: { job: Job }): JSX.Element {
 }
 
 /** "To Mail · order.placed · May 19, 00:00 – May 19, 23:59" */
-function selectionText(
+function formatReplaySelection(
   { subscriber, event_types, from, to }: NonNullable<Job["replay"]>,
   { kind }: Job,
 ): string {
@@ -197,11 +207,12 @@ export function RateField(props: {
   value: Rate;
   onChange: (rate: Rate) => void;
 }): JSX.Element {
-  const takes = () => props.count && t().jobs.takes(duration(Math.ceil(props.count / props.value)));
+  const durationHint = () =>
+    props.count && t().jobs.takes(duration(Math.ceil(props.count / props.value)));
   return (
     <Select
       label={t().jobs.rate}
-      hint={takes() || undefined}
+      hint={durationHint() || undefined}
       value={props.value}
       options={rates.map((value) => ({ value, label: t().jobs.perSecond(number(value)) }))}
       onChange={props.onChange}
@@ -209,26 +220,29 @@ export function RateField(props: {
   );
 }
 
-const ON_NOTIFICATIONS = [
+const NOTIFICATION_JOB_KINDS = [
   "event.republish",
   "subscriber.replay",
   "subscriber.rerun",
   "undelivered.resend",
 ] as const;
-const ACTIONS_ON = {
-  event: ON_NOTIFICATIONS,
+const JOB_KINDS_BY_SUBJECT = {
+  event: NOTIFICATION_JOB_KINDS,
   dead_letter: ["dead_letters.redrive", "dead_letters.discard", "dead_letters.restore"],
   undelivered: ["undelivered.resend", "dead_letters.discard", "dead_letters.restore"],
-  subscriber: ON_NOTIFICATIONS,
+  subscriber: NOTIFICATION_JOB_KINDS,
 } as const;
 
 /** The running jobs of all operators, and the last one that has ended while this page was open. */
 export function JobsUnderWay(props: {
-  about: keyof typeof ACTIONS_ON;
-  /** Called when their figures change, so that the page can update its own. */
+  about: keyof typeof JOB_KINDS_BY_SUBJECT;
+  /** Called when the counts of the shown jobs change, so that the page can reload its own counts. */
   onProgress?: () => void;
 }): JSX.Element {
-  /** Ids of jobs that had ended before, or were closed. Undefined until the first answer. */
+  /**
+   * Ids of jobs that had ended before the page was opened, or that the user has closed. Undefined
+   * until the first response.
+   */
   const [dismissed, setDismissed] = createSignal<readonly string[]>();
   const jobs = createPolled(
     "jobs",
@@ -237,17 +251,18 @@ export function JobsUnderWay(props: {
       setDismissed((ids) => ids ?? page.items.filter((job) => !isOpen(job)).map(({ id }) => id));
       return page;
     },
-    // The progress of an open job is worth the count.
+    // Each poll counts all jobs, so polls get rarer as jobs are added. While a job is open, poll at
+    // the normal rate anyway, to show its progress.
     (page) => secondsForCounting(page?.items.some(isOpen) ? 0 : page?.total),
   );
   const shown = createMemo(() => {
     const related = (jobs.data?.items ?? []).filter((job) =>
-      ACTIONS_ON[props.about].some((one) => one === job.kind),
+      JOB_KINDS_BY_SUBJECT[props.about].some((kind) => kind === job.kind),
     );
     const last = related.find((job) => !isOpen(job) && dismissed()?.includes(job.id) === false);
     return related.filter((job) => isOpen(job) || job === last);
   });
-  const figures = createMemo(() => shown().map(outcomesText).join());
+  const figures = createMemo(() => shown().map(formatOutcomes).join());
   createEffect(on(figures, () => props.onProgress?.(), { defer: true }));
   return (
     <Show when={shown().length > 0}>
@@ -296,16 +311,16 @@ function JobResults(props: { id: string }): JSX.Element {
         until(signal),
       ),
     );
-  let wanted = PAGES_PER_STEP;
+  let wantedPages = PAGES_PER_STEP;
   let pages: JobResultPage[] = [];
-  let loadedFor = "";
+  let loadedFigures = "";
   const polled = createPolled(`job ${job_id}`, async (signal) => {
     const { job, total } = await load(undefined, signal, 1);
     // The results are read again only if the job's figures have changed.
     const figures = JSON.stringify(job.outcomes);
-    if (figures !== loadedFor) pages = [];
-    loadedFor = figures;
-    while (pages.length === 0 || (pages.length < wanted && pages.at(-1)?.next_cursor)) {
+    if (figures !== loadedFigures) pages = [];
+    loadedFigures = figures;
+    while (pages.length === 0 || (pages.length < wantedPages && pages.at(-1)?.next_cursor)) {
       pages.push(await load(pages.at(-1)?.next_cursor, signal));
     }
     // With an id, a row that is already shown is updated in place.
@@ -323,19 +338,19 @@ function JobResults(props: { id: string }): JSX.Element {
         }
       />
       <Loaded of={polled}>
-        {(known) => (
+        {(results) => (
           <>
             <Panel
-              title={t().activity.by(known().job.actor)}
-              note={<Moment at={known().job.created_at} />}
+              title={t().activity.by(results().job.actor)}
+              note={<Moment at={results().job.created_at} />}
             >
-              <p>{known().job.reason}</p>
-              <JobProgress job={known().job} />
+              <p>{results().job.reason}</p>
+              <JobProgress job={results().job} />
             </Panel>
             <Panel
               flush
               title={t().jobs.results}
-              note={t().common.total(number(known().total))}
+              note={t().common.total(number(results().total))}
               actions={
                 <ExportButton
                   name="job"
@@ -354,7 +369,7 @@ function JobResults(props: { id: string }): JSX.Element {
               }
             >
               <Show
-                when={known().items.length > 0}
+                when={results().items.length > 0}
                 fallback={<Empty kind="nothing" title={t().jobs.noneYet} />}
               >
                 <Table
@@ -363,14 +378,14 @@ function JobResults(props: { id: string }): JSX.Element {
                   texts={3}
                   cards
                 >
-                  <For each={known().items}>
-                    {(result) => <ResultRow result={result} job={known().job} />}
+                  <For each={results().items}>
+                    {(result) => <ResultRow result={result} job={results().job} />}
                   </For>
                 </Table>
                 <More
-                  more={known().hasMore}
+                  more={results().hasMore}
                   onMore={() => {
-                    wanted += PAGES_PER_STEP;
+                    wantedPages += PAGES_PER_STEP;
                     void polled.ask();
                   }}
                 />
@@ -400,7 +415,9 @@ function ResultRow(props: { result: JobResult; job: Job }): JSX.Element {
         <Guessed of={props.result} />
       </th>
       <td class="job-result">
-        {[...outcomeWords(props.result, props.job), props.result.error].filter(Boolean).join(" · ")}
+        {[...describeOutcome(props.result, props.job), props.result.error]
+          .filter(Boolean)
+          .join(" · ")}
         <Show when={props.result.other_job_id}>
           {(id) => (
             <>

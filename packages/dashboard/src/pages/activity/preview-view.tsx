@@ -1,4 +1,5 @@
-// How Send again and Repeat handler show a preview: the times and types, the forecast, and the warnings.
+// How the dialogs "Send again" and "Repeat handler" show the preview of a job: the times and types,
+// the forecast of what the job would do, and the warnings.
 import { For, type JSX, Show } from "solid-js";
 import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
@@ -10,7 +11,7 @@ import type { Items, Preview, Range } from "./preview.ts";
 
 export function RangeFields(props: { range: Range; preview: Preview }): JSX.Element {
   const { range, preview } = props; // Constant while the dialog is open.
-  const bound = (name: "from" | "to") => (
+  const renderTimeField = (name: "from" | "to") => (
     <TextField
       label={t().events.filters[name]}
       hint={t().events.filters.zone(zoneName())}
@@ -22,8 +23,8 @@ export function RangeFields(props: { range: Range; preview: Preview }): JSX.Elem
   return (
     <>
       <div class="line">
-        {bound("from")}
-        {bound("to")}
+        {renderTimeField("from")}
+        {renderTimeField("to")}
       </div>
       <Show when={preview.first()?.retention_days}>
         {(days) => <p class="quiet small">{t().sendAgain.kept(number(days()))}</p>}
@@ -64,9 +65,9 @@ export function Forecast(props: {
         <Show when={isCounted()} fallback={steps()?.error() ? props.unknown : t().common.loading}>
           <strong>{props.verdict}</strong>
           <For each={[...Map.groupBy(shown(), props.lineOf)]}>
-            {([line, equal]) => (
+            {([line, sameLineItems]) => (
               <p>
-                {line} {props.hasCounts && `(${number(countOf(equal))})`}
+                {line} {props.hasCounts && `(${number(countOf(sameLineItems))})`}
               </p>
             )}
           </For>
@@ -87,7 +88,10 @@ export function Forecast(props: {
   );
 }
 
-/** Receipts belong to one subscriber, so they do not protect the work of a handler that has moved. */
+/**
+ * Warns if a handler has moved from another subscriber. Receipts belong to one subscriber, so they
+ * do not stop the new subscriber from repeating the work.
+ */
 function FormerSubscribers(props: { preview: Preview }): JSX.Element {
   const words = () => t().sendAgain;
   const lines = () =>
@@ -99,10 +103,10 @@ function FormerSubscribers(props: { preview: Preview }): JSX.Element {
       <div class="caution" role="alert">
         <strong>{words().doneTwice}</strong>
         <For each={[...lines()]}>
-          {([line, equal]) => (
+          {([line, entries]) => (
             <p>
               {line}{" "}
-              {[...Map.groupBy(equal, (one) => one.event_type)]
+              {[...Map.groupBy(entries, (entry) => entry.event_type)]
                 .map(([type, pages]) => `${type} (${number(countOf(pages))})`)
                 .join(t().jobs.list)}
             </p>
@@ -114,7 +118,10 @@ function FormerSubscribers(props: { preview: Preview }): JSX.Element {
   );
 }
 
-/** A FIFO group goes on without its dead letter, so later events may have overtaken it. */
+/**
+ * Warns that a FIFO queue gets the event out of order. A message group goes on without its dead
+ * letter, so later events may have overtaken it.
+ */
 export function OrderWarning(): JSX.Element {
   return (
     <Show when={me.data?.fifo}>

@@ -1,4 +1,5 @@
-// What Send again and Repeat handler share: a selection of events, and the preview of the job for it.
+// What the dialogs "Send again" and "Repeat handler" share: a selection of events, and the preview
+// that says what a job would do with them.
 import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal } from "solid-js";
 import { api, ask, now, until } from "../../api/client.ts";
@@ -6,9 +7,12 @@ import { createSteps } from "../../api/steps.ts";
 import { fromField, toField } from "../../text/text.ts";
 import { countOf } from "./jobs.tsx";
 
-/** Without `event` and `events`, the dialog asks for times and types. */
+/**
+ * The events that a dialog acts on. Without `event` and `events`, the dialog asks for times and
+ * types.
+ */
 export interface Selection {
-  /** Without a state if its inbox row has expired. */
+  /** Has no `state` if the event's inbox row has expired. */
   readonly event?: (Pick<Event, "event_id"> & Partial<Pick<Event, "state">>) | undefined;
   readonly events?: EventFilter | { event_ids: string[] };
   readonly subscriber?: string | undefined;
@@ -21,7 +25,10 @@ export interface Selection {
 export const exactCountOf = (total: Selection["total"]): number | undefined =>
   total?.capped ? undefined : total?.count;
 
-/** Limits a filter to what the list has counted. */
+/**
+ * Builds `confirmed` for a job's request. It limits a job with a filter to the events that the list
+ * has counted.
+ */
 export const confirmedOf = (total: Selection["total"]): JobPreviewBody["confirmed"] =>
   total?.read_at ? { at: total.read_at, count: exactCountOf(total) } : undefined;
 
@@ -29,14 +36,18 @@ const DAY_MILLISECONDS = 86_400_000;
 
 export type Range = ReturnType<typeof createRange>;
 
-/** As they stand in the dialog's fields. */
+/** The start and the end of a range, as the texts of the dialog's fields. */
 export type Times = Readonly<Record<"from" | "to", string>>;
 
-/** The times and types that the user chooses in the dialog. @param ticked the types at the start */
-export function createRange(ticked: "all" | "none", given?: Times) {
+/**
+ * The times and types that the user chooses in the dialog.
+ *
+ * @param ticked which types are ticked at the start
+ */
+export function createRange(ticked: "all" | "none", initialTimes?: Times) {
   const openedAt = now();
   const yesterday = toField(new Date(openedAt - DAY_MILLISECONDS).toISOString());
-  const [times, setTimes] = createSignal(given ?? { from: yesterday, to: "" });
+  const [times, setTimes] = createSignal(initialTimes ?? { from: yesterday, to: "" });
   const [toggled, setToggled] = createSignal(new Set<string>());
   return {
     times,
@@ -53,8 +64,12 @@ export function createRange(ticked: "all" | "none", given?: Times) {
 
 export type Items = JobPreview["items"];
 
-/** Without a subscriber, an item says what the job does. These count each event once. */
-const ofJob = (items: Items): Items => items.filter((one) => one.subscriber === undefined);
+/**
+ * Keeps the items without a subscriber. They say what the job itself does, and count each event
+ * once.
+ */
+const filterJobItems = (items: Items): Items =>
+  items.filter((item) => item.subscriber === undefined);
 
 export type Preview = ReturnType<typeof createPreview>;
 
@@ -64,7 +79,7 @@ export function createPreview(options: {
   readonly request: () => JobPreviewBody | undefined;
   /** Defined while the user can untick types. The preview has all types, so a tick needs no request. */
   readonly ticks: () => Range | undefined;
-  readonly onAnswer?: (answer: JobPreview) => void;
+  readonly onAnswer?: (response: JobPreview) => void;
 }) {
   const { request, ticks, onAnswer } = options;
   const steps = createMemo(() => {
@@ -72,22 +87,26 @@ export function createPreview(options: {
     if (json === undefined) return undefined;
     return createSteps(async (cursor, signal) => {
       const step = { json: { ...json, cursor }, header: {} };
-      const answer = await ask(api["job-preview"].$post(step, until(signal)));
-      onAnswer?.(answer);
-      return answer;
+      const response = await ask(api["job-preview"].$post(step, until(signal)));
+      onAnswer?.(response);
+      return response;
     });
   });
-  const answers = () => steps()?.answers() ?? [];
-  const first = () => answers()[0];
+  const responses = () => steps()?.answers() ?? [];
+  const first = () => responses()[0];
   const isCounted = () => steps()?.state() === "done";
-  const found = () => answers().flatMap((answer) => answer.items);
+  const allItems = () => responses().flatMap((response) => response.items);
   const isTicked = (type: string) => ticks()?.hasType(type) ?? true;
-  const items = () => found().filter((one) => isTicked(one.event_type));
-  /** The job leaves out what the subscriber does not take. It would store a result for each event. */
+  const items = () => allItems().filter((item) => isTicked(item.event_type));
+  /**
+   * The types that the user can tick. Types that the subscriber filters out are not offered,
+   * because the job would store a result for each of their events.
+   */
   function types(): string[] {
-    const typesOf = (some: Items) => new Set(some.map((one) => one.event_type));
-    const filtered = typesOf(found().filter((one) => one.forecast === "filtered"));
-    return ticks() ? [...typesOf(found()).difference(filtered)].toSorted() : [];
+    const collectTypes = (previewItems: Items) =>
+      new Set(previewItems.map((item) => item.event_type));
+    const filtered = collectTypes(allItems().filter((item) => item.forecast === "filtered"));
+    return ticks() ? [...collectTypes(allItems()).difference(filtered)].toSorted() : [];
   }
   return {
     steps,
@@ -95,25 +114,27 @@ export function createPreview(options: {
     isCounted,
     items,
     types,
-    countOfType: (type: string) => countOf(ofJob(found()).filter((one) => one.event_type === type)),
+    countOfType: (type: string) =>
+      countOf(filterJobItems(allItems()).filter((item) => item.event_type === type)),
     countWith: (...forecasts: Items[number]["forecast"][]) =>
       countOf(items().filter(({ forecast }) => forecasts.includes(forecast))),
     formerSubscribers: () =>
-      answers()
-        .flatMap((answer) => answer.former_subscribers ?? [])
-        .filter((one) => isTicked(one.event_type)),
+      responses()
+        .flatMap((response) => response.former_subscribers ?? [])
+        .filter((former) => isTicked(former.event_type)),
     /** Limits a job to what the user has seen and ticked. */
     asShown(body: JobPreviewBody): JobPreviewBody {
       const job = { ...body };
       const event_types = types().filter(isTicked);
-      const selected = items().filter((one) => !ticks() || event_types.includes(one.event_type));
-      if (isCounted()) job.confirmed = { at: first()?.at ?? "", count: countOf(ofJob(selected)) };
+      const selected = items().filter((item) => !ticks() || event_types.includes(item.event_type));
+      if (isCounted())
+        job.confirmed = { at: first()?.at ?? "", count: countOf(filterJobItems(selected)) };
       if ("subscriber" in job && ticks()) job.events = { ...job.events, event_types };
       if (job.action === "subscriber.rerun" && job.confirmed) {
         const running = selected.filter(({ forecast }) => forecast === "sent");
         job.confirmed = {
           ...job.confirmed,
-          event_types: [...new Set(running.map((one) => one.event_type))],
+          event_types: [...new Set(running.map((item) => item.event_type))],
         };
       }
       return job;

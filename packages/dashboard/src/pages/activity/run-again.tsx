@@ -30,8 +30,9 @@ export function RunAgainDialog(
 ): JSX.Element {
   const words = () => t().runAgain;
   // Not reactive: the selection must not change while the admin reads the dialog.
-  const { event, subscriber: given } = props;
-  // With all types, the dialog would open with a whole day of delivered mails.
+  const { event, subscriber: fixedSubscriber } = props;
+  // No type is ticked at first. Otherwise the dialog would open with a whole day of handled events
+  // selected, such as mails that were already delivered.
   const range = createRange("none", props.times);
   const events = event ? { event_ids: [event.event_id] } : props.events;
   const total = events && props.total;
@@ -39,8 +40,11 @@ export function RunAgainDialog(
   const isMany = !event && total?.count !== 1;
   const [rate, setRate] = createSignal<Rate>(10);
 
-  const listed = given ? undefined : createSteps((_, signal) => loadSubscribers(signal));
-  const names = () => (given ? [given] : (listed?.answers()[0]?.names ?? []));
+  const subscriberList = fixedSubscriber
+    ? undefined
+    : createSteps((_, signal) => loadSubscribers(signal));
+  const names = () =>
+    fixedSubscriber ? [fixedSubscriber] : (subscriberList?.answers()[0]?.names ?? []);
   const [chosen, setChosen] = createSignal("");
   const subscriber = createMemo(() => (names().length === 1 && names()[0]) || chosen());
 
@@ -57,17 +61,18 @@ export function RunAgainDialog(
   const count = () => (preview.isCounted() ? preview.countWith("sent") : undefined);
   const runsMany = () => isMany && !!count();
   const lacksType = () => preview.types().length > 0 && !preview.types().some(range.hasType);
-  const whyNone = () => (lacksType() ? words().chooseTypes : words().nothing);
+  const noEventsReason = () => (lacksType() ? words().chooseTypes : words().nothing);
   function refusal(): string | undefined {
     if (!subscriber()) return words().choose;
     if (!preview.isCounted()) return words().noPreview;
-    return count() === 0 ? whyNone() : undefined;
+    return count() === 0 ? noEventsReason() : undefined;
   }
 
-  async function run(reason: string, once: Once): Promise<undefined> {
+  async function startRerun(reason: string, idempotency: Once): Promise<undefined> {
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
-    // After a lost answer, a job for another subscriber is no repetition.
-    const key = once.header["idempotency-key"] + names().indexOf(subscriber());
+    // The key depends on the subscriber. If a response is lost and the admin then chooses another
+    // subscriber, the API must not take the new job for a repetition.
+    const key = idempotency.header["idempotency-key"] + names().indexOf(subscriber());
     await startJob(job, { header: { "idempotency-key": key } });
     props.onSent?.();
   }
@@ -81,7 +86,7 @@ export function RunAgainDialog(
       refusal={refusal()}
       phrase={runsMany() ? `repeat ${count()}` : undefined}
       onClose={props.onClose}
-      act={run}
+      act={startRerun}
     >
       {/* With the focus on the reason, a phone would scroll past the warning. */}
       <div autofocus tabindex="-1" class="stack send-again">
@@ -98,16 +103,16 @@ export function RunAgainDialog(
           }))}
           onChange={setChosen}
         />
-        <Show when={listed?.error()}>
-          {(error) => <ProblemNote error={error()} onRetry={() => listed?.resume()} />}
+        <Show when={subscriberList?.error()}>
+          {(error) => <ProblemNote error={error()} onRetry={() => subscriberList?.resume()} />}
         </Show>
         {!events && <RangeFields range={range} preview={preview} />}
         <Show when={subscriber()}>
           <Forecast
             preview={preview}
-            verdict={count() === 0 && whyNone()}
+            verdict={count() === 0 && noEventsReason()}
             unknown={words().noPreview}
-            lineOf={lineOf}
+            lineOf={formatForecastLine}
             hasCounts={isMany}
           />
         </Show>
@@ -129,12 +134,12 @@ export function RunAgainDialog(
 
 async function loadSubscribers(signal: AbortSignal) {
   const { items } = await ask(api.subscribers.$get({}, until(signal)));
-  // Only those that `subscribe` has made have a progress.
+  // Only subscribers that were created with `subscribe` have `progress`.
   const names = items.flatMap(({ name, progress }) => (progress ? name : []));
   return { names: names.toSorted(), next_cursor: undefined };
 }
 
-function lineOf({ forecast }: Items[number]): string {
+function formatForecastLine({ forecast }: Items[number]): string {
   const { runs, notRun } = t().runAgain;
   return forecast === "runs_again" || forecast === "repeats_rerun"
     ? runs

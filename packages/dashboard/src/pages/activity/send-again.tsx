@@ -20,10 +20,14 @@ import {
 import { Forecast, RangeFields } from "./preview-view.tsx";
 import { RunAgainDialog } from "./run-again.tsx";
 
-// "Send again". The recipient decides which of the API's three actions it is: a republish for all
-// subscribers, a resend for an undelivered notification, and otherwise a replay.
+// The dialog "Send again". The recipient decides which of the API's three actions it uses: a
+// republish for all subscribers, a resend for an undelivered notification, and otherwise a replay
+// to one subscriber.
 
-/** It has `event`, `events`, `letters` or `subscriber`. A subscriber can also have `letters`. */
+/**
+ * The caller passes `event`, `events`, `letters` or `subscriber`. With `subscriber`, it can also
+ * pass `letters`.
+ */
 interface Props extends Selection {
   /** Undelivered notifications. */
   readonly letters?: Extract<JobBody, { letters: unknown }>["letters"] | undefined;
@@ -31,8 +35,8 @@ interface Props extends Selection {
   readonly onClose: () => void;
 }
 
-const ALL = "";
-/** With these, a handler may run. */
+const ALL_SUBSCRIBERS = "";
+/** The forecasts with which a subscriber's handler may run. */
 const MAY_BE_HANDLED = ["gets", "unchecked"] as const;
 
 /** For handled events, an admin can go on to Repeat handler with the same selection. */
@@ -44,7 +48,7 @@ export function SendAgainDialog(props: Props): JSX.Element {
       when={rerun()}
       keyed
       fallback={
-        <Sending {...props} range={range} onRunAgain={(subscriber) => setRerun({ subscriber })} />
+        <SendForm {...props} range={range} onRunAgain={(subscriber) => setRerun({ subscriber })} />
       }
     >
       {({ subscriber }) => (
@@ -55,39 +59,45 @@ export function SendAgainDialog(props: Props): JSX.Element {
 }
 
 /** Asks to whom, shows what each subscriber would do, and sends. */
-function Sending(
+function SendForm(
   props: Props & { range: Range; onRunAgain: (recipient: string) => void },
 ): JSX.Element {
   const words = () => t().sendAgain;
   // Not reactive: the selection must not change while the operator reads the dialog.
   const { event, events, letters, subscriber, total, range } = props;
   const exactTotal = exactCountOf(total);
-  const [isFixed, setFixed] = createSignal(!!letters);
+  const [isOnlyUndelivered, setOnlyUndelivered] = createSignal(!!letters);
   const [recipients, setRecipients] = createSignal<JobPreview["recipients"]>();
   const [chosen, setChosen] = createSignal(subscriber);
   const [force, setForce] = createSignal(false);
   const [isPending, setPending] = createSignal((event?.state ?? "sent") !== "sent");
   const [chosenRate, setRate] = createSignal<Rate>();
-  const rate = () => chosenRate() ?? (isFixed() ? 50 : 10);
+  const rate = () => chosenRate() ?? (isOnlyUndelivered() ? 50 : 10);
 
-  const isRange = () => !!subscriber && !isFixed();
-  const recipient = createMemo(() => chosen() ?? ALL);
+  const isRange = () => !!subscriber && !isOnlyUndelivered();
+  const recipient = createMemo(() => chosen() ?? ALL_SUBSCRIBERS);
   const names = () =>
-    isFixed() || isPending() ? [] : [ALL, ...(recipients() ?? []).map((one) => one.subscriber)];
+    isOnlyUndelivered() || isPending()
+      ? []
+      : [ALL_SUBSCRIBERS, ...(recipients() ?? []).map((candidate) => candidate.subscriber)];
   const undelivered = createMemo(() => {
-    const message_ids = recipients()?.find((one) => one.subscriber === recipient())?.message_ids;
-    return isFixed() ? letters : message_ids && { message_ids };
+    const message_ids = recipients()?.find(
+      (candidate) => candidate.subscriber === recipient(),
+    )?.message_ids;
+    return isOnlyUndelivered() ? letters : message_ids && { message_ids };
   });
-  const isToAll = () => !undelivered() && recipient() === ALL;
-  const isReplay = () => !undelivered() && recipient() !== ALL;
+  const isToAll = () => !undelivered() && recipient() === ALL_SUBSCRIBERS;
+  const isReplay = () => !undelivered() && recipient() !== ALL_SUBSCRIBERS;
   const asksConsent = () => isToAll() && !isPending();
 
   function request(): JobPreviewBody {
-    const failed = undelivered();
+    const undeliveredSelection = undelivered();
     const confirmed = isRange() ? undefined : confirmedOf(total);
-    if (failed) return { action: "undelivered.resend", letters: failed, confirmed };
+    if (undeliveredSelection)
+      return { action: "undelivered.resend", letters: undeliveredSelection, confirmed };
     const selected = event ? { event_ids: [event.event_id] } : (events ?? range.filter());
-    // For one event, the operator sees what the consent is for before giving it.
+    // For one event, the preview is always forced, so that the operator sees the effect before
+    // giving consent.
     return isToAll()
       ? { action: "event.republish", events: selected, force: !!event || force(), confirmed }
       : { action: "subscriber.replay", events: selected, subscriber: recipient(), confirmed };
@@ -96,25 +106,27 @@ function Sending(
   const preview = createPreview({
     request,
     ticks: () => (isRange() && isReplay() ? range : undefined),
-    onAnswer(answer) {
-      if (!recipients()) setRecipients(answer.recipients);
-      if (chosen() === undefined && !isPending()) setChosen(answer.only_undelivered_to);
+    onAnswer(response) {
+      if (!recipients()) setRecipients(response.recipients);
+      if (chosen() === undefined && !isPending()) setChosen(response.only_undelivered_to);
     },
   });
   const { isCounted, countWith } = preview;
   const count = () => (isCounted() ? countWith("sent") : isRange() ? undefined : exactTotal);
   const isMany = () => !event && (isRange() || total?.count !== 1);
 
-  const hint = () => (isFixed() ? words().fixed : isPending() ? words().pending : undefined);
+  const hint = () =>
+    isOnlyUndelivered() ? words().fixed : isPending() ? words().pending : undefined;
   function verdict(): string | false {
     if (countWith(...MAY_BE_HANDLED) > 0) return false;
     // A subscriber reports its handlers only when it runs, so any report can be older than its deploy.
     if (countWith("no_handler") > 0) return words().needsHandler;
     return count() ? words().noSubscriber : words().nothing;
   }
-  const submit = () => (isMany() && count() ? words().submit(number(count() ?? 0)) : words().title);
-  // During an outage, the operator's own selection must go to all without a preview. So must what
-  // is undelivered.
+  const submitLabel = () =>
+    isMany() && count() ? words().submit(number(count() ?? 0)) : words().title;
+  // A preview can fail during an outage. Sending the operator's own selection to all subscribers
+  // must still work then, and so must resending undelivered notifications.
   const needsCount = () => isReplay() || isRange();
   const phrase = () =>
     needsCount() && isMany() && isCounted() && count() ? `send ${count()}` : undefined;
@@ -124,22 +136,23 @@ function Sending(
     return event && asksConsent() && !force() ? words().consentFirst : undefined;
   }
 
-  async function send(reason: string, once: Once): Promise<Toast | undefined> {
+  async function send(reason: string, idempotency: Once): Promise<Toast | undefined> {
     // Without the preview's verdict, "Sent" would read as if a mail had gone out.
     const warning = isCounted() && verdict();
     if (event && isToAll()) {
       const param = { event_id: encodeURIComponent(event.event_id) };
       const json = { reason, force: force() };
       const route = api.events[":event_id"].republish;
-      const { outcome, error } = await ask(route.$post({ param, json, ...once }));
+      const { outcome, error } = await ask(route.$post({ param, json, ...idempotency }));
       if (outcome !== "sent") return { tone: "warn", text: words().stillPending(error ?? "") };
       return warning
         ? { tone: "warn", text: `${words().done} ${warning}` }
         : { tone: "good", text: words().done };
     }
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
-    // After a lost answer, sending to another recipient is no repetition.
-    const key = once.header["idempotency-key"] + names().indexOf(recipient());
+    // The key depends on the recipient. If a response is lost and the operator then chooses another
+    // recipient, the API must not take the new job for a repetition.
+    const key = idempotency.header["idempotency-key"] + names().indexOf(recipient());
     await startJob(job, { header: { "idempotency-key": key } });
     props.onSent?.();
     return warning ? { tone: "warn", text: warning } : undefined;
@@ -148,7 +161,7 @@ function Sending(
   return (
     <ActionDialog
       title={words().title}
-      submit={submit()}
+      submit={submitLabel()}
       icon="send"
       needs="operator"
       refusal={refusal()}
@@ -166,16 +179,16 @@ function Sending(
           value={recipient()}
           options={[...new Set([...names(), recipient()])].map((value) => ({
             value,
-            label: value || (isFixed() ? words().own : words().all),
+            label: value || (isOnlyUndelivered() ? words().own : words().all),
           }))}
           onChange={setChosen}
         />
         {subscriber && letters && (
           <Checkbox
-            checked={isFixed()}
+            checked={isOnlyUndelivered()}
             onChange={(isOn) => {
               setChosen(subscriber);
-              setFixed(isOn);
+              setOnlyUndelivered(isOn);
             }}
           >
             {words().onlyUndelivered}
@@ -189,7 +202,7 @@ function Sending(
             checked={force()}
             onChange={(isOn) => {
               // A preview that arrives later must not change the recipient any more.
-              setChosen(ALL);
+              setChosen(ALL_SUBSCRIBERS);
               setForce(isOn);
             }}
           >
@@ -200,7 +213,7 @@ function Sending(
           preview={preview}
           verdict={verdict()}
           unknown={words().noPreview}
-          lineOf={lineOf}
+          lineOf={formatForecastLine}
           hasCounts={isMany()}
         />
         {/* A replay leaves out what has a receipt. Through the topic, the subscriber decides. */}
@@ -228,7 +241,10 @@ function Sending(
   );
 }
 
-function lineOf({ subscriber = t().sendAgain.notSent, forecast }: Items[number]): string {
+function formatForecastLine({
+  subscriber = t().sendAgain.notSent,
+  forecast,
+}: Items[number]): string {
   const forecasts: Readonly<Record<string, string>> = t().sendAgain.forecasts;
   return `${subscriber}: ${forecasts[forecast] ?? forecast}`;
 }

@@ -7,6 +7,8 @@ import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
 import { OrderWarning } from "../activity/preview-view.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 
+// This file has the buttons and dialogs that start a job on dead letters or undelivered
+// notifications: redrive, resend, discard and restore.
 type Request = Extract<JobBody, { letters: unknown }>;
 
 interface Selection {
@@ -32,9 +34,9 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
   return (
     <>
       <Button
-        needs={roleFor(props.action)}
+        needs={getRequiredRole(props.action)}
         look={props.look}
-        icon={sends(props.action) ? "send" : undefined}
+        icon={isSendAction(props.action) ? "send" : undefined}
         onPress={() => setOpen(true)}
       >
         {label()}
@@ -46,9 +48,9 @@ function JobButton(props: Props & { action: Request["action"] }): JSX.Element {
   );
 }
 
-const roleFor = (action: Request["action"]) =>
+const getRequiredRole = (action: Request["action"]) =>
   action === "dead_letters.discard" ? "admin" : "operator";
-const sends = (action: Request["action"]) =>
+const isSendAction = (action: Request["action"]) =>
   action === "dead_letters.redrive" || action === "undelivered.resend";
 
 function JobDialog(props: Props & { action: Request["action"]; onClose: () => void }): JSX.Element {
@@ -58,7 +60,7 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
     const total = { count, read_at: countedAt };
     return <SendAgainDialog letters={letters} total={total} onSent={onStarted} onClose={onClose} />;
   }
-  const [rate, setRate] = createSignal<Rate>(sends(action) ? 50 : 200);
+  const [rate, setRate] = createSignal<Rate>(isSendAction(action) ? 50 : 200);
   const words = t().deadLetters;
   const { submit, body } = words.dialogs[action];
   const title = submit(number(count));
@@ -68,25 +70,28 @@ function JobDialog(props: Props & { action: Request["action"]; onClose: () => vo
       title={title}
       submit={title}
       look={isDiscard ? "danger" : "main"}
-      needs={roleFor(action)}
+      needs={getRequiredRole(action)}
       phrase={isDiscard ? `discard ${count}` : undefined}
       onClose={onClose}
-      act={async (reason, once) => {
+      act={async (reason, idempotency) => {
         const confirmed = countedAt === undefined ? undefined : { at: countedAt, count };
-        await startJob({ action, letters, confirmed, reason, rate_per_second: rate() }, once);
+        await startJob(
+          { action, letters, confirmed, reason, rate_per_second: rate() },
+          idempotency,
+        );
         onStarted?.();
         return undefined;
       }}
     >
       <p>{body}</p>
-      {/* The API cannot ask Postgres, and after a crash any reason can have committed rows. */}
+      {/* The API cannot check Postgres. After a crash, a dead letter with any reason can have committed rows there. */}
       <Show when={isDiscard && props.kind === "dead_letter"}>
         <p class="caution">{words.rowsMayBeWritten}</p>
       </Show>
       <Show when={isDiscard && props.kind === "undelivered"}>
         <p class="caution">{words.leavesNoReceipt}</p>
       </Show>
-      <Show when={sends(action)}>
+      <Show when={isSendAction(action)}>
         <OrderWarning />
         <Show when={count > 1}>
           <RateField count={count} value={rate()} onChange={setRate} />

@@ -1,4 +1,4 @@
-// The main entry would add every other kind of comparison to the script.
+// Importing the main entry of `diff` would add all its other kinds of comparison to the bundle.
 import { diffArrays } from "diff/lib/diff/array.js";
 import { createMemo, For, type JSX, Show } from "solid-js";
 import { readableBody } from "../../text/message-body.ts";
@@ -10,9 +10,9 @@ const MAX_CHANGED_LINES = 1_000;
 /** The lines in which a corrected body differs from the original, with long unchanged stretches left out. */
 export function BodyDiff(props: { original: string; corrected: string }): JSX.Element {
   const lines = createMemo(() => {
-    const linesOf = (body: string) => readableBody(body).split("\n");
+    const toLines = (body: string) => readableBody(body).split("\n");
     const options = { maxEditLength: MAX_CHANGED_LINES };
-    const parts = diffArrays(linesOf(props.original), linesOf(props.corrected), options) ?? [];
+    const parts = diffArrays(toLines(props.original), toLines(props.corrected), options) ?? [];
     return parts.flatMap(({ value, added, removed }) => {
       const marked = value.map((line) => (added ? "+" : removed ? "-" : " ") + line);
       return added || removed || value.length < 6

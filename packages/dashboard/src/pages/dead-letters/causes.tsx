@@ -26,12 +26,12 @@ export function Causes(props: {
   groups: readonly DeadLetterGroup[];
   total: number;
   countedAt: string;
-  /** What the groups count. Their links and buttons keep it. */
+  /** The period that the groups count. Their links and buttons are limited to the same period. */
   period: Period;
 }): JSX.Element {
   const [shown, setShown] = createSignal(GROUPS_PER_STEP);
   const isFirstWithAdvice = (group: DeadLetterGroup) =>
-    props.groups.find((one) => adviceText(one) === adviceText(group))?.id === group.id;
+    props.groups.find((other) => adviceText(other) === adviceText(group))?.id === group.id;
   return (
     <Panel flush title={t().deadLetters.causes} note={t().common.total(number(props.total))}>
       <For each={props.groups.slice(0, shown())}>
@@ -59,7 +59,7 @@ function Group(props: {
   period: Period;
   /** False if a group above has the same advice. */
   advises: boolean;
-  /** The only group has none, because the list's button does the same. */
+  /** False if this is the only group, because then the list's button does the same. */
   hasButton: boolean;
 }): JSX.Element {
   const words = () => t().deadLetters;
@@ -86,7 +86,7 @@ function Group(props: {
           <Advice {...props.group} isBrief={!isMissed(props.group)} />
         </Show>
         <p class="line small">
-          {/* A miss is found much later, so its times do not show whether the loss goes on. */}
+          {/* A missed notification is found long after it was lost, so its times do not show whether the loss goes on. */}
           <Show
             when={!isMissed(props.group)}
             fallback={<span>{t().missed.foundAt(moment(props.group.first_at))}</span>}

@@ -14,7 +14,7 @@ import { OrderWarning } from "../activity/preview-view.tsx";
 
 const routes = api["dead-letters"][":message_id"];
 
-interface Checked extends Partial<BodyCheck> {
+interface CheckedBody extends Partial<BodyCheck> {
   readonly body: string;
   readonly error?: unknown;
   /** The operator has read the warning, and sends this body anyway. */
@@ -22,7 +22,7 @@ interface Checked extends Partial<BodyCheck> {
 }
 
 /** Why a checked body should not be sent. */
-function warningOf({ events }: Checked): string | undefined {
+function findWarning({ events }: CheckedBody): string | undefined {
   const { warnings } = t().deadLetters;
   if (events === undefined) return warnings.unchecked;
   if (events.some(({ result }) => result === "refused")) return warnings.refused;
@@ -30,7 +30,10 @@ function warningOf({ events }: Checked): string | undefined {
   return isApplied ? undefined : warnings.notApplied;
 }
 
-/** Edits the body. It can be sent after the consumer has been asked about exactly this text. */
+/**
+ * Lets an operator edit the body of a dead letter, and send it. The body can be sent only after the
+ * consumer has been asked to check exactly this text.
+ */
 export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void }): JSX.Element {
   const words = () => t().deadLetters;
   const { message_id, revision, body: stored = "" } = props.of;
@@ -50,19 +53,19 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
   }
 
   const [busy, setBusy] = createSignal(false);
-  const [checked, setChecked] = createSignal<Checked>();
+  const [checked, setChecked] = createSignal<CheckedBody>();
   const result = () => (checked()?.body === body() ? checked() : undefined);
   async function check(): Promise<void> {
     const json = { body: body() };
     setBusy(true);
-    const answer = ask(routes.check.$post({ param, json, header: {} }));
-    setChecked({ ...json, ...(await answer.catch((error: unknown) => ({ error }))) });
+    const response = ask(routes.check.$post({ param, json, header: {} }));
+    setChecked({ ...json, ...(await response.catch((error: unknown) => ({ error }))) });
     setBusy(false);
   }
   const refusal = () => {
-    const known = result();
-    if (known === undefined) return words().checkFirst;
-    return known.isAccepted ? undefined : warningOf(known);
+    const checkedBody = result();
+    if (checkedBody === undefined) return words().checkFirst;
+    return checkedBody.isAccepted ? undefined : findWarning(checkedBody);
   };
   return (
     <ActionDialog
@@ -73,9 +76,9 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
       edited={body() !== stored}
       refusal={refusal()}
       onClose={props.onClose}
-      act={(reason, once) => {
+      act={(reason, idempotency) => {
         const json = { body: body(), reason, revision };
-        return untilAccepted(ask(routes.correct.$post({ param, json, ...once })));
+        return untilAccepted(ask(routes.correct.$post({ param, json, ...idempotency })));
       }}
     >
       <OrderWarning />
@@ -111,13 +114,13 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
         </For>
         <Show when={result()?.error}>{(error) => <ProblemNote error={error()} />}</Show>
         <Show when={result()}>
-          {(known) => (
-            <Show when={warningOf(known())}>
+          {(checkedBody) => (
+            <Show when={findWarning(checkedBody())}>
               <div class="stack caution">
-                <p>{warningOf(known())}</p>
+                <p>{findWarning(checkedBody())}</p>
                 <Checkbox
-                  checked={known().isAccepted === true}
-                  onChange={(isAccepted) => setChecked({ ...known(), isAccepted })}
+                  checked={checkedBody().isAccepted === true}
+                  onChange={(isAccepted) => setChecked({ ...checkedBody(), isAccepted })}
                 >
                   {words().sendAnyway}
                 </Checkbox>

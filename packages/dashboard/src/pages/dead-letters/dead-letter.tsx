@@ -27,7 +27,7 @@ import { BodyDiff } from "./body-diff.tsx";
 import { CorrectDialog } from "./correct-dialog.tsx";
 
 const routes = api["dead-letters"][":message_id"];
-const paramOf = (id: string) => ({ param: { message_id: encodeURIComponent(id) } });
+const toRouteParams = (id: string) => ({ param: { message_id: encodeURIComponent(id) } });
 
 /** A producer controls the text of an error, so only SNS's own confirmation URL becomes a link. */
 const CONFIRMATION_URL =
@@ -47,7 +47,7 @@ function Details(props: { id: string }): JSX.Element {
   const { id } = props; // Constant: another value creates the component again.
   const words = () => t().deadLetters;
   const polled = createPolled(`dead letter ${id}`, (signal) =>
-    ask(routes.$get(paramOf(id), until(signal))),
+    ask(routes.$get(toRouteParams(id), until(signal))),
   );
   const kind = () => polled.data?.kind ?? "dead_letter";
   const name = () => polled.data?.event_id ?? id;
@@ -65,17 +65,17 @@ function Details(props: { id: string }): JSX.Element {
         }
       />
       <Loaded of={polled}>
-        {(one) => (
+        {(deadLetter) => (
           <div class="stack dead-letter-page">
-            <Show when={one().event_id_guessed}>
+            <Show when={deadLetter().event_id_guessed}>
               <p class="quiet">{words().guessedBody}</p>
             </Show>
             <div class="line">
-              <DeadLetterPill of={one()} />
+              <DeadLetterPill of={deadLetter()} />
               <DeadLetterActions
                 kind={kind()}
-                status={one().status}
-                cannotBeSent={lacksNotification(one())}
+                status={deadLetter().status}
+                cannotBeSent={lacksNotification(deadLetter())}
                 count={1}
                 filter={{ message_ids: [id] }}
               >
@@ -86,30 +86,30 @@ function Details(props: { id: string }): JSX.Element {
                 </Show>
               </DeadLetterActions>
             </div>
-            <Failure of={one()} />
+            <Failure of={deadLetter()} />
             <Panel title={words().message}>
               <Show
-                when={!lacksNotification(one()) && one().body}
-                fallback={<p class="quiet">{whyNoBody(one())}</p>}
+                when={!lacksNotification(deadLetter()) && deadLetter().body}
+                fallback={<p class="quiet">{explainMissingBody(deadLetter())}</p>}
               >
                 {(body) => (
                   <>
                     <Body
-                      label={one().corrected ? words().correctedBody : words().originalBody}
+                      label={deadLetter().corrected ? words().correctedBody : words().originalBody}
                       body={body()}
                     />
-                    <Show when={one().corrected}>
+                    <Show when={deadLetter().corrected}>
                       <WithOriginal id={id}>
                         {(original) => <Body label={words().originalBody} body={original} />}
                       </WithOriginal>
                     </Show>
-                    <Show when={Object.keys(one().attributes ?? {}).length > 0}>
+                    <Show when={Object.keys(deadLetter().attributes ?? {}).length > 0}>
                       <CodeBlock
                         label={words().attributes}
-                        text={JSON.stringify(one().attributes, null, 2)}
+                        text={JSON.stringify(deadLetter().attributes, null, 2)}
                       />
                     </Show>
-                    <Show when={one().body_expires_at}>
+                    <Show when={deadLetter().body_expires_at}>
                       {(at) => <p class="quiet small">{words().keptUntil(moment(at()))}</p>}
                     </Show>
                   </>
@@ -117,18 +117,18 @@ function Details(props: { id: string }): JSX.Element {
               </Show>
             </Panel>
             <DeadLetterChain id={id} />
-            <History of={one()} />
+            <History of={deadLetter()} />
             <details class="panel raw">
               <summary>{words().technical}</summary>
               <Facts>
                 <Fields
-                  of={one()}
+                  of={deadLetter()}
                   names={["message_id", "receive_count", "version", "code_sha256"]}
                 />
               </Facts>
             </details>
             <Show when={correcting()}>
-              <CorrectDialog of={one()} onClose={() => setCorrecting(false)} />
+              <CorrectDialog of={deadLetter()} onClose={() => setCorrecting(false)} />
             </Show>
           </div>
         )}
@@ -137,7 +137,7 @@ function Details(props: { id: string }): JSX.Element {
   );
 }
 
-function whyNoBody({ erased_at, error_case }: DeadLetterDetail): string {
+function explainMissingBody({ erased_at, error_case }: DeadLetterDetail): string {
   if (lacksNotification({ error_case })) return t().event.expiredBody;
   if (erased_at) return t().erase.erasedAt(moment(erased_at));
   return has("operator") ? t().deadLetters.bodyExpired : t().deadLetters.bodyHidden;
@@ -152,7 +152,7 @@ function Failure(props: { of: DeadLetterDetail }): JSX.Element {
       </Show>
       <Show when={props.of.status === "open"}>
         <EarlierAttemptAdvice of={props.of} />
-        {/* The usual advice is to send it again, which cannot help then. */}
+        {/* The usual advice is to send it again. With an erased refusal, it can never finish. */}
         <Show when={props.of.stored_refusal !== "erased"}>
           <Advice
             reason={props.of.reason}
@@ -213,12 +213,15 @@ function Fields(props: {
 /** Loads the body as the producer sent it. */
 function WithOriginal(props: { id: string; children: (body: string) => JSX.Element }): JSX.Element {
   const { id } = props; // Constant: another value creates the component again.
-  const load = (signal: AbortSignal) => ask(routes.original.$get(paramOf(id), until(signal)));
+  const load = (signal: AbortSignal) => ask(routes.original.$get(toRouteParams(id), until(signal)));
   const original = createPolled(`original ${id}`, load, "once");
-  return <Loaded of={original}>{(known) => props.children(known().body)}</Loaded>;
+  return <Loaded of={original}>{(response) => props.children(response().body)}</Loaded>;
 }
 
-/** A body. Of an SNS envelope it shows the payload, unescaped, and the rest on request. */
+/**
+ * A message body. For an SNS envelope, it shows the unescaped payload, and the whole envelope on
+ * request.
+ */
 function Body(props: { label: string; body: string }): JSX.Element {
   const whole = () => <CodeBlock label={props.label} text={indentJson(props.body)} />;
   return (
@@ -239,8 +242,11 @@ function Body(props: { label: string; body: string }): JSX.Element {
   );
 }
 
-/** The reason of any other action is an operator's text. */
-const isFinding = (entry: DeadLetterDetail["history"][number]): boolean =>
+/**
+ * Whether the entry says that the sweeper found a missed notification. Only `failed` has a reason
+ * code: the reason of any other action is an operator's text.
+ */
+const isMissedEntry = (entry: DeadLetterDetail["history"][number]): boolean =>
   entry.action === "failed" && isMissed(entry);
 
 function History(props: { of: DeadLetterDetail }): JSX.Element {
@@ -259,13 +265,13 @@ function History(props: { of: DeadLetterDetail }): JSX.Element {
               <div>
                 <p>
                   <strong>
-                    {isFinding(entry) ? t().missed.found : t().deadLetters.steps[entry.action]}
+                    {isMissedEntry(entry) ? t().missed.found : t().deadLetters.steps[entry.action]}
                   </strong>{" "}
                   {entry.actor
                     ? `${t().activity.by(entry.actor)} ${t().activity.because(entry.reason ?? "")}`
                     : reasonTitle(entry.reason ?? "")}
                 </p>
-                <p class="mono small">{!isFinding(entry) && entry.detail}</p>
+                <p class="mono small">{!isMissedEntry(entry) && entry.detail}</p>
                 <Show when={correctedBodyAt(index())}>
                   {(corrected) => (
                     <WithOriginal id={props.of.message_id}>

@@ -41,15 +41,23 @@ type Filter = ReturnType<typeof readFilter>;
 const isNarrowed = ({ kind, status, ...conditions }: Filter): boolean =>
   Object.values(conditions).some(Boolean);
 
-/** @returns undefined if the list has what its tab counts: all that are open */
-function unfilteredPath(filter: Filter): string | undefined {
+/**
+ * The path of the filter's tab, which lists all open entries.
+ *
+ * @returns undefined if the filter already selects exactly those
+ */
+function toUnfilteredPath(filter: Filter): string | undefined {
   const path = tabPath(filter.kind === "dead_letter" ? "letters" : "undelivered");
   return isNarrowed(filter) || filter.status !== "open" ? path : undefined;
 }
 
 const routes = api["dead-letters"];
-const load = (filter: Filter, limit: number, cursor: string | undefined, signal: AbortSignal) =>
-  askCount(routes.list.$get({ query: { ...filter, cursor, limit } }, until(signal)));
+const fetchPage = (
+  filter: Filter,
+  limit: number,
+  cursor: string | undefined,
+  signal: AbortSignal,
+) => askCount(routes.list.$get({ query: { ...filter, cursor, limit } }, until(signal)));
 
 const csvColumns = [
   "message_id",
@@ -73,7 +81,7 @@ export function DeadLettersTab(): JSX.Element {
   const route = useLocation();
   // While the router leaves this page, the query string is already that of the next one.
   const search = createMemo<string>(
-    (before) => (route.pathname === "/dead-letters" ? route.search : before),
+    (previous) => (route.pathname === "/dead-letters" ? route.search : previous),
     "",
   );
   const filter = createMemo(() => readFilter(search()));
@@ -93,35 +101,35 @@ export function DeadLettersTab(): JSX.Element {
   );
 }
 
-/** Among the causes, it stands for the group that a link has chosen. */
+/** The value of the select "Cause" while the filter has a group, which a link has chosen. */
 const GROUP = "group";
 
 function Filters(props: {
   filter: Filter;
   total: number | undefined;
-  /** That of the filter, while it has open dead letters. */
+  /** The group that the filter names, while it has open dead letters. */
   group: DeadLetterGroup | undefined;
 }): JSX.Element {
-  const [, set] = useSearchParams();
+  const [, setParams] = useSearchParams();
   const words = () => t().deadLetters;
   const reasons = () =>
     props.filter.kind === "dead_letter" ? words().reasons : words().undeliveredReasons;
   const cause = () => (props.filter.group ? GROUP : (props.filter.reason ?? ""));
-  function causeText(value: string): string {
+  function formatCause(value: string): string {
     if (value !== GROUP) return reasonTitle(value);
     return props.group ? groupTitle(props.group) : words().oneGroup;
   }
   return (
     <ListBar
       filter={props.filter}
-      onChange={(changes) => set({ ...changes })}
+      onChange={(changes) => setParams({ ...changes })}
       timeLabel={
         props.filter.kind === "dead_letter" ? words().firstFailed : t().missed.failedOrFound
       }
-      unfiltered={unfilteredPath(props.filter)}
+      unfiltered={toUnfilteredPath(props.filter)}
       values={[
         props.filter.status !== "open" && words().standings[props.filter.status],
-        causeText(cause()),
+        formatCause(cause()),
         props.filter.subscriber,
       ]}
       total={
@@ -136,7 +144,7 @@ function Filters(props: {
             <ExportButton
               name="dead-letters"
               columns={csvColumns}
-              load={(cursor, signal) => load(current, 200, cursor, signal)}
+              load={(cursor, signal) => fetchPage(current, 200, cursor, signal)}
             />
           )}
         </Show>
@@ -146,16 +154,16 @@ function Filters(props: {
         label={words().status}
         value={props.filter.status}
         options={statuses.map((value) => ({ value, label: words().standings[value] }))}
-        onChange={(status) => set({ status })}
+        onChange={(status) => setParams({ status })}
       />
       <Select
         label={words().cause}
         value={cause()}
         options={[...new Set(["", ...Object.keys(reasons()), cause()])].map((value) => ({
           value,
-          label: causeText(value) || t().events.filters.all,
+          label: formatCause(value) || t().events.filters.all,
         }))}
-        onChange={(reason) => set({ reason, group: undefined })}
+        onChange={(reason) => setParams({ reason, group: undefined })}
       />
       <Show when={props.filter.subscriber}>
         {(name) => (
@@ -166,7 +174,7 @@ function Filters(props: {
               value,
               label: value || t().events.filters.all,
             }))}
-            onChange={(subscriber) => set({ subscriber })}
+            onChange={(subscriber) => setParams({ subscriber })}
           />
         )}
       </Show>
@@ -185,7 +193,10 @@ function Matches(props: {
   const hasGroups = status === "open";
   const period = hasGroups ? { from: filter.from, to: filter.to } : {};
   const hasPeriod = Boolean(period.from ?? period.to);
-  /** The groups and the list each count the rows of a period. */
+  /**
+   * The polling interval. With a period, the requests for the groups and for the list each count
+   * its rows, so each row counts twice.
+   */
   const secondsForPeriod = (count = 0) => secondsForCounting(hasPeriod ? 2 * count : 0);
   const groups = createPolled(
     `groups ${kind} ${period.from} ${period.to}`,
@@ -196,7 +207,10 @@ function Matches(props: {
   recountTabs(() => groups.data?.count);
   const [firstPage, setFirstPage] = createSignal<DeadLetterPage & { read_at: string }>();
   const newest = () => firstPage()?.items[0];
-  /** Without groups, the API counts rows. With a condition, it also reads those that do not match. */
+  /**
+   * Without groups, the API counts rows. With a condition, it also reads the rows that do not
+   * match.
+   */
   const everySeconds = (total: number | undefined) => {
     if (!hasGroups) return isNarrowed(filter) ? undefined : secondsForCounting(total);
     if (hasPeriod) return secondsForPeriod(groups.data?.count);
@@ -206,7 +220,7 @@ function Matches(props: {
   const rows = createList<DeadLetter>(
     JSON.stringify(filter),
     async (cursor, signal) => {
-      const page = await load(filter, 50, cursor, signal);
+      const page = await fetchPage(filter, 50, cursor, signal);
       if (cursor === undefined) setFirstPage(page);
       return page;
     },
@@ -218,21 +232,21 @@ function Matches(props: {
   const clearSelection = () => void setSelected(new Set<string>());
   createHold("selecting", () => selected().size > 0);
 
-  const matches = (group: DeadLetterGroup) =>
+  const matchesFilter = (group: DeadLetterGroup) =>
     (filter.group ?? group.id) === group.id &&
     (["reason", "event_type", "subscriber"] as const).every(
       (name) => (filter[name] ?? group[name]) === group[name],
     );
-  const matching = () => (hasGroups ? (groups.data?.items ?? []) : []).filter(matches);
+  const matchingGroups = () => (hasGroups ? (groups.data?.items ?? []) : []).filter(matchesFilter);
   createEffect(() => props.onGroup(groups.data?.items.find(({ id }) => id === filter.group)));
   const hasAllGroups = () => hasGroups && groups.data && !groups.data.next_cursor;
-  /** Taken from the same answer as the groups, so that all numbers on the page agree. */
+  /** Taken from the same response as the groups, so that all numbers on the page agree. */
   const total = () =>
     hasAllGroups()
-      ? matching().reduce((sum, { count }) => sum + count, 0)
+      ? matchingGroups().reduce((sum, { count }) => sum + count, 0)
       : (firstPage()?.total ?? list.total);
   /** Rows that are shown, belong on the first page by their time, and are no longer on it. */
-  const gone = createMemo(() => {
+  const goneIds = createMemo(() => {
     const { items = list.items, next_cursor } = firstPage() ?? {};
     const oldest = (next_cursor && items.at(-1)?.sent_at) || "";
     const current = new Set(items.map(({ message_id }) => message_id));
@@ -240,10 +254,13 @@ function Matches(props: {
       .filter(({ message_id, sent_at }) => sent_at > oldest && !current.has(message_id))
       .map(({ message_id }) => message_id);
   });
-  const isOutdated = () => gone().length > 0 || list.fresh > 0;
+  const isOutdated = () => goneIds().length > 0 || list.fresh > 0;
   const countedAt = () => (hasAllGroups() ? groups.data : firstPage())?.read_at;
   createEffect(() => props.onTotal(total()));
-  /** The overview also counts what is only in the queue. */
+  /**
+   * How many entries are still only in the queue. The overview counts them, but the list cannot
+   * show them.
+   */
   const unlisted = () => {
     const code = kind === "dead_letter" ? "dead_letters" : "undelivered";
     return hasGroups && overview.data?.causes.find((cause) => cause.code === code)?.count;
@@ -264,12 +281,12 @@ function Matches(props: {
       </Show>
       <div class="panel dead-letter-lists">
         <Loaded of={groups}>
-          {(known) => (
-            <Show when={matching().length > 0}>
+          {(groupPage) => (
+            <Show when={matchingGroups().length > 0}>
               <Causes
-                groups={matching()}
-                total={isNarrowed(filter) ? matching().length : known().total}
-                countedAt={known().read_at}
+                groups={matchingGroups()}
+                total={isNarrowed(filter) ? matchingGroups().length : groupPage().total}
+                countedAt={groupPage().read_at}
                 period={period}
               />
             </Show>
@@ -280,7 +297,7 @@ function Matches(props: {
         </Show>
         <Show when={total() === 0}>
           <Show
-            when={unfilteredPath(filter)}
+            when={toUnfilteredPath(filter)}
             fallback={
               unlisted() ? (
                 <Empty kind="nothing" title={t().deadLetters.noneYet} />
@@ -317,8 +334,8 @@ function Matches(props: {
               <Show when={list.loaded && newest()} fallback={<Skeleton />}>
                 <DeadLetterTable
                   letters={list.items}
-                  groups={matching()}
-                  gone={gone()}
+                  groups={matchingGroups()}
+                  gone={goneIds()}
                   selected={selected()}
                   onSelect={
                     status === "resolved"

@@ -19,19 +19,25 @@ import { SendAgainDialog } from "../activity/send-again.tsx";
 
 const tones = { ...progressTones, unconfirmed: "warn", unmonitored: "idle" } as const;
 
-/** The state that the overview shows. Errors and undelivered notifications are marks beside it. */
-const standingOf = ({ state, progress }: Subscriber) =>
+/**
+ * The state that the overview shows. Errors and undelivered notifications are shown as separate
+ * labels beside it.
+ */
+const classifySubscriber = ({ state, progress }: Subscriber) =>
   state === "unconfirmed" ? state : progress ? shownState(progress) : "unmonitored";
 
-/** Those with a problem come first. Idle and flowing have one rank, so that healthy ones keep their order. */
-function rankOf(one: Subscriber): number {
-  const standing = standingOf(one);
+/**
+ * The sort order: subscribers with a problem come first. Idle and flowing have the same rank, so
+ * that healthy subscribers keep their order.
+ */
+function rankSubscriber(subscriber: Subscriber): number {
+  const standing = classifySubscriber(subscriber);
   return [
     standing === "stalled",
-    one.state === "failing",
+    subscriber.state === "failing",
     standing === "givingUp",
     standing === "behind",
-    one.undelivered > 0,
+    subscriber.undelivered > 0,
     standing === "unconfirmed",
     standing === "unknown",
     standing !== "unmonitored",
@@ -39,14 +45,14 @@ function rankOf(one: Subscriber): number {
   ].indexOf(true);
 }
 
-const load = (signal: AbortSignal) => askCount(api.subscribers.$get({}, until(signal)));
+const fetchSubscribers = (signal: AbortSignal) => askCount(api.subscribers.$get({}, until(signal)));
 
 export function SubscribersPage(): JSX.Element {
   followOverview();
-  const subscribers = createPolled("subscribers", load);
+  const subscribers = createPolled("subscribers", fetchSubscribers);
   const [sendingTo, setSendingTo] = createSignal<Subscriber>();
   const words = () => t().subscribers;
-  // These are not subscriptions of the topic any more, so the list does not have them.
+  // A missing subscriber is no longer a subscription of the topic, so the list does not have it.
   const missing = () => overview.data?.causes.filter(({ code }) => code === "subscriber_missing");
   return (
     <>
@@ -69,12 +75,12 @@ export function SubscribersPage(): JSX.Element {
               "checked_to",
             ]}
             load={async (_, signal) => ({
-              items: (await load(signal)).items.map((one) => ({
-                ...one,
-                ...one.failing,
-                check: one.check?.state,
-                checked_to: one.check?.checked_to,
-                progress: one.progress?.giving_up ? "giving_up" : one.progress?.state,
+              items: (await fetchSubscribers(signal)).items.map((subscriber) => ({
+                ...subscriber,
+                ...subscriber.failing,
+                check: subscriber.check?.state,
+                checked_to: subscriber.check?.checked_to,
+                progress: subscriber.progress?.giving_up ? "giving_up" : subscriber.progress?.state,
               })),
             })}
           />
@@ -82,9 +88,9 @@ export function SubscribersPage(): JSX.Element {
       />
       <JobsUnderWay about="subscriber" />
       <Loaded of={subscribers}>
-        {(known) => (
+        {(page) => (
           <Show
-            when={known().total > 0 || missing()?.length}
+            when={page().total > 0 || missing()?.length}
             fallback={<Empty kind="nothing" title={words().none} />}
           >
             <ul class="panel findings" aria-label={words().title}>
@@ -99,14 +105,17 @@ export function SubscribersPage(): JSX.Element {
                   </Finding>
                 )}
               </For>
-              <For each={known().items.toSorted((a, b) => rankOf(a) - rankOf(b))}>
-                {(one) => (
-                  <SubscriberItem subscriber={one} onSendAgain={() => setSendingTo({ ...one })} />
+              <For each={page().items.toSorted((a, b) => rankSubscriber(a) - rankSubscriber(b))}>
+                {(subscriber) => (
+                  <SubscriberItem
+                    subscriber={subscriber}
+                    onSendAgain={() => setSendingTo({ ...subscriber })}
+                  />
                 )}
               </For>
             </ul>
             <p class="quiet small">
-              {t().common.total(number(known().total))} · {t().overview.delays}{" "}
+              {t().common.total(number(page().total))} · {t().overview.delays}{" "}
               {explainCheck(format)}
             </p>
           </Show>
@@ -128,34 +137,36 @@ export function SubscribersPage(): JSX.Element {
 
 function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void }): JSX.Element {
   const words = () => t().subscribers;
-  const one = () => props.subscriber;
+  const subscriber = () => props.subscriber;
   function advice(): string | undefined {
     const byStanding: Readonly<Record<string, string>> = {
       stalled: words().stalled,
-      unknown: one().progress?.waiting ? t().overview.state.silent(one().name) : words().noFigures,
-      unmonitored: one().state === "unknown" ? words().noQueue : words().notOwn,
+      unknown: subscriber().progress?.waiting
+        ? t().overview.state.silent(subscriber().name)
+        : words().noFigures,
+      unmonitored: subscriber().state === "unknown" ? words().noQueue : words().notOwn,
       unconfirmed: t().system.of.subscriptions.remedy,
     };
-    return byStanding[standingOf(one())];
+    return byStanding[classifySubscriber(subscriber())];
   }
   return (
     <Finding
-      tone={tones[standingOf(one())]}
-      standing={{ ...t().pipeline.states, ...words().states }[standingOf(one())]}
+      tone={tones[classifySubscriber(subscriber())]}
+      standing={{ ...t().pipeline.states, ...words().states }[classifySubscriber(subscriber())]}
       title={
         <>
-          {one().name}{" "}
-          <Show when={one().failing}>
+          {subscriber().name}{" "}
+          <Show when={subscriber().failing}>
             <Pill tone="warn">{t().pipeline.marks.errors}</Pill>
           </Show>{" "}
-          <Show when={one().undelivered > 0}>
+          <Show when={subscriber().undelivered > 0}>
             <Pill tone="warn">{t().pipeline.marks.undelivered}</Pill>
           </Show>
         </>
       }
       action={
-        // Only those that `subscribe` has made have a progress.
-        <Show when={one().progress || one().undelivered > 0}>
+        // Only subscribers that were created with `subscribe` have `progress`.
+        <Show when={subscriber().progress || subscriber().undelivered > 0}>
           <Button icon="send" needs="operator" onPress={props.onSendAgain}>
             {t().sendAgain.open}
           </Button>
@@ -163,49 +174,54 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
       }
     >
       <dl class="line evidence">
-        <Show when={one().progress?.since}>
+        <Show when={subscriber().progress?.since}>
           {(since) => (
             <Fact name={words().since}>
               <Moment at={since()} />
             </Fact>
           )}
         </Show>
-        <Show when={one().waiting !== undefined}>
-          <Fact name={words().waiting}>{number(one().waiting ?? 0)}</Fact>
+        <Show when={subscriber().waiting !== undefined}>
+          <Fact name={words().waiting}>{number(subscriber().waiting ?? 0)}</Fact>
         </Show>
-        <Show when={one().progress?.oldest_at ?? one().oldest_at}>
+        <Show when={subscriber().progress?.oldest_at ?? subscriber().oldest_at}>
           {(at) => (
             <Fact name={words().oldest}>
               <Moment at={at()} as="age" />
             </Fact>
           )}
         </Show>
-        <Show when={one().progress?.retrying}>
+        <Show when={subscriber().progress?.retrying}>
           {(count) => (
             <Fact name={t().overview.retrying}>
-              <a href={retryingPath(one().name)}>{number(count())}</a>
+              <a href={retryingPath(subscriber().name)}>{number(count())}</a>
             </Fact>
           )}
         </Show>
-        <Rate name={words().arriving} perMinute={one().progress?.arriving_per_minute} />
-        <Rate name={words().finished} perMinute={one().progress?.finished_per_minute} />
-        <Rate name={t().pipeline.givenUpTitle} perMinute={one().progress?.given_up_per_minute} />
-        <Show when={one().undelivered}>
+        <Rate name={words().arriving} perMinute={subscriber().progress?.arriving_per_minute} />
+        <Rate name={words().finished} perMinute={subscriber().progress?.finished_per_minute} />
+        <Rate
+          name={t().pipeline.givenUpTitle}
+          perMinute={subscriber().progress?.given_up_per_minute}
+        />
+        <Show when={subscriber().undelivered}>
           <Fact name={words().states.undelivered}>
-            <a href={`/dead-letters?kind=undelivered&subscriber=${encodeURIComponent(one().name)}`}>
-              {number(one().undelivered)}
+            <a
+              href={`/dead-letters?kind=undelivered&subscriber=${encodeURIComponent(subscriber().name)}`}
+            >
+              {number(subscriber().undelivered)}
             </a>
           </Fact>
         </Show>
       </dl>
-      <Show when={one().types}>
+      <Show when={subscriber().types}>
         {(types) => <p class="quiet small">{words().onlyTypes(types().join(", "))}</p>}
       </Show>
-      <For each={one().notes}>
+      <For each={subscriber().notes}>
         {({ kind, event_type }) => <p class="quiet small">{words().notes[kind](event_type)}</p>}
       </For>
       <Show when={advice()}>{(text) => <p>{text()}</p>}</Show>
-      <Show when={one().failing}>
+      <Show when={subscriber().failing}>
         {(failing) => (
           <p>
             {words().failures(number(failing().failures), relative(failing().failed_at))}
@@ -213,7 +229,7 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
           </p>
         )}
       </Show>
-      <Show when={one().check}>
+      <Show when={subscriber().check}>
         {(check) => (
           <p class={needsAction(check()) ? "caution" : "quiet small"}>
             <WithCode text={describeCheck(check(), format)} />

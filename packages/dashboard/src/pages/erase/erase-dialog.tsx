@@ -9,7 +9,10 @@ import { number, t } from "../../text/text.ts";
 /** The API's limit. */
 const ITEMS_PER_REQUEST = 25;
 
-/** Erases exactly these hits, as they were found. The API refuses one that has changed since. */
+/**
+ * Confirms and erases the chosen hits of a search for personal data, exactly as they were found.
+ * The API refuses a hit that has changed since.
+ */
 export function EraseDialog(props: {
   hits: readonly ContentHit[];
   value: string;
@@ -28,16 +31,16 @@ export function EraseDialog(props: {
     let changed = 0;
     for (let start = 0; start < items.length; start += ITEMS_PER_REQUEST) {
       const json = { items: items.slice(start, start + ITEMS_PER_REQUEST), value, reason };
-      const answer = await ask(api.erase.$post({ json, header: {} }));
-      changed += answer.items.filter(({ outcome }) =>
+      const response = await ask(api.erase.$post({ json, header: {} }));
+      changed += response.items.filter(({ outcome }) =>
         ["unfinished", "queued", "conflict"].includes(outcome),
       ).length;
     }
     onErased();
-    const done = words().done(number(items.length - changed));
+    const doneText = words().done(number(items.length - changed));
     return changed === 0
-      ? { tone: "good", text: done }
-      : { tone: "warn", text: `${done} ${words().changed(number(changed))}` };
+      ? { tone: "good", text: doneText }
+      : { tone: "warn", text: `${doneText} ${words().changed(number(changed))}` };
   }
 
   return (

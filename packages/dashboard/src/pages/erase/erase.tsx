@@ -15,7 +15,10 @@ import { me, refusalFor } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { EraseDialog } from "./erase-dialog.tsx";
 
-/** Finds stored content by value, and erases what an admin chooses. The value is in no URL. */
+/**
+ * The page for erasing personal data. It finds stored content by value, and erases what an admin
+ * chooses. The value never appears in a URL.
+ */
 export function ErasePage(): JSX.Element {
   const words = () => t().erase;
   const [typed, setTyped] = createSignal("");
@@ -77,16 +80,16 @@ function Results(props: { value: string; onErased: () => void }): JSX.Element {
   );
   // A dead letter that is closed during the search is found twice. The later hit is right.
   const hits = createMemo(() => {
-    const all = steps.answers().flatMap(({ items }) => items);
-    return [...new Map(all.map((hit) => [keyOf(hit), hit])).values()];
+    const allHits = steps.answers().flatMap(({ items }) => items);
+    return [...new Map(allHits.map((hit) => [keyOf(hit), hit])).values()];
   });
   const [selected, setSelected] = createSignal<ReadonlySet<string>>(new Set());
   const chosen = () => hits().filter((hit) => selected().has(keyOf(hit)) && isErasable(hit));
   // Fixed when the dialog opens: hits that arrive later are not confirmed.
   const [confirming, setConfirming] = createSignal<readonly ContentHit[]>();
-  function select(some: readonly ContentHit[], isSelected: boolean): void {
+  function select(changedHits: readonly ContentHit[], isSelected: boolean): void {
     const next = new Set(selected());
-    for (const key of some.map(keyOf)) next[isSelected ? "add" : "delete"](key);
+    for (const key of changedHits.map(keyOf)) next[isSelected ? "add" : "delete"](key);
     setSelected(next);
   }
   const finished = () => hits().filter(({ state }) => state === "finished");

@@ -1,4 +1,6 @@
-// Exactly the events of one problem of lost work. The overview has their ids, even after they have expired.
+// Lists exactly the events of one problem of lost work, in which a step ended without an error but
+// its work was lost or done twice. The overview has the ids of these events, even after they have
+// expired.
 import { useLocation } from "@solidjs/router";
 import {
   affectedPath,
@@ -34,7 +36,7 @@ export function AffectedEvents(): JSX.Element {
       <Loaded of={overview}>
         {() => (
           <Show when={cause()} fallback={<Empty kind="nothing" title={t().lostWork.closed} />}>
-            {(open) => <IdList cause={open()} />}
+            {(openCause) => <IdList cause={openCause()} />}
           </Show>
         )}
       </Loaded>
@@ -42,7 +44,10 @@ export function AffectedEvents(): JSX.Element {
   );
 }
 
-/** A removed handler has left no receipt. Doubled work must not be done once more. */
+/**
+ * Chooses the action that repairs the events. A removed handler has left no receipt, so sending
+ * again is enough. Other lost work needs a rerun. Work that was done twice must not be done again.
+ */
 function chooseRepair(cause: Cause): "sendAgain" | "runAgain" | undefined {
   if (cause.reason === "handler_removed") return "sendAgain";
   return findEffect(cause) === "lost" ? "runAgain" : undefined;

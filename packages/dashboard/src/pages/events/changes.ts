@@ -7,7 +7,7 @@ const WHOLE_PAGE_MILLISECONDS = 60_000;
 /** `recorded_at` is the start of an event's batch, which can take 30 seconds. */
 const OVERLAP_MILLISECONDS = 35_000;
 
-/** With the API's time, because this device's clock may be wrong. */
+/** `read_at` is the API's time, because this device's clock may be wrong. */
 type Page = EventPage & { readonly read_at: string };
 export type Load = (query: {
   cursor?: string | undefined;
@@ -15,26 +15,32 @@ export type Load = (query: {
   include?: "undelivered" | undefined;
 }) => Promise<Page>;
 
-/** For a list that has the newest event first. */
+/**
+ * Reads the pages of the event list for a poll, and caches them. The list must have the newest
+ * event first.
+ */
 export function createChangeReader(now: () => number = Date.now) {
   let pages = new Map<string | undefined, { page: Page; wholeAt: number }>();
   return {
-    /** The next read of each page is whole. A read in progress keeps nothing. */
+    /**
+     * Clears the cache, so that the next read of each page is whole. A read that is in progress
+     * does not fill the new cache.
+     */
     forget(): void {
       pages = new Map();
     },
     async read(cursor: string | undefined, load: Load): Promise<Page> {
-      const [kept, at] = [pages, now()];
-      const known = kept.get(cursor);
-      if (known && Math.abs(at - known.wholeAt) < WHOLE_PAGE_MILLISECONDS) {
-        const page = await readChanges(known.page, cursor, load);
+      const [cache, at] = [pages, now()];
+      const cached = cache.get(cursor);
+      if (cached && Math.abs(at - cached.wholeAt) < WHOLE_PAGE_MILLISECONDS) {
+        const page = await readChanges(cached.page, cursor, load);
         if (page) {
-          kept.set(cursor, { ...known, page });
+          cache.set(cursor, { ...cached, page });
           return page;
         }
       }
       const page = await load({ cursor, include: "undelivered" });
-      kept.set(cursor, { page, wholeAt: at });
+      cache.set(cursor, { page, wholeAt: at });
       return page;
     },
   };
@@ -42,28 +48,29 @@ export function createChangeReader(now: () => number = Date.now) {
 
 /** @returns undefined if the whole page must be read */
 async function readChanges(
-  before: Page,
+  previous: Page,
   cursor: string | undefined,
   load: Load,
 ): Promise<Page | undefined> {
-  const unfinished = before.items.filter(({ state }) => !isFinal(state));
+  const unfinished = previous.items.filter(({ state }) => !isFinal(state));
   // No new event appears on a later page.
-  if (cursor !== undefined) return unfinished.length === 0 ? before : undefined;
-  const recent = new Date(Date.parse(before.read_at) - OVERLAP_MILLISECONDS).toISOString();
+  if (cursor !== undefined) return unfinished.length === 0 ? previous : undefined;
+  const recent = new Date(Date.parse(previous.read_at) - OVERLAP_MILLISECONDS).toISOString();
   const [from = recent] = [
     recent,
     ...unfinished.map(({ recorded_at = "" }) => recorded_at),
   ].toSorted();
-  const older = before.items.filter(({ recorded_at = "" }) => recorded_at < from);
+  const older = previous.items.filter(({ recorded_at = "" }) => recorded_at < from);
   if (older.length === 0) return undefined;
   const changes = await load({ from });
   // A reset of the sandbox moves the clock back.
   if (changes.next_cursor !== undefined || changes.read_at < from) return undefined;
-  // The marks take nine more calls, so only a whole page has new ones.
-  const known = new Map(before.items.map((one) => [one.event_id, one]));
-  const newer = changes.items.map((one) => {
-    const { undelivered_to, retried_by } = known.get(one.event_id) ?? {};
-    return { ...one, undelivered_to, retried_by };
+  // `undelivered_to` and `retried_by` take nine more calls, so they are refreshed only when the
+  // whole page is read.
+  const previousById = new Map(previous.items.map((event) => [event.event_id, event]));
+  const newer = changes.items.map((event) => {
+    const { undelivered_to, retried_by } = previousById.get(event.event_id) ?? {};
+    return { ...event, undelivered_to, retried_by };
   });
-  return { ...before, read_at: changes.read_at, items: [...newer, ...older] };
+  return { ...previous, read_at: changes.read_at, items: [...newer, ...older] };
 }

@@ -21,16 +21,22 @@ const TONES: Readonly<Record<Delivery["state"], DeliveryView["tone"]>> = {
   untracked: "idle",
 };
 
-/** Each copy of a notification has a row of its own. One that fails says more than one that waits. */
-function retryOf({ subscriber }: Delivery, retries: readonly RetryingEvent[]) {
-  const own = retries.filter(({ reader }) => reader === `subscriber:${subscriber}`);
-  return own.find(hasFailed) ?? own[0];
+/**
+ * Each copy of a notification has its own retry row. A row that has failed is preferred, because it
+ * says more than a row that only waits.
+ */
+function findRetry({ subscriber }: Delivery, retries: readonly RetryingEvent[]) {
+  const subscriberRetries = retries.filter(({ reader }) => reader === `subscriber:${subscriber}`);
+  return subscriberRetries.find(hasFailed) ?? subscriberRetries[0];
 }
 
-/** A retry is evidence that the subscriber has got the notification, whatever its types are now. */
+/**
+ * Whether the subscriber does not handle the event's type. A retry row proves that the subscriber
+ * has got the notification, whatever its types are now.
+ */
 export const isSkipped = (delivery: Delivery, retries: readonly RetryingEvent[]): boolean =>
   (delivery.reason === "not_in_types" || delivery.reason === "no_handler") &&
-  retryOf(delivery, retries) === undefined;
+  findRetry(delivery, retries) === undefined;
 
 export function describeDelivery(
   delivery: Delivery,
@@ -39,8 +45,9 @@ export function describeDelivery(
 ): DeliveryView {
   const { subscriber, state, reason, attempts, at, detail } = delivery;
   const words = t().event;
-  const retry = retryOf(delivery, retries);
-  // The inbox cannot tell a failure from a wait on purpose, and a retry row can.
+  const retry = findRetry(delivery, retries);
+  // A retry row is preferred: the inbox cannot tell a failure from a wait on purpose, but a retry
+  // row can.
   if (retry && ["failed", "not_seen", "untracked"].includes(state)) {
     return {
       tone: hasFailed(retry) ? "warn" : "accent",
@@ -56,15 +63,15 @@ export function describeDelivery(
   }
   // After Repeat handler, "2 attempts" would suggest that the first one has failed.
   const wasRerun = attempts !== 1 && steps.some((step) => isRerunOf(delivery, step));
-  const countText = wasRerun ? t().runAgain.starts : words.steps.attempts;
-  const found = delivery.missed ? t().missed.inTimeline : "";
+  const formatAttempts = wasRerun ? t().runAgain.starts : words.steps.attempts;
+  const missedNote = delivery.missed ? t().missed.inTimeline : "";
   const isAddedLater = reason === "added_later";
   const note =
     isAddedLater || reason === "types_unknown" ? words.notSeen[reason] : words.deliveryNote[state];
   return {
     tone: TONES[state],
     title: words.delivery[isAddedLater ? reason : state](subscriber),
-    note: [attempts && countText(attempts), found + note].filter(Boolean).join(" · "),
+    note: [attempts && formatAttempts(attempts), missedNote + note].filter(Boolean).join(" · "),
     at,
     // While the handler runs again, the error of its last attempt stays.
     error: state === "handling" ? retry?.error : detail,

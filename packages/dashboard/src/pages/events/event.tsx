@@ -31,6 +31,10 @@ import { SendAgainDialog } from "../activity/send-again.tsx";
 import { describeDelivery } from "./delivery.ts";
 import { createDeliveries, Timeline } from "./timeline.tsx";
 
+/**
+ * The page of one event: its state, timeline, notification and business rows, and the actions on
+ * it.
+ */
 export function EventPage(): JSX.Element {
   const params = useParams<{ id: string }>();
   return (
@@ -51,20 +55,23 @@ function OneEvent(props: { id: string }): JSX.Element {
   const retries = () => retrying.data?.items ?? [];
   const event = () => detail.data?.event;
   const deliveries = createDeliveries(() => detail.data);
-  /** "Sent" only says that SNS has it. These subscribers have not finished with it. */
+  /**
+   * The deliveries that subscribers have not finished. "Sent" only says that SNS has the
+   * notification.
+   */
   const unfinished = () =>
     (deliveries()?.data?.items ?? [])
-      .map((one) => describeDelivery(one, retries()))
+      .map((delivery) => describeDelivery(delivery, retries()))
       .filter(({ tone }) => tone !== "good" && tone !== "idle");
   // An undelivered notification has its own copy, which outlives the inbox row.
   const canSend = () =>
     event()
       ? event()?.state !== "no_notification" && !event()?.erased_at
       : detail.data?.dead_letters.some(
-          (one) => one.kind === "undelivered" && one.status === "open",
+          (deadLetter) => deadLetter.kind === "undelivered" && deadLetter.status === "open",
         );
   const [acting, setActing] = createSignal<"send" | "restart">();
-  const [rerunOf, setRerunOf] = createSignal<string>();
+  const [rerunSubscriber, setRerunSubscriber] = createSignal<string>();
   const close = () => setActing(undefined);
   createShortcuts({
     keys: "r",
@@ -80,7 +87,7 @@ function OneEvent(props: { id: string }): JSX.Element {
         title={props.id}
         heading={<Id whole text={props.id} />}
         above={
-          <a class="above" href="/events" onClick={back}>
+          <a class="above" href="/events" onClick={goBackToList}>
             <Icon name="previous" size={14} />
             {t().frame.places.events}
           </a>
@@ -105,7 +112,7 @@ function OneEvent(props: { id: string }): JSX.Element {
             <For each={unfinished()}>
               {({ tone, title }) => <Pill tone={tone === "accent" ? "calm" : "warn"}>{title}</Pill>}
             </For>
-            <span class="quiet small">{ttlText(event())}</span>
+            <span class="quiet small">{formatTtl(event())}</span>
           </Show>
         }
         actions={
@@ -133,13 +140,13 @@ function OneEvent(props: { id: string }): JSX.Element {
           <>
             <Retries events={retries()} />
             <Loaded of={detail}>
-              {(known) => (
-                <Details detail={known()}>
+              {(eventDetail) => (
+                <Details detail={eventDetail()}>
                   <Timeline
-                    detail={known()}
+                    detail={eventDetail()}
                     retries={retries()}
                     deliveries={deliveries()}
-                    onRunAgain={setRerunOf}
+                    onRunAgain={setRerunSubscriber}
                   />
                 </Details>
               )}
@@ -163,11 +170,11 @@ function OneEvent(props: { id: string }): JSX.Element {
       <Show when={acting() === "send"}>
         <SendAgainDialog event={event() ?? { event_id: props.id }} onClose={close} />
       </Show>
-      <Show when={rerunOf()}>
+      <Show when={rerunSubscriber()}>
         <RunAgainDialog
           event={{ event_id: props.id }}
-          subscriber={rerunOf()}
-          onClose={() => setRerunOf(undefined)}
+          subscriber={rerunSubscriber()}
+          onClose={() => setRerunSubscriber(undefined)}
         />
       </Show>
       <Show when={acting() === "restart"}>
@@ -176,9 +183,9 @@ function OneEvent(props: { id: string }): JSX.Element {
           submit={t().event.restarting.submit}
           needs="operator"
           onClose={close}
-          act={async (reason, once) => {
+          act={async (reason, idempotency) => {
             const json = { reason };
-            await ask(api.events[":event_id"].unpark.$post({ param, json, ...once }));
+            await ask(api.events[":event_id"].unpark.$post({ param, json, ...idempotency }));
             return { tone: "good", text: t().event.restarting.done };
           }}
         >
@@ -190,7 +197,7 @@ function OneEvent(props: { id: string }): JSX.Element {
 }
 
 /** Goes back in the history if the user came from the list, to keep its filter and position. */
-function back(event: MouseEvent): void {
+function goBackToList(event: MouseEvent): void {
   if (!/^\/events(\?|$)/.test(cameFrom) || event.ctrlKey || event.metaKey) return;
   event.preventDefault();
   history.back();
@@ -255,7 +262,9 @@ function Details(props: { detail: EventDetail; children: JSX.Element }): JSX.Ele
         </Show>
       </div>
       <div class="stack">
-        <Show when={!event()?.erased_at && event()}>{(known) => <Ttl event={known()} />}</Show>
+        <Show when={!event()?.erased_at && event()}>
+          {(storedEvent) => <Ttl event={storedEvent()} />}
+        </Show>
         <Origin detail={props.detail} />
       </div>
     </div>
@@ -337,7 +346,7 @@ function RowItem(props: { row: BusinessRow }): JSX.Element {
   );
 }
 
-/** A row that did not fit in the event's answer. It is loaded on request. */
+/** A row that did not fit in the response for the event. It is loaded on request. */
 function OmittedRow(props: { row: BusinessRow; eventId: string; index: number }): JSX.Element {
   const [isWanted, setWanted] = createSignal(false);
   function Row(): JSX.Element {
@@ -347,7 +356,7 @@ function OmittedRow(props: { row: BusinessRow; eventId: string; index: number })
       (signal) => ask(api.events[":event_id"].rows[":index"].$get({ param }, until(signal))),
       "once",
     );
-    return <Loaded of={row}>{(known) => <RowItem row={known()} />}</Loaded>;
+    return <Loaded of={row}>{(loadedRow) => <RowItem row={loadedRow()} />}</Loaded>;
   }
   return (
     <Show when={!isWanted()} fallback={<Row />}>
@@ -364,7 +373,7 @@ function OmittedRow(props: { row: BusinessRow; eventId: string; index: number })
 // Side panels
 
 /** "Expires in 29d" */
-function ttlText(event: Event | undefined): string | undefined {
+function formatTtl(event: Event | undefined): string | undefined {
   if (event === undefined || event.erased_at) return undefined;
   const words = t().event.ttl;
   if (event.ttl === undefined) return event.keep ? words.kept : words.none;

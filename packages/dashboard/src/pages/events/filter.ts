@@ -3,9 +3,9 @@ import { type ListFilter, readListFilter, toSearch } from "../../rows/list-filte
 
 /** The filter of a list of recorded events, as it is in the URL. */
 export interface Filter extends ListFilter {
-  /** `pending` is without the overdue events. */
+  /** `pending` does not include the overdue events. */
   readonly state?: EventState | undefined;
-  /** Only on the tab Sent. With it, `from` and `to` are times of sending. */
+  /** Only on the tab Sent. If it is set, `from` and `to` are times of sending. */
   readonly sent_by?: Event["sent_by"];
 }
 
@@ -18,15 +18,16 @@ export const isFinal = (state: EventState): state is "sent" | "no_notification" 
 
 export const isUnsent = ({ state }: Filter): boolean => state !== undefined && !isFinal(state);
 
-/** Whether it has more conditions than its tab. */
+/** Whether the filter has a condition besides the state, which is its tab. */
 export const isNarrowed = ({ state, ...conditions }: Filter): boolean =>
   Object.values(conditions).some(Boolean);
 
 /** Ignores invalid values: a URL may be truncated or typed by hand. */
 export function readFilter(search: string): Filter {
-  const given = new URLSearchParams(search);
-  const sent_by = senders.find((sender) => sender === given.get("sent_by"));
-  const state = states.find((one) => one === given.get("state")) ?? (sent_by && "sent");
+  const params = new URLSearchParams(search);
+  const sent_by = senders.find((sender) => sender === params.get("sent_by"));
+  const state =
+    states.find((candidate) => candidate === params.get("state")) ?? (sent_by && "sent");
   return { state, sent_by: state === "sent" ? sent_by : undefined, ...readListFilter(search) };
 }
 
@@ -42,7 +43,8 @@ export function toJobFilter({ state, sent_by, ...others }: Filter): EventFilter 
 /** The filter for the API's list and count. */
 export function toQuery(filter: Filter): EventListFilter {
   const { sent_by, event_type, from, to } = filter;
-  // The sweeper can send an event hours after it was recorded.
+  // With `sent_by`, filter by the time of sending: the sweeper can send an event hours after it was
+  // recorded.
   return (
     toJobFilter(filter) ?? { state: "sent", sent_by, event_type, sent_from: from, sent_to: to }
   );

@@ -1,4 +1,5 @@
-// What the pages of events say while a problem of lost work is open.
+// The notes that the pages of events show while the overview has an open problem of lost work: a
+// step ended without an error, but its work was lost or done twice.
 
 import {
   affectedPath,
@@ -17,63 +18,71 @@ export const openOfType = (type: string | undefined): Cause[] =>
     (cause) => hasAffectedEvents(cause) && cause.event_types?.[0] === type,
   );
 
-/** On the list that a card leads to. */
+/** The note above the list of events, when the user came from a problem's card on the overview. */
 export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
-  const all = () => (props.filter.to ? openOfType(props.filter.event_type) : []);
+  const causesOfType = () => (props.filter.to ? openOfType(props.filter.event_type) : []);
   const causes = () =>
-    all().filter(
+    causesOfType().filter(
       ({ recorded_from, failed_at }) =>
         recorded_from === props.filter.from && failed_at === props.filter.to,
     );
-  /** The list has stayed open while the loss went on. */
-  const grown = () =>
-    all().find(({ recorded_from = "", since = "", failed_at = "" }) => {
+  /**
+   * A problem that now covers more time than the filter, because the loss went on while the list
+   * was open.
+   */
+  const grownCause = () =>
+    causesOfType().find(({ recorded_from = "", since = "", failed_at = "" }) => {
       const { from = "", to = "" } = props.filter;
       return since <= to && (to < failed_at || from > recorded_from);
     });
-  const titleOf = (cause: Cause) => t().overview.state.sentence(formatTitle(cause, format));
+  const formatCauseTitle = (cause: Cause) =>
+    t().overview.state.sentence(formatTitle(cause, format));
   return (
     <Show
       when={causes().length > 0}
       fallback={
-        <Show when={grown()}>
+        <Show when={grownCause()}>
           {(cause) => (
             <p class="caution">
-              {titleOf(cause())} <a href={affectedPath(cause())}>{t().lostWork.showAll}</a>
+              {formatCauseTitle(cause())} <a href={affectedPath(cause())}>{t().lostWork.showAll}</a>
             </p>
           )}
         </Show>
       }
     >
       <p class="caution">
-        {[...new Set(causes().map(titleOf))].join(" ")} {t().lostWork.list}
+        {[...new Set(causes().map(formatCauseTitle))].join(" ")} {t().lostWork.list}
       </p>
     </Show>
   );
 }
 
 /**
- * A step that has ended well can still have lost work.
+ * Checks whether a step of the timeline that has ended well has lost work.
  *
  * @param subscriber undefined for the consumer
- * @returns how the step looks then
+ * @returns how to show the step, or undefined if no open problem covers the event
  */
 export function describeLoss(
   { event_id, event }: EventDetail,
   subscriber: string | undefined,
 ): { tone: "warn"; note: string; error?: string } | undefined {
   const at = event?.recorded_at ?? "";
-  const own = openOfType(event?.event_type).filter((one) => one.subscriber === subscriber);
-  const named = own.find((one) => one.event_id === event_id || one.event_ids?.includes(event_id));
+  const stepCauses = openOfType(event?.event_type).filter(
+    (candidate) => candidate.subscriber === subscriber,
+  );
+  const exactCause = stepCauses.find(
+    (candidate) => candidate.event_id === event_id || candidate.event_ids?.includes(event_id),
+  );
   const cause =
-    named ??
-    own.find(
+    exactCause ??
+    stepCauses.find(
       ({ event_ids, recorded_from = "", failed_at = "" }) =>
         !event_ids && recorded_from <= at && at <= failed_at,
     );
   if (cause === undefined) return undefined;
   const words = t().lostWork;
-  return named
+  return exactCause
     ? { tone: "warn", note: words.affected(findEffect(cause)), error: words.warning(cause) }
     : { tone: "warn", note: `${words.mayBeAffected(findEffect(cause))} · ${cause.reason}` };
 }

@@ -9,7 +9,10 @@ import { type Filter, isFinal, isNarrowed } from "./filter.ts";
 /** Explains an empty list: nothing matches, nothing is in this state, or there are no events yet. */
 export function NoEvents(props: { filter: Filter }): JSX.Element {
   const words = () => t().events.empty;
-  /** Alerts about unsent events lead to Pending. It must not look fine while they are all overdue. */
+  /**
+   * Alerts about unsent events link to the tab Pending. That tab must not look fine when it is
+   * empty only because all unsent events are overdue.
+   */
   const overdue = () => {
     const { stale } = overview.data?.backlog ?? {};
     return props.filter.state === "pending" && stale?.count ? stale : undefined;

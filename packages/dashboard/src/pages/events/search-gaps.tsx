@@ -1,9 +1,10 @@
+// Tells the user what a search could not look at, and so where a match is still possible.
 import type { EventHits, Found, RetryingPage } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { has } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 
-/** What the parts of one search have answered so far. */
+/** What the requests of one search have returned so far. */
 export interface Searched {
   readonly found: Found;
   readonly eventSteps: readonly EventHits[];
@@ -20,12 +21,14 @@ export function hiddenContent({ eventSteps, retrying }: Searched): string[] {
     const count = sum(eventSteps.map(({ unsearched }) => unsearched?.[gap] ?? 0));
     return count > 0 ? words[gap](number(count)) : [];
   });
-  const others = retrying ? sum(retrying.queues.map((one) => one.retrying)) - retrying.total : 0;
+  const others = retrying
+    ? sum(retrying.queues.map((queue) => queue.retrying)) - retrying.total
+    : 0;
   return others > 0 ? [...lines, words.retrying(number(others))] : lines;
 }
 
 /** One line for each place that was not read. */
-function unreadPlaces({ found: { waiting }, retrying, stopped }: Searched): string[] {
+function listUnreadPlaces({ found: { waiting }, retrying, stopped }: Searched): string[] {
   const words = t().search.gaps;
   const lines = stopped.map((part) => words.stopped[part]);
   if (waiting === undefined) lines.push(words.queueUnknown);
@@ -36,9 +39,9 @@ function unreadPlaces({ found: { waiting }, retrying, stopped }: Searched): stri
 }
 
 /** Where a match is still possible. Only what applies to this search is listed. */
-export const gapsOf = (searched: Searched): string[] => [
-  ...hiddenContent(searched),
-  ...unreadPlaces(searched),
+export const gapsOf = (progress: Searched): string[] => [
+  ...hiddenContent(progress),
+  ...listUnreadPlaces(progress),
 ];
 
 const sum = (counts: readonly number[]): number => counts.reduce((a, b) => a + b, 0);

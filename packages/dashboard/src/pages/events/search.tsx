@@ -27,11 +27,15 @@ import { has } from "../../state/session.ts";
 import { countText, fullMoment, number, t } from "../../text/text.ts";
 import { gapsOf, hiddenContent, type Searched, SearchGaps } from "./search-gaps.tsx";
 
+/**
+ * Searches events, dead letters and retrying events for a text. The exact id of an event opens that
+ * event.
+ */
 export function SearchPage(): JSX.Element {
   const route = useLocation();
   // During navigation away, the location is already that of the next page.
   const query = createMemo<URLSearchParams>(
-    (before) => (route.pathname === "/search" ? new URLSearchParams(route.search) : before),
+    (previous) => (route.pathname === "/search" ? new URLSearchParams(route.search) : previous),
     new URLSearchParams(),
   );
   const text = () => query().get("text")?.trim() ?? "";
@@ -47,7 +51,7 @@ export function SearchPage(): JSX.Element {
         }
       />
       <Show keyed when={text()} fallback={<Empty kind="noMatch" title={t().frame.searchFor} />}>
-        {(sought) => <LookUp text={sought} opensExact={!query().has("all")} />}
+        {(searchText) => <LookUp text={searchText} opensExact={!query().has("all")} />}
       </Show>
     </>
   );
@@ -55,23 +59,23 @@ export function SearchPage(): JSX.Element {
 
 function LookUp(props: { text: string; opensExact: boolean }): JSX.Element {
   const navigate = useNavigate();
-  const found = createPolled(
+  const lookup = createPolled(
     // A unique name, so that the result of an earlier search is never shown.
     `search ${createUniqueId()}`,
     (signal) => ask(api.search.$get({ query: { text: props.text } }, until(signal))),
     "once",
   );
-  const opensEvent = () => props.opensExact && found.data?.exact;
+  const opensEvent = () => props.opensExact && lookup.data?.exact;
   createEffect(() => {
     if (opensEvent()) navigate(`/events/${encodeURIComponent(props.text)}`, { replace: true });
   });
   createRowKeys();
   return (
-    <Loaded of={found}>
-      {(known) => (
-        // Keyed by the time of the answer: a refresh repeats the whole search.
-        <Show keyed when={!opensEvent() && found.at}>
-          <Results text={props.text} found={known()} />
+    <Loaded of={lookup}>
+      {(found) => (
+        // Keyed by the time of the response: a refresh repeats the whole search.
+        <Show keyed when={!opensEvent() && lookup.at}>
+          <Results text={props.text} found={found()} />
         </Show>
       )}
     </Loaded>
@@ -79,31 +83,31 @@ function LookUp(props: { text: string; opensExact: boolean }): JSX.Element {
 }
 
 /** Keeps the first of each id, so that later hits never move a row that is already shown. */
-function distinct<Item>(items: readonly Item[], idOf: (item: Item) => string): Item[] {
-  return [...Map.groupBy(items, idOf).values()].flatMap((same) => same.slice(0, 1));
+function uniqueBy<Item>(items: readonly Item[], getId: (item: Item) => string): Item[] {
+  return [...Map.groupBy(items, getId).values()].flatMap((duplicates) => duplicates.slice(0, 1));
 }
 
-const timeOf = ({ recorded_at }: Receipt): string =>
+const formatRecordedAt = ({ recorded_at }: Receipt): string =>
   recorded_at ? fullMoment(recorded_at) : t().common.unknown;
 
 /** Shows the hits of the lookup at once, and adds those of the other searches as they arrive. */
 function Results(props: { text: string; found: Found }): JSX.Element {
   const words = () => t().search;
   const { text } = props;
-  const inEvents = createSteps((cursor, signal) =>
+  const eventSearch = createSteps((cursor, signal) =>
     ask(api.search.events.$get({ query: { text, cursor } }, until(signal))),
   );
-  const inDeadLetters = createSteps((cursor, signal) =>
+  const deadLetterSearch = createSteps((cursor, signal) =>
     ask(api.search["dead-letters"].$get({ query: { text, cursor } }, until(signal))),
   );
-  const inRetrying = createSteps(async (_, signal) => {
+  const retryingSearch = createSteps(async (_, signal) => {
     const query = { text, limit: ROWS_AT_ONCE };
     // One page is enough. The Retrying page has the others.
     const page = await ask(api.retrying.$get({ query }, until(signal)));
     return { ...page, next_cursor: undefined };
   });
   // Only the progress bar needs the count, so it must not delay the first hits.
-  const hasBegun = createMemo(() => inEvents.answers().length > 0);
+  const hasBegun = createMemo(() => eventSearch.answers().length > 0);
   const eventCount = createMemo(() =>
     hasBegun()
       ? createPolled(
@@ -114,59 +118,60 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       : undefined,
   );
   const events = createMemo(() =>
-    distinct(
-      [...props.found.events, ...inEvents.answers().flatMap(({ items }) => items)],
+    uniqueBy(
+      [...props.found.events, ...eventSearch.answers().flatMap(({ items }) => items)],
       ({ event_id }) => event_id,
     ),
   );
   const deadLetters = createMemo(() =>
-    distinct(
+    uniqueBy(
       [
         ...props.found.letters,
         ...props.found.closed_letters,
-        ...inDeadLetters.answers().flatMap(({ items }) => items),
+        ...deadLetterSearch.answers().flatMap(({ items }) => items),
       ],
       ({ message_id }) => message_id,
     ),
   );
   const retrying = createMemo(() =>
-    distinct(
-      [...props.found.retrying, ...inRetrying.answers().flatMap(({ items }) => items)],
+    uniqueBy(
+      [...props.found.retrying, ...retryingSearch.answers().flatMap(({ items }) => items)],
       ({ id }) => id,
     ),
   );
-  const retryingTotal = () => Math.max(retrying().length, inRetrying.answers()[0]?.total ?? 0);
+  const retryingTotal = () => Math.max(retrying().length, retryingSearch.answers()[0]?.total ?? 0);
 
-  const searches = [inEvents, inDeadLetters, inRetrying];
+  const searches = [eventSearch, deadLetterSearch, retryingSearch];
   const isDone = () => searches.every(({ state }) => state() === "done");
   const isPaused = () => searches.some(({ state }) => state() === "paused");
   const resume = () => {
     for (const search of searches) search.resume();
   };
-  const scannedEvents = () => inEvents.answers().at(-1)?.scanned ?? 0;
-  const scannedDeadLetters = () => inDeadLetters.answers().at(-1)?.scanned ?? 0;
+  const scannedEvents = () => eventSearch.answers().at(-1)?.scanned ?? 0;
+  const scannedDeadLetters = () => deadLetterSearch.answers().at(-1)?.scanned ?? 0;
   /** Undefined while unknown, and for more events than one step counts. */
   const rowsToSearch = () => {
     const counted = eventCount()?.data;
     return counted?.capped === false
-      ? counted.count + (inDeadLetters.answers()[0]?.total ?? 0)
+      ? counted.count + (deadLetterSearch.answers()[0]?.total ?? 0)
       : undefined;
   };
   const isEmpty = () =>
     [events(), retrying(), deadLetters(), props.found.expired, props.found.superseded].every(
       ({ length }) => length === 0,
     );
-  const parts = { events: inEvents, deadLetters: inDeadLetters, retrying: inRetrying };
-  const searched = (): Searched => ({
+  const parts = { events: eventSearch, deadLetters: deadLetterSearch, retrying: retryingSearch };
+  const progress = (): Searched => ({
     found: props.found,
-    eventSteps: inEvents.answers(),
-    retrying: inRetrying.answers()[0],
+    eventSteps: eventSearch.answers(),
+    retrying: retryingSearch.answers()[0],
     stopped: (["events", "deadLetters", "retrying"] as const).filter(
       (part) => parts[part].state() === "paused",
     ),
   });
-  const gaps = createMemo(() => gapsOf(searched()));
-  // It never says "complete": receipts are in no index, so expired events cannot be counted.
+  const gaps = createMemo(() => gapsOf(progress()));
+  // The summary never says "complete": receipts are in no index, so expired events cannot be
+  // counted.
   const summary = () => {
     const done = has("operator") ? words().done : words().doneWithIds;
     return `${done(number(scannedEvents()), number(scannedDeadLetters()))} ${words().wholeId}`;
@@ -194,7 +199,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       </p>
       <Show when={isPaused()}>
         <Show
-          when={inEvents.error() ?? inDeadLetters.error() ?? inRetrying.error()}
+          when={eventSearch.error() ?? deadLetterSearch.error() ?? retryingSearch.error()}
           fallback={
             <p>
               <Button onPress={resume}>{words().more}</Button>
@@ -213,14 +218,14 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         {(receipt) => (
           <p class="panel row">
             <EventLink whole id={receipt.event_id} />{" "}
-            {words()[receipt.marked ? "marked" : "expired"](timeOf(receipt))}
+            {words()[receipt.marked ? "marked" : "expired"](formatRecordedAt(receipt))}
           </p>
         )}
       </For>
       <For each={props.found.superseded}>
         {(receipt) => (
           <p class="panel row">
-            <Id whole text={receipt.event_id} /> {words().superseded(timeOf(receipt))}
+            <Id whole text={receipt.event_id} /> {words().superseded(formatRecordedAt(receipt))}
           </p>
         )}
       </For>
@@ -229,7 +234,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
           flush
           title={t().frame.places.retrying}
           note={t().common.total(
-            countText({ count: retryingTotal(), capped: inRetrying.state() !== "done" }),
+            countText({ count: retryingTotal(), capped: retryingSearch.state() !== "done" }),
           )}
           actions={
             <a class="small" href={`/retrying?${new URLSearchParams({ text })}`}>
@@ -243,7 +248,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       <Hits
         title={t().frame.places.events}
         items={events()}
-        complete={inEvents.state() === "done"}
+        complete={eventSearch.state() === "done"}
         exportButton={() => (
           <ExportButton
             name="found-events"
@@ -263,7 +268,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       <Hits
         title={words().deadLetters}
         items={deadLetters()}
-        complete={inDeadLetters.state() === "done"}
+        complete={deadLetterSearch.state() === "done"}
         exportButton={() => (
           <ExportButton
             name="found-dead-letters"
@@ -286,7 +291,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         {(shown) => <DeadLetterTable letters={shown()} />}
       </Hits>
       <SearchGaps gaps={gaps()} />
-      <Show when={events().length > 0 && hiddenContent(searched()).length > 0}>
+      <Show when={events().length > 0 && hiddenContent(progress()).length > 0}>
         <p class="quiet small">{words().followUps}</p>
       </Show>
     </>

@@ -4,11 +4,12 @@ export const isRerunOf = ({ subscriber }: Delivery, entry: Step | Delivery): boo
   "action" in entry && entry.action === "subscriber.rerun" && entry.subscriber === subscriber;
 
 /**
- * Puts the deliveries among the steps, which keep their order.
+ * Merges the deliveries to subscribers into an event's steps, by time. The steps keep their order.
  *
- * A subscriber can finish before the row is marked, so no delivery stands before the first `sent`.
- * It can also finish before a job has stored its result, so none stands before its own Repeat handler.
- * An unfinished delivery comes last: each attempt changes its time, and would move it.
+ * A subscriber can finish before the inbox row is marked sent, so no delivery is put before the
+ * first `sent`. It can also finish before a job has stored its result, so no delivery is put before
+ * its own Repeat handler. An unfinished delivery comes last: each attempt changes its time, and
+ * would move it.
  */
 export function inTimeOrder(
   steps: readonly Step[],
@@ -23,12 +24,14 @@ export function inTimeOrder(
       unfinished.push(delivery);
       continue;
     }
-    const cause = Math.max(
+    const causeIndex = Math.max(
       firstSent,
       entries.findLastIndex((entry) => isRerunOf(delivery, entry)),
     );
-    const later = entries.findIndex((entry, index) => index > cause && (entry.at ?? "") > at);
-    entries.splice(later === -1 ? entries.length : later, 0, delivery);
+    const laterIndex = entries.findIndex(
+      (entry, index) => index > causeIndex && (entry.at ?? "") > at,
+    );
+    entries.splice(laterIndex === -1 ? entries.length : laterIndex, 0, delivery);
   }
   return [...entries, ...unfinished];
 }

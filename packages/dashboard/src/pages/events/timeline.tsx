@@ -24,16 +24,16 @@ export function Timeline(props: {
   const steps = () => props.detail.timeline;
   const isMarked = () => props.detail.receipt?.marked;
   const deliveries = () => props.deliveries?.data?.items ?? [];
-  const skipping = (reason: Delivery["reason"]) =>
+  const listSkipping = (reason: Delivery["reason"]) =>
     deliveries()
-      .filter((one) => one.reason === reason && isSkipped(one, props.retries))
+      .filter((delivery) => delivery.reason === reason && isSkipped(delivery, props.retries))
       .map(({ subscriber }) => subscriber);
   const mayRunAgain = () =>
     has("admin") && props.detail.event?.state === "sent" && !props.detail.event.erased_at;
   const entries = () =>
     inTimeOrder(
       steps().filter(({ kind }) => kind !== "expires"),
-      deliveries().filter((one) => !isSkipped(one, props.retries)),
+      deliveries().filter((delivery) => !isSkipped(delivery, props.retries)),
     );
   return (
     <>
@@ -97,9 +97,9 @@ export function Timeline(props: {
       </Show>
       <For each={["no_handler", "not_in_types"] as const}>
         {(reason) => (
-          <Show when={skipping(reason).length > 0}>
+          <Show when={listSkipping(reason).length > 0}>
             <p class="small quiet">
-              {t().event.skipping(skipping(reason).join(", "), t().event.skipReasons[reason])}
+              {t().event.skipping(listSkipping(reason).join(", "), t().event.skipReasons[reason])}
             </p>
           </Show>
         )}
@@ -110,7 +110,10 @@ export function Timeline(props: {
 
 const SKIPS = { once: "used_once", remember: "used_remember", unknown: "steps_unknown" } as const;
 
-/** One folded line for all subscribers, because most handlers of a healthy app call `once`. */
+/**
+ * Says why Repeat handler is not offered. It is one folded line for all subscribers, because most
+ * handlers of a healthy app call `once`.
+ */
 function WhyNoRerun(props: { deliveries: readonly Delivery[] }): JSX.Element {
   const words = () => t().runAgain;
   const refused = () =>
@@ -123,7 +126,7 @@ function WhyNoRerun(props: { deliveries: readonly Delivery[] }): JSX.Element {
         <summary>
           {words().whyNot(
             refused()
-              .map((one) => one.subscriber)
+              .map((refusal) => refusal.subscriber)
               .join(t().jobs.list),
           )}
         </summary>
@@ -142,7 +145,10 @@ function WhyNoRerun(props: { deliveries: readonly Delivery[] }): JSX.Element {
 
 type PolledDeliveries = ReturnType<typeof pollDeliveries>;
 
-/** A request of its own, so that the rest of the page works while SNS is unavailable. */
+/**
+ * Polls the deliveries of an event after it was sent. This is a separate request, so that the rest
+ * of the page works while SNS is unavailable.
+ */
 export function createDeliveries(detail: () => EventDetail | undefined) {
   const sentId = createMemo(() => {
     const { event_id, event, timeline, receipt } = detail() ?? {};
@@ -168,7 +174,12 @@ interface StepView {
 
 function describeStep(step: Step, isAhead: boolean): StepView {
   const words = t().event.steps;
-  const view = (icon: IconName, tone: StepView["tone"], title: string, ...notes: unknown[]) => ({
+  const buildView = (
+    icon: IconName,
+    tone: StepView["tone"],
+    title: string,
+    ...notes: unknown[]
+  ) => ({
     icon,
     tone,
     title,
@@ -178,29 +189,40 @@ function describeStep(step: Step, isAhead: boolean): StepView {
     case "received": {
       const { envelope, receive_count: times = 1 } = step;
       const receives = times > 1 && words.receives(number(times));
-      return view("letters", "idle", words.received, envelope !== "plain" && envelope, receives);
+      return buildView(
+        "letters",
+        "idle",
+        words.received,
+        envelope !== "plain" && envelope,
+        receives,
+      );
     }
     case "recorded":
-      return view("check", "good", words.recorded);
+      return buildView("check", "good", words.recorded);
     case "sent": {
       const title = words.sent(step.sent_by && t().common.sentBy[step.sent_by]);
-      return view("send", "good", title, words.attempts(step.attempts ?? 1));
+      return buildView("send", "good", title, words.attempts(step.attempts ?? 1));
     }
     case "no_notification":
-      return view("check", "good", t().common.states.no_notification, words.final);
+      return buildView("check", "good", t().common.states.no_notification, words.final);
     case "parked":
-      return view("pause", "bad", words.stopped, words.attempts(step.attempts ?? 0));
+      return buildView("pause", "bad", words.stopped, words.attempts(step.attempts ?? 0));
     case "due": {
       const note = step.attempts && words.attempts(step.attempts);
-      return view("clock", isAhead ? "idle" : "warn", isAhead ? words.due : words.wasDue, note);
+      return buildView(
+        "clock",
+        isAhead ? "idle" : "warn",
+        isAhead ? words.due : words.wasDue,
+        note,
+      );
     }
     case "action": {
       const to = step.subscriber && t().sendAgain.to(step.subscriber);
       const by = step.reason ? `${step.actor}: ${step.reason}` : step.actor;
-      return view("person", "accent", t().activity.actionOf(step.action), to, by);
+      return buildView("person", "accent", t().activity.actionOf(step.action), to, by);
     }
     case "expires":
-      return view("clock", "idle", isAhead ? words.expires : words.expired);
+      return buildView("clock", "idle", isAhead ? words.expires : words.expired);
   }
 }
 

@@ -15,18 +15,19 @@ export interface Total {
 const RECOUNT_MILLISECONDS = 300_000;
 
 /**
- * The exact number of events that match a filter. It is capped until the last step has answered.
- * Counting reads every key, so it is not polled: only the user's actions repeat it.
+ * Counts the events that match a filter, in steps. The count is capped (a lower bound) until the
+ * last step has responded. Counting reads every key, so it is not polled: only the user's actions
+ * repeat it.
  */
 export function createTotal(filter: Filter) {
-  const step = (cursor: string | undefined, signal: AbortSignal) =>
+  const fetchStep = (cursor: string | undefined, signal: AbortSignal) =>
     askCount(api["event-count"].$get({ query: { ...toQuery(filter), cursor } }, until(signal)));
-  let latest: (Awaited<ReturnType<typeof step>> & { readonly at: number }) | undefined;
+  let latest: (Awaited<ReturnType<typeof fetchStep>> & { readonly at: number }) | undefined;
   const first = createPolled(
     `count ${pathOf(filter)}`,
     async (signal) => {
       if (!latest?.capped || Date.now() - latest.at > RECOUNT_MILLISECONDS) {
-        latest = { ...(await step(undefined, signal)), at: Date.now() };
+        latest = { ...(await fetchStep(undefined, signal)), at: Date.now() };
       }
       return { ...latest };
     },
@@ -35,7 +36,7 @@ export function createTotal(filter: Filter) {
   const rest = createMemo(() => {
     // Reading `at` starts the steps again after each recount.
     const start = first.data?.at && first.data.next_cursor;
-    return start ? createSteps((cursor, signal) => step(cursor ?? start, signal)) : undefined;
+    return start ? createSteps((cursor, signal) => fetchStep(cursor ?? start, signal)) : undefined;
   });
   return {
     count(): Total | undefined {

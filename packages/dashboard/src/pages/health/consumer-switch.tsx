@@ -28,8 +28,8 @@ export function ConsumerSwitch(props: {
             {...words()}
             needs="operator"
             onClose={() => setChosen(undefined)}
-            act={async (reason, once) => {
-              await ask(api.consumer[action].$post({ json: { reason }, ...once }));
+            act={async (reason, idempotency) => {
+              await ask(api.consumer[action].$post({ json: { reason }, ...idempotency }));
               return { tone: "good", text: words().done };
             }}
           >

@@ -4,6 +4,7 @@ import { api, ask } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { moment, t } from "../../text/text.ts";
 
+/** Marks a problem of lost work as fixed, up to the last warning that the operator has seen. */
 export function MarkFixedDialog(props: {
   cause: Cause;
   title: string;
@@ -18,8 +19,8 @@ export function MarkFixedDialog(props: {
       {...words()}
       needs="operator"
       onClose={props.onClose}
-      act={async (reason, once) => {
-        const request = { json: { ...seen, reason }, ...once };
+      act={async (reason, idempotency) => {
+        const request = { json: { ...seen, reason }, ...idempotency };
         const { still_open } = await ask(api["lost-work"]["mark-fixed"].$post(request));
         return still_open
           ? { tone: "warn", text: words().stillOpen }

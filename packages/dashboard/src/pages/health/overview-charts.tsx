@@ -44,7 +44,7 @@ export function OverviewCharts(props: ReturnType<typeof createMetrics>): JSX.Ele
         />
       </div>
       <div class="charts">
-        <Loaded of={props.metrics}>{(known) => <Charts metrics={known()} />}</Loaded>
+        <Loaded of={props.metrics}>{(metrics) => <Charts metrics={metrics()} />}</Loaded>
       </div>
       <p class="quiet small">
         {t().overview.approximate}
@@ -54,7 +54,7 @@ export function OverviewCharts(props: ReturnType<typeof createMetrics>): JSX.Ele
   );
 }
 
-/** Both have the same bars on the same time axis, so that they can be compared. */
+/** Both charts have the same bars on the same time axis, so that they can be compared. */
 function Charts(props: { metrics: Metrics }): JSX.Element {
   const words = () => t().overview.charts;
   const points = () => props.metrics.points;
@@ -64,15 +64,15 @@ function Charts(props: { metrics: Metrics }): JSX.Element {
     unfinished: points().filter(({ unfinished }) => unfinished).length,
     deploys: props.metrics.deploys.map(({ at }) => Date.parse(at)),
   }));
-  const seriesOf = ([name, fill]: (typeof flow | typeof delays)[number]) => ({
+  const toSeries = ([name, fill]: (typeof flow | typeof delays)[number]) => ({
     label: words()[name],
     values: points().map((point) => point[name]),
     fill,
   });
   const counts = createMemo(() =>
-    flow.filter(([name], index) => index < 2 || props.metrics.total[name] > 0).map(seriesOf),
+    flow.filter(([name], index) => index < 2 || props.metrics.total[name] > 0).map(toSeries),
   );
-  const times = createMemo(() => delays.map(seriesOf));
+  const times = createMemo(() => delays.map(toSeries));
   return (
     <>
       <Chart

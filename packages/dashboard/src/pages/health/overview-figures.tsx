@@ -19,23 +19,25 @@ export function TtlPanel(): JSX.Element {
     (signal) => ask(api["event-expiry"].$get({}, until(signal))),
     60,
   );
-  const oldest = (days: number) =>
+  const toExpiringPath = (days: number) =>
     `/events?to=${new Date(now() - (days - 1) * DAY_MILLISECONDS).toISOString()}`;
   return (
     <Panel flush title={t().event.ttl.title}>
       <Loaded of={expiry}>
-        {(known) => (
+        {(figures) => (
           <dl class="figures">
             <Figure name={words().kept} note={words().unsent}>
-              {words().days(number(known().retention_days))}
+              {words().days(number(figures().retention_days))}
             </Figure>
             <Figure
               name={words().expiring}
               note={words().receipts}
-              href={known().next_day.count > 0 ? oldest(known().retention_days) : undefined}
+              href={
+                figures().next_day.count > 0 ? toExpiringPath(figures().retention_days) : undefined
+              }
             >
-              <small>{!known().exact && known().next_day.count > 0 && t().counts.about}</small>{" "}
-              {countText(known().next_day)}
+              <small>{!figures().exact && figures().next_day.count > 0 && t().counts.about}</small>{" "}
+              {countText(figures().next_day)}
             </Figure>
           </dl>
         )}

@@ -20,14 +20,17 @@ import { isOfDemo, RecoveryDemo } from "./recovery-demo.tsx";
 /** The verdict's icon, by its tone. */
 const icons = { bad: "stop", warn: "warning", calm: "clock", good: "check", idle: "info" } as const;
 
-/** An older answer is shown with its time. */
+/** An overview that is older than this is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
 
 const answeredAt = (): number => overview.at + aheadMilliseconds();
 const hasFailed = (): boolean => Boolean(reach.offline() || reach.silent() || overview.error);
 const isOld = (): boolean => hasFailed() || now() - answeredAt() > CURRENT_MILLISECONDS;
 
-/** The verdict and the problems come first. The states, the TTL, the sweeper and the details follow. */
+/**
+ * The start page. The verdict (the system's state in one phrase) and the cards of the problems come
+ * first. The counts by state, the TTL, the sweeper and the details follow.
+ */
 export function OverviewPage(): JSX.Element {
   followOverview();
   const metrics = createMetrics();
@@ -39,11 +42,13 @@ export function OverviewPage(): JSX.Element {
     ),
   );
   const folds = createFolds(cards);
-  // Above the demo, its own card would push the steps down while the user reads them.
+  // The recovery demo causes a card of its own. Above the demo, that card would push the demo's
+  // steps down while the user reads them.
   const listed = createMemo(() => cards().filter((card) => !isOfDemo(card)));
-  // A correct app can have waiting events all day. They must not take the place of the states.
+  // A correct app can have waiting events all day. Their cards must not push the counts by state
+  // down.
   const hasProblem = createMemo(() => listed().some(({ cause }) => !isWait(cause)));
-  const heading = createMemo(() => currentHeading(cards()));
+  const heading = createMemo(() => buildHeading(cards()));
   const verdict = () => heading().verdict;
   // A hidden tab does not poll, so its title must not show a state.
   const title = () => (paused() === "hidden" ? t().frame.places.overview : verdict());
@@ -65,7 +70,7 @@ export function OverviewPage(): JSX.Element {
               <Icon name={icons[tone()]} size={18} />
               {[me.data?.component, verdict()].filter(Boolean).join(": ")}
             </span>
-            <Show when={!hasFailed() && countOfProblems(cards())}>
+            <Show when={!hasFailed() && formatProblemCount(cards())}>
               {(count) => <span class="verdict-count">{count()}</span>}
             </Show>
           </>
@@ -99,9 +104,9 @@ export function OverviewPage(): JSX.Element {
       <h2 class="section-title">{t().pipeline.title}</h2>
       <Pipeline overview={overview.data} isOld={isOld()} />
       <Loaded of={overview}>
-        {(known) => (
+        {(data) => (
           <Show
-            when={!known().is_new || cards().length > 0}
+            when={!data().is_new || cards().length > 0}
             fallback={<Empty kind="nothing">{t().overview.nothingYetBody}</Empty>}
           >
             <OverviewCharts {...metrics} />
@@ -112,18 +117,22 @@ export function OverviewPage(): JSX.Element {
   );
 }
 
-/** A wait on purpose is no problem. The overview does not say how many groups lack a card. */
-function countOfProblems(cards: readonly Card[]): string | undefined {
+/**
+ * Events that wait on purpose are not a problem. The count is capped if some groups have no card of
+ * their own, because the overview does not say how many.
+ */
+function formatProblemCount(cards: readonly Card[]): string | undefined {
   const count = cards.filter(({ cause }) => !isWait(cause)).length;
   const capped = cards.some(({ isRest }) => isRest);
   return count > 0 ? t().overview.problemCount(countText({ count, capped })) : undefined;
 }
 
-function currentHeading(cards: readonly Card[]): Heading {
+function buildHeading(cards: readonly Card[]): Heading {
   const { state } = t().overview;
   const { data, error } = overview;
   if (hasFailed()) {
-    // The overview survives an outage of every other service.
+    // The overview still responds during an outage of any other service, so "unavailable" means
+    // DynamoDB.
     const isDynamoDb = error instanceof Refused && error.problem.code === "unavailable";
     const service = isDynamoDb ? "DynamoDB" : state.api;
     const why = data ? state.noDataSince(service, moment(answeredAt())) : state.unanswered(service);

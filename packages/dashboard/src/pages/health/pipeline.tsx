@@ -8,28 +8,28 @@ import { asUnknown, hasProblem, type Mark, type Part, partsOf } from "./pipeline
 /** With more subscribers than this, those without a problem are folded into one row. */
 const SUBSCRIBER_ROWS = 3;
 
-/** The way of an event from the consumer to each subscriber, and where events are stuck. */
+/** The path of an event from the consumer to each subscriber, and where events are stuck. */
 export function Pipeline(props: { overview: Overview | undefined; isOld: boolean }): JSX.Element {
   const words = () => t().pipeline;
   const lastKnown = createMemo(() => partsOf(props.overview));
   // The page computes `isOld` every second.
   const isOld = createMemo(() => props.isOld);
   const parts = createMemo(() => (isOld() ? asUnknown(lastKnown()) : lastKnown()));
-  const rows = createMemo(() => {
+  const rowCount = createMemo(() => {
     const { subscribers } = lastKnown();
-    const rows = Math.max(SUBSCRIBER_ROWS - 1, subscribers.filter(hasProblem).length);
+    const unfoldedCount = Math.max(SUBSCRIBER_ROWS - 1, subscribers.filter(hasProblem).length);
     // Folding one subscriber would save no room.
-    return subscribers.length > rows + 1 ? rows : subscribers.length;
+    return subscribers.length > unfoldedCount + 1 ? unfoldedCount : subscribers.length;
   });
-  const folded = () => parts().subscribers.slice(rows());
-  const hasNone = () => props.overview?.subscribers?.length === 0 && rows() === 0;
+  const folded = () => parts().subscribers.slice(rowCount());
+  const hasNone = () => props.overview?.subscribers?.length === 0 && rowCount() === 0;
   return (
     <section class="pipeline" aria-label={words().title}>
       <ol class="parts">
         <Index each={parts().main}>{(part) => <PartItem part={part()} />}</Index>
       </ol>
       <ul class="branches" aria-label={t().subscribers.title}>
-        <Index each={parts().subscribers.slice(0, rows())}>
+        <Index each={parts().subscribers.slice(0, rowCount())}>
           {(part) => <PartItem part={part()} />}
         </Index>
         <Show when={folded().length > 0}>

@@ -26,12 +26,12 @@ export const severityTones = { critical: "bad", warning: "warn", info: "calm" } 
 
 export const needsAction = ({ cause }: Card): boolean => cause.severity !== "info";
 
-/** Events wait on purpose, and still have time. */
+/** Whether the cause is only that events wait on purpose, and they still have time. */
 export const isWait = ({ code, severity }: Card["cause"]): boolean =>
   causeTable[code].isWait === true && severity === "info";
 
-/** It stays the same while a problem's title, count, severity and place change. */
-function keyOf({ cause, group }: Card): string {
+/** A key that stays the same while a problem's title, count, severity and position change. */
+function buildCardKey({ cause, group }: Card): string {
   const { alert } = causeTable[cause.code];
   const fields = alert === "never" ? [] : (alert.per ?? []);
   return JSON.stringify([
@@ -42,36 +42,42 @@ function keyOf({ cause, group }: Card): string {
   ]);
 }
 
-/** Two causes can share an alert, such as two kinds of wait of one type. Each keeps its line. */
-const byKey = (cards: readonly Card[]): ReadonlyMap<string, Card> => {
-  const found = new Map<string, Card>();
+/**
+ * Two causes can share an alert and so a key, such as two kinds of wait of one event type. The
+ * later one gets a suffix, so that each keeps its line.
+ */
+const indexByKey = (cards: readonly Card[]): ReadonlyMap<string, Card> => {
+  const cardsByKey = new Map<string, Card>();
   for (const card of cards) {
-    let key = keyOf(card);
-    while (found.has(key)) key += "+";
-    found.set(key, card);
+    let key = buildCardKey(card);
+    while (cardsByKey.has(key)) key += "+";
+    cardsByKey.set(key, card);
   }
-  return found;
+  return cardsByKey;
 };
 
 type Folds = ReturnType<typeof createFolds>;
 
-/** What the user has unfolded or folded. A problem that is over loses its choice. */
+/**
+ * Remembers which cards the user has unfolded or folded. The choice is forgotten when the problem
+ * is over.
+ */
 export function createFolds(cards: () => readonly Card[]) {
   const [choices, setChoices] = createSignal<ReadonlyMap<string, boolean>>(new Map());
   createEffect(() => {
-    const current = byKey(cards());
-    setChoices((all) => new Map([...all].filter(([key]) => current.has(key))));
+    const current = indexByKey(cards());
+    setChoices((previous) => new Map([...previous].filter(([key]) => current.has(key))));
   });
   return {
     isOpen: (key: string): boolean | undefined => choices().get(key),
     choose: (key: string, isOpen: boolean): void =>
-      void setChoices((all) => new Map(all).set(key, isOpen)),
+      void setChoices((previous) => new Map(previous).set(key, isOpen)),
   };
 }
 
 /** One line for each problem. Only the first is open, and only it can have a filled button. */
 export function Problems(props: { cards: readonly Card[]; folds: Folds }): JSX.Element {
-  const cards = createMemo(() => byKey(props.cards));
+  const cards = createMemo(() => indexByKey(props.cards));
   // A browser takes the focus from an element that moves to another place in its list.
   let focused: Element | null = null;
   createComputed(
@@ -111,7 +117,7 @@ export function Problems(props: { cards: readonly Card[]; folds: Folds }): JSX.E
   );
 }
 
-function standingOf(cause: Card["cause"]): string {
+function formatStanding(cause: Card["cause"]): string {
   const { code, severity, error } = cause;
   const words = t().overview;
   if (isWait(cause) || (severity === "info" && cause.paused_until)) return words.waiting;
@@ -141,7 +147,7 @@ function CardItem(props: {
   return (
     <li ref={item} class={`problem-card tone-${tone()}`}>
       <div class="problem-line">
-        <Pill tone={tone()}>{standingOf(cause())}</Pill>
+        <Pill tone={tone()}>{formatStanding(cause())}</Pill>
         <h2>
           <button
             type="button"
@@ -174,7 +180,7 @@ function CardItem(props: {
           </Show>
         </Show>
       </div>
-      {/* Once the user works in it, it stays open when another problem becomes the first. */}
+      {/* Once the user works in a card, it stays open when another problem becomes the first. */}
       <div
         id={id}
         class="problem-body"

@@ -10,16 +10,19 @@ export const RANGES = ["five", "quarter", "hour", "day"] as const;
 type Range = (typeof RANGES)[number];
 const MINUTES: Readonly<Record<Range, number>> = { five: 5, quarter: 15, hour: 60, day: 1_440 };
 
-const stepOf = (range: Range) => (range === "day" ? "hour" : "minute");
+const chooseStep = (range: Range) => (range === "day" ? "hour" : "minute");
 
-/** The start of a period, so that the first bar is complete. Times are epoch milliseconds. */
-function startOf(range: Range, end: number): number {
+/**
+ * The start of a range, rounded down to a whole period so that the first bar is complete. Times are
+ * epoch milliseconds.
+ */
+function computeRangeStart(range: Range, end: number): number {
   const start = end - MINUTES[range] * 60_000;
-  return start - (start % PERIOD_MILLISECONDS[stepOf(range)]);
+  return start - (start % PERIOD_MILLISECONDS[chooseStep(range)]);
 }
 
 /** The first count, run of the sweeper or deploy, in epoch milliseconds. Infinity if there is none. */
-function firstDataAt({ points, runs, deploys }: Metrics): number {
+function findFirstDataTime({ points, runs, deploys }: Metrics): number {
   const counted = points.find((point) =>
     Object.values(point).some((value) => typeof value === "number" && value > 0),
   );
@@ -27,33 +30,39 @@ function firstDataAt({ points, runs, deploys }: Metrics): number {
   return Math.min(...times.map((at) => (at === undefined ? Infinity : Date.parse(at))));
 }
 
-/** Cuts an hour to the shortest range that has all its data. So its totals stay true. */
-function fitted(hour: Metrics): Metrics & { range: Range } {
+/**
+ * Cuts an hour of metrics to the shortest range that has all its data, so that the totals stay
+ * true.
+ */
+function fitRangeToData(hour: Metrics): Metrics & { range: Range } {
   const end = Date.parse(hour.to);
   const range = (["five", "quarter"] as const).find(
-    (one) => startOf(one, end) <= firstDataAt(hour),
+    (candidate) => computeRangeStart(candidate, end) <= findFirstDataTime(hour),
   );
   if (range === undefined) return { ...hour, range: "hour" };
-  const from = new Date(startOf(range, end)).toISOString();
+  const from = new Date(computeRangeStart(range, end)).toISOString();
   return { ...hour, range, from, points: hour.points.filter(({ at }) => at >= from) };
 }
 
 /** The user's choice lasts while they visit other pages. */
 const [chosen, setRange] = createSignal<Range>();
 
-/** Polls the metrics of the chosen range. Until one is chosen, it grows with the data, up to an hour. */
+/**
+ * Polls the metrics of the chosen range. Until one is chosen, the range grows with the data, up to
+ * an hour.
+ */
 export function createMetrics() {
   const metrics = createPolled(
     "metrics",
     async (signal) => {
       const range = chosen();
-      const asked = range ?? "hour";
+      const requestedRange = range ?? "hour";
       const query = {
-        from: new Date(startOf(asked, now())).toISOString(),
-        step: stepOf(asked),
+        from: new Date(computeRangeStart(requestedRange, now())).toISOString(),
+        step: chooseStep(requestedRange),
       } as const;
-      const answer = await ask(api.metrics.$get({ query }, until(signal)));
-      return range ? { ...answer, range } : fitted(answer);
+      const response = await ask(api.metrics.$get({ query }, until(signal)));
+      return range ? { ...response, range } : fitRangeToData(response);
     },
     15,
   );

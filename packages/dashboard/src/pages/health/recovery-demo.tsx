@@ -17,35 +17,35 @@ const words = () => t().sandbox.recovery;
 
 // Outside the component, so that a run continues while the user looks at the event's own page.
 const [busy, setBusy] = createSignal(false);
-const [answers, setAnswers] = createSignal<readonly RecoveryStep[]>([]);
+const [steps, setSteps] = createSignal<readonly RecoveryStep[]>([]);
 const [error, setError] = createSignal<unknown>();
 
-const hasSteps = (): boolean => busy() || answers()[0]?.event !== undefined;
+const hasSteps = (): boolean => busy() || steps()[0]?.event !== undefined;
 
 /** Whether the card is about the notification that the demo has made stuck. */
 export const isOfDemo = ({ cause: { code, severity } }: Card): boolean =>
   hasSteps() && severity === "info" && (code === "not_announcing" || code === "catching_up");
 
-function show(answer: RecoveryStep): void {
-  setAnswers([...answers(), answer]);
+function showStep(step: RecoveryStep): void {
+  setSteps([...steps(), step]);
   boost();
 }
 
 function clear(): void {
-  setAnswers([]);
+  setSteps([]);
   setError();
 }
 
-async function run(): Promise<void> {
+async function runDemo(): Promise<void> {
   clear();
   setBusy(true);
   try {
     const stuck = await ask(api.sandbox.refuse.$post({ json: {}, header: {} }));
-    show(stuck);
+    showStep(stuck);
     if (stuck.event?.state === "pending") {
       await new Promise((resolve) => setTimeout(resolve, READING_MILLISECONDS));
       const json = { event_id: stuck.event.event_id };
-      show(await ask(api.sandbox.recover.$post({ json, header: {} })));
+      showStep(await ask(api.sandbox.recover.$post({ json, header: {} })));
     }
   } catch (failure) {
     setError(failure);
@@ -54,9 +54,11 @@ async function run(): Promise<void> {
 }
 
 /**
- * On the local system: SNS refuses one notification, and the real sweeper sends it.
+ * A demo of the recovery, only on the local system: SNS refuses one notification, and the real
+ * sweeper sends it.
  *
- * @param props.isQuiet a problem needs action, so its button must be the only filled one
+ * @param props.isQuiet a problem needs action. The problem's button must be the only filled one, so
+ * the demo's button is quiet.
  */
 export function RecoveryDemo(props: { isQuiet: boolean }): JSX.Element {
   return (
@@ -73,7 +75,7 @@ function Demo(props: { isQuiet: boolean }): JSX.Element {
   // An app without demo events can only send one of its own again.
   const lacksEvent = () => overview.data?.is_new && sandbox()?.has_demo === false;
   onCleanup(() => busy() || clear());
-  const obstacle = () => answers().at(-1)?.obstacle;
+  const obstacle = () => steps().at(-1)?.obstacle;
   return (
     <Show when={!lacksEvent()}>
       <section
@@ -88,20 +90,20 @@ function Demo(props: { isQuiet: boolean }): JSX.Element {
           look={props.isQuiet ? "quiet" : isEmpty() ? "plain" : "main"}
           needs="operator"
           busy={busy()}
-          onPress={() => void run()}
+          onPress={() => void runDemo()}
         >
           {words().button}
         </Button>
         <div role="status">
           <Show when={hasSteps()}>
-            <Steps refused={answers()[0]?.event} swept={answers()[1]} />
+            <Steps refused={steps()[0]?.event} swept={steps()[1]} />
           </Show>
           <Show when={obstacle()}>
-            {(known) => (
+            {(code) => (
               <p class="line caution">
-                {words().obstacles[known()]}
+                {words().obstacles[code()]}
                 {/* The overview has a card for each of the other obstacles. */}
-                <Show when={known() === "faults" || known() === "no_event"}>
+                <Show when={code() === "faults" || code() === "no_event"}>
                   <a href="/sandbox">{t().frame.places.sandbox}</a>
                 </Show>
               </p>
@@ -164,16 +166,16 @@ function Row(props: { event: Event }): JSX.Element {
   return (
     <>
       <StatePill state={props.event.state} />
-      <strong>{ttlOf(props.event)}</strong>
-      {senderOf(props.event)}
+      <strong>{formatTtl(props.event)}</strong>
+      {formatSender(props.event)}
     </>
   );
 }
 
-const senderOf = ({ sent_by }: Event) =>
+const formatSender = ({ sent_by }: Event) =>
   sent_by && t().event.steps.sent(t().common.sentBy[sent_by]);
 
-function ttlOf({ ttl, keep }: Event): string {
+function formatTtl({ ttl, keep }: Event): string {
   if (ttl) return `TTL ${moment(ttl * 1_000)}`;
   return keep ? t().event.ttl.kept : words().noTtl;
 }

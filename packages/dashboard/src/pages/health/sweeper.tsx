@@ -21,8 +21,8 @@ import { SENT_BY_SWEEPER, SweeperPill } from "./overview-figures.tsx";
 export function SweeperPage(): JSX.Element {
   followOverview();
   const sweeper = () => overview.data?.sweeper;
-  const [open, setOpen] = createSignal<"run" | "pause" | "resume">();
-  const close = () => setOpen(undefined);
+  const [openDialog, setOpenDialog] = createSignal<"run" | "pause" | "resume">();
+  const close = () => setOpenDialog(undefined);
   const words = () => t().sweeper;
   const pause = () => sweeper()?.pause;
   return (
@@ -36,42 +36,42 @@ export function SweeperPage(): JSX.Element {
               needs="operator"
               icon={pause() ? "play" : "pause"}
               look={pause() ? "main" : "plain"}
-              onPress={() => setOpen(pause() ? "resume" : "pause")}
+              onPress={() => setOpenDialog(pause() ? "resume" : "pause")}
             >
               {pause() ? words().resume.submit : words().pause.submit}
             </Button>
-            <Button needs="operator" icon="sweeper" onPress={() => setOpen("run")}>
+            <Button needs="operator" icon="sweeper" onPress={() => setOpenDialog("run")}>
               {words().run.submit}
             </Button>
           </>
         }
       />
-      <Loaded of={overview}>{(known) => <Status sweeper={known().sweeper} />}</Loaded>
+      <Loaded of={overview}>{(data) => <Status sweeper={data().sweeper} />}</Loaded>
       <Runs />
       <Switch>
-        <Match when={open() === "pause"}>
+        <Match when={openDialog() === "pause"}>
           <PauseDialog onClose={close} />
         </Match>
-        <Match when={open() === "resume"}>
+        <Match when={openDialog() === "resume"}>
           <ActionDialog
             {...words().resume}
             needs="operator"
             onClose={close}
-            act={async (reason, once) => {
-              await ask(api.sweeper.resume.$post({ json: { reason }, ...once }));
+            act={async (reason, idempotency) => {
+              await ask(api.sweeper.resume.$post({ json: { reason }, ...idempotency }));
               return { tone: "good", text: words().resume.done };
             }}
           >
             <p>{words().resume.body}</p>
           </ActionDialog>
         </Match>
-        <Match when={open() === "run"}>
+        <Match when={openDialog() === "run"}>
           <ActionDialog
             {...words().run}
             needs="operator"
             onClose={close}
-            act={async (reason, once) => {
-              const run = await ask(api.sweeper.run.$post({ json: { reason }, ...once }));
+            act={async (reason, idempotency) => {
+              const run = await ask(api.sweeper.run.$post({ json: { reason }, ...idempotency }));
               const text = words().run.done(number(run.sent), number(run.remaining));
               return { tone: run.failed > 0 || run.status !== "done" ? "warn" : "good", text };
             }}
@@ -150,7 +150,8 @@ function Runs(): JSX.Element {
     { prepends: true },
   );
   /** In an outage every run has the same error. Only the newest shows it. */
-  const firstWith = (error: string | undefined) => list.items.find((run) => run.error === error);
+  const findNewestWithError = (error: string | undefined) =>
+    list.items.find((run) => run.error === error);
   return (
     <Panel
       title={words().title}
@@ -186,7 +187,7 @@ function Runs(): JSX.Element {
               "idle" in row ? (
                 <IdleRow runs={row.idle} />
               ) : (
-                <RunRow run={row} isFirst={firstWith(row.error) === row} />
+                <RunRow run={row} isFirst={findNewestWithError(row.error) === row} />
               )
             }
           </For>
@@ -218,7 +219,10 @@ const runTones: Readonly<Record<SweepRun["status"] | "killed", Tone>> = {
   killed: "bad",
 };
 
-/** Longer than the sweeper function's timeout. */
+/**
+ * A run that is still "running" after this time was killed. The time is longer than the sweeper
+ * function's timeout.
+ */
 const KILLED_MILLISECONDS = 120_000;
 
 function RunRow(props: { run: SweepRun; isFirst: boolean }): JSX.Element {
@@ -284,8 +288,8 @@ function PauseDialog(props: { onClose: () => void }): JSX.Element {
       {...words()}
       needs="operator"
       onClose={props.onClose}
-      act={async (reason, once) => {
-        await ask(api.sweeper.pause.$post({ json: { reason, until: end() }, ...once }));
+      act={async (reason, idempotency) => {
+        await ask(api.sweeper.pause.$post({ json: { reason, until: end() }, ...idempotency }));
         return { tone: "good", text: words().done };
       }}
     >

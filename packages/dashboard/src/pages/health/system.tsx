@@ -12,7 +12,7 @@ import { followOverview, me, overview } from "../../state/session.ts";
 import { duration, number, t } from "../../text/text.ts";
 import { ConsumerSwitch } from "./consumer-switch.tsx";
 
-/** In the order of the list. */
+/** The checks are listed in this order of their results. */
 const tones = {
   failure: "bad",
   warning: "warn",
@@ -41,10 +41,10 @@ export function SystemPage(): JSX.Element {
         }
       />
       <Loaded of={checks}>
-        {(known) => (
+        {(report) => (
           <ul class="panel findings" aria-label={t().system.checks}>
             <For
-              each={known().checks.toSorted(
+              each={report().checks.toSorted(
                 (a, b) => order.indexOf(a.result) - order.indexOf(b.result),
               )}
             >
@@ -62,7 +62,7 @@ export function SystemPage(): JSX.Element {
 function CheckItem(props: { check: Check }): JSX.Element {
   const words = () => t().system.of[props.check.id];
   const isWrong = () => ["warning", "failure"].includes(props.check.result);
-  const shown = (name: string, value: string | number) => {
+  const formatFact = (name: string, value: string | number) => {
     if (typeof value === "string") return t().system.values[value] ?? value;
     if (!name.endsWith("_seconds")) return number(value);
     return `${value < 0 ? "−" : ""}${duration(Math.abs(value))}`;
@@ -77,7 +77,7 @@ function CheckItem(props: { check: Check }): JSX.Element {
       <dl class="line evidence">
         <For each={Object.entries(props.check.facts)}>
           {([name, value]) => (
-            <Fact name={t().system.facts[name] ?? name}>{shown(name, value)}</Fact>
+            <Fact name={t().system.facts[name] ?? name}>{formatFact(name, value)}</Fact>
           )}
         </For>
       </dl>
@@ -140,11 +140,11 @@ function Environment(props: { version: string | undefined }): JSX.Element {
       }
     >
       <Show when={me.data}>
-        {(known) => (
+        {(user) => (
           <Facts>
-            <Fact name={words().stage}>{known().stage}</Fact>
+            <Fact name={words().stage}>{user().stage}</Fact>
             <Fact name={words().version}>{props.version}</Fact>
-            <Fact name={words().authentication}>{words().modes[known().authentication]}</Fact>
+            <Fact name={words().authentication}>{words().modes[user().authentication]}</Fact>
             <Fact name={words().clock}>
               {ahead() === 0
                 ? words().agrees

@@ -6,12 +6,13 @@ import { readerName } from "../../rows/retrying-table.tsx";
 import { overview } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 
-// The list has only what attempts have written. What it lacks shows in SQS's counts and in the overview.
+// The list of retrying events has only the rows that attempts have written, so it can be
+// incomplete. SQS's counts and the overview show what it lacks.
 
 /** Says why events may be missing. */
 export function Gaps(props: { page: RetryingPage }): JSX.Element {
   const gaps = () => [
-    ...props.page.queues.flatMap((queue) => gapsOf(queue, overview.data)),
+    ...props.page.queues.flatMap((queue) => describeGaps(queue, overview.data)),
     ...(props.page.subscribers_unknown ? [t().retrying.gaps.subscribers] : []),
   ];
   return (
@@ -26,14 +27,14 @@ export function Gaps(props: { page: RetryingPage }): JSX.Element {
   );
 }
 
-function gapsOf(queue: RetryingQueue, known: Overview | undefined): string[] {
+function describeGaps(queue: RetryingQueue, overviewData: Overview | undefined): string[] {
   const { gaps } = t().retrying;
   const name = readerName(queue.reader);
   const isConsumer = queue.reader === "consumer";
-  const causes = isConsumer ? (known?.causes ?? []) : [];
+  const causes = isConsumer ? (overviewData?.causes ?? []) : [];
   const progress = isConsumer
-    ? known?.pipeline.consumer
-    : known?.subscribers?.find((one) => one.name === name)?.progress;
+    ? overviewData?.pipeline.consumer
+    : overviewData?.subscribers?.find((subscriber) => subscriber.name === name)?.progress;
   const isPaused = causes.some(({ code }) => code === "consumer_paused");
   // A stall is no gap if the list has every message that is in flight.
   const isStalled =

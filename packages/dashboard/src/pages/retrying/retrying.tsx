@@ -40,26 +40,38 @@ function readFilter(search: string) {
 }
 type Filter = ReturnType<typeof readFilter>;
 
-/** The part of a filter that its tab sets. Without a reader, the list has the rows of both tabs. */
-const readerOfTab = ({ reader }: Filter): string | undefined =>
+/**
+ * The part of a filter that its tab sets. The reader is who reads the queue: the consumer or a
+ * subscriber. Without a reader, the list has the rows of both tabs.
+ */
+const toTabReader = ({ reader }: Filter): string | undefined =>
   reader?.startsWith("subscriber:") ? "subscribers" : reader;
 
 /** @returns undefined if the filter has no more conditions than its tab */
-function unfilteredPath(filter: Filter): string | undefined {
+function toUnfilteredPath(filter: Filter): string | undefined {
   const { reader, ...conditions } = filter;
-  const isNarrowed = reader !== readerOfTab(filter) || Object.values(conditions).some(Boolean);
-  return isNarrowed ? `/retrying${toSearch({ reader: readerOfTab(filter) })}` : undefined;
+  const isNarrowed = reader !== toTabReader(filter) || Object.values(conditions).some(Boolean);
+  return isNarrowed ? `/retrying${toSearch({ reader: toTabReader(filter) })}` : undefined;
 }
 
-const valuesOf = ({ reader, reason, text, group }: Filter): (string | false | undefined)[] => [
+const describeFilter = ({
+  reader,
+  reason,
+  text,
+  group,
+}: Filter): (string | false | undefined)[] => [
   reader?.startsWith("subscriber:") && readerName(reader),
   reason && t().retrying.reasons[reason],
   text,
   group,
 ];
 
-const load = (filter: Filter, limit: number, cursor: string | undefined, signal: AbortSignal) =>
-  ask(api.retrying.$get({ query: { ...filter, cursor, limit } }, until(signal)));
+const fetchPage = (
+  filter: Filter,
+  limit: number,
+  cursor: string | undefined,
+  signal: AbortSignal,
+) => ask(api.retrying.$get({ query: { ...filter, cursor, limit } }, until(signal)));
 
 const csvColumns = [
   "event_id",
@@ -83,18 +95,18 @@ export function RetryingTab(): JSX.Element {
   const route = useLocation();
   // While the router leaves this page, the query string is already that of the next one.
   const search = createMemo<string>(
-    (before) => (route.pathname === "/retrying" ? route.search : before),
+    (previous) => (route.pathname === "/retrying" ? route.search : previous),
     "",
   );
   const filter = createMemo(() => readFilter(search()));
   const [listed, setListed] = createSignal<{ filter: Filter; page: Answer }>();
   const firstPage = () => (listed()?.filter === filter() ? listed()?.page : undefined);
-  const totalText = ({ total, queues }: Answer) => {
+  const formatTotal = ({ total, queues }: Answer) => {
     const capped = queues.some((queue) => queue.capped);
     return t().events.total(countText({ count: total, capped }), total);
   };
   const navigate = useNavigate();
-  const change = (changes: Partial<Filter>) =>
+  const changeFilter = (changes: Partial<Filter>) =>
     navigate(`/retrying${toSearch({ ...filter(), ...changes })}`, { scroll: false });
   createRowKeys();
   return (
@@ -103,12 +115,12 @@ export function RetryingTab(): JSX.Element {
         filter={readListFilter(search())}
         onChange={(changes) => {
           const { event_type, from, to } = { ...readListFilter(search()), ...changes };
-          change({ type: event_type, from, to });
+          changeFilter({ type: event_type, from, to });
         }}
         timeLabel={t().retrying.columns.first}
-        unfiltered={unfilteredPath(filter())}
-        values={valuesOf(filter())}
-        total={<Show when={firstPage()}>{(page) => <span>{totalText(page())}</span>}</Show>}
+        unfiltered={toUnfilteredPath(filter())}
+        values={describeFilter(filter())}
+        total={<Show when={firstPage()}>{(page) => <span>{formatTotal(page())}</span>}</Show>}
         actions={
           // Keyed: changing the filter cancels a running export.
           <Show keyed when={filter()}>
@@ -116,13 +128,13 @@ export function RetryingTab(): JSX.Element {
               <ExportButton
                 name="retrying"
                 columns={csvColumns}
-                load={(cursor, signal) => load(current, 200, cursor, signal)}
+                load={(cursor, signal) => fetchPage(current, 200, cursor, signal)}
               />
             )}
           </Show>
         }
       >
-        <Filters filter={filter()} onChange={change} />
+        <Filters filter={filter()} onChange={changeFilter} />
       </ListBar>
       <CountedAt at={firstPage()?.counted_at} />
       <Show when={firstPage()}>{(page) => <Gaps page={page()} />}</Show>
@@ -144,12 +156,12 @@ function Filters(props: {
   onChange: (changes: Partial<Filter>) => void;
 }): JSX.Element {
   const words = () => t().retrying;
-  const all = (value = "") => ({ value, label: t().events.filters.all });
+  const createAllOption = (value = "") => ({ value, label: t().events.filters.all });
   const readers = () => {
-    // Only a subscriber that `subscribe` has made has a progress.
-    const own = (overview.data?.subscribers ?? []).filter(({ progress }) => progress);
+    // Only subscribers that were created with `subscribe` have `progress`.
+    const monitored = (overview.data?.subscribers ?? []).filter(({ progress }) => progress);
     const { reader = "consumer" } = props.filter;
-    const names = new Set([reader, ...own.map(({ name }) => `subscriber:${name}`)]);
+    const names = new Set([reader, ...monitored.map(({ name }) => `subscriber:${name}`)]);
     names.delete("subscribers");
     return [...names].toSorted().map((value) => ({ value, label: readerName(value) }));
   };
@@ -159,15 +171,20 @@ function Filters(props: {
         <Select
           label={words().reader}
           value={props.filter.reader ?? ""}
-          options={[all(readerOfTab(props.filter)), ...readers()]}
+          options={[createAllOption(toTabReader(props.filter)), ...readers()]}
           onChange={(reader) => props.onChange({ reader })}
         />
       </Show>
       <Select
         label={words().columns.reason}
         value={props.filter.reason ?? ""}
-        options={[all(), ...reasons().map((value) => ({ value, label: words().reasons[value] }))]}
-        onChange={(value) => props.onChange({ reason: reasons().find((one) => one === value) })}
+        options={[
+          createAllOption(),
+          ...reasons().map((value) => ({ value, label: words().reasons[value] })),
+        ]}
+        onChange={(value) =>
+          props.onChange({ reason: reasons().find((reason) => reason === value) })
+        }
       />
       <TextField
         label={words().text}
@@ -186,7 +203,10 @@ function Filters(props: {
 }
 
 const PAGE_ROWS = 50;
-/** A request can read all rows. They are small, so ten cost as much as one row of another list. */
+/**
+ * A request can read all retry rows. They are small, so ten cost as much as one row of another
+ * list.
+ */
 const ROWS_PER_COUNTED_ROW = 10;
 
 function Matches(props: {
@@ -198,7 +218,7 @@ function Matches(props: {
   const { list, more, show, reload } = createList<RetryingEvent>(
     `retrying ${JSON.stringify(filter)}`,
     async (cursor, signal) => {
-      const page = await load(filter, PAGE_ROWS, cursor, signal);
+      const page = await fetchPage(filter, PAGE_ROWS, cursor, signal);
       if (cursor === undefined) props.onListed(page);
       return page;
     },
@@ -213,10 +233,14 @@ function Matches(props: {
       },
     },
   );
-  /** New events are at the end. While the list has a next page, they come with that. */
-  const fresh = () =>
+  /**
+   * How many new events the list does not show yet. New events are at the end, so while the list
+   * has a next page, they arrive with that page.
+   */
+  const freshCount = () =>
     list.next === undefined ? (list.total ?? 0) - list.items.length + list.gone.length : 0;
-  // No row is left that a click could mean.
+  // If all shown rows have left the list, update it at once: no row is left that the user could be
+  // about to click.
   createEffect(() => list.items.length > 0 && list.gone.length === list.items.length && show());
   return (
     <div class="panel">
@@ -228,15 +252,15 @@ function Matches(props: {
             when={list.loaded && props.firstPage}
             fallback={list.error ? undefined : <Skeleton lines={8} />}
           >
-            {(page) => <NoRetries page={page()} unfiltered={unfilteredPath(filter)} />}
+            {(page) => <NoRetries page={page()} unfiltered={toUnfilteredPath(filter)} />}
           </Show>
         }
       >
         <div class="fresh" role="status">
-          <Show when={fresh() > 0 || list.gone.length > 0}>
+          <Show when={freshCount() > 0 || list.gone.length > 0}>
             <Button icon="refresh" look="main" small onPress={() => void show()}>
-              {fresh() > 0
-                ? t().events.fresh(number(fresh()))
+              {freshCount() > 0
+                ? t().events.fresh(number(freshCount()))
                 : t().events.gone(number(list.gone.length))}
             </Button>
           </Show>

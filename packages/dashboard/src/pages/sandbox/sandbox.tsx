@@ -38,8 +38,12 @@ const header = {};
 const [busy, setBusy] = createSignal(false);
 const [error, setError] = createSignal<unknown>();
 
-/** Runs an action, and refreshes the page. @param act returns the text of its toast, if it has one */
-async function run(act: () => Promise<string | undefined>): Promise<void> {
+/**
+ * Runs an action, and refreshes the page.
+ *
+ * @param act returns the text of its toast, if it has one
+ */
+async function runAction(act: () => Promise<string | undefined>): Promise<void> {
   setBusy(true);
   setError();
   try {
@@ -52,8 +56,8 @@ async function run(act: () => Promise<string | undefined>): Promise<void> {
   boost();
 }
 
-const change = (json: SandboxChange) =>
-  run(async () => void (await ask(api.sandbox.$put({ json, header }))));
+const changeSandbox = (json: SandboxChange) =>
+  runAction(async () => void (await ask(api.sandbox.$put({ json, header }))));
 
 function Failure(): JSX.Element {
   return (
@@ -73,17 +77,17 @@ function SandboxPanels(): JSX.Element {
       <StateCounts overview={overview.data} summary={summary()} />
       <Failure />
       <Loaded of={sandbox}>
-        {(known) => (
+        {(current) => (
           <div class="columns sandbox">
             <div class="stack">
-              <Show when={known().has_demo}>
-                <SendPanel sandbox={known()} />
+              <Show when={current().has_demo}>
+                <SendPanel sandbox={current()} />
               </Show>
-              <OwnPanel />
-              <ClockPanel sandbox={known()} />
+              <CustomMessagesPanel />
+              <ClockPanel sandbox={current()} />
             </div>
             <div class="stack">
-              <FaultsPanel sandbox={known()} />
+              <FaultsPanel sandbox={current()} />
               <ResetPanel />
             </div>
           </div>
@@ -93,7 +97,7 @@ function SandboxPanels(): JSX.Element {
   );
 }
 
-async function createStopped(): Promise<string> {
+async function createStoppedEvent(): Promise<string> {
   const { event_id } = await ask(api.sandbox.park.$post({ json: {}, header }));
   return t().sandbox.stop.done(event_id);
 }
@@ -149,13 +153,19 @@ function SendPanel(props: PanelProps): JSX.Element {
         text={percent}
         onChange={setMalformed}
       />
-      <Button icon="send" look="main" busy={busy()} refusal={wrong()} onPress={() => run(send)}>
+      <Button
+        icon="send"
+        look="main"
+        busy={busy()}
+        refusal={wrong()}
+        onPress={() => runAction(send)}
+      >
         {words().submit(number(count() || 0))}
       </Button>
       <Checkbox
         hint={words().demoHint}
         checked={props.sandbox.demo_events}
-        onChange={(demo_events) => change({ demo_events })}
+        onChange={(demo_events) => changeSandbox({ demo_events })}
       >
         {words().demo}
       </Checkbox>
@@ -164,7 +174,7 @@ function SendPanel(props: PanelProps): JSX.Element {
 }
 
 /** Accepts one JSON message, which may span lines, or one message on each line. */
-function messagesIn(text: string): string[] {
+function splitMessages(text: string): string[] {
   try {
     JSON.parse(text);
     return [text];
@@ -174,10 +184,10 @@ function messagesIn(text: string): string[] {
 }
 
 /** Sends messages that the user pastes. */
-function OwnPanel(): JSX.Element {
+function CustomMessagesPanel(): JSX.Element {
   const words = () => t().sandbox.own;
   const [text, setText] = createSignal("");
-  const messages = () => messagesIn(text());
+  const messages = () => splitMessages(text());
   async function send(): Promise<string> {
     const sent = await ask(api.sandbox.messages.$post({ json: { messages: messages() }, header }));
     return words().done(number(sent.messages));
@@ -197,7 +207,7 @@ function OwnPanel(): JSX.Element {
         icon="send"
         busy={busy()}
         refusal={messages().length === 0 ? words().none : undefined}
-        onPress={() => run(send)}
+        onPress={() => runAction(send)}
       >
         {words().submit(number(messages().length || 1))}
       </Button>
@@ -205,7 +215,7 @@ function OwnPanel(): JSX.Element {
   );
 }
 
-const healthy = {
+const NO_FAULTS = {
   sns_refuses: false,
   dynamodb_refuses: false,
   slow_publish_ms: 0,
@@ -217,15 +227,15 @@ const healthy = {
 function FaultsPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.faults;
   const isHealthy = () =>
-    Object.entries(props.sandbox).every(([name, value]) => !(name in healthy && value));
-  const share = (of: (text: string) => string) => (value: number) =>
-    value === 0 ? t().common.off : of(percent(value));
+    Object.entries(props.sandbox).every(([name, value]) => !(name in NO_FAULTS && value));
+  const createShareFormatter = (describe: (text: string) => string) => (value: number) =>
+    value === 0 ? t().common.off : describe(percent(value));
   return (
     <Panel
       title={words().title}
       actions={
         <Show when={!isHealthy()}>
-          <Button small onPress={() => change(healthy)}>
+          <Button small onPress={() => changeSandbox(NO_FAULTS)}>
             {words().clearAll}
           </Button>
         </Show>
@@ -234,14 +244,14 @@ function FaultsPanel(props: PanelProps): JSX.Element {
       <Checkbox
         hint={words().sns_refusesHint}
         checked={props.sandbox.sns_refuses}
-        onChange={(sns_refuses) => change({ sns_refuses })}
+        onChange={(sns_refuses) => changeSandbox({ sns_refuses })}
       >
         {words().sns_refuses}
       </Checkbox>
       <Checkbox
         hint={words().dynamodb_refusesHint}
         checked={props.sandbox.dynamodb_refuses}
-        onChange={(dynamodb_refuses) => change({ dynamodb_refuses })}
+        onChange={(dynamodb_refuses) => changeSandbox({ dynamodb_refuses })}
       >
         {words().dynamodb_refuses}
       </Checkbox>
@@ -251,8 +261,8 @@ function FaultsPanel(props: PanelProps): JSX.Element {
         value={props.sandbox.crash_share}
         most={1}
         step={0.05}
-        text={share(words().ofBatches)}
-        onChange={(crash_share) => change({ crash_share })}
+        text={createShareFormatter(words().ofBatches)}
+        onChange={(crash_share) => changeSandbox({ crash_share })}
       />
       <Slider
         label={words().slow_publish_ms}
@@ -261,7 +271,7 @@ function FaultsPanel(props: PanelProps): JSX.Element {
         most={10_000}
         step={250}
         text={(value) => (value === 0 ? t().common.off : milliseconds(value))}
-        onChange={(slow_publish_ms) => change({ slow_publish_ms })}
+        onChange={(slow_publish_ms) => changeSandbox({ slow_publish_ms })}
       />
       <Slider
         label={words().conflict_share}
@@ -269,11 +279,11 @@ function FaultsPanel(props: PanelProps): JSX.Element {
         value={props.sandbox.conflict_share}
         most={1}
         step={0.05}
-        text={share(words().ofTransactions)}
-        onChange={(conflict_share) => change({ conflict_share })}
+        text={createShareFormatter(words().ofTransactions)}
+        onChange={(conflict_share) => changeSandbox({ conflict_share })}
       />
       <Show when={props.sandbox.has_demo}>
-        <Button busy={busy()} onPress={() => run(createStopped)}>
+        <Button busy={busy()} onPress={() => runAction(createStoppedEvent)}>
           {t().sandbox.stop.button}
         </Button>
       </Show>
@@ -295,7 +305,7 @@ function ClockPanel(props: PanelProps): JSX.Element {
       <div class="line">
         <For each={["minutes", "day", "month"] as const}>
           {(step) => (
-            <Button busy={busy()} onPress={() => run(() => advance(advances[step]))}>
+            <Button busy={busy()} onPress={() => runAction(() => advance(advances[step]))}>
               {words().steps[step]}
             </Button>
           )}
@@ -332,7 +342,7 @@ function ResetPanel(): JSX.Element {
               look="danger"
               busy={busy()}
               refusal={consent() ? undefined : words().consent}
-              onPress={() => run(reset)}
+              onPress={() => runAction(reset)}
             >
               {words().submit}
             </Button>

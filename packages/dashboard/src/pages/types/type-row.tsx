@@ -4,22 +4,33 @@ import { Pill, type Tone } from "../../components/pill.tsx";
 import { Id, Moment } from "../../components/values.tsx";
 import { number, t } from "../../text/text.ts";
 
-/** The time of a last event is at most this much too early. */
+/** With `last_is_rough`, the time of a type's last event is up to this much too early. */
 const HOUR_MILLISECONDS = 3_600_000;
 
-/** One type, with links to the lists behind its figures. @param props.from the start of the range */
+/**
+ * The table row of one event type, with links to the lists behind its figures.
+ *
+ * @param props.from the start of the time range
+ */
 export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.Element {
   const words = () => t().types;
   /** The lists have no filter for events without a type, so their link shows all. */
-  const list = (path: string, parameter: string, more: Record<string, string> = {}) => {
+  const buildListPath = (
+    path: string,
+    parameter: string,
+    extraParams: Record<string, string> = {},
+  ) => {
     const type = props.figures.event_type;
-    const query = new URLSearchParams(type === undefined ? more : { [parameter]: type, ...more });
+    const query = new URLSearchParams(
+      type === undefined ? extraParams : { [parameter]: type, ...extraParams },
+    );
     return `${path}?${query}`;
   };
   const lastAt = () => Date.parse(props.figures.last_recorded_at ?? "");
   const isQuiet = () =>
     lastAt() + (props.figures.last_is_rough ? HOUR_MILLISECONDS : 0) < Date.parse(props.from);
-  // No index has the type. Without an end, the list would first read all later events of other types.
+  // No index has the event type. Without an end time, the list would first read all later events of
+  // other types.
   const end = () => (isQuiet() ? { to: new Date(lastAt() + HOUR_MILLISECONDS).toISOString() } : {});
   const isOnlyIgnored = () => props.figures.ignored > 0 && !props.figures.last_recorded_at;
   return (
@@ -28,7 +39,7 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
         <Show when={props.figures.event_type} fallback={words().untyped}>
           {(type) => (
             <Show when={!isOnlyIgnored()} fallback={<Id text={type()} whole />}>
-              <a href={list("/events", "event_type", end())}>
+              <a href={buildListPath("/events", "event_type", end())}>
                 <Id text={type()} whole />
               </a>
             </Show>
@@ -47,18 +58,20 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
       </td>
       <Count
         count={props.figures.recorded}
-        href={props.figures.event_type && list("/events", "event_type", { from: props.from })}
+        href={
+          props.figures.event_type && buildListPath("/events", "event_type", { from: props.from })
+        }
       />
       <Count count={props.figures.duplicates} />
       <Count
         count={props.figures.dead_letters}
-        href={list("/dead-letters", "event_type")}
+        href={buildListPath("/dead-letters", "event_type")}
         tone="bad"
       />
-      <Count count={props.figures.retrying} href={list("/retrying", "type")} tone="warn" />
+      <Count count={props.figures.retrying} href={buildListPath("/retrying", "type")} tone="warn" />
       <Count
         count={props.figures.undelivered}
-        href={list("/dead-letters", "event_type", { kind: "undelivered" })}
+        href={buildListPath("/dead-letters", "event_type", { kind: "undelivered" })}
         tone="bad"
       />
       <td class="number" classList={{ quiet: props.figures.ignored === 0 }}>

@@ -45,15 +45,19 @@ const RETRYING_PER_COUNTED_ROW = 10;
 /** Up to about this many events in a range, the API counts the rows themselves. */
 const EXACT_EVENTS = 1_000;
 
-const load = (range: Range, signal: AbortSignal) =>
+const fetchFigures = (range: Range, signal: AbortSignal) =>
   ask(api["type-figures"].$get({ query: { range } }, until(signal)));
 
-/** Which event type fails, or has gone quiet. */
+/** The figures of each event type. They show which type fails, or has gone quiet. */
 export function TypesPage(): JSX.Element {
-  const [parameters, set] = useSearchParams();
+  const [parameters, setParameters] = useSearchParams();
   const words = () => t().types;
-  const range = createMemo(() => RANGES.find((one) => one === parameters.range) ?? "day");
-  const order = createMemo(() => ORDERS.find((one) => one === parameters.order) ?? "name");
+  const range = createMemo(
+    () => RANGES.find((candidate) => candidate === parameters.range) ?? "day",
+  );
+  const order = createMemo(
+    () => ORDERS.find((candidate) => candidate === parameters.order) ?? "name",
+  );
   return (
     <>
       <PageHead
@@ -62,7 +66,7 @@ export function TypesPage(): JSX.Element {
           <ExportButton
             name="types"
             columns={csvColumns}
-            load={(_, signal) => load(range(), signal)}
+            load={(_, signal) => fetchFigures(range(), signal)}
           />
         }
       />
@@ -71,43 +75,43 @@ export function TypesPage(): JSX.Element {
           label={words().range}
           value={range()}
           options={RANGES.map((value) => ({ value, label: words().ranges[value] }))}
-          onChange={(value) => set({ range: value })}
+          onChange={(value) => setParameters({ range: value })}
         />
         <Segments
           label={words().order}
           value={order()}
           options={ORDERS.map((value) => ({ value, label: words().orders[value] }))}
-          onChange={(value) => set({ order: value })}
+          onChange={(value) => setParameters({ order: value })}
         />
       </div>
       <Show keyed when={range()}>
-        {(current) => <OfRange range={current} order={order()} />}
+        {(current) => <RangeFigures range={current} order={order()} />}
       </Show>
     </>
   );
 }
 
-function OfRange(props: { range: Range; order: Order }): JSX.Element {
+function RangeFigures(props: { range: Range; order: Order }): JSX.Element {
   const { range } = props; // Constant: another value creates the component again.
   const figures = createPolled<TypeFigures>(
     `types ${range}`,
-    (signal) => load(range, signal),
+    (signal) => fetchFigures(range, signal),
     (last) =>
       secondsForCounting(last && last.scanned + last.scanned_retrying / RETRYING_PER_COUNTED_ROW),
   );
   return (
     <Loaded of={figures}>
-      {(known) => (
+      {(data) => (
         <>
-          <CountedAt at={known().counted_at} />
-          <For each={known().gaps}>
+          <CountedAt at={data().counted_at} />
+          <For each={data().gaps}>
             {(gap) => (
               <p class="caution" role="note">
                 {t().types.gaps[gap]}
               </p>
             )}
           </For>
-          <Show when={known().ignored_over_limit}>
+          <Show when={data().ignored_over_limit}>
             {(count) => (
               <p class="caution" role="note">
                 {t().types.overLimit(number(count()))}
@@ -115,10 +119,10 @@ function OfRange(props: { range: Range; order: Order }): JSX.Element {
             )}
           </Show>
           <Show
-            when={known().items.length > 0}
+            when={data().items.length > 0}
             fallback={<Empty kind="noMatch" title={t().types.nothing} />}
           >
-            <TypeTable figures={known()} order={props.order} />
+            <TypeTable figures={data()} order={props.order} />
           </Show>
         </>
       )}
@@ -128,7 +132,7 @@ function OfRange(props: { range: Range; order: Order }): JSX.Element {
 
 function TypeTable(props: { figures: TypeFigures; order: Order }): JSX.Element {
   const words = () => t().types;
-  const byName = createMemo(() => new Map(props.figures.items.map((one) => [one.event_type, one])));
+  const byName = createMemo(() => new Map(props.figures.items.map((row) => [row.event_type, row])));
   const listed = createMemo(() => JSON.stringify([...byName().keys()]));
   // A changed figure does not move a row while the user reads.
   const names = createMemo(
