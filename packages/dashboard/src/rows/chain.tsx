@@ -1,4 +1,5 @@
-// The tree of an event's causes and follow-ups. An event that has neither shows nothing.
+// The chain of an event: the tree of the events that caused it, and of its follow-ups (events that
+// its subscribers sent). An event that has neither shows nothing.
 import { Navigate, useLocation } from "@solidjs/router";
 import type { Chain, ChainEvent } from "@todoke/operations/contract";
 import { For, Index, type JSX, Match, Show, Switch } from "solid-js";
@@ -11,7 +12,7 @@ import { EventLink, Id, Moment } from "../components/values.tsx";
 import { me } from "../state/session.ts";
 import { number, t } from "../text/text.ts";
 
-/** @param id constant */
+/** @param props.id the event id; it must not change */
 export function EventChain(props: { id: string }): JSX.Element {
   const param = { event_id: encodeURIComponent(props.id) };
   const chain = createPolled(`chain of ${props.id}`, (signal) =>
@@ -20,7 +21,7 @@ export function EventChain(props: { id: string }): JSX.Element {
   return <Tree of={chain} />;
 }
 
-/** @param id constant */
+/** @param props.id the dead letter's message id; it must not change */
 export function DeadLetterChain(props: { id: string }): JSX.Element {
   const param = { message_id: encodeURIComponent(props.id) };
   const chain = createPolled(`chain of dead letter ${props.id}`, (signal) =>
@@ -30,25 +31,26 @@ export function DeadLetterChain(props: { id: string }): JSX.Element {
 }
 
 /**
- * For the page of an event that is not recorded. A link from another component's chain also names the
- * message, because the consumer cannot read the event id of every dead letter.
+ * On the page of an event that is not recorded, redirects to the dead letter that the URL's
+ * `message` names, if it exists. A link from another component's chain has that parameter, because
+ * the consumer cannot read the event id of every dead letter.
  */
 export function OpenLinkedDeadLetter(): JSX.Element {
   const { message } = useLocation().query;
   if (typeof message !== "string" || message === "") return undefined;
   const param = { message_id: encodeURIComponent(message) };
-  const found = createPolled(`linked dead letter ${message}`, (signal) =>
+  const deadLetter = createPolled(`linked dead letter ${message}`, (signal) =>
     ask(api["dead-letters"][":message_id"].$get({ param }, until(signal))),
   );
   return (
-    <Show when={found.data}>
+    <Show when={deadLetter.data}>
       <Navigate href={`/dead-letters/${param.message_id}`} />
     </Show>
   );
 }
 
 /** @returns the follow-up's page in another component's dashboard, if that address is known */
-function linkElsewhere({ event_id = "", sent_to }: ChainEvent): string | undefined {
+function findExternalLink({ event_id = "", sent_to }: ChainEvent): string | undefined {
   const other = me.data?.other_dashboards?.find(
     ({ component }) => component === sent_to?.component,
   );
@@ -78,11 +80,11 @@ function Tree(props: { of: Polled<Chain> }): JSX.Element {
 }
 
 /** @returns the positions of the events that the one at `position` has caused directly */
-function followUpsOf(items: readonly ChainEvent[], position: number): number[] {
+function findFollowUps(items: readonly ChainEvent[], position: number): number[] {
   const depth = items[position]?.depth ?? 0;
-  const end = items.findIndex((one, index) => index > position && one.depth <= depth);
-  return items.flatMap((one, index) =>
-    index > position && (end < 0 || index < end) && one.depth === depth + 1 ? index : [],
+  const end = items.findIndex((event, index) => index > position && event.depth <= depth);
+  return items.flatMap((event, index) =>
+    index > position && (end < 0 || index < end) && event.depth === depth + 1 ? index : [],
   );
 }
 
@@ -91,7 +93,7 @@ function Level(props: { items: readonly ChainEvent[]; positions: readonly number
     <ul>
       <For each={props.positions}>
         {(position) => {
-          const followUps = () => followUpsOf(props.items, position);
+          const followUps = () => findFollowUps(props.items, position);
           return (
             <li>
               <Show when={props.items[position]}>{(event) => <Line event={event()} />}</Show>
@@ -115,23 +117,23 @@ const tones = {
   unknown: "unknown",
 } as const;
 
-const isOfInboxRow = (
+const isInboxState = (
   state: ChainEvent["state"],
 ): state is Exclude<ChainEvent["state"], keyof typeof tones> => !(state in tones);
 
 function State(props: { state: ChainEvent["state"] }): JSX.Element {
-  const pillOf = (state: ChainEvent["state"]) =>
-    isOfInboxRow(state) ? (
+  const renderPill = (state: ChainEvent["state"]) =>
+    isInboxState(state) ? (
       <StatePill state={state} />
     ) : (
       <Pill tone={tones[state]}>{t().chain.states[state]}</Pill>
     );
-  return <>{pillOf(props.state)}</>;
+  return <>{renderPill(props.state)}</>;
 }
 
 function Line(props: { event: ChainEvent }): JSX.Element {
   const words = () => t().chain;
-  const is = (...states: ChainEvent["state"][]) => states.includes(props.event.state);
+  const hasState = (...states: ChainEvent["state"][]) => states.includes(props.event.state);
   const id = () => props.event.event_id ?? props.event.dead_letter_id ?? "";
   const deadLetterPath = () =>
     `/dead-letters/${encodeURIComponent(props.event.dead_letter_id ?? "")}`;
@@ -139,7 +141,7 @@ function Line(props: { event: ChainEvent }): JSX.Element {
     const { unfinished_subscribers, unlisted, sent_to } = props.event;
     const whyUnknown = sent_to ? words().sentToWhy(sent_to.component) : words().unknownWhy;
     return [
-      ...(is("unknown") ? [whyUnknown] : []),
+      ...(hasState("unknown") ? [whyUnknown] : []),
       ...unfinished_subscribers.map(words().unfinished),
       ...(unlisted > 0 ? [words().unlisted(number(unlisted))] : []),
     ];
@@ -150,18 +152,18 @@ function Line(props: { event: ChainEvent }): JSX.Element {
         {(to) => <Pill tone="unknown">{words().sentTo(to().component)}</Pill>}
       </Show>
       <Switch fallback={<EventLink whole id={id()} />}>
-        <Match when={linkElsewhere(props.event)}>
+        <Match when={findExternalLink(props.event)}>
           {(href) => (
             <a href={href()}>
               <Id whole text={id()} />
             </a>
           )}
         </Match>
-        {/* These have no page. */}
-        <Match when={is("unknown", "superseded")}>
+        {/* Events in these states have no page. */}
+        <Match when={hasState("unknown", "superseded")}>
           <Id whole text={id()} />
         </Match>
-        <Match when={is("dead_letter", "discarded")}>
+        <Match when={hasState("dead_letter", "discarded")}>
           <a href={deadLetterPath()}>
             <Id whole text={id()} />
           </a>
@@ -176,7 +178,7 @@ function Line(props: { event: ChainEvent }): JSX.Element {
         <Show when={props.event.at}>{(at) => <Moment at={at()} />}</Show>
       </span>
       <Index each={notes()}>{(note) => <p class="quiet small">{note()}</p>}</Index>
-      <Show when={props.event.dead_letter_id && !is("dead_letter", "discarded")}>
+      <Show when={props.event.dead_letter_id && !hasState("dead_letter", "discarded")}>
         <p class="small">
           <a href={deadLetterPath()}>{words().refusedCopy}</a>
         </p>

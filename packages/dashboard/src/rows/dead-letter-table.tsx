@@ -33,7 +33,7 @@ export function Advice(props: Advised & { isBrief?: boolean }): JSX.Element {
   );
 }
 
-/** What one notification has got from an earlier attempt, and how to go on. */
+/** Says what a subscriber's attempt has got from an earlier attempt, and how to go on. */
 export function EarlierAttemptAdvice(props: { of: EarlierAttempt }): JSX.Element {
   return (
     <Show when={describeEarlierAttempt(props.of, format)}>
@@ -59,27 +59,27 @@ const tones = {
   id_taken: "warn",
 } as const satisfies Record<string, Tone>;
 
-function standingOf(one: DeadLetter): keyof typeof tones {
-  const { kind, status, queued, recorded, state } = one;
-  if (one.erased_at) return "erased";
+function classifyDeadLetter(deadLetter: DeadLetter): keyof typeof tones {
+  const { kind, status, queued, recorded, state } = deadLetter;
+  if (deadLetter.erased_at) return "erased";
   if (queued) return "queued";
-  if (one.resent) return "resent";
+  if (deadLetter.resent) return "resent";
   // The event with a guessed id may have nothing to do with this dead letter.
-  if (one.event_id_guessed) return status;
+  if (deadLetter.event_id_guessed) return status;
   if (recorded === "other_version" && state === "sent") return "other_version_sent";
   return recorded ?? (kind === "dead_letter" && status === "open" && state ? "id_taken" : status);
 }
 
 export function DeadLetterPill(props: { of: DeadLetter }): JSX.Element {
   return (
-    <Pill tone={tones[standingOf(props.of)]}>
-      {t().deadLetters.standings[standingOf(props.of)]}
+    <Pill tone={tones[classifyDeadLetter(props.of)]}>
+      {t().deadLetters.standings[classifyDeadLetter(props.of)]}
     </Pill>
   );
 }
 
 interface TableProps {
-  /** Those that stand above the list. A row does not repeat what its group says. */
+  /** The groups that are shown above the list. A row does not repeat what its group says. */
   readonly groups?: readonly DeadLetterGroup[];
   /** Ids of rows that have left the list since it was loaded. */
   readonly gone?: readonly string[];
@@ -99,7 +99,7 @@ export function DeadLetterTable(
   };
   return (
     <ListTable label={t().deadLetters.list} kind="letters" columns={columns()}>
-      <For each={props.letters}>{(one) => <Row {...props} letter={one} />}</For>
+      <For each={props.letters}>{(deadLetter) => <Row {...props} letter={deadLetter} />}</For>
     </ListTable>
   );
 }
@@ -109,12 +109,12 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
   const name = () => props.letter.event_id ?? id();
   const isSelected = () => props.selected?.has(id()) === true;
   const isGone = () => props.gone?.includes(id()) === true;
-  const group = () => props.groups?.find((one) => one.id === props.letter.group);
+  const group = () => props.groups?.find((candidate) => candidate.id === props.letter.group);
   // Errors that one line of code has thrown share a group, also with different messages.
-  function isSaid(): boolean {
-    const said = group()?.example ?? group()?.error;
+  function isShownByGroup(): boolean {
+    const groupError = group()?.example ?? group()?.error;
     // A group has only the start of a long text, without its advice.
-    return Boolean(said && props.letter.detail?.startsWith(said.replace(/…$/, "")));
+    return Boolean(groupError && props.letter.detail?.startsWith(groupError.replace(/…$/, "")));
   }
   return (
     <tr classList={{ selected: isSelected(), gone: isGone() }} data-row={id()}>
@@ -152,7 +152,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         </Show>
       </td>
       <td class="cell-reason">
-        <Show when={standingOf(props.letter) !== props.letter.status}>
+        <Show when={classifyDeadLetter(props.letter) !== props.letter.status}>
           <DeadLetterPill of={props.letter} />
         </Show>
         <Show when={!group() || props.groups?.length !== 1}>
@@ -167,7 +167,7 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         <Show when={isMissed(props.letter) && props.letter.recorded_at}>
           {(at) => <p>{t().missed.recordedAt(moment(at()))}</p>}
         </Show>
-        <Show when={!isSaid() && !isMissed(props.letter)}>
+        <Show when={!isShownByGroup() && !isMissed(props.letter)}>
           <p class="mono">{props.letter.detail}</p>
         </Show>
       </td>

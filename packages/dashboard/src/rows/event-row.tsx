@@ -6,7 +6,10 @@ import { Tick } from "../forms/fields.tsx";
 import { number, t } from "../text/text.ts";
 import { ListTable } from "./list-table.tsx";
 
-/** The list that a row is in. Only unsent events differ in their attempts. */
+/**
+ * The tab that a row is in. Only the tabs of unsent events show attempts, because only those events
+ * differ in them.
+ */
 interface ListProps {
   readonly state?: EventState | undefined;
 }
@@ -25,14 +28,14 @@ export function EventRow(
   },
 ): JSX.Element {
   const words = () => t().events;
-  const marks = () => {
+  const deliveryProblems = () => {
     const { undelivered_to, retried_by = [] } = props.event;
     const missed = undelivered_to
       ? [t().event.delivery.undelivered(undelivered_to.join(", "))]
       : [];
     return [...missed, ...retried_by.map((name) => t().retrying.atSubscriber(name))];
   };
-  const isMarked = () => marks().length > 0;
+  const hasDeliveryProblem = () => deliveryProblems().length > 0;
   /** What is unusual about the event. */
   const note = () => {
     const { state, last_error, sent_by = "consumer" } = props.event;
@@ -59,7 +62,7 @@ export function EventRow(
       </td>
       <td class="cell-state">
         <Show when={!props.gone} fallback={<Pill tone="idle">{words().changed}</Pill>}>
-          <StatePill state={props.event.state} isMissed={isMarked()} />
+          <StatePill state={props.event.state} isMissed={hasDeliveryProblem()} />
         </Show>
       </td>
       <th scope="row" class="cell-event_id">
@@ -86,9 +89,11 @@ export function EventRow(
           <Moment at={props.event.due_at} as="nearly" />
         </td>
       </Show>
-      <td class="cell-note" title={isMarked() ? undefined : note()}>
-        <Show when={isMarked()} fallback={note()}>
-          <For each={marks()}>{(mark) => <strong class="undelivered">{mark}</strong>}</For>
+      <td class="cell-note" title={hasDeliveryProblem() ? undefined : note()}>
+        <Show when={hasDeliveryProblem()} fallback={note()}>
+          <For each={deliveryProblems()}>
+            {(problem) => <strong class="undelivered">{problem}</strong>}
+          </For>
         </Show>
       </td>
     </tr>

@@ -1,7 +1,10 @@
 import { type JSX, Show } from "solid-js";
 import { t } from "../text/text.ts";
 
-/** Stands beside each event id of a dead letter, and marks one that may be wrong. */
+/**
+ * A label beside the event id of a dead letter. It appears if the id was guessed, and so may be
+ * wrong.
+ */
 export function Guessed(props: { of: { event_id_guessed?: boolean | undefined } }): JSX.Element {
   return (
     <Show when={props.of.event_id_guessed}>

@@ -12,7 +12,7 @@ interface FilterProps {
   readonly onChange: (changes: ListFilter) => void;
 }
 
-/** @returns undefined if it has neither a start nor an end */
+/** @returns undefined if the period has neither a start nor an end */
 export function periodText(period: Pick<ListFilter, "from" | "to">): string | undefined {
   const [from, to] = [period.from, period.to].map((at) => at && moment(at));
   const { since, until } = t().events.filters;
@@ -28,7 +28,7 @@ export function ListBar(
   props: FilterProps & {
     /** Which time of an event the filter compares. */
     timeLabel: string;
-    /** The list without its filter. Undefined if it has none. */
+    /** The path of the list without its filter. Undefined if no filter is set. */
     unfiltered: string | undefined;
     total: JSX.Element;
     actions: JSX.Element;
@@ -59,7 +59,7 @@ export function ListBar(
       </div>
       <div class="list-total">
         <p>
-          {/* The tabs count without the filter. */}
+          {/* The counts in the tabs ignore the filter, so this total is labelled as filtered. */}
           <Show when={props.unfiltered}>
             <small>{words().filtered} </small>
           </Show>
@@ -77,7 +77,7 @@ export function ListBar(
 }
 
 function TypeField(props: FilterProps): JSX.Element {
-  // The suggestions cost 100 rows, so they are read only for a user who wants them.
+  // The suggestions cost a read of 100 rows, so they are read only after the field gets the focus.
   const [isUsed, setUsed] = createSignal(false);
   const types = createMemo(() =>
     isUsed()
@@ -109,13 +109,13 @@ function TimeFields(props: FilterProps & { label: string }): JSX.Element {
   const words = () => t().events.filters;
   const [isCustom, setCustom] = createSignal(false);
   const chosen = () => (isCustom() ? undefined : periodText(props.filter));
-  function choose(range: (typeof RANGES)[number] | "chosen"): void {
+  function chooseRange(range: (typeof RANGES)[number] | "chosen"): void {
     setCustom(range === "custom");
     if (range === "custom" || range === "chosen") return;
     const from = range === "any" ? undefined : new Date(now() - RANGE_HOURS[range] * 3_600_000);
     props.onChange({ from: from?.toISOString(), to: undefined });
   }
-  const bound = (name: "from" | "to") => (
+  const renderTimeField = (name: "from" | "to") => (
     <TextField
       label={words().bounds[name]}
       type="datetime-local"
@@ -136,11 +136,11 @@ function TimeFields(props: FilterProps & { label: string }): JSX.Element {
           ...(chosen() ? [{ value: "chosen", label: chosen() ?? "" } as const] : []),
           ...RANGES.map((value) => ({ value, label: words().ranges[value] })),
         ]}
-        onChange={choose}
+        onChange={chooseRange}
       />
       <Show when={isCustom()}>
-        {bound("from")}
-        {bound("to")}
+        {renderTimeField("from")}
+        {renderTimeField("to")}
         <span class="quiet">{words().zone(zoneName())}</span>
       </Show>
     </>

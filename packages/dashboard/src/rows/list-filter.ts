@@ -9,25 +9,25 @@ export interface ListFilter {
 
 /** Ignores invalid values: a URL may be truncated or typed by hand. */
 export function readListFilter(search: string): ListFilter {
-  const given = new URLSearchParams(search);
-  // Retrying has the shorter name.
-  const type = (given.get("event_type") ?? given.get("type"))?.trim();
+  const params = new URLSearchParams(search);
+  // The tab Retrying calls this parameter `type`.
+  const type = (params.get("event_type") ?? params.get("type"))?.trim();
   return {
     event_type: type && type.length <= 200 ? type : undefined,
-    from: instant(given.get("from")),
-    to: instant(given.get("to")),
+    from: parseIsoTime(params.get("from")),
+    to: parseIsoTime(params.get("to")),
   };
 }
 
-function instant(text: string | null): string | undefined {
+function parseIsoTime(text: string | null): string | undefined {
   const at = text && /^\d{4}-\d\d-\d\dT\d\d:\d\d/.test(text) ? Date.parse(text) : Number.NaN;
   return Number.isNaN(at) ? undefined : new Date(at).toISOString();
 }
 
 /** @returns "?state=stale", or "" if no parameter has a value */
 export function toSearch(parameters: Readonly<Record<string, string | undefined>>): string {
-  const given = Object.entries(parameters).flatMap(([name, value]) =>
+  const entries = Object.entries(parameters).flatMap(([name, value]) =>
     value ? [[name, value]] : [],
   );
-  return given.length > 0 ? `?${new URLSearchParams(given)}` : "";
+  return entries.length > 0 ? `?${new URLSearchParams(entries)}` : "";
 }

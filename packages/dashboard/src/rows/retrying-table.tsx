@@ -7,7 +7,11 @@ import { number, t } from "../text/text.ts";
 import { EarlierAttemptAdvice } from "./dead-letter-table.tsx";
 import { ListTable } from "./list-table.tsx";
 
-/** @param reader as in the API: `consumer`, or `subscriber:NAME` */
+/**
+ * The name of a queue's reader.
+ *
+ * @param reader as in the API: `consumer`, or `subscriber:NAME`
+ */
 export const readerName = (reader: string): string =>
   reader === "consumer" ? t().retrying.consumer : reader.replace("subscriber:", "");
 
@@ -19,8 +23,8 @@ export function retryReasonText({ reason, dependency, error_function }: Retrying
   return t().retrying.reasons[reason] ?? reason;
 }
 
-/** With these, nothing has failed in the event itself. */
-const CALM: readonly RetryReason[] = [
+/** With these reasons, the event only waits: nothing has failed in the event itself. */
+const WAITING_REASONS: readonly RetryReason[] = [
   "not_yet",
   "row_missing",
   "not_committed",
@@ -28,7 +32,7 @@ const CALM: readonly RetryReason[] = [
   "claimed",
 ];
 
-export const hasFailed = ({ reason }: RetryingEvent): boolean => !CALM.includes(reason);
+export const hasFailed = ({ reason }: RetryingEvent): boolean => !WAITING_REASONS.includes(reason);
 
 export function RetryingTable(props: {
   events: readonly RetryingEvent[];
@@ -108,7 +112,7 @@ function Row(props: { event: RetryingEvent; gone: boolean }): JSX.Element {
 
 function Reason(props: { event: RetryingEvent }): JSX.Element {
   const words = () => t().retrying;
-  const groupPath = (group: string) =>
+  const toGroupPath = (group: string) =>
     `/retrying?${new URLSearchParams({ reader: props.event.reader, group })}`;
   return (
     <>
@@ -126,7 +130,7 @@ function Reason(props: { event: RetryingEvent }): JSX.Element {
           {words().holdsGroup}{" "}
           <Show when={props.event.message_group_id}>
             {(group) => (
-              <a href={groupPath(group())}>
+              <a href={toGroupPath(group())}>
                 <Id whole text={group()} />
               </a>
             )}

@@ -7,7 +7,7 @@ import { countText, number, t } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
 import { type Tab, tabName, tabPath } from "./tabs.ts";
 
-/** Of a count above 0. */
+/** The tone of each tab while its count is above 0. */
 const TONES: Readonly<Record<Tab, string>> = {
   retrying: "calm",
   letters: "warn",
@@ -21,7 +21,7 @@ const TONES: Readonly<Record<Tab, string>> = {
   undelivered: "warn",
 };
 
-/** The API takes no smaller count from its cache. */
+/** The API takes only counts of at least this size from its cache, so smaller counts are exact. */
 const LARGE_COUNT = 100;
 
 const [listedTotal, setListedTotal] = createSignal<number>();
@@ -31,7 +31,11 @@ export function recountInbox(total: () => number | undefined): void {
   createEffect(() => total() === undefined || setListedTotal(total()));
 }
 
-/** @returns the last answer, or undefined after an error */
+/**
+ * Polls the counts of the inbox.
+ *
+ * @returns an accessor for the last response, which gives undefined after an error
+ */
 export function pollSummary(everySeconds: number): () => EventSummary | undefined {
   const summary = createPolled(
     "summary",
@@ -50,13 +54,16 @@ export function pollSummary(everySeconds: number): () => EventSummary | undefine
 
 type Counts = Readonly<Record<Tab, Count | undefined>>;
 
-function countsOf(known: Overview | undefined, summary: EventSummary | undefined): Counts {
-  const exactly = (count: number | undefined) =>
+function toTabCounts(
+  overviewData: Overview | undefined,
+  summary: EventSummary | undefined,
+): Counts {
+  const toExactCount = (count: number | undefined) =>
     count === undefined ? undefined : { count, capped: false };
-  const { pending, stale, parked } = known?.backlog ?? {};
+  const { pending, stale, parked } = overviewData?.backlog ?? {};
   return {
-    retrying: known?.retrying_by?.consumer,
-    letters: exactly(known?.dead_letters?.count),
+    retrying: overviewData?.retrying_by?.consumer,
+    letters: toExactCount(overviewData?.dead_letters?.count),
     recorded: summary?.inbox?.recorded,
     // The API's `pending` includes the overdue events.
     pending: pending && stale && { ...pending, count: Math.max(0, pending.count - stale.count) },
@@ -64,8 +71,8 @@ function countsOf(known: Overview | undefined, summary: EventSummary | undefined
     parked,
     sent: summary?.inbox?.sent,
     no_notification: summary?.inbox?.no_notification,
-    subscribersRetrying: known?.retrying_by?.subscribers,
-    undelivered: exactly(known?.undelivered),
+    subscribersRetrying: overviewData?.retrying_by?.subscribers,
+    undelivered: toExactCount(overviewData?.undelivered),
   };
 }
 
@@ -76,17 +83,18 @@ function countsOf(known: Overview | undefined, summary: EventSummary | undefined
 export function StateCounts(props: {
   overview: Overview | undefined;
   summary: EventSummary | undefined;
-  /** On Events, where the counts are tabs: those whose rows the list shows. */
+  /** On the page Events, where the counts are tabs: the tabs whose rows the list shows. */
   current?: readonly Tab[];
-  /** On Events: what the links keep. */
+  /** On the page Events: the filter that the links keep. */
   filter?: ListFilter;
 }): JSX.Element {
   const words = () => t().counts;
-  const counts = createMemo(() => countsOf(props.overview, props.summary));
+  const counts = createMemo(() => toTabCounts(props.overview, props.summary));
   const isEstimate = (tab: Tab, { count, capped }: Count) => {
     if (capped || tab === "letters" || tab === "undelivered") return false;
     if (TONES[tab] === "plain") return !props.summary?.inbox?.exact;
-    // Pending is the difference of two counts, which can be large although it is small.
+    // Pending is the difference of two counts. Those can be large estimates although the difference
+    // is small.
     const counted = tab === "pending" && count > 0 ? props.overview?.backlog.pending.count : count;
     return props.overview?.counted_at !== undefined && (counted ?? 0) >= LARGE_COUNT;
   };
@@ -95,11 +103,11 @@ export function StateCounts(props: {
     props.overview?.fifo && counts().retrying?.count && props.overview.backlog.pending.count;
   /** A redriven dead letter stays open until the consumer has processed it. */
   const redriven = () => counts().letters?.count && props.overview?.retrying_by?.redriven;
-  /** Most apps have no such events. */
-  const hasSilent = () =>
+  /** Most apps have no events without a notification, so that tab is shown only when it is needed. */
+  const showsNoNotification = () =>
     props.current?.includes("no_notification") ||
     (props.summary?.inbox && counts().no_notification?.count !== 0);
-  const link = (tab: Tab) => (
+  const renderLink = (tab: Tab) => (
     <a
       href={tabPath(tab, props.filter)}
       class={`tone-${counts()[tab]?.count ? TONES[tab] : "idle"}`}
@@ -108,9 +116,9 @@ export function StateCounts(props: {
       <span>{tabName(tab)}</span>{" "}
       <strong>
         <Show when={counts()[tab]} fallback={t().common.none}>
-          {(known) => (
+          {(tabCount) => (
             <>
-              <small>{isEstimate(tab, known()) && words().about}</small> {countText(known())}
+              <small>{isEstimate(tab, tabCount()) && words().about}</small> {countText(tabCount())}
             </>
           )}
         </Show>
@@ -127,17 +135,17 @@ export function StateCounts(props: {
     <nav class="panel counts" aria-label={words().label}>
       <fieldset aria-label={words().notRecorded}>
         <p>{words().notRecorded}</p>
-        {link("retrying")}
-        {link("letters")}
+        {renderLink("retrying")}
+        {renderLink("letters")}
       </fieldset>
       <fieldset class="counts-inbox" aria-label={tabName("recorded")}>
-        <For each={["recorded", "pending", "stale", "parked", "sent"] as const}>{link}</For>
-        <Show when={hasSilent()}>{link("no_notification")}</Show>
+        <For each={["recorded", "pending", "stale", "parked", "sent"] as const}>{renderLink}</For>
+        <Show when={showsNoNotification()}>{renderLink("no_notification")}</Show>
       </fieldset>
       <fieldset aria-label={words().atSubscribers}>
         <p>{words().atSubscribers}</p>
-        {link("subscribersRetrying")}
-        {link("undelivered")}
+        {renderLink("subscribersRetrying")}
+        {renderLink("undelivered")}
       </fieldset>
     </nav>
   );

@@ -17,9 +17,9 @@ const TABS = {
 export type Tab = keyof typeof TABS;
 
 export function tabPath(tab: Tab, { event_type, from, to }: ListFilter = {}): string {
-  const [path, own] = TABS[tab];
+  const [path, tabParams] = TABS[tab];
   const type = path === "/retrying" ? { type: event_type } : { event_type };
-  return path + toSearch({ ...own, ...type, from, to });
+  return path + toSearch({ ...tabParams, ...type, from, to });
 }
 
 export function tabName(tab: Tab): string {
