@@ -45,12 +45,16 @@ function readSettings(): Settings {
   } catch {
     // Storage is blocked, or the value is not JSON.
   }
-  const oneOf = <T>(all: readonly T[], value: unknown, otherwise: T): T =>
-    all.find((one) => one === value) ?? otherwise;
+  const pickValid = <T>(allowed: readonly T[], value: unknown, fallback: T): T =>
+    allowed.find((candidate) => candidate === value) ?? fallback;
   return {
-    theme: oneOf(themes, stored.theme, "system"),
-    language: oneOf(languages, stored.language, navigator.language.startsWith("ja") ? "ja" : "en"),
-    zone: oneOf(zones, stored.zone, "local"),
+    theme: pickValid(themes, stored.theme, "system"),
+    language: pickValid(
+      languages,
+      stored.language,
+      navigator.language.startsWith("ja") ? "ja" : "en",
+    ),
+    zone: pickValid(zones, stored.zone, "local"),
     live: stored.live !== false,
     shortcuts: stored.shortcuts !== false,
   };
