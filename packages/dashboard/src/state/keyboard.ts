@@ -19,11 +19,13 @@ export { shortcuts };
 
 /** Registers shortcuts until the calling component is removed. */
 export function createShortcuts(...added: readonly Shortcut[]): void {
-  setShortcuts((before) => [...before, ...added]);
-  onCleanup(() => setShortcuts((before) => before.filter((one) => !added.includes(one))));
+  setShortcuts((previous) => [...previous, ...added]);
+  onCleanup(() =>
+    setShortcuts((previous) => previous.filter((shortcut) => !added.includes(shortcut))),
+  );
 }
 
-let first: { readonly key: string; readonly at: number } | undefined;
+let firstKey: { readonly key: string; readonly at: number } | undefined;
 
 /**
  * Shortcuts are ignored in text fields and dialogs, and with Ctrl, Alt or Meta. They can be turned
@@ -31,16 +33,16 @@ let first: { readonly key: string; readonly at: number } | undefined;
  */
 document.addEventListener("keydown", (event) => {
   if (!settings.shortcuts || event.defaultPrevented || shouldIgnore(event)) return;
-  const follows = first && event.timeStamp - first.at < SECOND_KEY_WITHIN_MILLISECONDS;
-  const keys = follows ? `${first?.key} ${event.key}` : event.key;
-  first = undefined;
+  const isSecondKey = firstKey && event.timeStamp - firstKey.at < SECOND_KEY_WITHIN_MILLISECONDS;
+  const keys = isSecondKey ? `${firstKey?.key} ${event.key}` : event.key;
+  firstKey = undefined;
   // A page's shortcuts are added later than the frame's, and override them.
-  const found = shortcuts().findLast((shortcut) => shortcut.keys === keys);
-  if (found) {
+  const match = shortcuts().findLast((shortcut) => shortcut.keys === keys);
+  if (match) {
     event.preventDefault();
-    found.run();
+    match.run();
   } else if (shortcuts().some((shortcut) => shortcut.keys.startsWith(`${event.key} `))) {
-    first = { key: event.key, at: event.timeStamp };
+    firstKey = { key: event.key, at: event.timeStamp };
   }
 });
 
@@ -60,18 +62,18 @@ function shouldIgnore(event: KeyboardEvent): boolean {
 export function createRowKeys(): void {
   const rows = () => [...document.querySelectorAll<HTMLElement>("[data-row]")];
   const current = () => document.activeElement?.closest<HTMLElement>("[data-row]");
-  const move = (by: number) => () => {
-    const all = rows();
-    const at = current();
-    const to = at ? all.indexOf(at) + by : 0;
-    all[Math.max(0, Math.min(all.length - 1, to))]
+  const createMover = (offset: number) => () => {
+    const rowElements = rows();
+    const currentRow = current();
+    const targetIndex = currentRow ? rowElements.indexOf(currentRow) + offset : 0;
+    rowElements[Math.max(0, Math.min(rowElements.length - 1, targetIndex))]
       ?.querySelector<HTMLElement>("a, summary")
       ?.focus();
   };
   const label = (name: "next" | "previous" | "select") => () => t().frame.shortcuts[name];
   createShortcuts(
-    { keys: "j", group: "list", label: label("next"), run: move(1) },
-    { keys: "k", group: "list", label: label("previous"), run: move(-1) },
+    { keys: "j", group: "list", label: label("next"), run: createMover(1) },
+    { keys: "k", group: "list", label: label("previous"), run: createMover(-1) },
     {
       keys: "x",
       group: "list",

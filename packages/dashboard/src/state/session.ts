@@ -8,7 +8,8 @@ import { t } from "../text/text.ts";
 const BADGE_SECONDS = 30;
 const [followers, setFollowers] = createSignal(0);
 
-// Every page needs these. They are requested on load, in parallel with the page's own requests.
+// Every page needs the user and the overview. They are requested on load, in parallel with the
+// page's own requests.
 
 export const { me, overview } = createRoot(() => ({
   /** The user and the stage. */
@@ -21,7 +22,10 @@ export const { me, overview } = createRoot(() => ({
   ),
 }));
 
-/** For a page that shows the overview's figures. It is polled as often as a list while the page is open. */
+/**
+ * Called by a page that shows the overview's figures. While that page is open, the overview is
+ * polled as often as a list.
+ */
 export function followOverview(): void {
   setFollowers((count) => count + 1);
   onCleanup(() => setFollowers((count) => count - 1));
@@ -29,17 +33,17 @@ export function followOverview(): void {
 
 /**
  * For a tab of Events. The tabs' counts come from the overview, which is polled less often than the
- * list. So it is asked again when the list's total changes.
+ * list. So the overview is requested again when the list's total changes.
  */
 export function recountTabs(total: () => number | undefined): void {
   createEffect(on(createMemo(total), (count) => count === undefined || void overview.ask()));
 }
 
-const order: readonly Role[] = ["viewer", "operator", "admin"];
+const ROLE_ORDER: readonly Role[] = ["viewer", "operator", "admin"];
 
 /** Whether the user has at least this role. The API enforces it. */
 export const has = (role: Role): boolean =>
-  me.data !== undefined && order.indexOf(me.data.role) >= order.indexOf(role);
+  me.data !== undefined && ROLE_ORDER.indexOf(me.data.role) >= ROLE_ORDER.indexOf(role);
 
 /** @returns why the user cannot do what needs this role; undefined if they can */
 export function refusalFor(role: Role): string | undefined {

@@ -12,11 +12,11 @@ const [toasts, setToasts] = createSignal<readonly Toast[]>([]);
 export { toasts };
 
 export const dismiss = (toast: Toast): void =>
-  void setToasts((before) => before.filter((one) => one !== toast));
+  void setToasts((previous) => previous.filter((other) => other !== toast));
 
 /** Shows the result of an action. It disappears after a few seconds, unless it is an error. */
 export function showToast(toast: Toast): void {
   // The side column has room for two.
-  setToasts((before) => [...before.slice(-1), toast]);
+  setToasts((previous) => [...previous.slice(-1), toast]);
   if (toast.tone !== "bad") setTimeout(() => dismiss(toast), SHOWN_MILLISECONDS);
 }
