@@ -1,6 +1,6 @@
 export type Cell = string | number | boolean | undefined;
 
-/** Without it, Excel reads the file in the system's encoding and garbles Japanese. */
+/** Without this mark, Excel reads the file in the system's encoding and garbles Japanese. */
 const BYTE_ORDER_MARK = "\uFEFF";
 
 /** Texts that a spreadsheet would run as a formula, or convert to a number, date or boolean. */

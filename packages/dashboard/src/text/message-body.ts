@@ -22,7 +22,7 @@ export function splitSnsEnvelope(body: string): SnsEnvelope | undefined {
   if (typeof payload !== "string") return undefined;
   let depth = 0;
   let previous = "";
-  let found: SnsEnvelope | undefined;
+  let envelope: SnsEnvelope | undefined;
   for (const { 0: token, index } of body.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],]/g)) {
     if ("{[".includes(token)) depth++;
     else if ("}]".includes(token)) depth--;
@@ -33,11 +33,11 @@ export function splitSnsEnvelope(body: string): SnsEnvelope | undefined {
       previous[0] === '"' &&
       JSON.parse(previous) === "Message"
     ) {
-      found = { before: body.slice(0, index), payload, after: body.slice(index + token.length) };
+      envelope = { before: body.slice(0, index), payload, after: body.slice(index + token.length) };
     }
     previous = token;
   }
-  return found;
+  return envelope;
 }
 
 /** A text for the editor, and the way back to the body. */

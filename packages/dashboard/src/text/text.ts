@@ -26,9 +26,9 @@ export async function loadWords(): Promise<void> {
 
 /** The words: `t().events.title`, `t().events.selected(12)`. */
 export function t(): Words {
-  const known = shown();
-  if (known === undefined) throw new Error("no words are loaded");
-  return known.words;
+  const loaded = shown();
+  if (loaded === undefined) throw new Error("no words are loaded");
+  return loaded.words;
 }
 
 const language = (): Language => shown()?.language ?? "en";
@@ -53,11 +53,11 @@ export const {
 
 export const zoneName = (): string => zone() ?? Intl.DateTimeFormat().resolvedOptions().timeZone;
 
-// A datetime-local field has no time zone. These functions apply the page's.
+// A datetime-local field has no time zone. These functions apply the zone of the page's settings.
 
 const TOKYO_MILLISECONDS = 9 * 3_600_000; // Japan has no summer time.
 
-const offset = (at: number): number =>
+const getZoneOffset = (at: number): number =>
   settings.zone === "local"
     ? -new Date(at).getTimezoneOffset() * 60_000
     : { utc: 0, tokyo: TOKYO_MILLISECONDS }[settings.zone];
@@ -65,12 +65,12 @@ const offset = (at: number): number =>
 export function toField(at: string | undefined): string {
   if (at === undefined) return "";
   const time = Date.parse(at);
-  return new Date(time + offset(time)).toISOString().slice(0, 16);
+  return new Date(time + getZoneOffset(time)).toISOString().slice(0, 16);
 }
 
 /** @returns ISO 8601 in UTC; undefined for an empty or half-filled field */
 export function fromField(text: string): string | undefined {
   const asUtc = Date.parse(`${text}Z`);
   if (Number.isNaN(asUtc)) return undefined;
-  return new Date(settings.zone === "local" ? text : asUtc - offset(asUtc)).toISOString();
+  return new Date(settings.zone === "local" ? text : asUtc - getZoneOffset(asUtc)).toISOString();
 }
