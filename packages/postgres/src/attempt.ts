@@ -10,11 +10,11 @@ export interface Attempt {
   readonly sockets: Set<Socket>;
   readonly gate: Gate;
   readonly warn: Warn;
-  /** The client's own function for transactions has returned. The connection is no longer ours. */
+  /** The client's own transaction function has returned, so Todoke no longer owns the connection. */
   hasReturned?: true;
-  /** Todoke has closed the connection, because the function waited for a second one. */
+  /** Todoke has closed the connection, because the app's function waited for a second one. */
   isBlocked?: true;
-  /** The pool of its connection, if that pool is guarded. */
+  /** The pool of the attempt's connection, if Todoke guards that pool. */
   pool?: object;
   phase: "begin" | "write" | "commit" | "ended";
   /** Only a guarded `pg` pool provides it. */

@@ -1,6 +1,8 @@
-// Asks Postgres whether the transactions that called `send` with `tx` have committed. Postgres can still
-// lose a commit after its event was handled: with `synchronous_commit = off`, in a failover to an
-// asynchronous replica, or in a restore.
+// Asks Postgres whether the transactions that called `send` with `tx` have committed. Such a
+// message carries a stamp: the key of a row that its transaction inserted into `todoke_receipts`.
+//
+// Postgres can still lose a commit after its event was handled: with `synchronous_commit = off`, in
+// a failover to an asynchronous replica, or in a restore.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { TransactionState } from "@todoke/core/consumer/result";
@@ -12,7 +14,10 @@ import { NOW, SENT, TABLE_IDENTITY, tableHashOf } from "./stamps.ts";
 
 export type { SenderDatabase };
 
-/** For all open transactions of a batch together. Most commit a few milliseconds after `send`. */
+/**
+ * How long to wait for all open transactions of a batch together. Most commit a few milliseconds
+ * after `send`.
+ */
 const WAIT_MILLISECONDS = 1_000;
 
 export const senderDatabase = (database: Database): SenderDatabase => ({
@@ -23,9 +28,9 @@ export const senderDatabase = (database: Database): SenderDatabase => ({
     const failure = await database.transact(
       { component: SENT, receipt: undefined, milliseconds, isolationLevel },
       async (_existing, _run, _notifications, query) => {
-        const found = await findCommitted(stamps, query);
+        const stampRows = await findCommitted(stamps, query);
         for (const stamp of stamps) {
-          const state = stateOf(stamp, found);
+          const state = stateOf(stamp, stampRows);
           if (state !== undefined) states.set(stamp.key, state);
         }
         const missing = stamps.map(({ key }) => key).filter((key) => !states.has(key));
@@ -34,11 +39,11 @@ export const senderDatabase = (database: Database): SenderDatabase => ({
         return undefined;
       },
     );
-    return failure === undefined ? states : { error: explain(String(failure.error)) };
+    return failure === undefined ? states : { error: addAdvice(String(failure.error)) };
   },
 });
 
-function explain(error: string): string {
+function addAdvice(error: string): string {
   if (error === TABLE_MISSING) return ANOTHER_DATABASE;
   if (error.startsWith("Postgres 25006")) return `${error}. ${PRIMARY}`;
   if (error.includes("row-level security")) return `${error}. ${POLICY}`;
@@ -55,15 +60,15 @@ const POLICY = "To check commits, the role needs a policy for select and insert 
 const PRIMARY =
   "To check commits, the option database must be the primary server, and not read-only";
 
-/** What the consumer's table has. */
-interface Found {
+/** The stamps that the consumer has found in its table, and that table's identity. */
+interface StampRows {
   readonly keys: ReadonlySet<string>;
   readonly table: string;
   /** By the server's clock, which also gave each stamp its time. In epoch milliseconds. */
   readonly now: number;
 }
 
-async function findCommitted(stamps: readonly Stamp[], query: Query): Promise<Found> {
+async function findCommitted(stamps: readonly Stamp[], query: Query): Promise<StampRows> {
   const [keys, identity, now] = firstValue<[string[], string, string]>(
     await query(`select json_build_array(coalesce(json_agg(event_id), '[]'), ${TABLE_IDENTITY}, ${NOW})::text as found
 from todoke_receipts where component = '${SENT}' and event_id in (${stamps.map(({ key }) => literal(key))})`),
@@ -72,16 +77,20 @@ from todoke_receipts where component = '${SENT}' and event_id in (${stamps.map((
 }
 
 /**
- * A row shows a commit, also if it was copied from another table. A missing row shows nothing unless it
- * would be in this table, and cannot have been deleted.
+ * Decides what happened to the transaction of a stamp. A row proves a commit, also if it was copied
+ * from another table. A missing row proves nothing if the stamp was written to another table, or is
+ * so old that its row may have been deleted.
  *
- * @returns undefined if its transaction is open or rolled back
+ * @returns undefined if the transaction is open or rolled back
  */
-export function stateOf({ key, origin }: Stamp, found: Found): TransactionState | undefined {
-  if (found.keys.has(key)) return "committed";
+export function stateOf(
+  { key, origin }: Stamp,
+  stampRows: StampRows,
+): TransactionState | undefined {
+  if (stampRows.keys.has(key)) return "committed";
   if (origin === undefined) return undefined;
-  if (origin.table !== found.table) return "other_table";
-  const ageSeconds = (found.now - Date.parse(origin.at)) / 1_000;
+  if (origin.table !== stampRows.table) return "other_table";
+  const ageSeconds = (stampRows.now - Date.parse(origin.at)) / 1_000;
   return ageSeconds < daysToSeconds(limits.stampDays) ? undefined : "too_old";
 }
 

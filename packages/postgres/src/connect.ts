@@ -9,7 +9,10 @@ import { type Driver, run, type Transaction } from "./transaction.ts";
 
 const databases = new WeakMap<object, Database>();
 
-/** The database behind a client of the app. */
+/**
+ * Returns the `Database` for a client of the app, and creates it on first use. It does not open a
+ * connection.
+ */
 export function connect<Tx>(client: object, driver: Driver<Tx>): Database {
   const database = databases.get(client) ?? createDatabase(driver);
   databases.set(client, database);
@@ -20,29 +23,30 @@ export function connect<Tx>(client: object, driver: Driver<Tx>): Database {
 function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
   const settingNames = new Set(KNOWN_SETTINGS);
-  // It does not start as Promise.resolve(). The first transaction() runs this inside the app's
-  // write(), where Todoke takes a new promise for work that is not awaited, and warns.
-  let last: Promise<TransactionFailure | undefined> | undefined;
+  // The end of the queue of transactions. It does not start as Promise.resolve(): the first
+  // transaction() runs this code inside the app's write(). There, Todoke takes a new promise for
+  // work that is not awaited, and warns.
+  let lastTransaction: Promise<TransactionFailure | undefined> | undefined;
 
   async function start(
-    given: TransactionRequest,
+    original: TransactionRequest,
     work: Work,
     deadline: number,
   ): Promise<TransactionFailure | undefined> {
-    const request = { ...given, milliseconds: deadline - performance.now() };
-    // It has waited more than half of its time for earlier transactions. If it started now, it
-    // could time out, and look like an outage or a slow function.
-    if (request.milliseconds < given.milliseconds / 2) return BUSY;
+    const request = { ...original, milliseconds: deadline - performance.now() };
+    // This transaction has waited more than half of its time for earlier ones. If it started now,
+    // it could time out, and look like an outage or a slow function.
+    if (request.milliseconds < original.milliseconds / 2) return BUSY;
     const warn = request.warn ?? (() => undefined);
     const attempt: Attempt = { sockets, phase: "begin", gate: new Gate(warn), warn };
     const listSockets = watchSockets(sockets, driver.port);
-    return runInTime({ driver, attempt, request, work, settingNames, listSockets });
+    return runWithTimeout({ driver, attempt, request, work, settingNames, listSockets });
   }
   return {
     transact(request, work) {
       const deadline = performance.now() + request.milliseconds;
-      last = Promise.resolve(last).then(() => start(request, work, deadline));
-      return last;
+      lastTransaction = Promise.resolve(lastTransaction).then(() => start(request, work, deadline));
+      return lastTransaction;
     },
   };
 }
@@ -53,10 +57,12 @@ const BUSY: TransactionFailure = {
 };
 
 /**
+ * Runs a transaction, and closes its sockets if it times out.
+ *
  * A COMMIT that is already on its way may still succeed after the timeout. That is safe: the retry
  * waits for the lock on the receipt, and then finds it.
  */
-async function runInTime<Tx>(
+async function runWithTimeout<Tx>(
   transaction: Transaction<Tx>,
 ): Promise<TransactionFailure | undefined> {
   const { attempt, listSockets } = transaction;

@@ -36,7 +36,7 @@ export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(db), writeRows, options, transaction);
+  return sqlWrite(adaptDrizzle(db), writeRows, options, transaction);
 }
 
 /**
@@ -46,27 +46,28 @@ export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(db) });
  */
 export function database<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): SenderDatabase {
-  return senderDatabase(databaseOf(db));
+  return senderDatabase(adaptDrizzle(db));
 }
 
 const isPgPool = (client: object): client is Pool => "idleCount" in client;
 
-function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
+function adaptDrizzle<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
   // withReplicas() wraps the database that takes the writes.
   const primary = asObject(asObject(db).$primary ?? db);
   const client = asObject(primary.$client);
   if (isPgPool(client)) guardPool(client);
   const isPostgresJs = "unsafe" in client;
   const isSingleClient = "connectionParameters" in client;
-  // The Data API, and the driver that comes with Drizzle 1.0. Its bulk writes would not pass the gate.
+  // Not supported: the RDS Data API, and the driver that comes with Drizzle 1.0. That driver's bulk
+  // writes would not pass the gate, which checks each query of the app's function (see gate.ts).
   const isUnsupported = "send" in client || "bulkInsert" in primary;
   return connect<Tx>(db, {
     transaction(body, isolationLevel) {
       // On a single Client, all transactions would share one session, and so one gate.
-      const own = isSingleClient
+      const transactionDb = isSingleClient
         ? Object.create(primary, { session: { value: Object.create(asObject(primary.session)) } })
         : db;
-      return own.transaction(
+      return transactionDb.transaction(
         isPostgresJs ? stopAfterDisconnect(body) : body,
         isolationLevel && { isolationLevel },
       );
@@ -78,7 +79,8 @@ function databaseOf<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database {
     },
     gate(tx, gate) {
       if (canGate(tx)) return gateTransaction(tx, gate);
-      // Not refused: an app may wrap its transactions, and correct code works without the gate.
+      // A transaction that cannot be gated is not refused: an app may wrap its transactions, and
+      // correct code works without the gate.
       if (!isUnsupported) currentCaller()?.attempt.warn({ code: "unsupported_driver" });
       // The gate cannot see this driver's queries, so it must not report that there were none.
       gate.admit("");

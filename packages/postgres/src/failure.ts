@@ -1,3 +1,5 @@
+// Classifies the errors of Postgres and its clients: should the event be retried, wait, or be
+// refused?
 import {
   type DeadLetterReason,
   DefinitionFault,
@@ -45,18 +47,19 @@ export interface SqlError {
 export const ABORTED = "25P02";
 
 /** An error and its causes, outermost first. Drizzle and Prisma wrap the driver's error. */
-function causesOf(error: unknown): Record<string, unknown>[] {
+function listCauses(error: unknown): Record<string, unknown>[] {
   const causes: Record<string, unknown>[] = [];
   for (let next = error; next && causes.length < 10; ) {
-    const one = asObject(next);
-    causes.push(one);
-    next = one.cause ?? asObject(one.meta).driverAdapterError ?? asObject(one.errors)[0];
+    const current = asObject(next);
+    causes.push(current);
+    next =
+      current.cause ?? asObject(current.meta).driverAdapterError ?? asObject(current.errors)[0];
   }
   return causes;
 }
 
 export function findSqlError(error: unknown): SqlError | undefined {
-  for (const cause of causesOf(error)) {
+  for (const cause of listCauses(error)) {
     const { name, code, message, severity, routine, originalCode, originalMessage } = cause;
     if (typeof originalCode === "string") {
       return { code: originalCode, message: String(originalMessage) };
@@ -75,8 +78,9 @@ export function findSqlError(error: unknown): SqlError | undefined {
 }
 
 /**
- * A constraint, a view's check, or a plain RAISE, which is how a trigger states a rule. Two errors of
- * the class 23 are no rule, because a deploy or a migration fixes them, and they hit every row:
+ * Whether the error comes from a rule of the app: a constraint, a view's check, or a plain RAISE,
+ * which is how a trigger states a rule. Two errors of the class 23 are not rules, because a deploy
+ * or a migration fixes them, and they hit every row:
  *
  * - NOT NULL (23502), which follows from a misspelled field or a new column.
  * - A row for which no partition exists yet. It has the code of a failed CHECK.
@@ -93,7 +97,7 @@ export function sqlFailure(sqlError: SqlError): TransactionFailure {
   if (/^(40001|40P01|55P03)/.test(code)) return { kind: "conflict", error };
   if (code === "25001" && /isolation/i.test(message)) return mistake(mistakes.isolation);
   if (code === "26000" || code === "42P05")
-    return { kind: "waiting", error: `${error}. ${PREPARED}` };
+    return { kind: "waiting", error: `${error}. ${PREPARED_STATEMENT_ADVICE}` };
   if (code === "42P01" && message.includes("todoke_notifications"))
     return { kind: "waiting", error: NOTIFICATIONS_MISSING };
   const refused = { kind: "refused", error, isRule: isRuleOfApp(sqlError) } as const;
@@ -108,7 +112,7 @@ export function sqlFailure(sqlError: SqlError): TransactionFailure {
   return { kind: "waiting", error };
 }
 
-const PREPARED =
+const PREPARED_STATEMENT_ADVICE =
   "A pooler in transaction mode may not keep prepared statements. " +
   "With postgres.js, set `prepare: false`. With other clients, give queries no name";
 
@@ -127,7 +131,9 @@ export function beginFailure(error: unknown): TransactionFailure {
   const sqlError = findSqlError(error);
   if (sqlError === undefined) {
     if (errorText(error).includes("getSQL is not a function")) return mistake(mistakes.oldDrizzle);
-    const isRefused = causesOf(error).some(({ message }) => NO_TRANSACTIONS.test(String(message)));
+    const isRefused = listCauses(error).some(({ message }) =>
+      NO_TRANSACTIONS.test(String(message)),
+    );
     return isRefused ? mistake(mistakes.noTransactions) : connectionFailure(error);
   }
   if (sqlError.code === "42P01") return { kind: "unavailable", error: TABLE_MISSING };
@@ -148,17 +154,17 @@ const NOTIFICATIONS_MISSING =
 export const connectionFailure = (error: unknown): TransactionFailure => ({
   kind: "unavailable",
   reconnect: true,
-  error: `Postgres connection failed: ${lastLine(errorText(causesOf(error).findLast((one) => one instanceof Error)))}`,
+  error: `Postgres connection failed: ${lastLine(errorText(listCauses(error).findLast((candidate) => candidate instanceof Error)))}`,
 });
 
 /** `query_timeout` of `pg`. It has no code, and it leaves the connection open. */
 export const isClientTimeout = (error: unknown): boolean =>
-  causesOf(error).some(({ message }) => message === "Query read timeout");
+  listCauses(error).some(({ message }) => message === "Query read timeout");
 
 /** A failed connection, by the codes of Node, postgres.js and Prisma. */
 export const isConnectionError = (error: unknown): boolean =>
   isClientTimeout(error) ||
-  causesOf(error).some(({ code }) =>
+  listCauses(error).some(({ code }) =>
     /^(ECONN|EPIPE|ETIMEDOUT|ENOTFOUND|EAI_AGAIN|E\w+UNREACH|CONNECT|P10\d\d|P202[48])/.test(
       String(code),
     ),
@@ -167,15 +173,15 @@ export const isConnectionError = (error: unknown): boolean =>
 /** For an error of the app's function that did not come from the server or the connection. */
 export function definitionFailure(error: unknown): TransactionFailure {
   const { name, code, cause, message } = asObject(error);
-  const fault = causesOf(error).find((one) => one instanceof DefinitionFault);
+  const fault = listCauses(error).find((candidate) => candidate instanceof DefinitionFault);
   // Prisma's messages show the query's arguments before the last line. Drizzle's have the
   // query instead of the reason, and 0.x also lists the arguments.
-  const ofPrisma =
+  const prismaText =
     String(name).startsWith("PrismaClient") && `${name}: ${lastLine(String(message))}`;
   return {
     kind: "refused",
     reason: isMissingInPrisma(code) ? "row_missing" : "definition_failed",
-    error: fault ?? (ofPrisma || ("params" in asObject(error) && cause) || error),
+    error: fault ?? (prismaText || ("params" in asObject(error) && cause) || error),
     isRule: isRefusalOfApp(error),
   };
 }
@@ -185,8 +191,8 @@ const isMissingInPrisma = (code: unknown): boolean =>
   code === "P2025" || code === "RUNTIME.NO_ROWS" || code === "ORM.RELATION_ROW_MISSING";
 
 /**
- * The ways in which a function says that its condition has failed. The errors of Drizzle and Kysely have
- * no code, and this file imports no client.
+ * Whether the app's function has said with this error that its condition has failed. The errors of
+ * Drizzle and Kysely have no code, and this file imports no client.
  */
 export function isRefusalOfApp(error: unknown): boolean {
   if (error instanceof WriteRefused) return error.isFinal;

@@ -5,12 +5,16 @@ import { ABORTED, findSqlError, type SqlError } from "./failure.ts";
 import { mistakes } from "./messages.ts";
 import { readEffects } from "./sql-text.ts";
 
-/** Every query that the app's function sends through `tx` passes the gate of its transaction. */
+/**
+ * Every query that the app's function sends through `tx` passes the gate of its transaction. The
+ * gate refuses a query that would end the transaction or that comes too late, notes changes to the
+ * session, and waits for queries that the function did not await.
+ */
 export class Gate {
   /** The settings that the function has changed for the session. */
   readonly settings = new Set<string>();
   readonly temporaryTables = new Set<string>();
-  /** Whether Todoke had to undo one of these. */
+  /** Whether Todoke had to undo such a setting or temporary table. */
   hasChangedSession = false;
   /** The error that aborted the transaction, or the last one that a savepoint took back. */
   lastError: SqlError | undefined;
@@ -55,7 +59,7 @@ export class Gate {
     }
   }
 
-  /** Keeps the transaction open until a query has its answer. */
+  /** Keeps the transaction open until a query has its response. */
   track(query: Promise<unknown>): void {
     const running: Promise<unknown> = query
       .catch((error: unknown) => {
@@ -106,7 +110,8 @@ export class Gate {
     if (this.#running.size > 0) this.#warn({ code: "sql_not_awaited" });
     do {
       await Promise.all(this.#running);
-      // An answer can start the next query, and Node reports unhandled rejections before this turn.
+      // A response can start the next query, and Node reports unhandled rejections before this
+      // turn.
       await nextTurn();
     } while (this.#running.size > 0);
     if (this.#faults.length > 0) {

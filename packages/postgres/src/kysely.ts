@@ -25,7 +25,7 @@ export function transaction<Tables, Result = unknown>(
   writeRows: (tx: Transaction<Tables>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(db), writeRows, options, transaction);
+  return sqlWrite(adaptKysely(db), writeRows, options, transaction);
 }
 
 /**
@@ -35,10 +35,10 @@ export function transaction<Tables, Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(db) });
  */
 export function database<Tables>(db: Kysely<Tables>): SenderDatabase {
-  return senderDatabase(databaseOf(db));
+  return senderDatabase(adaptKysely(db));
 }
 
-function databaseOf<Tables>(db: Kysely<Tables>): Database {
+function adaptKysely<Tables>(db: Kysely<Tables>): Database {
   return connect<Transaction<Tables>>(db, {
     transaction: (body, level) =>
       (level ? db.transaction().setIsolationLevel(level) : db.transaction()).execute(body),

@@ -2,7 +2,10 @@ import { WORKING_DRIVER } from "@todoke/core/diagnostics/warning-table";
 import { warningText } from "@todoke/core/diagnostics/warnings";
 import { PRISMA_8_RECIPE } from "./prisma-8.ts";
 
-/** Mistakes that would break the guarantees if they went unnoticed. The event is refused. */
+/**
+ * The error texts for mistakes of the app that would break the guarantees if they went unnoticed.
+ * The event is refused.
+ */
 export const mistakes = {
   caught:
     "The function caught an SQL error or did not await its query. Postgres had already aborted the " +

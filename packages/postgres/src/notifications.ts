@@ -1,5 +1,5 @@
-// The table of notifications that the payload alone does not determine. Receipts are permanent and
-// hold no payload, so these have their own table.
+// The table `todoke_notifications` holds notifications that cannot be built again from the payload
+// alone. Receipts are permanent and hold no payload, so these notifications have their own table.
 import { firstValue, hasKey, literal } from "./receipts.ts";
 
 /** `npx todoke sql notifications` prints this text. */

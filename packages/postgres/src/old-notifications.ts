@@ -14,7 +14,10 @@ const ROWS_OF_A_BACKLOG = 50;
 const INTERVAL_MILLISECONDS = 60_000;
 const RUN_MILLISECONDS = 3_000;
 
-/** Deletes the rows of `todoke_notifications` whose events DynamoDB has. Only a consumer can reach them. */
+/**
+ * Deletes the rows of `todoke_notifications` whose events are recorded in DynamoDB. It runs in the
+ * consumer, because only a consumer can reach those rows.
+ */
 export interface Cleaner {
   /** Notes that a notification was stored in this database. */
   add(database: Database): void;
@@ -52,7 +55,9 @@ export function createCleaner(options: SqlOptions): Cleaner {
   return {
     add: (database) => void used.add(database),
     async run(timeLeft) {
-      const database = [...used].find((one) => (dueAt.get(one) ?? 0) <= performance.now());
+      const database = [...used].find(
+        (candidate) => (dueAt.get(candidate) ?? 0) <= performance.now(),
+      );
       used.clear();
       const hasTime = timeLeft() > 2 * RUN_MILLISECONDS + limits.stopStartingMilliseconds;
       return database && hasTime ? clean(database, timeLeft).catch(errorText) : undefined;

@@ -5,14 +5,18 @@ interface Queryable {
   query(...args: unknown[]): Promise<unknown>;
 }
 
-/** A copy of a client of `pg`, or of a transaction of PGlite, whose queries pass the gate. */
+/**
+ * A copy of a client of `pg`, or of a transaction of PGlite, whose queries pass the gate, which
+ * checks each query of the app's function (see gate.ts).
+ */
 export function gateClient<Client extends object>(client: Client, gate: Gate): Client {
   const query = (...args: unknown[]): unknown => {
     const config = asObject(args[0]);
     const text = String(config.text ?? args[0]);
     const values = [args[1], config.values].find(Array.isArray);
     // Both drivers have this method.
-    const start = (given: readonly unknown[] = args) => (client as Queryable).query(...given);
+    const start = (queryArgs: readonly unknown[] = args) =>
+      (client as Queryable).query(...queryArgs);
     // A cursor or a stream has no promise. The client finishes it before it sends COMMIT.
     if ("submit" in config) {
       gate.admit(text, values);

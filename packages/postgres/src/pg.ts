@@ -33,7 +33,7 @@ export function transaction<Result = unknown>(
   writeRows: (tx: PoolClient) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(pool), writeRows, options, transaction);
+  return sqlWrite(adaptPool(pool), writeRows, options, transaction);
 }
 
 /**
@@ -43,10 +43,10 @@ export function transaction<Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(pool) });
  */
 export function database(pool: Pool): SenderDatabase {
-  return senderDatabase(databaseOf(pool));
+  return senderDatabase(adaptPool(pool));
 }
 
-function databaseOf(pool: Pool): Database {
+function adaptPool(pool: Pool): Database {
   if (!("connect" in pool)) throw new DefinitionFault(mistakes.noTransactions);
   if (!("idleCount" in pool)) {
     throw new DefinitionFault(

@@ -8,7 +8,10 @@ import { addSocket } from "./sockets.ts";
 
 const guarded = new WeakSet<Pool>();
 
-/** The pool drops the broken connection, and a running query fails with its own error. */
+/**
+ * The listener for connection errors. The pool drops the broken connection, and a running query
+ * fails with its own error.
+ */
 const ignore = (): void => undefined;
 
 /**
@@ -23,7 +26,7 @@ const ignore = (): void => undefined;
  * @example
  * new Kysely({ dialect: new PostgresDialect({ pool: guardPool(new Pool({ max: 1 })) }) });
  */
-export function guardPool<Given extends Pool>(pool: Given): Given {
+export function guardPool<AppPool extends Pool>(pool: AppPool): AppPool {
   if (guarded.has(pool)) return pool;
   guarded.add(pool);
   pool.on("error", ignore);
@@ -34,7 +37,7 @@ export function guardPool<Given extends Pool>(pool: Given): Given {
     connect(callback?: Parameters<Pool["connect"]>[0]) {
       const { attempt, inApp } = currentCaller() ?? {};
       if (inApp && attempt?.phase === "write" && attempt.connection && attempt.pool === pool) {
-        // The function may catch the error.
+        // Warn as well as throw, because the app's function may catch the error.
         attempt.warn({ code: "sql_outside_transaction" });
         throw new DefinitionFault(mistakes.outside);
       }
@@ -45,6 +48,7 @@ export function guardPool<Given extends Pool>(pool: Given): Given {
   });
 }
 
+/** Records in `attempt.connection` what the server sends on this client's connection. */
 function observe(client: PoolClient, pool: Pool, attempt: Attempt): PoolClient {
   const { connection, release } = client;
   if (attempt.phase === "ended") {

@@ -44,7 +44,8 @@ const callWith = (target: unknown, args: readonly unknown[]): unknown =>
 const isQuery = (value: unknown): value is Query => value instanceof Promise && "handler" in value;
 
 /**
- * A copy of a transaction's `sql` whose queries pass the gate.
+ * A copy of a transaction's `sql` whose queries pass the gate, which checks each query of the app's
+ * function (see gate.ts).
  *
  * @param isLazy false below Drizzle, which builds a query only to send it
  */
@@ -83,7 +84,7 @@ function gateQuery(query: Query, gate: Gate, file?: string): Query {
       try {
         for (const part of started.parts ?? [started]) {
           const values: unknown[] = [];
-          gate.admit(file ? readFileSync(file, "utf8") : textOf(part, values), values);
+          gate.admit(file ? readFileSync(file, "utf8") : buildQueryText(part, values), values);
         }
       } catch (error) {
         return started.reject(error);
@@ -97,15 +98,17 @@ function gateQuery(query: Query, gate: Gate, file?: string): Query {
 }
 
 /** Joins a query with its fragments, and adds its parameters to `values`. */
-function textOf({ strings, args, tagged }: Query, values: unknown[]): string {
+function buildQueryText({ strings, args, tagged }: Query, values: unknown[]): string {
   if (!tagged) for (const value of args) values.push(value);
   const inline = (value: unknown): string => {
-    if (isQuery(value)) return textOf(value, values);
+    if (isQuery(value)) return buildQueryText(value, values);
     if (Array.isArray(value) && isQuery(value[0])) return value.map(inline).join(" ");
     // postgres.js does not export the class of identifiers. Unlike a parameter, they have no type.
     const identifier = asObject(value).value;
     const isIdentifier = value instanceof Object && "then" in value && !("type" in value);
     return isIdentifier && typeof identifier === "string" ? identifier : `$${values.push(value)}`;
   };
-  return strings.map((text, at) => (at === 0 ? text : inline(args[at - 1]) + text)).join("");
+  return strings
+    .map((text, index) => (index === 0 ? text : inline(args[index - 1]) + text))
+    .join("");
 }

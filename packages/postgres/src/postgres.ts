@@ -24,7 +24,7 @@ export function transaction<Types extends Record<string, unknown>, Result = unkn
   writeRows: (tx: TransactionSql<Types>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(sql), writeRows, options, transaction);
+  return sqlWrite(adaptPostgresJs(sql), writeRows, options, transaction);
 }
 
 /**
@@ -34,10 +34,10 @@ export function transaction<Types extends Record<string, unknown>, Result = unkn
  * createConsumer({ events: [orderPlaced], database: database(sql) });
  */
 export function database<Types extends Record<string, unknown>>(sql: Sql<Types>): SenderDatabase {
-  return senderDatabase(databaseOf(sql));
+  return senderDatabase(adaptPostgresJs(sql));
 }
 
-function databaseOf<Types extends Record<string, unknown>>(sql: Sql<Types>): Database {
+function adaptPostgresJs<Types extends Record<string, unknown>>(sql: Sql<Types>): Database {
   if (!("begin" in sql)) throw new DefinitionFault(mistakes.noTransactions);
   return connect<TransactionSql<Types>>(sql, {
     transaction: (body, level) =>

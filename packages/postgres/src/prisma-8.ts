@@ -1,8 +1,8 @@
 import { asObject } from "@todoke/core/base/object";
 
 /** Whether this is a client or a transaction of Prisma 8. Like a client of `pg`, both have `query`. */
-export function isPrisma8(given: unknown): boolean {
-  const { orm, execute } = asObject(given);
+export function isPrisma8(client: unknown): boolean {
+  const { orm, execute } = asObject(client);
   return orm !== undefined && typeof execute === "function";
 }
 

@@ -38,7 +38,7 @@ export function transaction<Tx extends PrismaTransaction, Result = unknown>(
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(databaseOf(prisma), writeRows, options, transaction);
+  return sqlWrite(adaptPrisma(prisma), writeRows, options, transaction);
 }
 
 /**
@@ -48,10 +48,10 @@ export function transaction<Tx extends PrismaTransaction, Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(prisma) });
  */
 export function database<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): SenderDatabase {
-  return senderDatabase(databaseOf(prisma));
+  return senderDatabase(adaptPrisma(prisma));
 }
 
-function databaseOf<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): Database {
+function adaptPrisma<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): Database {
   if (isPrisma8(prisma)) throw new DefinitionFault(mistakes.prisma8);
   return connect<Tx>(prisma, {
     transaction: (body, level) =>
@@ -65,7 +65,10 @@ function databaseOf<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): Database 
   });
 }
 
-/** A view of `tx`, or of one of its models, whose queries pass the gate. */
+/**
+ * A view of `tx`, or of one of its models, whose queries pass the gate, which checks each query of
+ * the app's function (see gate.ts).
+ */
 function gateMethods(owner: object, gate: Gate, isModel = false): object {
   return new Proxy(owner, {
     get(_, name) {
@@ -79,7 +82,7 @@ function gateMethods(owner: object, gate: Gate, isModel = false): object {
       return (...args: unknown[]) => {
         const [first, ...rest] = args;
         if (name !== "$transaction" || typeof first !== "function")
-          return gateQuery(Reflect.apply(member, owner, args), statementOf(name, args), gate);
+          return gateQuery(Reflect.apply(member, owner, args), toStatement(name, args), gate);
         const body = (inner: object) => first(gateMethods(inner, gate));
         return gate.send("savepoint", [], () => member.call(owner, body, ...rest));
       };
@@ -90,12 +93,12 @@ function gateMethods(owner: object, gate: Gate, isModel = false): object {
 type Statement = readonly [text: string, values: readonly unknown[]];
 
 /** Prisma builds a model's SQL later. The gate only needs to know whether it writes. */
-function statementOf(method: string, [first, ...values]: readonly unknown[]): Statement {
+function toStatement(method: string, [first, ...values]: readonly unknown[]): Statement {
   if (/^(create|update|upsert|delete)/.test(method)) return ["update", []];
   if (!/^\$(query|execute)Raw/.test(method)) return ["select", []];
   if (typeof first === "string") return [first, values];
   if (Array.isArray(first))
-    return [first.reduce((text, part, at) => `${text}$${at}${part}`), values];
+    return [first.reduce((text, part, index) => `${text}$${index}${part}`), values];
   // What remains is a result of Prisma.sql.
   const sql: { text?: string; values?: unknown[] } = asObject(first);
   return [sql.text ?? "", sql.values ?? []];

@@ -32,14 +32,14 @@ export async function openReceiptReader(connectionString: string): Promise<Recei
       });
     }
   };
-  const column = async (text: string, values?: unknown[]): Promise<ReadonlySet<string>> =>
+  const queryColumn = async (text: string, values?: unknown[]): Promise<ReadonlySet<string>> =>
     new Set((await query(text, values)).flat());
-  if ((await column("select row_security_active('todoke_receipts')::text")).has("true")) {
+  if ((await queryColumn("select row_security_active('todoke_receipts')::text")).has("true")) {
     throw new Error("Row-level security can hide receipts from this user. Connect as their owner");
   }
   return {
     types: (component, prefix) =>
-      column(
+      queryColumn(
         "select distinct event_type from todoke_receipts where component = $1 and starts_with(event_id, $2)",
         [component, prefix],
       ),

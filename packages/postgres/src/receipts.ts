@@ -1,3 +1,5 @@
+// The SQL of `todoke_receipts`. A receipt is the row that says that an event id was applied. It is
+// inserted in the same transaction as the event's rows.
 import { asObject } from "@todoke/core/base/object";
 
 /** The table that every app with Postgres needs. `npx todoke sql` prints this text. */
@@ -26,7 +28,7 @@ export type Settings = Readonly<Record<string, string | null | undefined>>;
 /** The result of {@link insertReceipt}. */
 export interface Start {
   readonly transactionId: string;
-  /** From before the transaction. */
+  /** The session's settings from before the transaction. */
   readonly settings: Settings;
   readonly isNew: boolean;
   /**
@@ -36,7 +38,7 @@ export interface Start {
   readonly existing: SqlReceipt | null;
 }
 
-/** Above the second after which Postgres detects a deadlock. */
+/** Longer than the one second after which Postgres detects a deadlock. */
 const LOCK_MILLISECONDS = 1_500;
 
 /**
@@ -82,7 +84,10 @@ export const updateDigest = (component: string, eventId: string, digest: string)
 export const hasKey = (component: string, eventId: string | undefined): string =>
   `component = ${literal(component)} and event_id = ${literal(eventId)}`;
 
-/** Returns a row only inside that transaction, and fails if the transaction is aborted. */
+/**
+ * The statement returns a row only inside that transaction, and fails if the transaction is
+ * aborted.
+ */
 export const isStillOpen = ({ transactionId }: Start): string =>
   `select 1 as open where txid_current()::text = ${literal(transactionId)}`;
 

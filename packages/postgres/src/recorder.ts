@@ -1,6 +1,7 @@
-// The step in Postgres: one SQL transaction for each event. Afterwards the caller records the events
-// in DynamoDB. After a crash in between, SQS redelivers the event. Its receipt exists, so its rows
-// are not written again, but it must still go on to DynamoDB and be published.
+// Commits the events whose rows are in Postgres, with one SQL transaction for each event. A slot is
+// one event of the batch, with its progress. Afterwards the caller records the events in DynamoDB.
+// After a crash in between, SQS redelivers the event. Its receipt exists, so its rows are not
+// written again, but it must still go on to DynamoDB and be published.
 
 import { factsOfThrown } from "@todoke/core/base/error-facts";
 import { assertNotReturned, NotYet, RetryAfter } from "@todoke/core/base/errors";
@@ -45,7 +46,7 @@ export interface PostgresWrite extends SqlWrite {
   readonly database: Database;
   readonly writeRows: WriteRows;
   readonly isolationLevel: IsolationLevel | undefined;
-  /** About the options. They are logged when the transaction runs. */
+  /** Warnings about the options of `transaction()`. They are logged when the transaction runs. */
   readonly warnings: readonly Warning[] | undefined;
 }
 
@@ -55,9 +56,9 @@ type SqlEvent = PreparedEvent & { readonly sql: SqlPart & { readonly write: Post
 const isSqlEvent = (event: PreparedEvent | undefined): event is SqlEvent =>
   event?.sql !== undefined;
 
-/** Their inbox rows and receipts fit one DynamoDB call. */
+/** The inbox rows and receipts of this many events fit one DynamoDB call. */
 const EVENTS_PER_STEP = 50;
-/** One failure may be a stale connection or a lost answer to COMMIT. */
+/** A single failure is not yet an outage: it may be a stale connection or a lost response to COMMIT. */
 const FAILURES_OF_AN_OUTAGE = 2;
 const MIN_TRANSACTION_MILLISECONDS = 500;
 /** Retries end early enough to publish the other events of the batch. */
@@ -117,8 +118,8 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
 
 async function commitSql(step: Step): Promise<void> {
   const { groups } = step;
-  const unknown = groups.flat().filter((slot) => needsSql(slot) && !step.lookedUp.has(slot));
-  if (unknown.length > 0) return lookUp(unknown, step);
+  const notLookedUp = groups.flat().filter((slot) => needsSql(slot) && !step.lookedUp.has(slot));
+  if (notLookedUp.length > 0) return lookUpInInbox(notLookedUp, step);
 
   const due = next(groups, needsSql);
   // Events without conflicts go first, so that a locked row cannot use up their time.
@@ -132,11 +133,12 @@ async function commitSql(step: Step): Promise<void> {
 }
 
 /**
- * Events that DynamoDB knows get no SQL transaction. Such an id may have no receipt in Postgres: its
- * definition wrote to DynamoDB at the time, or an event of another type has the same id. And the
- * redelivery of a large message must have its time for the events that are left.
+ * Looks the events up in DynamoDB first. An event that is already there gets no SQL transaction.
+ * Such an id may have no receipt in Postgres: its definition wrote to DynamoDB at the time, or an
+ * event of another type has the same id. And the redelivery of a large message must have its time
+ * for the events that are left.
  */
-async function lookUp(slots: readonly PreparedSlot[], step: Step): Promise<void> {
+async function lookUpInInbox(slots: readonly PreparedSlot[], step: Step): Promise<void> {
   const { options, lookedUp, timeLeft } = step;
   for (const slot of slots) lookedUp.add(slot);
   if (options.claimed) return;
@@ -165,12 +167,14 @@ async function lookUp(slots: readonly PreparedSlot[], step: Step): Promise<void>
 /** Commits one event or gives it an outcome. After a conflict it does neither: a later step retries. */
 async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
   const { options, timeLeft, started, conflicts, outages } = step;
-  const end = (outcome: NotRecorded) => settle([slot], outcome);
-  const earlier = conflicts.get(slot) ?? [];
-  if (earlier.length > 0) {
+  const settleSlot = (outcome: NotRecorded) => settle([slot], outcome);
+  const earlierConflicts = conflicts.get(slot) ?? [];
+  if (earlierConflicts.length > 0) {
     if (timeLeft() < CONFLICT_RESERVE_MILLISECONDS)
-      return end(retry("transaction_conflict", earlier.at(-1)));
-    await options.sleep(backoffMilliseconds(CONFLICT_BACKOFF, earlier.length, options.random));
+      return settleSlot(retry("transaction_conflict", earlierConflicts.at(-1)));
+    await options.sleep(
+      backoffMilliseconds(CONFLICT_BACKOFF, earlierConflicts.length, options.random),
+    );
   }
 
   const errors: string[] = [];
@@ -184,10 +188,10 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
     );
     if (outages.has(slot) || milliseconds < MIN_TRANSACTION_MILLISECONDS) {
       const error = outages.get(slot) ?? errors.at(-1);
-      return end(error ? waitForPostgres(error) : retry("out_of_time"));
+      return settleSlot(error ? createPostgresRetry(error) : retry("out_of_time"));
     }
     if (started.has(slot) && sql.hasChangedInput?.())
-      return end(retry("transaction_conflict", CHANGED_INPUT));
+      return settleSlot(retry("transaction_conflict", CHANGED_INPUT));
 
     const result = await transact(slot, slot.prepared, milliseconds, step);
     if (result.kind === "prepared") {
@@ -197,7 +201,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
     }
     if (result.kind !== "failed") {
       if (result.kind === "refused" && stopWatching(slot, result.thrown?.error)) continue;
-      return end(result);
+      return settleSlot(result);
     }
 
     const { failure, hasBegun } = result;
@@ -206,22 +210,22 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
       case "repeat":
         continue;
       case "conflict":
-        conflicts.set(slot, [...earlier, sql.describeError(failure.error)]);
+        conflicts.set(slot, [...earlierConflicts, sql.describeError(failure.error)]);
         return;
       case "waiting":
-        return end({ ...waitForPostgres(sql.describeError(failure.error)), thrown });
+        return settleSlot({ ...createPostgresRetry(sql.describeError(failure.error)), thrown });
       case "unavailable":
         errors.push(failure.error);
         if (errors.length < FAILURES_OF_AN_OUTAGE && timeLeft() > MIN_RETRY_MILLISECONDS) continue;
         // One function that always loses its connection must not make the other events wait.
         if (!hasBegun) noteOutage(database, failure.error, step);
-        return end(waitForPostgres(failure.error));
+        return settleSlot(createPostgresRetry(failure.error));
       case "refused": {
         const { reason, error } = failure;
         for (const warning of unknownOptionsOfError(error)) sql.warn(warning);
         if (error instanceof NotYet) {
           const { waitSeconds } = error;
-          return end({
+          return settleSlot({
             ...retry("not_yet", sql.describeError(error)),
             waitSeconds,
             thrown: { error },
@@ -229,7 +233,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         }
         if (error instanceof RetryAfter) {
           const text = sql.describeError(error);
-          return end({
+          return settleSlot({
             ...retry("load_failed", `transaction() failed: ${text}`),
             facts: factsOfThrown(text, "transaction()"),
             thrown: { error },
@@ -238,7 +242,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;
         if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.()) {
           const rule = endedByRule(failure) && ({ isRule: true } as const);
-          return end({
+          return settleSlot({
             kind: "refused",
             reason,
             detail: sql.describeError(error),
@@ -254,13 +258,16 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
   }
 }
 
-/** The other events for that database do not try it: each would wait for its timeout. */
+/**
+ * Marks the batch's other events for that database, so that they do not try it. Each would wait for
+ * its timeout.
+ */
 function noteOutage(database: Database, error: string, { groups, outages }: Step): void {
   for (const slot of groups.flat())
     if (slot.prepared.sql?.write.database === database) outages.set(slot, error);
 }
 
-const waitForPostgres = (error: string): Retry => ({
+const createPostgresRetry = (error: string): Retry => ({
   ...retry("unavailable", error),
   dependency: "postgres",
 });
@@ -286,7 +293,7 @@ function stopWatching(slot: PreparedSlot, error: unknown): boolean {
 interface Failed {
   readonly kind: "failed";
   readonly failure: TransactionFailure;
-  /** The database has answered the first statement. */
+  /** The database has responded to the first statement. */
   readonly hasBegun: boolean;
 }
 
@@ -296,7 +303,10 @@ const ROLL_BACK = new Error("Roll back");
 const SHARED_DATABASE =
   "If another stage uses this database, the stages share their receipts: give each its own database, and redrive.";
 
-/** A crash after the commit, or a new inbox, leaves the same state as another stage does. */
+/**
+ * The detail names both causes: a crash after the commit, or a new inbox, leaves the same state as
+ * another stage that uses this database.
+ */
 const ONLY_IN_POSTGRES = `Postgres has a receipt with this id and other content, but this stage's inbox does not know the id. ${SHARED_DATABASE} Otherwise this applies:`;
 
 const NOTIFICATION_MISSING: NotRecorded = {
@@ -323,7 +333,7 @@ async function transact(
     hasBegun = true;
     if (existing) {
       hasReceipt = true;
-      result = await takeOver(event, existing, notifications);
+      result = await resumeCommitted(event, existing, notifications);
       return undefined;
     }
     const fresh = started.has(slot) ? sql.nextAttempt?.() : event;
@@ -345,7 +355,8 @@ async function transact(
   const request = { component, receipt, milliseconds, isolationLevel, warn: sql.warn };
   const failure = await database.transact(request, work);
 
-  // COMMIT follows the function. A conflict at COMMIT is the server's answer, so that is certain too.
+  // COMMIT follows the function. A conflict at COMMIT is the server's response, so that is certain
+  // too.
   const isRolledBack = isInFunction || (failure?.kind === "conflict" && !hasReceipt);
   if (hasBegun) slot.sqlEnd = isRolledBack ? "rolled-back" : "unknown";
   if (failure?.kind === "unavailable") unavailable.add(database);
@@ -354,21 +365,21 @@ async function transact(
   if (result.kind === "prepared" && sql.storesNotification) cleaner.add(database);
   if (result.kind === "refused" && result.reason === "payload_mismatch" && !options.claimed) {
     // The first copy may be in this batch, or another consumer may have recorded it since our lookup.
-    if (groups.flat().some((one) => one.isSqlDone && one.prepared.eventId === eventId))
+    if (groups.flat().some((other) => other.isSqlDone && other.prepared.eventId === eventId))
       return result;
-    const [known] = await inbox.findDuplicates([event], timeLeft);
-    if (known) return result;
+    const [duplicate] = await inbox.findDuplicates([event], timeLeft);
+    if (duplicate) return result;
     const detail = `${ONLY_IN_POSTGRES} ${result.detail}`;
     return { ...result, detail, facts: { case: "only_in_postgres" } };
   }
   if (result !== NOTIFICATION_MISSING) return result;
   // Since our lookup, another consumer may have recorded a copy and deleted its stored notification.
-  const [known] = await inbox.findDuplicates([event], timeLeft);
-  return known ?? result;
+  const [duplicate] = await inbox.findDuplicates([event], timeLeft);
+  return duplicate ?? result;
 }
 
 /** Continues with what an earlier delivery has committed. */
-async function takeOver(
+async function resumeCommitted(
   event: SqlEvent,
   existing: SqlReceipt,
   notifications: Notifications,

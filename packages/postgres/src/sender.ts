@@ -1,4 +1,6 @@
-// The SQL of `send` with `tx`. It imports no client: it tells them apart by their methods.
+// The SQL of `send` with `tx`. It inserts a stamp: a row of `todoke_receipts` from which the
+// consumer learns whether the sender's transaction has committed. This file imports no client: it
+// tells them apart by their methods.
 
 import { asObject } from "@todoke/core/base/object";
 import type { StampOrigin } from "@todoke/core/messages/stamp";
@@ -15,16 +17,18 @@ import { NOW, SEND_FAILED, SEND_REFUSED, SENT, TABLE_IDENTITY, tableHashOf } fro
  * the other items go on. Their statements then commit alone, or run in the transaction of the next
  * request on that connection. So the insert and the abort both check where they run.
  *
- * @throws SendRefused unless `given` is a transaction of one of the five clients
+ * @throws SendRefused unless `candidate` is a transaction of one of the five clients
  */
-export function senderTransaction(given: unknown): SenderTransaction {
-  const { query, begin = "" } = clientOf(given);
+export function senderTransaction(candidate: unknown): SenderTransaction {
+  const { query, begin = "" } = detectClient(candidate);
   /** Postgres's id of the app's transaction, once it is known. */
   let transaction: string | undefined;
   let canCommit = true;
 
   async function insert(key: string, eventType: string): Promise<StampOrigin | undefined> {
-    const rows = await query(begin + insertStamp(key, eventType, isIn(transaction)));
+    const rows = await query(
+      begin + buildInsertStamp(key, eventType, buildInTransactionCheck(transaction)),
+    );
     const text = String(Object.values(asObject(rows.at(-1)))[0]);
     const [, count, id = "", at = "", identity = ""] = /^(\d) (\d+) (\S+) (.+)$/s.exec(text) ?? [];
     if (count === undefined) throw new SendRefused(NO_TRANSACTION);
@@ -52,7 +56,7 @@ export function senderTransaction(given: unknown): SenderTransaction {
     async abort(cause) {
       if (!canCommit) return;
       const code = cause instanceof SendRefused ? SEND_REFUSED : SEND_FAILED;
-      const statement = `do $$ begin if ${transaction === undefined ? "true" : isIn(transaction)} then
+      const statement = `do $$ begin if ${transaction === undefined ? "true" : buildInTransactionCheck(transaction)} then
   raise 'send() has failed, so this transaction cannot commit' using errcode = '${code}'; end if; end $$`;
       // Suppose that the insert waits for a lock, and the client gives up on it. The insert still
       // runs. This statement waits behind it in the client, which drops it after its own timeout.
@@ -64,19 +68,20 @@ export function senderTransaction(given: unknown): SenderTransaction {
 }
 
 /**
- * A condition. A transaction gets its id with its first write, so a statement that runs alone has none
- * at its start. A savepoint would show the same, but most clients return no rows for two statements.
+ * An SQL condition that is true inside the given transaction. A transaction gets its id with its
+ * first write, so a statement that runs alone has none at its start. A savepoint would show the
+ * same, but most clients return no rows for two statements.
  *
  * @param transaction undefined for any
  */
-const isIn = (transaction: string | undefined): string =>
+const buildInTransactionCheck = (transaction: string | undefined): string =>
   `txid_current_if_assigned() ${transaction === undefined ? "is not null" : `= ${transaction}`}`;
 
 /**
- * Returns `COUNT TRANSACTION TIME TABLE`, and gives the transaction an id. It is one plain text,
- * because plugins of the clients rename columns and parse JSON.
+ * The statement returns `COUNT TRANSACTION TIME TABLE`, and gives the transaction an id. It is one
+ * plain text, because plugins of the clients rename columns and parse JSON.
  */
-const insertStamp = (key: string, eventType: string, condition: string): string =>
+const buildInsertStamp = (key: string, eventType: string, condition: string): string =>
   `with inserted as (
   insert into todoke_receipts (component, event_id, event_type, fingerprint)
   select '${SENT}', ${literal(key)}, ${literal(eventType)}, '' where ${condition} returning 1
@@ -99,37 +104,38 @@ const ADVICE: Readonly<Record<string, string>> = {
 };
 
 /**
- * For clients that return the rows of a last statement. It saves the second try: it gives the
- * transaction an id, and outside of one Postgres refuses the savepoint.
+ * A prefix of the insert, for clients that return the rows of a last statement. It saves the second
+ * try: it gives the transaction an id, and outside of one Postgres refuses the savepoint.
  */
 const BEGIN = "savepoint todoke; release todoke; select txid_current(); ";
 
-function clientOf(given: unknown): { query: Query; begin?: string } {
-  const tx = asObject(given);
-  const has = (method: string) => typeof tx[method] === "function";
-  // Only for a method that `has` has found.
-  const rowsFrom = async (method: string, query: unknown) =>
-    rowsOf(await (tx[method] as (query: unknown) => unknown)(query));
+function detectClient(candidate: unknown): { query: Query; begin?: string } {
+  const tx = asObject(candidate);
+  const hasMethod = (method: string) => typeof tx[method] === "function";
+  // Only for a method that `hasMethod` has found.
+  const queryRows = async (method: string, query: unknown) =>
+    extractRows(await (tx[method] as (query: unknown) => unknown)(query));
   if (isPrisma8(tx)) throw new SendRefused(PRISMA_8);
   // Prisma 7
-  if (has("$queryRawUnsafe") && !has("$connect"))
-    return { query: (text) => rowsFrom("$queryRawUnsafe", text) };
+  if (hasMethod("$queryRawUnsafe") && !hasMethod("$connect"))
+    return { query: (text) => queryRows("$queryRawUnsafe", text) };
   // Kysely. The argument is what its CompiledQuery.raw() returns.
-  if (tx.isTransaction === true && has("executeQuery")) {
+  if (tx.isTransaction === true && hasMethod("executeQuery")) {
     const raw = { query: { kind: "RawNode", sqlFragments: [], parameters: [] }, parameters: [] };
-    return { query: (sql) => rowsFrom("executeQuery", { ...raw, sql, queryId: {} }) };
+    return { query: (sql) => queryRows("executeQuery", { ...raw, sql, queryId: {} }) };
   }
   // Drizzle
-  if (has("rollback") && has("execute")) return { query: (text) => rowsFrom("execute", text) };
+  if (hasMethod("rollback") && hasMethod("execute"))
+    return { query: (text) => queryRows("execute", text) };
   // postgres.js
-  if (has("unsafe") && !has("end"))
-    return { query: (text) => rowsFrom("unsafe", text), begin: BEGIN };
+  if (hasMethod("unsafe") && !hasMethod("end"))
+    return { query: (text) => queryRows("unsafe", text), begin: BEGIN };
   // pg
-  if (has("query") && !("idleCount" in tx))
-    return { query: (text) => rowsFrom("query", text), begin: BEGIN };
+  if (hasMethod("query") && !("idleCount" in tx))
+    return { query: (text) => queryRows("query", text), begin: BEGIN };
   throw new SendRefused(NO_TRANSACTION);
 }
 
 /** A result is a list of rows or has `rows`. For several statements, it is a list of such results. */
-const rowsOf = (result: unknown): unknown[] =>
-  [result].flat(2).flatMap((one) => asObject(one).rows ?? one);
+const extractRows = (result: unknown): unknown[] =>
+  [result].flat(2).flatMap((part) => asObject(part).rows ?? part);

@@ -4,7 +4,7 @@ import type { Query } from "./database.ts";
 import type { Gate } from "./gate.ts";
 import { firstValue, literal, type Settings } from "./receipts.ts";
 
-/** They decide whether Todoke can reach its table. */
+/** These settings decide whether Todoke can reach its table. */
 const ACCESS_SETTINGS = ["role", "search_path"];
 
 /**

@@ -1,5 +1,5 @@
-// Reads from a query's text what would outlast the transaction. It does not see inside stored
-// functions or DO blocks.
+// Finds in a query's text whether it writes, ends the transaction, or changes session state that
+// would outlast the transaction. It does not see inside stored functions or DO blocks.
 
 /** What one query does. It can hold several statements. */
 export interface Effects {
@@ -17,12 +17,14 @@ export function readEffects(text: string, values: readonly unknown[] = []): Effe
   const statements = splitStatements(text);
   const words = statements.flat();
   // The body of such a function has semicolons, and closes with END.
-  const hasBody = words.some((word, at) => word === "begin" && words[at + 1] === "atomic");
+  const hasBody = words.some((word, index) => word === "begin" && words[index + 1] === "atomic");
   return {
-    endsTransaction: statements.some((one) => (one[0] === "end" ? !hasBody : endsTransaction(one))),
+    endsTransaction: statements.some((statement) =>
+      statement[0] === "end" ? !hasBody : endsTransaction(statement),
+    ),
     writes: words.filter((word) => /^(insert|update|delete|merge|call)$/.test(word)).length,
-    settings: [...statements.flatMap(changedBySet), ...changedBySetConfig(words, values)],
-    temporaryTables: statements.flatMap(temporaryTable),
+    settings: [...statements.flatMap(findSetTargets), ...findSetConfigTargets(words, values)],
+    temporaryTables: statements.flatMap(findTemporaryTable),
   };
 }
 
@@ -42,7 +44,7 @@ function splitStatements(text: string): Words[] {
   const tokens = new RegExp(TOKEN);
   for (let match = tokens.exec(text); match; match = tokens.exec(text)) {
     const [token] = match;
-    if (token === "/*") tokens.lastIndex = endOfComment(text, match.index);
+    if (token === "/*") tokens.lastIndex = findCommentEnd(text, match.index);
     else if (token === ";") statements.push([]);
     else if (/^["']/.test(token)) statements.at(-1)?.push(token);
     else if (!token.startsWith("--")) statements.at(-1)?.push(token.toLowerCase());
@@ -51,7 +53,7 @@ function splitStatements(text: string): Words[] {
 }
 
 /** Comments can be nested. */
-function endOfComment(text: string, start: number): number {
+function findCommentEnd(text: string, start: number): number {
   let depth = 0;
   for (const mark of text.slice(start).matchAll(/\/\*|\*\//g)) {
     depth += mark[0] === "/*" ? 1 : -1;
@@ -60,10 +62,10 @@ function endOfComment(text: string, start: number): number {
   return text.length;
 }
 
-const startOf = (words: Words): string => `${words.slice(0, 10).join(" ")} `;
+const joinFirstWords = (words: Words): string => `${words.slice(0, 10).join(" ")} `;
 
 const endsTransaction = (words: Words): boolean =>
-  /^(commit |abort |prepare transaction '|rollback (?!(\w+ )?to ))/.test(startOf(words));
+  /^(commit |abort |prepare transaction '|rollback (?!(\w+ )?to ))/.test(joinFirstWords(words));
 
 /** SET has special forms, whose first word is not the name of the setting. */
 const SPECIAL_FORMS = new Map<string, Effects["settings"]>([
@@ -79,48 +81,50 @@ const SPECIAL_FORMS = new Map<string, Effects["settings"]>([
   ["all", ["search_path", undefined]],
 ]);
 
-function changedBySet(words: Words): Effects["settings"] {
-  const start = startOf(words).replace(/ ?\. ?/g, ".");
+function findSetTargets(words: Words): Effects["settings"] {
+  const start = joinFirstWords(words).replace(/ ?\. ?/g, ".");
   const [, name] = /^(?:re)?set (?:session )*(\S+)/.exec(start) ?? [];
   return name === undefined ? [] : (SPECIAL_FORMS.get(name) ?? [toName(name.replaceAll('"', ""))]);
 }
 
-function changedBySetConfig(words: Words, values: readonly unknown[]): Effects["settings"] {
-  const constant = ([word = "", next = ":"]: Words = []): unknown => {
+function findSetConfigTargets(words: Words, values: readonly unknown[]): Effects["settings"] {
+  const parseConstant = ([word = "", next = ":"]: Words = []): unknown => {
     // Only a cast may follow.
     if (next !== ":") return undefined;
     if (/^\$\d+$/.test(word)) return values[Number(word.slice(1)) - 1];
     return word === "true" || /^'(.*)'$/.exec(word)?.[1];
   };
-  return words.flatMap((word, at) => {
-    if (!/^(pg_catalog\.)?set_config$/.test(word) || words[at + 1] !== "(") return [];
-    const [name, , isLocal] = splitArguments(words.slice(at + 2));
-    return /^(t|true|on)$/.test(String(constant(isLocal))) ? [] : [toName(constant(name))];
+  return words.flatMap((word, index) => {
+    if (!/^(pg_catalog\.)?set_config$/.test(word) || words[index + 1] !== "(") return [];
+    const [name, , isLocal] = splitArguments(words.slice(index + 2));
+    return /^(t|true|on)$/.test(String(parseConstant(isLocal)))
+      ? []
+      : [toName(parseConstant(name))];
   });
 }
 
 /** @param words those after the opening parenthesis */
 function splitArguments(words: Words): Words[] {
-  const all: string[][] = [[]];
+  const args: string[][] = [[]];
   let depth = 0;
   for (const word of words) {
     if (word === "(" || word === "[") depth += 1;
     if (word === ")" || word === "]") depth -= 1;
     if (depth < 0) break;
-    if (word === "," && depth === 0) all.push([]);
-    else all.at(-1)?.push(word);
+    if (word === "," && depth === 0) args.push([]);
+    else args.at(-1)?.push(word);
   }
-  return all;
+  return args;
 }
 
 const toName = (name: unknown): string | undefined =>
   typeof name === "string" && /^[\w.]+$/.test(name) ? name.toLowerCase() : undefined;
 
-function temporaryTable(words: Words): string[] {
-  const at = words.findIndex((word) => word === "temp" || word === "temporary");
-  const isCreate = words[0] === "create" && words[at + 1] === "table";
-  const isSelectInto = words[0] === "select" && words[at - 1] === "into";
+function findTemporaryTable(words: Words): string[] {
+  const index = words.findIndex((word) => word === "temp" || word === "temporary");
+  const isCreate = words[0] === "create" && words[index + 1] === "table";
+  const isSelectInto = words[0] === "select" && words[index - 1] === "into";
   if (!(isCreate || isSelectInto) || / on commit (drop|delete)/.test(words.join(" "))) return [];
-  const name = words.slice(at + 1).find((word) => !/^(table|if|not|exists)$/.test(word));
+  const name = words.slice(index + 1).find((word) => !/^(table|if|not|exists)$/.test(word));
   return name === undefined ? [] : [name.replace(/^pg_temp\./, "")];
 }

@@ -1,13 +1,16 @@
-// The rows that `send` inserts with `tx`: what the producer and the consumer must agree on.
+// A stamp is the row that `send` inserts into `todoke_receipts` with `tx`. The consumer looks for
+// it to learn whether the producer's transaction has committed. This file has what both sides must
+// agree on.
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 
-/** Their `component` in `todoke_receipts`. Their `event_id` is the key of the stamp. */
+/** The `component` of these rows in `todoke_receipts`. Their `event_id` is the key of the stamp. */
 export const SENT = "sent";
 
 /**
- * A host may refuse `pg_control_system()`. Postgres checks the privilege for each function of a
- * statement, also in a branch that does not run. So the call is in a text: `ts_stat` runs a query that
- * is given as a text, and none for null. A DO block could catch the error, but it returns no row.
+ * An expression for the server's system identifier. A host may refuse `pg_control_system()`.
+ * Postgres checks the privilege for each function of a statement, also in a branch that does not
+ * run. So the call is in a text: `ts_stat` runs a query that is given as a text, and none for null.
+ * A DO block could catch the error, but it returns no row.
  */
 const SERVER = `(select word from ts_stat(case
   when has_function_privilege(to_regprocedure('pg_control_system()')::oid, 'execute')
@@ -20,7 +23,7 @@ const SERVER = `(select word from ts_stat(case
 export const TABLE_IDENTITY = `concat_ws(' ', ${SERVER}, current_database(),
   (select oid from pg_database where datname = current_database()), 'todoke_receipts'::regclass::oid)`;
 
-/** A message must not show the name of a database. */
+/** The identity is hashed, because a message must not show the name of a database. */
 export const tableHashOf = (identity: string): string => sha256Hex(identity).slice(0, 16);
 
 /** An expression for the start of the transaction, which is the default of `recorded_at`. */

@@ -1,3 +1,5 @@
+// Runs one SQL transaction for an event: inserts the receipt, calls the app's function, makes sure
+// that the commit is real, and classifies any failure. Each client library supplies a `Driver`.
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import {
@@ -40,16 +42,16 @@ export interface Driver<Tx> {
   transaction(body: (tx: Tx) => Promise<void>, level: IsolationLevel | undefined): Promise<unknown>;
   /** Sends a statement of Todoke. @returns the rows */
   query(tx: Tx, text: string): PromiseLike<readonly unknown[]>;
-  /** @returns the `tx` for the app's function, whose queries pass the gate */
+  /** @returns the `tx` for the app's function, whose queries pass the gate (see gate.ts) */
   gate(tx: Tx, gate: Gate): unknown;
   /** The server's port, if the client tells it. */
   readonly port?: number | undefined;
   /**
    * postgres.js 3 prepares its COMMIT. Behind a pooler that can fail, and the client then takes the
-   * answer ROLLBACK for a success. So Todoke commits first, and leaves it an empty transaction.
+   * response ROLLBACK for a success. So Todoke commits first, and leaves it an empty transaction.
    */
   readonly needsOwnCommit?: boolean;
-  /** Given for each transaction that does not come from a guarded pool. */
+  /** The warning to log for each transaction that does not come from a guarded pool. */
   readonly warning?: Warning | undefined;
 }
 
@@ -106,14 +108,14 @@ export async function run<Tx>(
       } catch (error) {
         if (error instanceof Rollback) failure = error.failure;
         else if (attempt.phase === "write")
-          failure = { ...(await writeFailure(error, tx, transaction)), thrown: { error } };
-        else failure = ownFailure(error, attempt);
+          failure = { ...(await classifyWriteError(error, tx, transaction)), thrown: { error } };
+        else failure = classifyOwnError(error, attempt);
         throw error;
       }
     }, request.isolationLevel);
-    if (attempt.connection?.lastCommand === "ROLLBACK") return caughtFailure(attempt);
+    if (attempt.connection?.lastCommand === "ROLLBACK") return classifyCaughtError(attempt);
   } catch (error) {
-    if (!hasCommitted) return failure ?? ownFailure(error, attempt);
+    if (!hasCommitted) return failure ?? classifyOwnError(error, attempt);
   } finally {
     attempt.hasReturned = true;
   }
@@ -129,7 +131,7 @@ async function runSteps<Tx>(
 ): Promise<void> {
   const { driver, attempt, request, work, settingNames } = transaction;
   const { component, receipt, milliseconds } = request;
-  const query = (text: string) => send(text, tx, transaction);
+  const query = (text: string) => sendStatement(text, tx, transaction);
   if (driver.warning && !attempt.pool) attempt.warn(driver.warning);
 
   const start = firstValue<Start>(
@@ -142,14 +144,14 @@ async function runSteps<Tx>(
   const digest = await Promise.race([
     work(
       start.existing ?? undefined,
-      (writeRows) => write(writeRows, tx, transaction),
+      (writeRows) => runAppFunction(writeRows, tx, transaction),
       notificationsIn(component, query, afterFunction),
       query,
     ),
     abandoned,
   ]);
 
-  enter("commit", attempt);
+  enterPhase("commit", attempt);
   const { connection, gate } = attempt;
   if (connection?.inTransaction === false) throw new Rollback(mistake(mistakes.endedUnseen));
   const newNames = [...gate.settings].filter((name) => !settingNames.has(name));
@@ -162,7 +164,8 @@ async function runSteps<Tx>(
 
   // If the function has caught an SQL error, the transaction is aborted. Postgres then answers
   // COMMIT with ROLLBACK, not with an error, and clients report a success. With a guarded pool,
-  // run() sees that answer. Otherwise one more statement runs first, which fails if aborted.
+  // runTransaction() sees that response. Otherwise one more statement runs first, which fails if
+  // aborted.
   if (connection && !connection.lastError) return;
   const rows = await query(
     isStillOpen(start) + (driver.needsOwnCommit ? "; commit and chain" : ""),
@@ -170,12 +173,12 @@ async function runSteps<Tx>(
   if (rows.flat().length === 0) throw new Rollback(mistake(mistakes.endedUnseen));
 }
 
-function enter(phase: Attempt["phase"], attempt: Attempt): void {
+function enterPhase(phase: Attempt["phase"], attempt: Attempt): void {
   if (attempt.phase === "ended") throw new Error("The transaction has ended");
   attempt.phase = phase;
 }
 
-async function send<Tx>(
+async function sendStatement<Tx>(
   text: string,
   tx: Tx,
   { driver, attempt }: Transaction<Tx>,
@@ -184,15 +187,18 @@ async function send<Tx>(
   return driver.query(tx, text);
 }
 
-/** Runs the app's function. */
-async function write<Tx>(
+/**
+ * Runs the app's function behind the gate. Without a guarded pool, it also watches for a query
+ * through `db`.
+ */
+async function runAppFunction<Tx>(
   writeRows: WriteRows,
   tx: Tx,
   transaction: Transaction<Tx>,
 ): Promise<unknown> {
   const { driver, attempt, listSockets } = transaction;
   const { gate, connection, sockets } = attempt;
-  enter("write", attempt);
+  enterPhase("write", attempt);
   // transaction() pairs each function with the database of the client that it is typed for.
   const call = () => writeRows(driver.gate(tx, gate) as never);
   const writing = runAs({ attempt, inApp: true }, () =>
@@ -217,15 +223,15 @@ async function write<Tx>(
 }
 
 /** For an error of Todoke's statements, or of the client's BEGIN and COMMIT. */
-function ownFailure(error: unknown, attempt: Attempt): TransactionFailure {
+function classifyOwnError(error: unknown, attempt: Attempt): TransactionFailure {
   if (attempt.isBlocked) return mistake(mistakes.blocked);
   // Deferred constraints fail at COMMIT.
   const sqlError = attempt.phase === "commit" && findSqlError(error);
   if (!sqlError) return beginFailure(error);
-  return sqlError.code === ABORTED ? caughtFailure(attempt) : sqlFailure(sqlError);
+  return sqlError.code === ABORTED ? classifyCaughtError(attempt) : sqlFailure(sqlError);
 }
 
-async function writeFailure<Tx>(
+async function classifyWriteError<Tx>(
   error: unknown,
   tx: Tx,
   transaction: Transaction<Tx>,
@@ -238,7 +244,8 @@ async function writeFailure<Tx>(
   // The function may catch a violated constraint, and refuse in its own way. If that error has the
   // violation as its cause, the reason stays, so that a missing parent row is still awaited.
   const isRule = isRefusalOfApp(error);
-  const hidden = (isRule || error instanceof WriteRefused) && hiddenFailure(transaction.attempt);
+  const hidden =
+    (isRule || error instanceof WriteRefused) && findHiddenFailure(transaction.attempt);
   if (failure.kind === "refused" && hidden && endedByRule(hidden))
     return findSqlError(error) ? { ...failure, isRule } : definitionFailure(error);
   // The function may turn every error into GiveUp. A deadlock or an outage is still retried.
@@ -257,26 +264,27 @@ async function findCause<Tx>(
   const sqlError = findSqlError(error);
   if (sqlError && sqlError.code !== ABORTED) return sqlFailure(sqlError);
   // A statement in `finally` or `catch` has replaced the first error.
-  if (sqlError) return hiddenFailure(attempt) ?? mistake(mistakes.caught);
+  if (sqlError) return findHiddenFailure(attempt) ?? mistake(mistakes.caught);
   if (isConnectionError(error)) return connectionFailure(error);
   try {
-    await send(PING, tx, transaction);
+    await sendStatement(PING, tx, transaction);
     return definitionFailure(error);
-  } catch (second) {
-    if (findSqlError(second)?.code !== ABORTED) return connectionFailure(second);
-    const ofSend = sendFailure(attempt, { error });
-    if (ofSend) return ofSend;
+  } catch (pingError) {
+    if (findSqlError(pingError)?.code !== ABORTED) return connectionFailure(pingError);
+    const failureOfSend = findSendFailure(attempt, { error });
+    if (failureOfSend) return failureOfSend;
     return error instanceof DefinitionFault
-      ? caughtFailure(attempt, error.message)
-      : caughtFailure(attempt);
+      ? classifyCaughtError(attempt, error.message)
+      : classifyCaughtError(attempt);
   }
 }
 
 const lastErrorOf = ({ connection, gate }: Attempt) => connection?.lastError ?? gate.lastError;
 
-function hiddenFailure(attempt: Attempt): TransactionFailure | undefined {
+/** Classifies the last SQL error of the transaction, which the app's function may have caught. */
+function findHiddenFailure(attempt: Attempt): TransactionFailure | undefined {
   const hidden = lastErrorOf(attempt);
-  return hidden && (sendFailure(attempt) ?? sqlFailure(hidden));
+  return hidden && (findSendFailure(attempt) ?? sqlFailure(hidden));
 }
 
 /**
@@ -285,7 +293,7 @@ function hiddenFailure(attempt: Attempt): TransactionFailure | undefined {
  * @param thrown missing if the function has caught it
  * @returns undefined unless `send` has aborted the transaction
  */
-function sendFailure(attempt: Attempt, thrown?: Thrown): TransactionFailure | undefined {
+function findSendFailure(attempt: Attempt, thrown?: Thrown): TransactionFailure | undefined {
   const code = lastErrorOf(attempt)?.code;
   if (code === SEND_REFUSED)
     return thrown ? definitionFailure(thrown.error) : mistake(mistakes.caughtSend);
@@ -294,41 +302,41 @@ function sendFailure(attempt: Attempt, thrown?: Thrown): TransactionFailure | un
 }
 
 /** The function has hidden an SQL error. If that error was transient, the event is still retried. */
-function caughtFailure(attempt: Attempt, text = mistakes.caught): TransactionFailure {
-  const failure = hiddenFailure(attempt);
+function classifyCaughtError(attempt: Attempt, text = mistakes.caught): TransactionFailure {
+  const failure = findHiddenFailure(attempt);
   if (failure && failure.kind !== "refused") return failure;
-  return sendFailure(attempt) ?? mistake(text);
+  return findSendFailure(attempt) ?? mistake(text);
 }
 
 const SILENCES_MILLISECONDS = [3_000, 2_000];
-const ANSWER_MILLISECONDS = 300;
+const PING_MILLISECONDS = 300;
 
 /**
  * Whether the function waits for a second connection that it will never get. It has used `db`
  * instead of `tx`, and this transaction holds the pool's only connection.
  *
  * The sign is that it sends nothing for five seconds, while a test query on `tx` is answered at
- * once. Behind a slow statement or during an outage, that query gets no quick answer.
+ * once. Behind a slow statement or during an outage, that query gets no quick response.
  */
 async function isBlocked<Tx>(
   writing: Promise<unknown>,
   tx: Tx,
   { driver, attempt, listSockets }: Transaction<Tx>,
 ): Promise<boolean> {
-  const sentBytes = () => listSockets().reduce((sum, socket) => sum + socket.bytesWritten, 0);
+  const countSentBytes = () => listSockets().reduce((sum, socket) => sum + socket.bytesWritten, 0);
   const finished = writing.then(() => true);
   const finishesIn = (milliseconds: number) =>
     Promise.race([finished, delay(milliseconds, false, { ref: false })]);
   if (await finishesIn(1_000)) return false;
   for (const silence of SILENCES_MILLISECONDS) {
-    const before = sentBytes();
+    const before = countSentBytes();
     if (await finishesIn(silence)) return false;
-    if (before === 0 || sentBytes() !== before || attempt.phase === "ended") return false;
+    if (before === 0 || countSentBytes() !== before || attempt.phase === "ended") return false;
     const answered = driver.query(tx, PING).then(
       () => true,
       () => false,
     );
-    if (!(await Promise.race([answered, delay(ANSWER_MILLISECONDS, false)]))) return false;
+    if (!(await Promise.race([answered, delay(PING_MILLISECONDS, false)]))) return false;
   }
   return true;
 }

@@ -38,7 +38,11 @@ export interface TransactionOptions {
 
 const OPTIONS = { isolationLevel: true } satisfies KnownNames<TransactionOptions>;
 
-/** @param callee the adapter's `transaction` */
+/**
+ * Builds the value that each adapter's `transaction()` returns. It runs no SQL.
+ *
+ * @param callee the adapter's `transaction`
+ */
 export function sqlWrite<Result>(
   database: Database,
   writeRows: (tx: never) => Result,
