@@ -23,7 +23,9 @@ export function copyOf<T>(value: T): T {
   // Each branch returns the same shape, which the compiler cannot follow.
   if (Array.isArray(value)) return value.map(copyOf) as T;
   if (!isPlain(value)) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, one]) => [name, copyOf(one)])) as T;
+  return Object.fromEntries(
+    Object.entries(value).map(([name, field]) => [name, copyOf(field)]),
+  ) as T;
 }
 
 /** One transform that applies several in order. Each is an object or a function, as in SST. */
@@ -36,7 +38,7 @@ export const inOrder =
     }
   };
 
-/** For a transform that changes these arguments in place. */
+/** Empty values of the arguments that a transform adds to, so that it can change them in place. */
 export const emptyArgs = () => ({
   environment: {},
   nodejs: {},
@@ -49,15 +51,17 @@ export const emptyArgs = () => ({
 export const isData = (value: unknown): value is object => Array.isArray(value) || isPlain(value);
 
 /**
- * Adds the arguments of `added` to those of `first`. One that neither has stays undefined, so that
- * `??=` in a later `$transform` applies. Plain values stay plain, so that it can spread them.
+ * Adds the arguments of `added` to those of `first`. An argument that neither has stays undefined,
+ * so that `??=` in a later `$transform` applies. Plain values stay plain, so that it can spread
+ * them.
  */
 export function addArgs(first: AddedArgs, added: AddedArgs, whenResolved: WhenResolved): AddedArgs {
   const add = (name: keyof AddedArgs, combine: (both: unknown[]) => unknown) => {
     const both = [first[name], added[name]];
-    const [one, other] = both;
-    if (other === undefined || (isData(other) && Object.keys(other).length === 0)) return one;
-    if (one === undefined) return other;
+    const [firstValue, addedValue] = both;
+    if (addedValue === undefined || (isData(addedValue) && Object.keys(addedValue).length === 0))
+      return firstValue;
+    if (firstValue === undefined) return addedValue;
     return both.every(isData) ? combine(both) : whenResolved(both, combine);
   };
   const merge = (both: unknown[]) => Object.assign({}, ...both);

@@ -1,6 +1,9 @@
+// Detects Lambda functions whose names collide.
+//
 // SST builds a function in a folder that has only its name, and finds its route and its code under
-// `sst dev` by that name too. It refuses equal names only for components without a parent.
-// Todoke cannot rename its own function, because that would rename deployed resources. So it refuses.
+// `sst dev` by that name too. It refuses equal names only for components without a parent. Todoke
+// cannot rename its own function, because that would rename deployed resources. So Todoke refuses
+// the collision with an error.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 
@@ -12,7 +15,8 @@ export const functionsOf = (name: string, hasDashboard: boolean): string[] => [
 ];
 
 /**
- * Equal for two names that share a folder. macOS and Windows usually ignore the case.
+ * A key that is equal for two function names that share a build folder. macOS and Windows usually
+ * ignore the case.
  *
  * @param root the folder of `sst.config.ts`
  */

@@ -4,8 +4,8 @@
 // `args.environment.STAGE = "a"` needs an object, as does `(all) => [...all, mine]`: apps could rely on
 // Todoke's functions having one. No value is both, and a transform cannot be tried twice, because it may
 // create resources. So the line of code that reads the argument decides. That line does not show a
-// test of a variable, as in `const { link } = args; if (!link) …`. So a line that passes the empty
-// value on gets a warning.
+// test of a variable, as in `const { link } = args; if (!link) …`. For that reason, a line that
+// passes the empty value on gets a warning.
 //
 // The empty value must stay an ordinary list or object, so nothing can watch how it is used.
 // `structuredClone` throws for a Proxy, and libraries do not merge an object with another prototype.
@@ -26,21 +26,21 @@ interface Host {
 export function provideMissingArgs(args: object, host: Host): () => void {
   const missing = new Map<string | symbol, MissingArg>();
   for (const [name, empty] of Object.entries(emptyArgs())) {
-    const given: unknown = Reflect.get(args, name);
-    addApply(given ?? empty, host);
-    if (given !== undefined) continue;
+    const value: unknown = Reflect.get(args, name);
+    addApply(value ?? empty, host);
+    if (value !== undefined) continue;
     Reflect.deleteProperty(args, name);
     missing.set(name, createMissingArg(args, name, empty, host));
   }
   function get(target: object, key: string | symbol, receiver: unknown): unknown {
-    const one = missing.get(key);
-    return one ? one.readBy(lineThatCalled(get)) : Reflect.get(target, key, receiver);
+    const missingArg = missing.get(key);
+    return missingArg ? missingArg.readBy(lineThatCalled(get)) : Reflect.get(target, key, receiver);
   }
-  // Not getters, because `"link" in args` must be false.
+  // A proxy as the prototype, and not getters, because `"link" in args` must be false.
   Object.setPrototypeOf(args, new Proxy({}, { get }));
   return () => {
     Object.setPrototypeOf(args, Object.prototype);
-    for (const one of missing.values()) one.settle();
+    for (const missingArg of missing.values()) missingArg.settle();
   };
 }
 
@@ -67,7 +67,7 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
     if (line === undefined) return undefined;
     const use = useOf(name, line);
     if (use === "tested") return undefined;
-    if (use === "passed on") host.warn(lostDefaultWarning(name, line.text, empty));
+    if (use === "passed on") host.warn(formatLostDefaultWarning(name, line.text, empty));
     return empty;
   }
 
@@ -78,5 +78,5 @@ function createMissingArg(args: object, name: string, empty: object, host: Host)
   return { readBy, settle };
 }
 
-const lostDefaultWarning = (name: string, line: string, empty: object): string =>
+const formatLostDefaultWarning = (name: string, line: string, empty: object): string =>
   `Todoke's functions may lack a default that $transform sets for ${name}. The line "${line.trim()}" gets an empty value instead of undefined. Read the argument as args.${name} ?? DEFAULT. If you set no default, write args.${name} ?? ${JSON.stringify(empty)} to end this warning.`;

@@ -10,46 +10,47 @@ import {
 import { quickRetriesFault } from "@todoke/core/subscriber/delivery";
 import { isPlain } from "./function-args.ts";
 
-const named = <const Name extends string>(...names: Name[]) =>
-  // It has exactly these keys.
+const toNameSet = <const Name extends string>(...names: Name[]) =>
+  // The cast is true, because the object has exactly these keys.
   Object.fromEntries(names.map((name) => [name, true])) as Record<Name, true>;
 
-const reader = named(
+/** The arguments of a function that reads a queue: the consumer or a subscriber. */
+const reader = toNameSet(
   ...(["handler", "bundle", "runtime", "name", "description", "dev", "live", "retries"] as const),
   ...(["memory", "storage", "environment", "permissions", "policies", "link", "role"] as const),
   ...(["streaming", "injections", "logging", "architecture", "nodejs", "python", "hook"] as const),
   ...(["copyFiles", "concurrency", "versioning", "layers", "volume", "tags", "vpc"] as const),
   ...(["durable", "transform", "_skipMetadata", "_skipHint"] as const),
 );
-const readerTransform = named("function", "role", "logGroup", "eventInvokeConfig");
+const readerTransform = toNameSet("function", "role", "logGroup", "eventInvokeConfig");
 
 export const knownNames = {
-  component: named(
+  component: toNameSet(
     ...(["consumer", "tables", "retentionDays", "fifo", "maximumConcurrency"] as const),
     ...(["queue", "deadLetterQueue", "topic", "inbox", "quickRetries"] as const),
     ...(["dashboard", "onCall", "alerts", "transform"] as const),
   ),
-  dashboard: named("router", "jwt", "readOnly", "page"),
-  router: named("instance", "domain"),
-  jwt: named("jwksUrl", "issuer", "audience", "algorithms", "roleClaim", "roles"),
-  alerts: named("slack", "topic", "language", "timeZone"),
-  transform: named(
+  dashboard: toNameSet("router", "jwt", "readOnly", "page"),
+  router: toNameSet("instance", "domain"),
+  jwt: toNameSet("jwksUrl", "issuer", "audience", "algorithms", "roleClaim", "roles"),
+  alerts: toNameSet("slack", "topic", "language", "timeZone"),
+  transform: toNameSet(
     ...(["queue", "deadLetterQueue", "undelivered", "topic", "inbox", "ops"] as const),
     ...(["deadLetters", "consumer", "sweeper", "api"] as const),
   ),
-  function: { ...reader, ...named("timeout", "url") },
+  function: { ...reader, ...toNameSet("timeout", "url") },
   reader,
   readerTransform,
-  nodejs: named(
+  nodejs: toNameSet(
     ...(["plugins", "loader", "install", "banner", "esbuild"] as const),
     ...(["minify", "format", "sourcemap", "splitting"] as const),
   ),
   subscriber: {
     ...reader,
-    ...named("types", "tables", "timeout", "maxAttempts", "quickRetries"),
-    ...named("maximumConcurrency", "inbox"),
+    ...toNameSet("types", "tables", "timeout", "maxAttempts", "quickRetries"),
+    ...toNameSet("maximumConcurrency", "inbox"),
   },
-  subscriberTransform: { ...readerTransform, ...named("queue", "inbox") },
+  subscriberTransform: { ...readerTransform, ...toNameSet("queue", "inbox") },
 };
 
 /** The known names of each object in the arguments, by its path. */
@@ -76,8 +77,8 @@ const SUBSCRIBER: Shape = {
   transform: knownNames.subscriberTransform,
 };
 
-/** Where a right name belongs, if it stands in the wrong object. */
-function rightPlaceOf(path: string, name: string): string | undefined {
+/** The object in which a valid argument belongs, if the app has put it into the wrong one. */
+function findRightPlace(path: string, name: string): string | undefined {
   if (name === "timeout")
     return path === "" || path === "consumer" ? "transform.consumer" : undefined;
   if (path === "" && Object.hasOwn(knownNames.reader, name)) return "consumer: { handler, … }";
@@ -85,12 +86,15 @@ function rightPlaceOf(path: string, name: string): string | undefined {
   return undefined;
 }
 
-function unknownArguments(args: unknown, shape: Shape): string[] {
+function listUnknownArguments(args: unknown, shape: Shape): string[] {
   return Object.entries(shape).flatMap(([path, known]) => {
     const steps = path.split(".").filter(Boolean);
-    const given = steps.reduce((one, step) => (isPlain(one) ? one[step] : undefined), args);
-    return (isPlain(given) ? unknownNames(given, known) : []).map((name) => {
-      const place = shape === COMPONENT ? rightPlaceOf(path, name) : undefined;
+    const nested = steps.reduce(
+      (parent, step) => (isPlain(parent) ? parent[step] : undefined),
+      args,
+    );
+    return (isPlain(nested) ? unknownNames(nested, known) : []).map((name) => {
+      const place = shape === COMPONENT ? findRightPlace(path, name) : undefined;
       const prefix = steps.map((step) => `${step}.`).join("");
       return place === undefined
         ? `unknown argument ${prefix}${withNearestNames([name], known)}`
@@ -99,16 +103,20 @@ function unknownArguments(args: unknown, shape: Shape): string[] {
   });
 }
 
-export const componentWarnings = (args: unknown): string[] => unknownArguments(args, COMPONENT);
-export const subscriberWarnings = (args: unknown): string[] => unknownArguments(args, SUBSCRIBER);
+export const componentWarnings = (args: unknown): string[] => listUnknownArguments(args, COMPONENT);
+export const subscriberWarnings = (args: unknown): string[] =>
+  listUnknownArguments(args, SUBSCRIBER);
 
-/** Of the app's own function. A later SST may have more arguments, so only near misses count. */
+/**
+ * For the arguments of the app's own function. A later SST may have more arguments, so only near
+ * misses count.
+ */
 export const functionWarnings = (args: unknown): string[] =>
   unknownNames(args, knownNames.function)
     .filter((name) => nearestName(name, Object.keys(knownNames.function)) !== undefined)
     .map((name) => `unknown argument ${withNearestNames([name], knownNames.function)}`);
 
-const tablesFault = (tables: unknown): string | undefined =>
+const findTablesFault = (tables: unknown): string | undefined =>
   tables === undefined || Array.isArray(tables)
     ? undefined
     : "tables must be a list, such as tables: [billing].";
@@ -127,13 +135,13 @@ export function componentFault(args: unknown): string | undefined {
     !(Number.isInteger(retentionDays) && Number(retentionDays) >= 1)
   )
     return `retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`;
-  return tablesFault(tables) ?? quickRetriesFault(quickRetries);
+  return findTablesFault(tables) ?? quickRetriesFault(quickRetries);
 }
 
 /** @returns what makes `subscribe` impossible, if anything */
 export function subscriberFault(args: unknown): string | undefined {
   const { handler, tables } = asObject(args);
-  if (handler !== undefined) return tablesFault(tables);
+  if (handler !== undefined) return findTablesFault(tables);
   const path = JSON.stringify(typeof args === "string" ? args : "src/mail.handler");
   return `the second argument of subscribe must be an object with a handler: { handler: ${path} }.`;
 }

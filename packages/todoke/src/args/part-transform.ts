@@ -1,18 +1,26 @@
-// The app's transform of one table, queue or topic, as a `$transform` finds it in `args.transform`.
+// A part is one table, queue or topic of the component. This file wraps the app's transform of a
+// part, as a `$transform` finds it in `args.transform`, and notices when one of the two loses its
+// effect.
 import { asObject } from "@todoke/core/base/object";
 import { inOrder, isPlain } from "./function-args.ts";
 
 export interface PartTransform {
-  /** Apps call it, or spread it. So it is a function that has the properties of the app's object. */
+  /**
+   * What a `$transform` sees. Apps call it or spread it, so it is a function that has the
+   * properties of the app's object.
+   */
   readonly shown: (args: object, opts: unknown, name: string) => undefined;
   /** The arguments that a `$transform` has copied, if it has not called the function. */
   copied(): string[];
-  /** Ask when the resource has its arguments. */
+  /**
+   * A warning if a `$transform` has replaced the app's transform. Call it after the resource has
+   * its arguments.
+   */
   warning(): string | undefined;
 }
 
 /**
- * @param part its name
+ * @param part the part's name
  * @param defaults they apply before the app's transform, if the function is called
  */
 export function createPartTransform(
@@ -27,8 +35,8 @@ export function createPartTransform(
     inOrder(defaults, transform)(args, opts, name);
   };
   const entries = Object.entries(isPlain(transform) ? transform : {});
-  for (const [key, given] of entries) {
-    let value = given;
+  for (const [key, initial] of entries) {
+    let value = initial;
     Object.defineProperty(shown, key, {
       enumerable: true,
       get() {

@@ -1,4 +1,5 @@
-// What a line of the bundled configuration does with an argument that it reads.
+// Classifies what a line of the bundled sst.config.ts does with an argument that it reads.
+// missing-args.ts uses that to give the line either undefined or an empty value.
 import type { CallingLine } from "./calling-line.ts";
 
 /**
@@ -17,24 +18,25 @@ interface Read {
 }
 
 export function useOf(name: string, line: CallingLine): Use {
-  const key = keyAt(name, line);
+  const key = findKeyAtColumn(name, line);
   if (key !== undefined) return key.endsWith(" = ") ? "tested" : "passed on";
-  const reads = readsIn(name, line.text);
+  const reads = findReads(name, line.text);
   // The column is that of the read, of its statement, or of a `??=` behind it.
-  const own = reads.find(({ end }) => end + 2 >= line.column);
-  if (own === undefined) {
+  const read = reads.find(({ end }) => end + 2 >= line.column);
+  if (read === undefined) {
     const hasDefault = new RegExp(`[{,] ${name}(: [\\w$]+)? = `).test(line.text);
     return hasDefault || reads.some(isTested) ? "tested" : "passed on";
   }
-  if (isTested(own)) return "tested";
-  // Their result is not undefined either, so `args.link?.map(…) ?? [mine]` loses its default.
-  if (/^\?\.(apply|concat|filter|flat|flatMap|map|reduce|slice|to[A-Z]\w+)\(/.test(own.after))
+  if (isTested(read)) return "tested";
+  // These methods do not return undefined for an empty value, so `args.link?.map(…) ?? [mine]`
+  // loses its default.
+  if (/^\?\.(apply|concat|filter|flat|flatMap|map|reduce|slice|to[A-Z]\w+)\(/.test(read.after))
     return "passed on";
-  if (/^(\?\.|[.[])/.test(own.after) || /(\.\.\.| of | in )$/.test(own.before)) return "used";
+  if (/^(\?\.|[.[])/.test(read.after) || /(\.\.\.| of | in )$/.test(read.before)) return "used";
   // As in `Array.isArray(args.link) ? … : args.link ?? [mine]`. A test of another object does not
   // count: `Object.assign(args.environment, config.environment ?? {})`.
-  if (reads.some((one) => one.object === own.object && isTested(one))) return "tested";
-  return isForBuiltIn(own) ? "used" : "passed on";
+  if (reads.some((other) => other.object === read.object && isTested(other))) return "tested";
+  return isForBuiltIn(read) ? "used" : "passed on";
 }
 
 /** `Object.assign({}, args.environment)`, `{ ...structuredClone(args.nodejs), … }` */
@@ -43,12 +45,12 @@ const isForBuiltIn = ({ before, after }: Read): boolean =>
   (before.endsWith("...structuredClone(") && /^\)(,|]| }|$)/.test(after));
 
 /** The key of a destructuring that is at the column, such as `link,` or `link = `. */
-function keyAt(name: string, { text, column }: CallingLine): string | undefined {
+function findKeyAtColumn(name: string, { text, column }: CallingLine): string | undefined {
   const keys = text.matchAll(new RegExp(`(?<=[{,] |^ +)${name}(: [\\w$]+)?( = |,| }|$)`, "g"));
   return [...keys].find(({ index, 0: key }) => index < column && column <= index + key.length)?.[0];
 }
 
-function readsIn(name: string, text: string): Read[] {
+function findReads(name: string, text: string): Read[] {
   const pattern = `((?:[\\w$]+\\??\\.)*?[\\w$]*)\\??(?:(?<!\\.)\\.${name}\\b|\\["${name}"\\])(?! = )`;
   return Array.from(text.matchAll(new RegExp(pattern, "g")), ({ index, 0: read, 1: object }) => {
     const end = index + read.length;

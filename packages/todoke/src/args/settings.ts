@@ -1,16 +1,23 @@
-// Settings that would fail only on AWS. A deploy and the local system report them in the same words.
+// The warnings and errors for settings that would fail only on AWS. A deploy and the local system
+// report them in the same words.
 import { limits } from "@todoke/core/base/limits";
 
 /** Less than the 30 seconds that the router waits. */
 export const API_TIMEOUT_SECONDS = 28;
 
-/** Todoke calls `Map.groupBy`. Not Node 24, which refuses a handler with a callback. */
+/**
+ * Todoke calls `Map.groupBy`, which older runtimes lack. The minimum is not Node 24, which refuses
+ * a handler with a callback.
+ */
 const OLDEST_NODE = 22;
 
 export const usableRuntime = (runtime: string): string =>
   Number(/^nodejs(\d+)/.exec(runtime)?.[1]) < OLDEST_NODE ? `nodejs${OLDEST_NODE}.x` : runtime;
 
-/** @param isKept `subscribe` has set it. That handler may use none of Todoke's code, and need this runtime. */
+/**
+ * @param isKept the runtime was set in `subscribe`, so Todoke keeps it. That handler may use none
+ * of Todoke's code, and need this runtime.
+ */
 export function runtimeWarning(name: string, runtime: string, isKept: boolean): string | undefined {
   const usable = usableRuntime(runtime);
   if (usable === runtime) return undefined;
@@ -38,8 +45,8 @@ export const longTimeoutWarning = (
 export const isTooShort = (timeout: string | undefined): boolean =>
   timeout === undefined || Number(/^([\d.]+) second/.exec(timeout)?.[1]) < limits.minTimeoutSeconds;
 
-export const shortTimeoutWarning = (name: string, kept: unknown): string =>
-  `${name} keeps its timeout of ${kept}. The one from $transform is too short for it.`;
+export const shortTimeoutWarning = (name: string, keptTimeout: unknown): string =>
+  `${name} keeps its timeout of ${keptTimeout}. The one from $transform is too short for it.`;
 
 export const visibilityFault = (name: string, seconds: number): string | undefined =>
   seconds < limits.minTimeoutSeconds
@@ -54,7 +61,7 @@ export const eventQueueFault = (name: string, seconds: number): string | undefin
 export const scheduleWarning = (name: string): string =>
   `${name}: a transform turns its schedule off, so the sweeper does not run on AWS. Pending notifications are not retried, undelivered ones are not stored, and no alert is sent. If you need these, leave out names that start with ${name} in the transform.`;
 
-const typeOf = (isFifo: boolean): string => (isFifo ? "FIFO" : "standard");
+const formatQueueType = (isFifo: boolean): string => (isFifo ? "FIFO" : "standard");
 
 /** @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_CreateQueue.html */
 export const queueTypeFault = (
@@ -64,7 +71,7 @@ export const queueTypeFault = (
 ): string | undefined =>
   isFifo === isDeadLetterQueueFifo
     ? undefined
-    : `${queue} would be a ${typeOf(isFifo)} queue with a ${typeOf(isDeadLetterQueueFifo)} dead-letter queue, which SQS refuses. With a FIFO topic or deadLetterQueue, set fifo: true in new Todoke. With standard ones, leave it out. If the component is deployed, first read "Switching to FIFO" in docs/procedures.md of Todoke.`;
+    : `${queue} would be a ${formatQueueType(isFifo)} queue with a ${formatQueueType(isDeadLetterQueueFifo)} dead-letter queue, which SQS refuses. With a FIFO topic or deadLetterQueue, set fifo: true in new Todoke. With standard ones, leave it out. If the component is deployed, first read "Switching to FIFO" in docs/procedures.md of Todoke.`;
 
 /**
  * SNS cannot use SQS's AWS-managed key, and drops the messages.
