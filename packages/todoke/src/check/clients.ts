@@ -5,7 +5,7 @@ import { SQSClient } from "@aws-sdk/client-sqs";
 import { asObject } from "@todoke/core/base/object";
 import type { Variables } from "@todoke/local/base/state";
 
-/** They have the user's credentials. */
+/** The AWS clients of `todoke check`. They have the user's credentials. */
 export interface Clients {
   readonly dynamodb: DynamoDBClient;
   readonly sqs: SQSClient;
@@ -14,12 +14,12 @@ export interface Clients {
   destroy(): void;
 }
 
-/** Of one call with its retries, unless it has its own. */
+/** The time limit of one call with its retries, unless the call has its own. */
 const TIMEOUT_MILLISECONDS = 20_000;
 
 /** Each call has a time limit. A failed call's error has the IAM action as `action`. */
 export function createClients(variables: Variables, region: string): Clients {
-  const configOf = (service: string) => {
+  const buildConfig = (service: string) => {
     const endpoint = variables[`AWS_ENDPOINT_URL_${service}`] ?? variables.AWS_ENDPOINT_URL;
     const credentials = {
       accessKeyId: variables.AWS_ACCESS_KEY_ID ?? "",
@@ -30,16 +30,17 @@ export function createClients(variables: Variables, region: string): Clients {
     return { region, credentials, maxAttempts: 6, ...(endpoint && { endpoint }) };
   };
   const clients = {
-    dynamodb: new DynamoDBClient(configOf("DYNAMODB")),
-    sqs: new SQSClient({ ...configOf("SQS"), useQueueUrlAsEndpoint: false }),
-    sns: new SNSClient(configOf("SNS")),
-    lambda: new LambdaClient(configOf("LAMBDA")),
+    dynamodb: new DynamoDBClient(buildConfig("DYNAMODB")),
+    sqs: new SQSClient({ ...buildConfig("SQS"), useQueueUrlAsEndpoint: false }),
+    sns: new SNSClient(buildConfig("SNS")),
+    lambda: new LambdaClient(buildConfig("LAMBDA")),
   };
   for (const [service, client] of Object.entries(clients)) {
-    // Not a middleware, which cannot abort a call.
-    // All extend one base class. They differ in the types of their commands, which are not read here.
+    // `send` is wrapped, because a middleware cannot abort a call.
+    // The cast is safe: all clients extend one base class. They differ in the types of their
+    // commands, which are not read here.
     const send = (client as LambdaClient).send.bind(client);
-    const limited = (command: InvokeCommand, options?: object) =>
+    const sendWithTimeout = (command: InvokeCommand, options?: object) =>
       send(command, { abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS), ...options }).catch(
         (error: unknown) => {
           const name = command.constructor.name.replace(/Command$/, "");
@@ -47,7 +48,7 @@ export function createClients(variables: Variables, region: string): Clients {
           throw Object.assign(asObject(error), { action });
         },
       );
-    Object.assign(client, { send: limited });
+    Object.assign(client, { send: sendWithTimeout });
   }
   return {
     ...clients,

@@ -49,25 +49,29 @@ export async function checkCommand(args: readonly string[]): Promise<number> {
 }
 
 export async function checkStage(stage: string, { components, variables }: Stage): Promise<Report> {
-  const all: { name: string; checks: Checked[]; answers: Answers }[] = [];
+  const results: { name: string; checks: Checked[]; answers: Answers }[] = [];
   // One at a time, because of Lambda's limit on calls.
   for (const component of components) {
     // Not `AWS_REGION`: in `sst shell`, that of the user's shell wins over the app's.
     const region = component.topic.split(":")[3] ?? "";
     const { localLambda } = component;
-    const ofLambda = localLambda === undefined ? {} : { AWS_ENDPOINT_URL_LAMBDA: localLambda };
-    const clients = createClients({ ...variables, ...ofLambda }, region);
-    const found = await checkComponent(component, clients).finally(clients.destroy);
-    all.push({ name: component.name, ...found });
+    const lambdaEndpoint =
+      localLambda === undefined ? {} : { AWS_ENDPOINT_URL_LAMBDA: localLambda };
+    const clients = createClients({ ...variables, ...lambdaEndpoint }, region);
+    const outcome = await checkComponent(component, clients).finally(clients.destroy);
+    results.push({ name: component.name, ...outcome });
   }
-  const answers = all.map((one) => one.answers);
+  const answers = results.map((entry) => entry.answers);
   const checks: Report["checks"][number][] = [];
-  for (const one of all) {
-    const found = [...one.checks, ...(await compareWithPublished(one.answers, answers))];
-    checks.push(...found.map((check) => ({ component: one.name, ...check })));
+  for (const entry of results) {
+    const componentChecks = [
+      ...entry.checks,
+      ...(await compareWithPublished(entry.answers, answers)),
+    ];
+    checks.push(...componentChecks.map((check) => ({ component: entry.name, ...check })));
   }
-  const has = (result: Result) => checks.some((one) => one.result === result);
-  return { stage, result: (["failure", "unknown"] as const).find(has) ?? "ok", checks };
+  const hasResult = (result: Result) => checks.some((check) => check.result === result);
+  return { stage, result: (["failure", "unknown"] as const).find(hasResult) ?? "ok", checks };
 }
 
 function toText({ stage, result, checks }: Report): string {
@@ -80,7 +84,7 @@ function toText({ stage, result, checks }: Report): string {
     return `${result.padEnd(9)}${names[index]?.padEnd(width)}  ${text}`;
   });
   const counts = (["ok", "note", "warning", "unknown", "failure"] as const)
-    .map((name) => [checks.filter((one) => one.result === name).length, name] as const)
+    .map((name) => [checks.filter((check) => check.result === name).length, name] as const)
     .filter(([count]) => count > 0)
     .map(([count, name]) => `${name}: ${count}`);
   const verdict = { ok: "passed", failure: "failed", unknown: "could not be checked completely" };

@@ -40,7 +40,10 @@ import {
 import { describeCheck } from "./system.ts";
 import { checkTable } from "./tables.ts";
 
-/** Runs all checks of one component. They are listed along the path of an event. */
+/**
+ * Runs all checks of `todoke check` for one component. They are listed along the path of an event.
+ * A probe is a test invocation of a function, and `answers` has what the functions have responded.
+ */
 export async function checkComponent(
   component: DeployedComponent,
   clients: Clients,
@@ -49,7 +52,7 @@ export async function checkComponent(
   const { deadLetterQueue, undelivered, topic, api, url } = component;
   const consumer = checkConsumer(component, clients);
   const subscribers = checkSubscribers(component, clients);
-  const all = await Promise.all([
+  const checks = await Promise.all([
     consumer.then(({ checks }) => checks),
     check("table", "inbox", () => checkTable(component.inbox, ownTables.ProcessedEvents, dynamodb)),
     check("table", "ops", () => checkTable(component.ops, ownTables.Ops, dynamodb)),
@@ -75,16 +78,16 @@ export async function checkComponent(
     url === undefined ? [] : check("dashboard", undefined, () => checkDashboard(url)),
     check("alarms", undefined, () => checkAlarms(component.alarmTopic, sns)),
   ]);
-  const { checks: _, ...ofSubscribers } = await subscribers;
-  const answers = { topic, consumer: (await consumer).answer, ...ofSubscribers };
-  return { checks: all.flat(), answers };
+  const { checks: _, ...subscriberAnswers } = await subscribers;
+  const answers = { topic, consumer: (await consumer).answer, ...subscriberAnswers };
+  return { checks: checks.flat(), answers };
 }
 
 async function checkConsumer(component: DeployedComponent, clients: Clients) {
   const { dynamodb, sqs, lambda } = clients;
   const { consumer, deadLetterQueue, topic, ops } = component;
   const queue = readQueue(component.queue, sqs);
-  const queueReader = queue.then((found) => readQueueReader(found, lambda));
+  const queueReader = queue.then((queueInfo) => readQueueReader(queueInfo, lambda));
   const probe = async () => {
     const withRecord = await needsRecord(dynamodb, ops);
     return probeReader(consumer, await queueReader.catch(() => undefined), { withRecord }, clients);
@@ -96,10 +99,10 @@ async function checkConsumer(component: DeployedComponent, clients: Clients) {
     check("function", "consumer", () =>
       together(
         checkConcurrency(consumer, lambda),
-        readFunction(consumer, lambda).then((one) => [
-          ...checkTimeout(one),
-          ...checkPublisher(one, limits.sweepGraceSeconds),
-          ...checkMetrics(one),
+        readFunction(consumer, lambda).then((config) => [
+          ...checkTimeout(config),
+          ...checkPublisher(config, limits.sweepGraceSeconds),
+          ...checkMetrics(config),
         ]),
         probed.then(({ findings }) => findings),
       ),
@@ -128,22 +131,28 @@ async function checkSweeper(
 ): Promise<Checked[]> {
   const settings = readFunction(sweeper, lambda);
   const probed = probeFunction(sweeper, {}, lambda);
-  const own = await check("function", "sweeper", () =>
+  const functionCheck = await check("function", "sweeper", () =>
     together(
       checkConcurrency(sweeper, lambda),
-      settings.then((one) => [
-        ...checkTimeout(one),
-        ...checkPublisher(one, limits.sweepLeaseSeconds),
-        // A stage of `sst dev` has them only with alarms.
-        ...(alarmTopic === undefined ? [] : checkMetrics(one)),
+      settings.then((config) => [
+        ...checkTimeout(config),
+        ...checkPublisher(config, limits.sweepLeaseSeconds),
+        // A stage of `sst dev` has metrics only if it has alarms.
+        ...(alarmTopic === undefined ? [] : checkMetrics(config)),
       ]),
       probed.then(({ findings }) => findings),
     ),
   );
   const deployedAt = Date.parse((await settings.catch(() => undefined))?.LastModified ?? "");
-  // Without an answer, the line above says why.
+  // If the probe got no response, `functionCheck` says why.
   const checks = (await probed.catch(() => undefined))?.answer?.checks ?? [];
-  return [own, ...checks.map((one) => ({ id: one.id, ...describeCheck(one, deployedAt) }))];
+  return [
+    functionCheck,
+    ...checks.map((systemCheck) => ({
+      id: systemCheck.id,
+      ...describeCheck(systemCheck, deployedAt),
+    })),
+  ];
 }
 
 async function checkSubscribers(
@@ -152,11 +161,11 @@ async function checkSubscribers(
 ): Promise<{ readonly checks: Checked[] } & Pick<Answers, "subscribers" | "otherQueues">> {
   try {
     const { subscribers, otherQueues } = await findSubscribers(component, clients);
-    const all = await Promise.all(
-      subscribers.map((one) => checkSubscriber(one, component, clients)),
+    const results = await Promise.all(
+      subscribers.map((subscriber) => checkSubscriber(subscriber, component, clients)),
     );
-    const checks = all.flatMap((one) => one.checks);
-    return { checks, subscribers: all.flatMap((one) => one.answered ?? []), otherQueues };
+    const checks = results.flatMap((result) => result.checks);
+    return { checks, subscribers: results.flatMap((result) => result.answered ?? []), otherQueues };
   } catch (error) {
     const missing = failure("They cannot be listed: the Ops table or the topic is gone.", REDEPLOY);
     const checks = [{ id: "subscribers", ...(isMissing(error) ? missing : findingOf(error)) }];
@@ -179,13 +188,15 @@ async function checkSubscriber(
   const { queueUrl } = subscription;
   const subject = `subscriber ${subscription.name}`;
   const queue = readQueue(queueUrl, sqs);
-  const queueReader = queue.then((found) => readQueueReader(found, lambda));
+  const queueReader = queue.then((queueInfo) => readQueueReader(queueInfo, lambda));
   // No row of this table expires, so it needs no TTL.
   const { ttl, ...table } = subscriberInbox;
-  const probed = queueReader.then(async (found) =>
-    found.functionName ? probeReader(found.functionName, found, { queueUrl }, clients) : undefined,
+  const probed = queueReader.then(async (reader) =>
+    reader.functionName
+      ? probeReader(reader.functionName, reader, { queueUrl }, clients)
+      : undefined,
   );
-  const answering = probed.then((one) => one?.answer).catch(() => undefined);
+  const answering = probed.then((result) => result?.answer).catch(() => undefined);
   const checks = await Promise.all([
     check("subscription", subject, () => checkSubscription(subscription, undelivered, sns)),
     check("queue", subject, async () => checkSubscriberQueue(await queue, undelivered, topic)),

@@ -1,3 +1,5 @@
+// The building blocks of `todoke check`. A check collects findings, and becomes one line of the
+// report.
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { printable } from "@todoke/core/base/text";
@@ -13,7 +15,7 @@ export interface Finding {
   readonly remedy?: string | undefined;
 }
 
-/** A check may list a condition that is false in place of a finding. */
+/** A check may write `condition && finding`, so `false` and `undefined` are allowed and ignored. */
 export type Findings = readonly (Finding | false | undefined)[];
 
 /** One line of the report. */
@@ -24,15 +26,15 @@ export interface Checked extends Finding {
   readonly subject?: string | undefined;
 }
 
-const finding =
+const createFindingFactory =
   (result: Result) =>
   (message: string, remedy?: string): Finding => ({ result, message, remedy });
 
-export const ok = finding("ok");
-export const note = finding("note");
-export const warning = finding("warning");
-export const failure = finding("failure");
-export const unknown = finding("unknown");
+export const ok = createFindingFactory("ok");
+export const note = createFindingFactory("note");
+export const warning = createFindingFactory("warning");
+export const failure = createFindingFactory("failure");
+export const unknown = createFindingFactory("unknown");
 
 /** A deploy alone compares the configuration with SST's state, and would not see the difference. */
 export const REDEPLOY =
@@ -50,11 +52,11 @@ export async function check(
   subject: string | undefined,
   find: () => Promise<Findings>,
 ): Promise<Checked> {
-  const all = (await orExplained(find()))
-    .filter((one) => typeof one === "object")
+  const findings = (await catchAsFinding(find()))
+    .filter((finding) => typeof finding === "object")
     .toSorted((a, b) => WORST_FIRST.indexOf(a.result) - WORST_FIRST.indexOf(b.result));
-  const problems = all.filter(({ result }) => result !== "ok");
-  const shown = problems.length > 0 ? problems : all;
+  const problems = findings.filter(({ result }) => result !== "ok");
+  const shown = problems.length > 0 ? problems : findings;
   const join = (texts: readonly (string | undefined)[]) =>
     [...new Set(texts)].filter(Boolean).join(" ");
   return {
@@ -66,12 +68,12 @@ export async function check(
   };
 }
 
-const orExplained = (part: Promise<Findings>): Promise<Findings> =>
+const catchAsFinding = (part: Promise<Findings>): Promise<Findings> =>
   part.catch((error: unknown) => [findingOf(error)]);
 
 /** The parts of one check. A failed call in one does not hide what the others have found. */
 export const together = async (...parts: readonly Promise<Findings>[]): Promise<Findings> =>
-  (await Promise.all(parts.map(orExplained))).flat();
+  (await Promise.all(parts.map(catchAsFinding))).flat();
 
 /** An error as part of a message: on one line, and with one full stop. */
 export const sentence = (error: string): string =>

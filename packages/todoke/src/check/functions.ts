@@ -1,3 +1,4 @@
+// The checks of `todoke check` for Lambda functions and their event source mappings.
 import {
   type EventSourceMappingConfiguration,
   type FunctionConfiguration,
@@ -20,9 +21,12 @@ export const readFunction = (
 /** How Lambda reads a queue. */
 export interface QueueReader {
   readonly queue: Queue;
-  /** There should be one. The enabled ones are first. */
+  /** The queue's event source mappings, the enabled ones first. There should be exactly one. */
   readonly mappings: readonly EventSourceMappingConfiguration[];
-  /** The function of the first mapping. Under `sst dev` it is a relay. */
+  /**
+   * The function of the first mapping. Under `sst dev`, that is a relay, which passes the messages
+   * on to the app's function.
+   */
   readonly mapped: FunctionConfiguration | undefined;
   /** The name of the app's function. */
   readonly functionName: string | undefined;
@@ -54,9 +58,9 @@ export function checkMapping(
   const { State, FunctionResponseTypes = [], FilterCriteria, ScalingConfig } = mapping;
   const { Timeout = 0, Environment } = mapped;
   const others = mappings.slice(1).filter(isEnabled);
-  const isOfAnother = expected !== undefined && functionName !== expected;
+  const isOtherFunction = expected !== undefined && functionName !== expected;
   return [
-    (others.length > 0 || isOfAnother) &&
+    (others.length > 0 || isOtherFunction) &&
       failure(
         "Another function reads the queue, and deletes its messages.",
         "Remove that function's event source mapping.",
@@ -77,7 +81,7 @@ export function checkMapping(
     queue.visibilitySeconds <= Timeout &&
       failure(
         `A message is delivered again after ${queue.visibilitySeconds} seconds, and the function may run for ${Timeout}.`,
-        `Lower the function's timeout, or ${longerVisibility(queue, 6 * Timeout + 20)}.`,
+        `Lower the function's timeout, or ${describeVisibilityFix(queue, 6 * Timeout + 20)}.`,
       ),
     (FilterCriteria?.Filters?.length ?? 0) > 0 &&
       warning("Lambda deletes the messages that its filter does not match.", "Remove the filter."),
@@ -93,9 +97,10 @@ export function checkMapping(
 }
 
 /** With a longer visibility timeout, fewer receives fit into the time that SQS keeps a message. */
-function longerVisibility({ redrive }: Queue, seconds: number): string {
-  const most = mostReceives(seconds);
-  const receives = (redrive?.receives ?? 0) > most ? ` and its maxReceiveCount to ${most}` : "";
+function describeVisibilityFix({ redrive }: Queue, seconds: number): string {
+  const maxReceives = mostReceives(seconds);
+  const receives =
+    (redrive?.receives ?? 0) > maxReceives ? ` and its maxReceiveCount to ${maxReceives}` : "";
   return `set the queue's visibility timeout to ${seconds} seconds${receives}`;
 }
 
@@ -112,9 +117,9 @@ export async function checkConcurrency(
   FunctionName: string,
   lambda: LambdaClient,
 ): Promise<Findings> {
-  const answer = await lambda.send(new GetFunctionConcurrencyCommand({ FunctionName }));
+  const response = await lambda.send(new GetFunctionConcurrencyCommand({ FunctionName }));
   return [
-    answer.ReservedConcurrentExecutions === 0 &&
+    response.ReservedConcurrentExecutions === 0 &&
       failure("Its reserved concurrency is 0, so it never runs.", "Remove that limit."),
   ];
 }

@@ -1,4 +1,5 @@
-// Compares each subscriber's handlers with what the components on its topic publish.
+// Part of `todoke check`: compares each subscriber's handlers with the event types that the
+// components on its topic publish.
 
 import type { DefinedType } from "@todoke/core/ops/columns";
 import { compareHandlers, describeMissed, describeNote } from "@todoke/core/subscriber/mismatches";
@@ -6,7 +7,10 @@ import type { ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { Subscription } from "@todoke/operations/base/subscriptions";
 import { type Checked, check, note, ok, warning } from "./finding.ts";
 
-/** What the functions of one component have answered. */
+/**
+ * What the functions of one component have answered to a probe, the test invocation that the check
+ * sends.
+ */
 export interface Answers {
   readonly topic: string;
   readonly consumer: ProbeAnswer | undefined;
@@ -21,37 +25,50 @@ export interface SubscriberAnswer {
 }
 
 /**
- * It finds no failure, so it changes no exit status.
+ * Reports only warnings and notes, so it never changes the exit status.
  *
- * @param all of the whole stage
+ * @param component the answers of the component whose subscribers are checked
+ * @param components the answers of all components of the stage
  */
-export async function compareWithPublished(own: Answers, all: readonly Answers[]) {
-  const definitions = definitionsOf(all.filter(({ topic }) => topic === own.topic));
-  const checks = own.subscribers.flatMap(({ subscription, answer }): Promise<Checked> | [] => {
-    const handlers = answer?.allHandlers;
-    if (definitions === undefined || !Array.isArray(handlers) || subscription.isFilterDenied)
-      return [];
-    const { missed, notes } = compareHandlers({ handlers, types: subscription.types }, definitions);
-    return check("handlers", `subscriber ${subscription.name}`, async () => [
-      ...missed.map(describeMissed).map(({ message, remedy }) => warning(message, remedy)),
-      ...notes.map((one) => note(describeNote(one))),
-      ok("Each type that it handles is published."),
-    ]);
-  });
+export async function compareWithPublished(component: Answers, components: readonly Answers[]) {
+  const definitions = collectDefinitions(
+    components.filter(({ topic }) => topic === component.topic),
+  );
+  const checks = component.subscribers.flatMap(
+    ({ subscription, answer }): Promise<Checked> | [] => {
+      const handlers = answer?.allHandlers;
+      if (definitions === undefined || !Array.isArray(handlers) || subscription.isFilterDenied)
+        return [];
+      const { missed, notes } = compareHandlers(
+        { handlers, types: subscription.types },
+        definitions,
+      );
+      return check("handlers", `subscriber ${subscription.name}`, async () => [
+        ...missed.map(describeMissed).map(({ message, remedy }) => warning(message, remedy)),
+        ...notes.map((mismatch) => note(describeNote(mismatch))),
+        ok("Each type that it handles is published."),
+      ]);
+    },
+  );
   return Promise.all(checks);
 }
 
-/** @returns undefined if the topic may have a publisher that has not answered */
-function definitionsOf(onTopic: readonly Answers[]): DefinedType[] | undefined {
+/**
+ * Returns the event types of all components on one topic.
+ *
+ * @returns undefined if the topic may have a publisher that has not answered
+ */
+function collectDefinitions(onTopic: readonly Answers[]): DefinedType[] | undefined {
   const lists = onTopic.map(({ consumer }) => consumer?.definitions);
   const hasOwner = onTopic.some(({ consumer }) => consumer?.topicUse !== "supplied");
-  const lacksOne = onTopic.length === 1 && onTopic[0]?.consumer?.topicUse === "shared";
+  const isSharerMissing = onTopic.length === 1 && onTopic[0]?.consumer?.topicUse === "shared";
   const queues = onTopic.flatMap(({ subscribers }) =>
     subscribers.map(({ subscription }) => subscription.endpoint),
   );
-  const hasStranger = onTopic.some(({ otherQueues }) =>
+  const hasUnknownSubscriber = onTopic.some(({ otherQueues }) =>
     otherQueues.some((arn) => !queues.includes(arn)),
   );
-  if (!hasOwner || lacksOne || hasStranger || !lists.every(Array.isArray)) return undefined;
+  if (!hasOwner || isSharerMissing || hasUnknownSubscriber || !lists.every(Array.isArray))
+    return undefined;
   return lists.flat();
 }

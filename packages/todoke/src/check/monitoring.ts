@@ -5,9 +5,13 @@ import { asObject } from "@todoke/core/base/object";
 import { countSubscriptions } from "@todoke/operations/health/checks";
 import { type Findings, failure, note, ok, sentence, warning } from "./finding.ts";
 
-// What tells people about the stage: its alarms and its dashboard.
+// The checks of `todoke check` for what operators use to watch a stage: its alarms and its
+// dashboard.
 
-/** No failure: right after the first deploy, the confirmation mails are still unread. */
+/**
+ * An unconfirmed address is only a warning: right after the first deploy, the confirmation mails
+ * are still unread.
+ */
 export async function checkAlarms(topicArn: string | undefined, sns: SNSClient): Promise<Findings> {
   if (topicArn === undefined) return [note("There are no alarms.", "For production, set onCall.")];
   const { confirmed, awaiting_confirmation } = await countSubscriptions({ sns, topicArn });
@@ -32,8 +36,8 @@ export async function checkDashboard(url: string): Promise<Findings> {
   const base = url.replace(/\/$/, "");
   for (let attempt = 1; ; attempt += 1) {
     const fault =
-      (await faultOf(`${base}/api/v1/readyz`, '"status":"ok"')) ??
-      (await faultOf(`${base}/`, "<html"));
+      (await checkUrl(`${base}/api/v1/readyz`, '"status":"ok"')) ??
+      (await checkUrl(`${base}/`, "<html"));
     if (fault === undefined) return [ok(`${url} answers.`)];
     if (attempt === ATTEMPTS) {
       return [failure(fault, "Check its domain and its router, and read the API's log.")];
@@ -42,7 +46,8 @@ export async function checkDashboard(url: string): Promise<Findings> {
   }
 }
 
-async function faultOf(url: string, expected: string): Promise<string | undefined> {
+/** @returns what is wrong, or undefined if the response contains the expected text */
+async function checkUrl(url: string, expected: string): Promise<string | undefined> {
   try {
     const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
     const text = await response.text();

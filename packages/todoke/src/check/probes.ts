@@ -1,3 +1,5 @@
+// `todoke check` invokes each function with a probe: a special event that makes Todoke's handler
+// test its access to its resources, instead of processing messages.
 import type { LambdaClient } from "@aws-sdk/client-lambda";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
@@ -12,7 +14,7 @@ import { cannotRun, type Invoked, sendProbe } from "@todoke/operations/base/invo
 import type { Check } from "@todoke/operations/contract";
 import { type Finding, type Findings, failure, ok, sentence, unknown, warning } from "./finding.ts";
 
-/** A start may take ten seconds, and SST's stub waits sixteen for `sst dev`. */
+/** A cold start may take ten seconds, and SST's stub waits sixteen for `sst dev`. */
 const TIMEOUT_MILLISECONDS = 60_000;
 
 export interface Probed {
@@ -25,7 +27,8 @@ export interface Probed {
  * Asks a function to try its resources, with its own role and network.
  *
  * The probe sends a queue or the topic an empty batch. AWS does not document whether it checks
- * permissions before it refuses that, so a missing one may go unnoticed. A KMS key is never tried.
+ * permissions before it refuses that, so a missing permission may go unnoticed. A KMS key is never
+ * tried.
  *
  * @param options.withRecord only for the consumer. A subscriber can be any handler, and would act
  *   on a record.
@@ -41,13 +44,14 @@ export async function probeFunction(
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const send = (probe: Probe) => sendProbe({ lambda, name }, { probe, withRecord, abortSignal });
   /** The consumer is always Todoke's handler. A subscriber may be any handler. */
-  async function isTodokes(): Promise<boolean> {
+  async function isTodokeHandler(): Promise<boolean> {
     if (withRecord !== "never") return true;
     const invoked = await send({ identify: true });
     return invoked.kind !== "answered" && invoked.error.includes(PROBE_REACHED);
   }
   try {
-    const probe = async () => read(await send({ check: true, queueUrl }), isTodokes);
+    const probe = async () =>
+      interpretProbeResult(await send({ check: true, queueUrl }), isTodokeHandler);
     const first = await probe();
     // A small function can use up a call's time limit on its cold start alone.
     const wasSlow = first.answer?.reach?.some(({ error }) => error?.startsWith("TimeoutError"));
@@ -55,7 +59,8 @@ export async function probeFunction(
   } catch (error) {
     if (!cannotRun(error) && errorName(error) !== "ResourceConflictException") throw error;
     const text = sentence(errorText(error));
-    // A busy function is throttled too. A concurrency of 0 is found in its settings.
+    // Lambda also throttles a function that is only busy, so throttling is no failure here.
+    // `checkConcurrency` reports a reserved concurrency of 0.
     const finding = /^(TooManyRequests|ResourceConflict)/.test(errorName(error))
       ? unknown(`Lambda did not run it. ${text}`, "Run the command again.")
       : failure(`Lambda cannot start it. ${text}`, "Check its VPC settings and its KMS key.");
@@ -64,35 +69,38 @@ export async function probeFunction(
 }
 
 const NOT_CHECKED = "It starts, but its access was not checked.";
-const WRAPPER =
+const WRAPPER_REMEDY =
   "Pass an event with todokeProbe to the handler that Todoke has made, and return its result.";
 
-async function read(invoked: Invoked, isTodokes: () => Promise<boolean>): Promise<Probed> {
-  const only = (finding: Finding) => ({ findings: [finding] });
+async function interpretProbeResult(
+  invoked: Invoked,
+  isTodokeHandler: () => Promise<boolean>,
+): Promise<Probed> {
+  const toResult = (finding: Finding) => ({ findings: [finding] });
   if (invoked.kind !== "answered") {
     const text = sentence(invoked.error);
-    return only(
+    return toResult(
       invoked.kind === "failed"
         ? failure(`It fails. ${text}`, "Read its log, fix the cause and deploy.")
-        : warning(`${NOT_CHECKED} It refused the probe. ${text}`, WRAPPER),
+        : warning(`${NOT_CHECKED} It refused the probe. ${text}`, WRAPPER_REMEDY),
     );
   }
   if (isStubAnswer(invoked.answer)) {
-    return only(failure("sst dev is not running, so its messages wait.", "Start sst dev."));
+    return toResult(failure("sst dev is not running, so its messages wait.", "Start sst dev."));
   }
   const answer: NonNullable<Probed["answer"]> = asObject(invoked.answer);
   const { reach, postgres } = answer;
-  if (reach === undefined && !("batchItemFailures" in answer) && (await isTodokes())) {
-    return only(
-      failure("Its wrapper drops the result, so Lambda deletes failed messages.", WRAPPER),
+  if (reach === undefined && !("batchItemFailures" in answer) && (await isTodokeHandler())) {
+    return toResult(
+      failure("Its wrapper drops the result, so Lambda deletes failed messages.", WRAPPER_REMEDY),
     );
   }
   if (!Array.isArray(reach)) {
     const message = `${NOT_CHECKED} The answer is not Todoke's. A wrapper that drops the result loses failed messages.`;
-    return only(warning(message, WRAPPER));
+    return toResult(warning(message, WRAPPER_REMEDY));
   }
   const findings = [
-    ...reach.map(findingOfReach),
+    ...reach.map(describeReach),
     postgres?.error !== undefined &&
       failure(`It cannot use Postgres. ${sentence(postgres.error)}`, "Check the database."),
     ok(`It starts, and reaches its ${reach.length} resources.`),
@@ -100,9 +108,9 @@ async function read(invoked: Invoked, isTodokes: () => Promise<boolean>): Promis
   return { findings, answer };
 }
 
-function findingOfReach({ resource, error, isOptional }: Reach): Finding | undefined {
+function describeReach({ resource, error, isOptional }: Reach): Finding | undefined {
   if (error === undefined) return undefined;
-  const remedy = (): string => {
+  const chooseRemedy = (): string => {
     if (/AccessDenied|Authorization|KMS/.test(error)) return "Allow the call in its role.";
     if (/NotFound|DoesNotExist|NonExistent/.test(error))
       return "Restore it. For a table, follow docs/rollback.md.";
@@ -112,6 +120,6 @@ function findingOfReach({ resource, error, isOptional }: Reach): Finding | undef
   };
   return (isOptional ? warning : failure)(
     `It cannot use ${resource}. ${sentence(error)}`,
-    remedy(),
+    chooseRemedy(),
   );
 }

@@ -1,3 +1,4 @@
+// The checks of `todoke check` for SQS queues: redrive policy, retention, and access for the topic.
 import { GetQueueAttributesCommand, type SQSClient } from "@aws-sdk/client-sqs";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
@@ -14,18 +15,20 @@ export interface Queue {
 }
 
 export async function readQueue(QueueUrl: string, sqs: SQSClient): Promise<Queue> {
-  const { Attributes: found = {} } = await sqs.send(
+  const { Attributes: attributes = {} } = await sqs.send(
     new GetQueueAttributesCommand({ QueueUrl, AttributeNames: ["All"] }),
   );
-  const { deadLetterTargetArn: arn, maxReceiveCount } = JSON.parse(found.RedrivePolicy || "{}");
+  const { deadLetterTargetArn: arn, maxReceiveCount } = JSON.parse(
+    attributes.RedrivePolicy || "{}",
+  );
   return {
-    arn: found.QueueArn ?? "",
+    arn: attributes.QueueArn ?? "",
     isFifo: QueueUrl.endsWith(".fifo"),
-    visibilitySeconds: Number(found.VisibilityTimeout),
-    retentionSeconds: Number(found.MessageRetentionPeriod),
+    visibilitySeconds: Number(attributes.VisibilityTimeout),
+    retentionSeconds: Number(attributes.MessageRetentionPeriod),
     redrive: arn && { arn, receives: Number(maxReceiveCount) },
-    policy: found.Policy,
-    kmsKey: found.KmsMasterKeyId,
+    policy: attributes.Policy,
+    kmsKey: attributes.KmsMasterKeyId,
   };
 }
 
@@ -112,7 +115,10 @@ const checkReceivesFromTopic = ({ policy, kmsKey }: Queue, topic: string): Findi
     ),
 ];
 
-/** Looks for a statement that allows it. It reads no `Deny`, and only conditions on the source. */
+/**
+ * Whether a statement of the queue's policy lets the topic send. Ignores `Deny` statements, and all
+ * conditions except those on the source ARN.
+ */
 function allowsTopic(policy: string | undefined, topic: string): boolean {
   const matches = (patterns: unknown, value: string) =>
     [patterns].flat().some((pattern) => {

@@ -1,3 +1,4 @@
+// Finds the Todoke components of a stage, and the credentials with which the commands reach them.
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 import { asObject } from "@todoke/core/base/object";
@@ -38,18 +39,20 @@ export interface Stage {
  * @throws UsageError
  */
 export function findStage(stage: string, stateDirectory: string): Stage {
-  const variables = stage === "local" ? localVariables(stateDirectory) : stageVariables(stage);
+  const variables =
+    stage === "local" ? readLocalVariables(stateDirectory) : fetchStageVariables(stage);
   const components = componentsIn(variables);
   if (components.length === 0) {
     throw new UsageError(
       `The stage ${stage} has no Todoke component. Check its name, or deploy it: npx sst deploy --stage ${stage}`,
     );
   }
-  // Older links lack this table. Their sweeper would take a probe for its schedule, and publish.
-  const old = components.find(({ deadLetters }) => deadLetters === undefined);
-  if (old) {
+  // The link of an older component has no `deadLetters` table. Its sweeper would treat a probe as a
+  // scheduled run, and publish.
+  const outdated = components.find(({ deadLetters }) => deadLetters === undefined);
+  if (outdated) {
     throw new UsageError(
-      `${old.name} runs an older version of Todoke, which cannot be checked. Deploy it first: npx sst deploy --stage ${stage}`,
+      `${outdated.name} runs an older version of Todoke, which cannot be checked. Deploy it first: npx sst deploy --stage ${stage}`,
     );
   }
   return { variables, components: components.toSorted((a, b) => a.name.localeCompare(b.name)) };
@@ -60,12 +63,12 @@ export const componentsIn = (variables: Variables): DeployedComponent[] =>
   Object.entries(variables).flatMap(([variable, value]): DeployedComponent | [] => {
     if (!variable.startsWith("SST_RESOURCE_") || !value.includes(COMPONENT_TYPE)) return [];
     const link = JSON.parse(value);
-    // The link of a component with a parent has another name, and holds the component's.
+    // If a component has a parent, its link has another name, and `link.name` is the component's.
     const name = link.name ?? variable.replace("SST_RESOURCE_", "");
     return String(link.type).endsWith(COMPONENT_TYPE) ? { ...link, name } : [];
   });
 
-function localVariables(stateDirectory: string): Variables {
+function readLocalVariables(stateDirectory: string): Variables {
   const variables = readEnvironment(resolve(stateDirectory));
   if (variables) return variables;
   throw new UsageError(
@@ -73,15 +76,15 @@ function localVariables(stateDirectory: string): Variables {
   );
 }
 
-const MARK = "todoke variables ";
+const LINE_PREFIX = "todoke variables ";
 
-/** SST also looks in the folders above. */
+/** Whether this folder or one above it has `sst.config.ts`. SST searches in the same way. */
 const isInApp = (folder: string): boolean =>
   existsSync(join(folder, "sst.config.ts")) ||
   (dirname(folder) !== folder && isInApp(dirname(folder)));
 
 /** `sst shell` resolves the app's profile, and gives its command credentials and every link. */
-function stageVariables(stage: string): Variables {
+function fetchStageVariables(stage: string): Variables {
   // In another folder, npx would first download SST.
   if (!isInApp(process.cwd())) {
     throw new UsageError(
@@ -90,17 +93,17 @@ function stageVariables(stage: string): Variables {
   }
   const script = `
     const wanted = Object.entries(process.env).filter(([name]) => /^(SST_RESOURCES?|AWS)_/.test(name));
-    console.log("\\n${MARK}" + JSON.stringify(Object.fromEntries(wanted)));`;
+    console.log("\\n${LINE_PREFIX}" + JSON.stringify(Object.fromEntries(wanted)));`;
   let output: string;
   try {
     output = runSst(["shell", "--stage", stage, "--", "node"], script);
   } catch (error) {
-    // Not its standard output, which may hold the credentials.
+    // The message leaves out SST's standard output, which may hold the credentials.
     const { stderr, message } = asObject(error);
     throw new UsageError(
       `SST could not open the stage ${stage}. Check that it is deployed, and run this in the app's folder with AWS credentials.\n${String(stderr || message).trim()}`,
     );
   }
-  const line = output.split("\n").find((one) => one.startsWith(MARK));
-  return withLinkVariables(JSON.parse(line?.slice(MARK.length) ?? "{}"));
+  const line = output.split("\n").find((outputLine) => outputLine.startsWith(LINE_PREFIX));
+  return withLinkVariables(JSON.parse(line?.slice(LINE_PREFIX.length) ?? "{}"));
 }

@@ -1,3 +1,4 @@
+// For `todoke check`: finds a component's subscribers, and checks their SNS subscriptions.
 import { GetSubscriptionAttributesCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
@@ -17,7 +18,7 @@ import {
 import { queueName } from "./queues.ts";
 import type { DeployedComponent } from "./stage.ts";
 
-/** What `subscribe` has made. */
+/** A subscriber that the component's `subscribe` method has created. */
 export interface Subscriber {
   readonly inbox: string;
   /** Undefined if its subscription or its queue is gone. */
@@ -35,7 +36,7 @@ export async function findSubscribers(
   const inboxes = await listSubscriberInboxes(opsTableOf(dynamodb, ops));
   const queues = { events: queue, deadLetters: deadLetterQueue };
   const tables = { Ops: ops };
-  const all = await listSubscriptions({
+  const subscriptions = await listSubscriptions({
     sns,
     sqs,
     topicArn: topic,
@@ -44,16 +45,20 @@ export async function findSubscribers(
     clock: Date.now,
   });
   const subscribers = inboxes.map((inbox): Subscriber => {
-    const found = all.find((one) => one.inbox === inbox);
+    const match = subscriptions.find((subscription) => subscription.inbox === inbox);
     return {
       inbox,
-      subscription: found?.queueUrl ? { ...found, queueUrl: found.queueUrl } : undefined,
+      subscription: match?.queueUrl ? { ...match, queueUrl: match.queueUrl } : undefined,
     };
   });
-  const otherQueues = all.filter((one) => one.isOfOtherComponent).map((one) => one.endpoint);
+  const otherQueues = subscriptions
+    .filter((subscription) => subscription.isOfOtherComponent)
+    .map((subscription) => subscription.endpoint);
   if (subscribers.every(({ subscription }) => subscription)) return { subscribers, otherQueues };
-  // The list hides a denied read of the tags. That must not look like a deleted subscription.
-  for (const { own, queueUrl: QueueUrl } of all) {
+  // A subscription seems to be missing. But `listSubscriptions` hides the error if it may not read
+  // a queue's tags. Read them again, so that a denied read throws and does not look like a deleted
+  // subscription.
+  for (const { own, queueUrl: QueueUrl } of subscriptions) {
     if (own || QueueUrl === undefined) continue;
     await sqs.send(new ListQueueTagsCommand({ QueueUrl })).catch((error: unknown) => {
       if (!isMissing(error)) throw error;

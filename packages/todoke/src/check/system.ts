@@ -1,11 +1,15 @@
 import type { Check } from "@todoke/operations/contract";
 import { type Finding, failure, note, ok, unknown, warning } from "./finding.ts";
 
-/** The first run can be a minute after the deploy, and the scheduler may add another. */
+/**
+ * The sweeper's first run can be a minute after the deploy, and the scheduler may add another
+ * minute.
+ */
 const FIRST_RUN_MILLISECONDS = 5 * 60_000;
 
 /**
- * Puts a check of the System page into words. The sweeper function has run it.
+ * Turns the result of a check of the dashboard's System page into a finding of `todoke check`. The
+ * sweeper function has run that check.
  *
  * @param deployedAt when the sweeper was last changed, in epoch milliseconds. NaN if unknown.
  */

@@ -10,10 +10,10 @@ import { errorName } from "@todoke/core/base/errors";
 import type { Table, TableKey } from "@todoke/core/dynamodb/tables";
 import { type Findings, failure, isMissing, ok, REDEPLOY, together, warning } from "./finding.ts";
 
-/** Compares a table with its definition. */
+/** For `todoke check`: compares a deployed DynamoDB table with its definition. */
 export async function checkTable(
   TableName: string,
-  wanted: Table,
+  expected: Table,
   dynamodb: DynamoDBClient,
 ): Promise<Findings> {
   try {
@@ -22,18 +22,21 @@ export async function checkTable(
     return [
       !["ACTIVE", "UPDATING"].includes(status) &&
         failure(`Its status is ${status}.`, "Look at the table and its KMS key in AWS's console."),
-      !hasKeys(KeySchema, wanted.primaryIndex) && failure("It has other keys.", REDEPLOY),
-      ...Object.entries(wanted.globalIndexes ?? {}).flatMap(([name, index]) =>
+      !hasKeys(KeySchema, expected.primaryIndex) && failure("It has other keys.", REDEPLOY),
+      ...Object.entries(expected.globalIndexes ?? {}).flatMap(([name, index]) =>
         checkIndex(name, index, GlobalSecondaryIndexes),
       ),
-      ...(await together(checkTtl(TableName, wanted, dynamodb), checkBackups(TableName, dynamodb))),
+      ...(await together(
+        checkTtl(TableName, expected, dynamodb),
+        checkBackups(TableName, dynamodb),
+      )),
       ok("Keys, indexes and TTL are as Todoke needs them."),
     ];
   } catch (error) {
     if (!isMissing(error)) throw error;
     // Only inboxes have this key.
     const remedy =
-      wanted.primaryIndex.hashKey === "event_id"
+      expected.primaryIndex.hashKey === "event_id"
         ? "Restore it: see docs/rollback.md. With a new, empty inbox, events would be applied again."
         : "Restore it from a backup under its old name, or create an empty one with sst refresh and sst deploy.";
     return [failure(`The table ${TableName} does not exist.`, remedy)];
@@ -41,13 +44,14 @@ export async function checkTable(
 }
 
 const hasKeys = (schema: readonly KeySchemaElement[] = [], { hashKey, rangeKey }: TableKey) => {
-  const nameOf = (type: string) => schema.find(({ KeyType }) => KeyType === type)?.AttributeName;
-  return nameOf("HASH") === hashKey && nameOf("RANGE") === rangeKey;
+  const findKeyName = (type: string) =>
+    schema.find(({ KeyType }) => KeyType === type)?.AttributeName;
+  return findKeyName("HASH") === hashKey && findKeyName("RANGE") === rangeKey;
 };
 
 function checkIndex(
   name: string,
-  wanted: NonNullable<Table["globalIndexes"]>[string],
+  expected: NonNullable<Table["globalIndexes"]>[string],
   indexes: readonly GlobalSecondaryIndexDescription[],
 ): Findings {
   const index = indexes.find(({ IndexName }) => IndexName === name);
@@ -55,13 +59,13 @@ function checkIndex(
     return [failure(`The index ${name} is missing.`, REDEPLOY)];
   }
   const { ProjectionType, NonKeyAttributes = [] } = index.Projection ?? {};
-  const { projection = "all" } = wanted;
+  const { projection = "all" } = expected;
   const hasAttributes =
     ProjectionType === "ALL" ||
     projection === "keys-only" ||
-    (projection !== "all" && projection.every((one) => NonKeyAttributes.includes(one)));
+    (projection !== "all" && projection.every((attribute) => NonKeyAttributes.includes(attribute)));
   return [
-    !(hasKeys(index.KeySchema, wanted) && hasAttributes) &&
+    !(hasKeys(index.KeySchema, expected) && hasAttributes) &&
       failure(`The index ${name} has other keys or attributes.`, REDEPLOY),
     index.IndexStatus === "CREATING" &&
       warning(`The index ${name} is still being built.`, "Wait until it is active."),
@@ -73,8 +77,8 @@ async function checkTtl(
   { ttl }: Table,
   dynamodb: DynamoDBClient,
 ): Promise<Findings> {
-  const answer = await dynamodb.send(new DescribeTimeToLiveCommand({ TableName }));
-  const { TimeToLiveStatus = "", AttributeName } = answer.TimeToLiveDescription ?? {};
+  const response = await dynamodb.send(new DescribeTimeToLiveCommand({ TableName }));
+  const { TimeToLiveStatus = "", AttributeName } = response.TimeToLiveDescription ?? {};
   const isOn = TimeToLiveStatus.startsWith("ENABL");
   return [
     isOn &&
@@ -91,8 +95,8 @@ async function checkTtl(
 
 async function checkBackups(TableName: string, dynamodb: DynamoDBClient): Promise<Findings> {
   try {
-    const answer = await dynamodb.send(new DescribeContinuousBackupsCommand({ TableName }));
-    const recovery = answer.ContinuousBackupsDescription?.PointInTimeRecoveryDescription;
+    const response = await dynamodb.send(new DescribeContinuousBackupsCommand({ TableName }));
+    const recovery = response.ContinuousBackupsDescription?.PointInTimeRecoveryDescription;
     return [
       recovery?.PointInTimeRecoveryStatus !== "ENABLED" &&
         warning("Point-in-time recovery is off, so it cannot be restored.", "Turn it on."),
