@@ -43,7 +43,7 @@ Print the version of this build.
   todoke --version
 `;
 
-function needNode(major: number): void {
+function requireNodeVersion(major: number): void {
   if (Number.parseInt(process.versions.node, 10) >= major) return;
   throw new UsageError(
     `todoke ${command} needs Node ${major} or later and this is ${process.version}: install it from https://nodejs.org`,
@@ -51,7 +51,7 @@ function needNode(major: number): void {
 }
 
 async function start(args: readonly string[]): Promise<void> {
-  needNode(24);
+  requireNodeVersion(24);
   const { startApp } = await import("./configuration/start.ts");
   return startApp(args);
 }
@@ -60,16 +60,16 @@ const [command, ...args] = process.argv.slice(2);
 try {
   if (command === "start") await start(args);
   else if (command === "exec") {
-    needNode(24);
+    requireNodeVersion(24);
     const { exec } = await import("./exec/command.ts");
     // Code in sst.config.ts may have left a timer or a connection open.
     process.exit(await exec(args));
   } else if (command === "check") {
-    needNode(22);
+    requireNodeVersion(22);
     const { checkCommand } = await import("./check/command.ts");
     process.exitCode = await checkCommand(args);
   } else if (command === "mark-applied") {
-    needNode(22);
+    requireNodeVersion(22);
     const { markApplied } = await import("./mark-applied/command.ts");
     await markApplied(args);
   } else if (command === "recover") {

@@ -1,4 +1,6 @@
-// `todoke/test`. Import it before the definitions: they read `Resource` while they load.
+// `todoke/test`: helpers to test an app's events, subscribers and webhooks without AWS.
+// Import it before the event definitions. They read SST's `Resource` while they load, and this file
+// gives `Resource` a stand-in for each link that is missing.
 import { Resource } from "sst";
 import { findSecret } from "./configuration/secrets.ts";
 
@@ -37,7 +39,7 @@ const isLinkName = (name: string | symbol): name is string =>
 
 const STAGE = "test";
 
-const standIn = (name: string) => ({
+const createStandInLink = (name: string) => ({
   name,
   // A getter, so that a test without secrets reads no .env file.
   get value() {
@@ -55,7 +57,8 @@ Object.setPrototypeOf(
     {},
     {
       has: (target, name) => isLinkName(name) || name in target,
-      get: (target, name) => (isLinkName(name) ? standIn(name) : Reflect.get(target, name)),
+      get: (target, name) =>
+        isLinkName(name) ? createStandInLink(name) : Reflect.get(target, name),
     },
   ),
 );
