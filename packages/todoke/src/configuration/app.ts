@@ -25,34 +25,39 @@ import type { Configuration } from "./run.ts";
 import { checkSettings } from "./settings.ts";
 import { warnOfCycle, warnOfEqualNames } from "./wiring.ts";
 
-/** @returns by local name */
+/** @returns the definitions of the tables, by their names in the local system */
 export async function tablesOf(
   tables: readonly Resource[],
   declarations: Declarations,
 ): Promise<Record<string, Table>> {
   const keys = ["fields", "primaryIndex", "globalIndexes", "localIndexes", "ttl"];
-  const all = tables.map(async (table) => [
+  const entries = tables.map(async (table) => [
     localTableName(table.name),
     await resolveArgs(table, keys, declarations),
   ]);
-  return Object.fromEntries(await Promise.all(all));
+  return Object.fromEntries(await Promise.all(entries));
 }
 
-/** A transform may give a table the name of its link. */
-function generatedNamesOf(declarations: Declarations): string[] {
+/**
+ * The links of the tables whose names a deploy generates. A table with a transform that may set its
+ * name is left out: it could have the name of its link.
+ */
+function listGeneratedNames(declarations: Declarations): string[] {
   if (declarations.transforms.has("aws.dynamodb.Table")) return [];
-  const mayName = (transform: unknown) =>
+  const maySetName = (transform: unknown) =>
     transform !== undefined && !(isPlain(transform) && transform.name === undefined);
   const tables = declaredTables(declarations).filter(
-    ({ args }) => !mayName(asObject(args?.transform).table),
+    ({ args }) => !maySetName(asObject(args?.transform).table),
   );
   const inboxes = declarations.running
     .flatMap(({ subscribers }) => [...subscribers])
-    .filter(([, { given }]) => !given.inbox && !mayName(asObject(given.transform).inbox));
+    .filter(
+      ([, { given: options }]) => !options.inbox && !maySetName(asObject(options.transform).inbox),
+    );
   return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
 }
 
-function topicUseOf({ resource }: Component, { components }: Declarations): App["topicUse"] {
+function classifyTopicUse({ resource }: Component, { components }: Declarations): App["topicUse"] {
   if (resource.args?.topic !== undefined) return "supplied";
   const { topic } = asObject(resource.instance);
   return components.some((other) => other.resource.args?.topic === topic) ? "shared" : undefined;
@@ -66,12 +71,12 @@ const findCrons = ({ resources }: Declarations): string[] =>
     .map(({ name }) => name);
 
 /** @see https://docs.aws.amazon.com/lambda/latest/api/API_ScalingConfig.html */
-async function readConcurrency(
-  given: unknown,
+async function resolveConcurrency(
+  input: unknown,
   { name, at }: Resource,
   { outputs, warn }: Declarations,
 ): Promise<Pick<AppFunction, "maximumConcurrency">> {
-  const value = await outputs.resolve(given);
+  const value = await outputs.resolve(input);
   // A deploy also takes 0 for no limit.
   if (!value || value instanceof Unknown) return {};
   const limit = Number(value);
@@ -93,26 +98,31 @@ async function readComponent(
 ): Promise<LocalComponent> {
   const { args = {}, name: componentName, instance } = component.resource;
   const alerts = isPlain(args.alerts) ? args.alerts : undefined;
-  const alertFault = alerts && alertsFault(alerts, (one) => declarations.resources.get(one)?.type);
+  const alertFault =
+    alerts && alertsFault(alerts, (instance) => declarations.resources.get(instance)?.type);
   if (alertFault) fail(component.resource, alertFault);
 
   const consumer = {
     ...(await toReader(component.consumer, OWN_LINKS.consumer)),
-    ...(await readConcurrency(args.maximumConcurrency, component.resource, declarations)),
+    ...(await resolveConcurrency(args.maximumConcurrency, component.resource, declarations)),
   };
   await warnOfCycle(component, consumer, declarations);
   const earlier = declarations.running.slice(0, declarations.running.indexOf(component));
   const subscribers: Record<string, AppFunction> = {};
-  for (const [name, one] of component.subscribers) {
+  for (const [name, subscriber] of component.subscribers) {
     // A name that is used twice has a warning already.
     if (earlier.some((other) => other.subscribers.has(name))) continue;
-    const delivery = readDeliveryOptions(one.given);
+    const delivery = readDeliveryOptions(subscriber.given);
     subscribers[name] =
       typeof delivery === "string"
-        ? fail(one.resource, delivery)
+        ? fail(subscriber.resource, delivery)
         : {
-            ...(await toReader(one, OWN_LINKS.subscriber)),
-            ...(await readConcurrency(one.given.maximumConcurrency, one.resource, declarations)),
+            ...(await toReader(subscriber, OWN_LINKS.subscriber)),
+            ...(await resolveConcurrency(
+              subscriber.given.maximumConcurrency,
+              subscriber.resource,
+              declarations,
+            )),
             ...delivery,
           };
   }
@@ -128,17 +138,18 @@ async function readComponent(
   return {
     identity: identityOf(app, stage, componentName),
     consumer,
-    // Todoke's own code reads none of the app's links, so no missing value needs a line.
+    // The sweeper is Todoke's own code, and reads none of the app's links. So `late` is empty, and
+    // no missing value is reported for it.
     sweeper: {
       ...sweeper,
       late: [],
-      // NODE_OPTIONS may preload one of them.
+      // NODE_OPTIONS may preload one of the copied files.
       copyFiles: Array.isArray(copyFiles) ? filesOf(root, copyFiles, () => {}) : undefined,
       module: createRequire(import.meta.url).resolve("#functions/sweeper"),
     },
     subscribers,
     fifo: args.fifo === true,
-    topicUse: topicUseOf(component, declarations),
+    topicUse: classifyTopicUse(component, declarations),
     sharesTopicWith: earlier.find(hasSameTopic)?.resource.name,
     retentionDays,
     quickRetries,
@@ -147,7 +158,7 @@ async function readComponent(
 }
 
 /**
- * @param servesRoutes otherwise they are not read, and get no warnings
+ * @param servesRoutes if false, the routes are not read, and cause no warnings
  * @throws UsageError
  */
 export async function toApp(
@@ -162,12 +173,12 @@ export async function toApp(
   const { readCode, readSettings, needed, reached } = reader;
   const component = await readComponent(first, configuration, reader);
   const otherComponents: LocalComponent[] = [];
-  for (const one of others) {
+  for (const other of others) {
     try {
-      otherComponents.push(await readComponent(one, configuration, reader));
+      otherComponents.push(await readComponent(other, configuration, reader));
     } catch (error) {
       throw error instanceof UsageError
-        ? new OtherComponentFailed(one.resource.name, error)
+        ? new OtherComponentFailed(other.resource.name, error)
         : error;
     }
   }
@@ -191,6 +202,6 @@ export async function toApp(
     configurationFiles: files,
     tables: await tablesOf([...needed], declarations),
     otherTables: await tablesOf([...reached.difference(needed)], declarations),
-    generatedNames: generatedNamesOf(declarations),
+    generatedNames: listGeneratedNames(declarations),
   };
 }

@@ -1,4 +1,5 @@
-// A function's code: its handler, `nodejs` and `copyFiles`.
+// Finds a function's code for the local system, from its arguments `handler`, `nodejs` and
+// `copyFiles` in `sst.config.ts`.
 import { existsSync } from "node:fs";
 import { isAbsolute, join, normalize, resolve } from "node:path";
 import { asObject } from "@todoke/core/base/object";
@@ -11,7 +12,7 @@ import { unknownsIn } from "./outputs.ts";
 type Warn = (text: string) => void;
 
 /**
- * @param args resolved
+ * @param args the function's arguments, with their outputs resolved
  * @returns an error message if there is no such handler
  */
 export function codeOf(
@@ -25,15 +26,15 @@ export function codeOf(
   if (typeof found === "string") return found;
   return {
     ...found,
-    nodejs: isPlain(nodejs) ? nodeSettingsOf(root, nodejs, warn) : undefined,
+    nodejs: isPlain(nodejs) ? toNodeSettings(root, nodejs, warn) : undefined,
     copyFiles: Array.isArray(copyFiles) ? filesOf(root, copyFiles, warn) : undefined,
   };
 }
 
 /** @returns undefined if nothing differs from the defaults, so that one build can make all bundles */
-function nodeSettingsOf(root: string, nodejs: Args, warn: Warn): NodeSettings | undefined {
-  const pick = (given: unknown, path: string, names: readonly string[]): Args => {
-    const entries = Object.entries(asObject(given)).filter(([name, value]) => {
+function toNodeSettings(root: string, nodejs: Args, warn: Warn): NodeSettings | undefined {
+  const pick = (options: unknown, path: string, names: readonly string[]): Args => {
+    const entries = Object.entries(asObject(options)).filter(([name, value]) => {
       const isKnown = unknownsIn(value).length === 0;
       if (!isKnown)
         warn(`${path}.${name} has a value that only AWS knows, and is not applied here`);
@@ -61,8 +62,8 @@ const ESBUILD = ["define", "banner", "external", "inject", "nodePaths", "mainFie
 
 export function filesOf(root: string, copyFiles: readonly unknown[], warn: Warn) {
   return copyFiles.flatMap((entry) => {
-    const { from, to: given }: Args = isPlain(entry) ? entry : {};
-    const to = given || from;
+    const { from, to: target }: Args = isPlain(entry) ? entry : {};
+    const to = target || from;
     if (typeof from !== "string" || typeof to !== "string") {
       warn('an entry of copyFiles is left out. Write it as { from: "templates" }');
       return [];

@@ -20,14 +20,18 @@ export const ownLinks: ReadonlySet<string> = new Set([
 /** A table has its link's name, unless Todoke uses that. */
 export const localTableName = (link: string): string => (ownLinks.has(link) ? `App-${link}` : link);
 
-/** Code that only passes such a value on still works. Nothing listens at this URL. */
+/**
+ * Values for a resource that does not exist locally, so that code that only passes them on still
+ * works. Nothing listens at the URL.
+ */
 export const placeholdersOf = (name: string): Args => ({
   name,
   arn: name,
   url: `http://127.0.0.1:1/${name}`,
 });
 
-const from = (source: Source, placeholder?: unknown) =>
+/** A value that is filled in from `source` later, when the local system has started. */
+const createLateValue = (source: Source, placeholder?: unknown) =>
   new Unknown({ template: [{ source }], placeholder });
 
 const DEV_DEFAULTS: Readonly<Record<string, Args>> = {
@@ -37,13 +41,16 @@ const DEV_DEFAULTS: Readonly<Record<string, Args>> = {
   "sst.aws.Redis": { port: 6379, username: "default" },
 };
 
-/** What `dev` says, with SST's defaults. */
-function serverOf({ type, args = {} }: Resource): Args {
+/**
+ * The host, port and credentials of a database or cache: from its argument `dev`, with SST's
+ * defaults. Without `dev`, Postgres and Aurora use the local system's database.
+ */
+function getConnectionSettings({ type, args = {} }: Resource): Args {
   const { dev } = args;
   if (!isPlain(dev)) {
     if (type !== "sst.aws.Postgres" && type !== "sst.aws.Aurora") return {};
     const names = ["host", "port", "username", "password", "database"] as const;
-    return Object.fromEntries(names.map((name) => [name, from(`database.${name}`)]));
+    return Object.fromEntries(names.map((name) => [name, createLateValue(`database.${name}`)]));
   }
   const appName = String(Reflect.get(globalThis, "$app")?.name);
   return {
@@ -55,33 +62,41 @@ function serverOf({ type, args = {} }: Resource): Args {
   };
 }
 
-/** A queue or topic of a component that runs, also one that the app has passed to it. */
-function roleOf({ instance }: Resource, { running }: Declarations) {
+/**
+ * Finds the running Todoke component that has this queue or topic, and what it uses it as. The app
+ * may also have passed the resource to the component.
+ */
+function findRole({ instance }: Resource, { running }: Declarations) {
   for (const { resource } of running) {
     const { queue, deadLetterQueue, topic, nodes }: Args = asObject(resource.instance);
     const parts = { queue, deadLetterQueue, topic, undelivered: asObject(nodes).undelivered };
     const roles = ["undelivered", "queue", "deadLetterQueue", "topic"] as const;
-    const role = roles.find((one) => parts[one] === instance);
+    const role = roles.find((candidate) => parts[candidate] === instance);
     if (role) return { component: resource.name, role };
   }
   return undefined;
 }
 
 /** @returns undefined if only AWS knows the value */
-function localValueOf(resource: Resource, property: string, declarations: Declarations): unknown {
+function findLocalValue(resource: Resource, property: string, declarations: Declarations): unknown {
   const { type, name, args } = resource;
   const placeholder = placeholdersOf(name)[property];
-  if (type in DEV_DEFAULTS) return serverOf(resource)[property === "reader" ? "host" : property];
+  if (type in DEV_DEFAULTS)
+    return getConnectionSettings(resource)[property === "reader" ? "host" : property];
   if (type === "sst.aws.Email" && property === "sender") return args?.sender;
-  if (type === "sst.aws.Function" && property === "url") return from(`route.${name}`, placeholder);
-  const { component, role } = roleOf(resource, declarations) ?? {};
-  if (role === "topic") return from(`${component}.topic.arn`, placeholder);
+  if (type === "sst.aws.Function" && property === "url")
+    return createLateValue(`route.${name}`, placeholder);
+  const { component, role } = findRole(resource, declarations) ?? {};
+  if (role === "topic") return createLateValue(`${component}.topic.arn`, placeholder);
   if (role && (property === "url" || property === "arn"))
-    return from(`${component}.${role}.${property}`, placeholder);
+    return createLateValue(`${component}.${role}.${property}`, placeholder);
   return undefined;
 }
 
-function secretOf({ name, givenArgs, at }: Resource, { outputs, warn }: Declarations): Args {
+function createSecretProperties(
+  { name, givenArgs, at }: Resource,
+  { outputs, warn }: Declarations,
+): Args {
   const value = process.env[secretVariable(name)] ?? givenArgs?.placeholder;
   const compute = () => {
     if (value !== undefined) return value;
@@ -94,7 +109,7 @@ function secretOf({ name, givenArgs, at }: Resource, { outputs, warn }: Declarat
   return { value: outputs.lazy(compute, typeof value === "string" ? value : undefined) };
 }
 
-function tableOf({ name, args }: Resource, { outputs }: Declarations): Args {
+function createTableProperties({ name, args }: Resource, { outputs }: Declarations): Args {
   const local = localTableName(name);
   return { name: outputs.lazy(() => (args ? local : new Unknown({ placeholder: name })), local) };
 }
@@ -108,12 +123,12 @@ export function describeComponent(resource: Resource, declarations: Declarations
     return args ?? {};
   }
   if (type === "sst.sst.Secret") {
-    const properties = secretOf(resource, declarations);
+    const properties = createSecretProperties(resource, declarations);
     Object.assign(instance, properties, { name: functions.output(name) });
     return { properties };
   }
   if (type === "sst.aws.Dynamo") {
-    const properties = tableOf(resource, declarations);
+    const properties = createTableProperties(resource, declarations);
     Object.assign(instance, properties, { nodes: standInWith({ table: standInWith(properties) }) });
     return { properties };
   }
@@ -121,18 +136,22 @@ export function describeComponent(resource: Resource, declarations: Declarations
   if (names === undefined)
     return { properties: new Unknown({ placeholder: placeholdersOf(name) }) };
 
-  const linked = (property: string) =>
+  const createLinkOutput = (property: string) =>
     lazy(
       () =>
-        localValueOf(resource, property, declarations) ??
+        findLocalValue(resource, property, declarations) ??
         new Unknown({ placeholder: placeholdersOf(name)[property] }),
     );
-  // A variable gets no placeholder: code often tests whether a variable is set.
-  const own = (property: string) =>
+  // A property of the instance may become an environment variable. It gets no placeholder, because
+  // code often tests whether a variable is set.
+  const createPropertyOutput = (property: string) =>
     lazy(async () => {
-      const value = await resolve(linked(property));
+      const value = await resolve(createLinkOutput(property));
       return value instanceof Unknown ? new Unknown({ template: value.facts.template }) : value;
     });
-  for (const property of [...names, "arn"]) Object.assign(instance, { [property]: own(property) });
-  return { properties: Object.fromEntries(names.map((one) => [one, linked(one)])) };
+  for (const property of [...names, "arn"])
+    Object.assign(instance, { [property]: createPropertyOutput(property) });
+  return {
+    properties: Object.fromEntries(names.map((property) => [property, createLinkOutput(property)])),
+  };
 }

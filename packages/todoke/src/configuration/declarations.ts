@@ -1,4 +1,5 @@
-// What one run of `sst.config.ts` has declared.
+// The local system runs `sst.config.ts` without SST or AWS. These types hold what that run has
+// declared: resources, Todoke components and transforms.
 import { located as atLocation } from "../args/mistakes.ts";
 import type { PartTransform } from "../args/part-transform.ts";
 import { createOutputs } from "./outputs.ts";
@@ -15,12 +16,12 @@ export interface Resource {
   readonly instance: object;
   /** After each `$transform`. Undefined for a resource from `get`. */
   readonly args: Args | undefined;
-  /** Before them. */
+  /** Before any `$transform`. */
   readonly givenArgs: Args | undefined;
-  /** Has the stack of its declaration. */
+  /** An error that is never thrown. Its stack shows where the resource is declared. */
   readonly at: Error;
   readonly hasParent: boolean;
-  /** Todoke has created it. */
+  /** True if Todoke has created the resource, and not the app. */
   readonly isOwn: boolean;
   /** The callbacks of `$transform` that existed at its declaration, by class. */
   readonly transforms: ReadonlyMap<string, readonly unknown[]>;
@@ -34,13 +35,14 @@ export interface Component {
   readonly schedule: Resource;
   readonly api: OwnFunction | undefined;
   readonly subscribers: Map<string, OwnFunction & { readonly queue: object }>;
-  /** Of each table, queue and topic that it creates. */
+  /** The transform of each table, queue and topic that the component creates. */
   readonly partTransforms: Map<Resource, PartTransform>;
 }
 
+/** A function that Todoke creates, such as the consumer. */
 export interface OwnFunction {
   readonly resource: Resource;
-  /** As the app has passed them to Todoke, with `tables`. */
+  /** The function's arguments as the app has passed them to Todoke, including `tables`. */
   readonly given: Args;
 }
 
@@ -50,7 +52,10 @@ export interface LinkDefinition {
   readonly include?: unknown;
 }
 
-/** Only for a linkable resource, which has this method. It can run code of the app, and throw. */
+/**
+ * Call this only for a linkable resource, which has `getSSTLink`. That method can run code of the
+ * app, and throw.
+ */
 export const linkOf = (instance: object): LinkDefinition =>
   (instance as { getSSTLink(): LinkDefinition }).getSSTLink();
 

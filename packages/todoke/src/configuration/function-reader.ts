@@ -12,20 +12,25 @@ const isTable = ({ type }: Resource): boolean => type === "sst.aws.Dynamo";
 
 /** The tables that the app declares with their keys. */
 export const declaredTables = ({ resources }: Declarations): Resource[] =>
-  [...resources.values()].filter((one) => isTable(one) && one.args && !one.isOwn);
+  [...resources.values()].filter(
+    (resource) => isTable(resource) && resource.args && !resource.isOwn,
+  );
 
-const CODE = ["handler", "bundle", "nodejs", "copyFiles"];
+const CODE_ARGS = ["handler", "bundle", "nodejs", "copyFiles"];
 /** Arguments that change what a function does on AWS, and not here. */
 const NOT_APPLIED = ["layers", "injections", "hook", "volume", "durable"];
 
-/** It also collects the tables that these functions use. */
+/** The reader also collects the tables that the functions use, in `needed` and `reached`. */
 export function createFunctionReader({ root, stage, declarations }: Configuration) {
   const { resources, outputs } = declarations;
   const fail = ({ name, at }: Resource, fault: string): never => {
     throw new UsageError(declarations.located(`${name}: ${fault}`, at));
   };
 
-  /** The tables without which the system does not start, and all that a function links. */
+  /**
+   * `needed`: the tables without which the system does not start. `reached`: every table that a
+   * function links, or names in a variable.
+   */
   const needed = new Set<Resource>();
   const reached = new Set<Resource>();
 
@@ -36,13 +41,16 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
       return Array.isArray(value) ? value.length > 0 : Boolean(value);
     });
     if (ignored.length > 0) warn(`the local system does not apply ${ignored.join(", ")}`);
-    const code = codeOf(root, await resolveArgs(resource, CODE, declarations), warn);
+    const code = codeOf(root, await resolveArgs(resource, CODE_ARGS, declarations), warn);
     const { handler } = resource.givenArgs ?? {};
     if (typeof code !== "string" || handler === resource.args?.handler) return code;
     // A transform may wrap the handler with that of a layer.
-    const before = { ...(await resolveArgs(resource, CODE, declarations)), handler };
+    const withOriginalHandler = {
+      ...(await resolveArgs(resource, CODE_ARGS, declarations)),
+      handler,
+    };
     warn("the handler from its transform is not a file here, so its own handler runs");
-    return codeOf(root, before, warn);
+    return codeOf(root, withOriginalHandler, warn);
   }
 
   async function readSettings(resource: Resource, tables: Resource[], ownLinks: readonly string[]) {
@@ -54,13 +62,14 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     return settings;
   }
 
+  /** Reads a function that reads a queue: the consumer or a subscriber. */
   async function toReader(
-    { resource, given }: OwnFunction,
+    { resource, given: options }: OwnFunction,
     ownLinks: readonly string[],
   ): Promise<AppFunction> {
-    const list: unknown[] = Array.isArray(given.tables) ? given.tables : [];
-    const tables = list.map((one, index) => {
-      const table = resources.get(one);
+    const list: unknown[] = Array.isArray(options.tables) ? options.tables : [];
+    const tables = list.map((instance, index) => {
+      const table = resources.get(instance);
       if (!table || !isTable(table)) return fail(resource, notATable(index));
       if (table.args) return table;
       return fail(
@@ -68,15 +77,15 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
         `${table.name} exists in AWS, so its keys are unknown locally. Declare it for this stage: $app.stage === "${stage}" ? new sst.aws.Dynamo("${table.name}", { … }) : sst.aws.Dynamo.get(…)`,
       );
     });
-    const links = linkedResources(await outputs.resolve(given.link), () => {}, declarations);
-    for (const one of [...tables, ...links]) {
-      if (ownLinks.includes(one.name)) {
+    const links = linkedResources(await outputs.resolve(options.link), () => {}, declarations);
+    for (const linked of [...tables, ...links]) {
+      if (ownLinks.includes(linked.name)) {
         fail(
           resource,
-          `A linked resource cannot be called ${one.name}, because Todoke uses that name. Rename it.`,
+          `A linked resource cannot be called ${linked.name}, because Todoke uses that name. Rename it.`,
         );
       }
-      if (declaredTables(declarations).includes(one)) needed.add(one);
+      if (declaredTables(declarations).includes(linked)) needed.add(linked);
     }
     const code = await readCode(resource);
     if (typeof code === "string") return fail(resource, code);

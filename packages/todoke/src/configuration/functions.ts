@@ -1,4 +1,5 @@
-// What SST would give a function: its variables, its links and its runtime.
+// Computes for the local system what SST would give a function: its variables, its links and its
+// runtime.
 
 import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
@@ -20,15 +21,15 @@ export async function resolveArgs(
   for (const key of names) {
     resolved[key] = await outputs.resolve(args[key]);
     if (!(resolved[key] instanceof Unknown)) continue;
-    const before = await outputs.resolve(givenArgs[key]);
-    const isKnown = !(before instanceof Unknown);
+    const beforeTransform = await outputs.resolve(givenArgs[key]);
+    const isKnown = !(beforeTransform instanceof Unknown);
     warn(`${name}: only AWS knows its ${key}${isKnown ? " after $transform" : ""}`, at);
-    resolved[key] = isKnown ? before : undefined;
+    resolved[key] = isKnown ? beforeTransform : undefined;
   }
   return resolved;
 }
 
-/** @param link resolved */
+/** @param link a function's argument `link`, with its outputs resolved */
 export function linkedResources(
   link: unknown,
   warn: (text: string) => void,
@@ -39,13 +40,13 @@ export function linkedResources(
     warn("link must be a list, such as link: [secret]");
     return [];
   }
-  return link.flatMap((one: unknown, index) => {
-    const resource = resources.get(one);
+  return link.flatMap((entry: unknown, index) => {
+    const resource = resources.get(entry);
     if (resource && isLinkable(resource)) return resource;
     if (resource) warn(`${resource.name} cannot be linked without sst.Linkable.wrap`);
-    else if (one instanceof Unknown) warn(`only AWS knows link[${index}], so it is missing here`);
-    else if (one) warn(`link[${index}] is not a component, so it links nothing`);
-    else warn(`link[${index}] is ${one}. A deploy fails`);
+    else if (entry instanceof Unknown) warn(`only AWS knows link[${index}], so it is missing here`);
+    else if (entry) warn(`link[${index}] is not a component, so it links nothing`);
+    else warn(`link[${index}] is ${entry}. A deploy fails`);
     return [];
   });
 }
@@ -59,8 +60,8 @@ export interface FunctionSettings extends Environment {
 }
 
 /**
- * @param tables the argument of that name
- * @param ownLinks the names that Todoke uses in this function
+ * @param tables the resources in the function's argument `tables`
+ * @param ownLinks the names of the links that Todoke itself uses in this function
  */
 export async function settingsOf(
   resource: Resource,
@@ -72,13 +73,15 @@ export async function settingsOf(
   const { outputs, running, addedVariables } = declarations;
   const warn = (text: string) => declarations.warn(`${name}: ${text}`, at);
   const args = await resolveArgs(resource, ["environment", "link"], declarations);
-  const linked = [...tables, ...linkedResources(args.link, warn, declarations)].filter((one) => {
-    if (ownLinks.includes(one.name)) declarations.warn(hiddenLinkWarning(name, one.name), at);
-    return !ownLinks.includes(one.name);
+  const linked = [...tables, ...linkedResources(args.link, warn, declarations)].filter((target) => {
+    if (ownLinks.includes(target.name)) declarations.warn(hiddenLinkWarning(name, target.name), at);
+    return !ownLinks.includes(target.name);
   });
-  const components = running.map((one) => one.resource).filter((one) => linked.includes(one));
-  const others = linked.filter((one) => !components.includes(one));
-  const links = await Promise.all(others.map((one) => resolveLink(one, declarations)));
+  const components = running
+    .map((component) => component.resource)
+    .filter((component) => linked.includes(component));
+  const others = linked.filter((target) => !components.includes(target));
+  const links = await Promise.all(others.map((target) => resolveLink(target, declarations)));
   const values: Args = Object.assign({}, args.environment, ...links);
 
   const lambda = await transformLambda(resource, values, declarations);
@@ -99,7 +102,7 @@ export async function settingsOf(
     environment,
     late,
     runtime: runtime === undefined || typeof runtime === "string" ? runtime : "unknown",
-    linkedComponents: components.map((one) => one.name),
+    linkedComponents: components.map((component) => component.name),
     linked,
   };
 }
@@ -110,12 +113,17 @@ async function transformLambda(
   values: Args,
   { outputs, transforms, warn }: Declarations,
 ): Promise<{ readonly runtime: unknown; readonly variables: Args }> {
-  const all = [asObject(args.transform).function, ...(transforms.get("aws.lambda.Function") ?? [])];
-  const own = Object.entries(values).filter(([variable]) => !variable.startsWith(LINK_PREFIX));
-  const environment = { variables: outputs.functions.output(Object.fromEntries(own)) };
+  const lambdaTransforms = [
+    asObject(args.transform).function,
+    ...(transforms.get("aws.lambda.Function") ?? []),
+  ];
+  const nonLinkEntries = Object.entries(values).filter(
+    ([variable]) => !variable.startsWith(LINK_PREFIX),
+  );
+  const environment = { variables: outputs.functions.output(Object.fromEntries(nonLinkEntries)) };
   const lambda: Args = asObject(standInWith({ runtime: args.runtime, environment }));
   try {
-    inOrder(...all)(lambda, standInWith({}), `${name}Function`);
+    inOrder(...lambdaTransforms)(lambda, standInWith({}), `${name}Function`);
   } catch (error) {
     warn(`A transform of ${name}'s Lambda function has failed here: ${error}`, error);
     return { runtime: new Unknown(), variables: {} };

@@ -1,4 +1,6 @@
-// SST's globals. Their constructors create nothing, and add what they are given to the declarations.
+// Replaces SST's globals (`sst`, `aws`, `$transform` and others), so that `sst.config.ts` runs
+// without AWS. Their constructors create nothing: they only add their arguments to the
+// declarations.
 
 import { asObject } from "@todoke/core/base/object";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
@@ -16,8 +18,11 @@ import { declareTodoke, todokeMethods } from "./todoke.ts";
 
 const TODOKE = "todoke.Todoke";
 
-/** As SST names a class in a link: `sst.sst.Secret`, `aws.ssm/parameter.Parameter`. */
-function typeOf(path: string): string {
+/**
+ * Converts the path of a class to its type in SST's links, such as `sst.sst.Secret` or
+ * `aws.ssm/parameter.Parameter`.
+ */
+function toLinkType(path: string): string {
   if (path === TODOKE) return COMPONENT_TYPE;
   if (path === "sst.Resource") return "sst.sst.Linkable";
   const [provider, ...rest] = path.split(".");
@@ -28,7 +33,7 @@ function typeOf(path: string): string {
 }
 
 /** The name, type and arguments in a constructor's call. */
-function readCall(path: string, [first, second, third]: readonly unknown[]) {
+function parseConstructorCall(path: string, [first, second, third]: readonly unknown[]) {
   if (path.startsWith("$util.")) {
     // An app's own component passes its type first.
     const type = typeof first === "string" ? first.replaceAll(":", ".") : "pulumi-nodejs.dynamic";
@@ -38,7 +43,7 @@ function readCall(path: string, [first, second, third]: readonly unknown[]) {
     "sst.Secret": { placeholder: second },
     "sst.Resource": { properties: second },
   };
-  return { type: typeOf(path), name: first, args: byPath[path] ?? second };
+  return { type: toLinkType(path), name: first, args: byPath[path] ?? second };
 }
 
 export interface Globals {
@@ -54,34 +59,34 @@ export function createGlobals(declarations: Declarations, root: string): Globals
   const definitions = new WeakMap<object, LinkDefinition>();
   const paths = new WeakMap<object, string>();
 
-  function transformed(path: string, name: string, given: Args, isOwn: boolean): Args {
+  function applyTransforms(path: string, name: string, givenArgs: Args, isOwn: boolean): Args {
     // In a deploy, a transform of the component gets none of its arguments.
-    const args = path === TODOKE ? {} : copyOf(given);
+    const args = path === TODOKE ? {} : copyOf(givenArgs);
     const host = {
       whenResolved: outputs.whenResolved,
       warn: (text: string) => warn(text, undefined),
     };
-    const show = (functionName: string, shown: Args) => {
-      watchArchitecture(shown, () => declarations.withChosenArchitecture.add(functionName));
-      return provideMissingArgs(shown, host);
+    const prepareForTransform = (functionName: string, functionArgs: Args) => {
+      watchArchitecture(functionArgs, () => declarations.withChosenArchitecture.add(functionName));
+      return provideMissingArgs(functionArgs, host);
     };
     let settle: (() => void) | undefined;
-    if (isOwn && path === "sst.aws.Function") settle = show(name, args);
+    if (isOwn && path === "sst.aws.Function") settle = prepareForTransform(name, args);
     if (isOwn && path === "sst.aws.CronV2")
-      settle = show(`${name}Handler`, asObject(args.function));
+      settle = prepareForTransform(`${name}Handler`, asObject(args.function));
     const isPart = isOwn && settle === undefined;
-    const lostDefault = isPart ? watchForLostDefault(name, args) : undefined;
+    const checkLostDefault = isPart ? watchForLostDefault(name, args) : undefined;
     try {
       inOrder(...(transforms.get(path) ?? []))(args, {}, name);
       settle?.();
-      const warning = lostDefault?.();
+      const warning = checkLostDefault?.();
       if (warning) host.warn(warning);
       if (path !== TODOKE) return args;
       if (Object.keys(args).length > 0) host.warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
-      return given;
+      return givenArgs;
     } catch (error) {
       warn(`$transform has failed for ${name}, and is not applied here: ${error}`, error);
-      return given;
+      return givenArgs;
     }
   }
 
@@ -91,10 +96,10 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     call: readonly unknown[],
     { isExisting = false, isOwn = false },
   ): Resource {
-    const { type, name: givenName, args: given } = readCall(path, call);
+    const { type, name: givenName, args: callArgs } = parseConstructorCall(path, call);
     const name = (typeof givenName === "string" ? givenName : "").replaceAll(UNKNOWN_TEXT, "");
-    const givenArgs: Args | undefined = isExisting ? undefined : isPlain(given) ? given : {};
-    const args = givenArgs && transformed(path, name, givenArgs, isOwn);
+    const givenArgs: Args | undefined = isExisting ? undefined : isPlain(callArgs) ? callArgs : {};
+    const args = givenArgs && applyTransforms(path, name, givenArgs, isOwn);
     const hasParent = isPlain(call[2]) && call[2].parent !== undefined;
     const resource = {
       name,
@@ -114,17 +119,17 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       definitions.set(instance, describeComponent(resource, declarations));
     else if (!path.startsWith("$util.")) {
       // A provider's resource has each of its arguments as an output.
-      const simple = Object.entries(args ?? {}).filter(
+      const scalarArgs = Object.entries(args ?? {}).filter(
         ([, value]) => !isPlain(value) && !Array.isArray(value) && value !== undefined,
       );
-      for (const [key, value] of simple)
+      for (const [key, value] of scalarArgs)
         Object.assign(instance, { [key]: outputs.functions.output(value) });
     }
     return resource;
   }
 
   function declareOwn(kind: string, name: string, args: Args, parent?: object): Resource {
-    const instance = Object.create(memberAt(sst, ["aws", kind, "prototype"]));
+    const instance = Object.create(findMember(sst, ["aws", kind, "prototype"]));
     return declare(`sst.aws.${kind}`, instance, [name, args, { parent }], { isOwn: true });
   }
 
@@ -136,9 +141,12 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     });
   }
 
-  const real: Args = {
+  const realMembers: Args = {
     ...Object.fromEntries(
-      Object.entries(outputs.functions).map(([name, one]) => [`$util.${name}`, one]),
+      Object.entries(outputs.functions).map(([name, outputFunction]) => [
+        `$util.${name}`,
+        outputFunction,
+      ]),
     ),
     "sst.Linkable.wrap": wrap,
     "sst.linkable": wrap,
@@ -149,7 +157,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     },
   };
   const members: Members = {
-    find: (path) => real[path],
+    find: (path) => realMembers[path],
     create: (path, instance, call, isExisting) => declare(path, instance, call, { isExisting }),
     prepare(path, prototype) {
       paths.set(prototype, path);
@@ -168,9 +176,9 @@ export function createGlobals(declarations: Declarations, root: string): Globals
   };
   const namespaces = new Map<string, object>();
   const providerOf = (name: string) => {
-    const found = namespaces.get(name) ?? namespace(name, members);
-    namespaces.set(name, found);
-    return found;
+    const provider = namespaces.get(name) ?? namespace(name, members);
+    namespaces.set(name, provider);
+    return provider;
   };
   const sst = providerOf("sst");
   const { output, all, concat, interpolate, jsonParse, jsonStringify } = outputs.functions;
@@ -181,7 +189,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       const steps = (name === "pulumi" ? "$util" : name).split("/");
       // The bundler copies a module's own properties, and keeps its prototype.
       const [first = "", ...rest] = steps;
-      return Object.create(memberAt(providerOf(first), rest));
+      return Object.create(findMember(providerOf(first), rest));
     },
     variables: {
       sst,
@@ -207,5 +215,5 @@ export function createGlobals(declarations: Declarations, root: string): Globals
   };
 }
 
-const memberAt = (provider: unknown, path: readonly string[]): object =>
-  path.reduce((one, step) => asObject(one[step]), asObject(provider));
+const findMember = (provider: unknown, path: readonly string[]): object =>
+  path.reduce((parent, step) => asObject(parent[step]), asObject(provider));

@@ -44,5 +44,5 @@ const byType = new Map<string, readonly string[]>([
   ],
 ]);
 
-/** @returns undefined for a component that only SST knows */
+/** @returns the names of the properties, or undefined for a component that is not listed here */
 export const linkPropertiesOf = (type: string): readonly string[] | undefined => byType.get(type);

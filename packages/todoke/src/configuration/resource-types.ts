@@ -23,13 +23,13 @@ export function writeResourceTypes({ root, app, declarations }: Configuration): 
       : stored;
   const isDeclared = (name: string) =>
     new RegExp(`[\\s{;]["']?${RegExp.escape(name)}["']?\\??:`).test(base);
-  // Of what Todoke creates, SST declares only the inboxes of subscribers.
+  // Of the resources that Todoke creates, SST declares only the inboxes of subscribers.
   const links = [...declarations.resources.values()].filter(
-    (one) => isLinkable(one) && (!one.isOwn || !one.hasParent),
+    (resource) => isLinkable(resource) && (!resource.isOwn || !resource.hasParent),
   );
   const byName = new Map(links.map((link) => [link.name, link]));
   const added = [...byName].flatMap(([name, link]) => {
-    const type = typeOfLink(link);
+    const type = formatLinkType(link);
     return type === undefined || isDeclared(name) ? [] : `\n    ${JSON.stringify(name)}: ${type}`;
   });
   const text = base.replace(/interface Resource\s*\{/, (start) => start + added.sort().join(""));
@@ -47,33 +47,33 @@ export function writeResourceTypes({ root, app, declarations }: Configuration): 
   }
 }
 
-function exampleOf({ type, instance }: Resource): object | undefined {
+function createExampleProperties({ type, instance }: Resource): object | undefined {
   const names = linkPropertiesOf(type);
   let properties: unknown;
   try {
     ({ properties } = linkOf(instance));
   } catch {
-    // A function that links it gets a warning.
+    // The error is reported elsewhere: a function that links this resource gets a warning.
   }
   // `Linkable.wrap` may have given a component other properties.
   if (isPlain(properties) && Object.keys(properties).join() !== names?.join()) return properties;
   return names && Object.fromEntries(names.map((name) => [name, name === "port" ? 0 : ""]));
 }
 
-function typeOfLink(resource: Resource): string | undefined {
+function formatLinkType(resource: Resource): string | undefined {
   const { type } = resource;
-  const example = exampleOf(resource);
+  const example = createExampleProperties(resource);
   if (example === undefined) return undefined;
   const properties = Object.entries(example).filter(([name]) => name !== "type");
-  return `{ ${[`"type": "${type}"`, ...properties.map(toProperty)].join("; ")} }`;
+  return `{ ${[`"type": "${type}"`, ...properties.map(formatProperty)].join("; ")} }`;
 }
 
-const toProperty = ([name, value]: [string, unknown]): string =>
-  `${JSON.stringify(name)}: ${typeOfValue(value)}`;
+const formatProperty = ([name, value]: [string, unknown]): string =>
+  `${JSON.stringify(name)}: ${formatValueType(value)}`;
 
-/** Arrays are `any`, as in SST's file. So are outputs, which are not resolved for this. */
-function typeOfValue(value: unknown): string {
+/** Arrays are `any`, as in SST's file. Outputs are `any` too, because they are not resolved here. */
+function formatValueType(value: unknown): string {
   if (["string", "number", "boolean"].includes(typeof value)) return typeof value;
   if (!value || Object.getPrototypeOf(value) !== Object.prototype) return "any";
-  return `{ ${Object.entries(value).map(toProperty).join("; ")} }`;
+  return `{ ${Object.entries(value).map(formatProperty).join("; ")} }`;
 }

@@ -1,4 +1,5 @@
-// The app's own functions that the local system serves: those with a URL that link a running component.
+// Finds the routes: the app's own functions that have a URL and link a running component. The local
+// system serves them.
 
 import { asObject } from "@todoke/core/base/object";
 import type { Cors, Route } from "@todoke/local/base/app";
@@ -11,7 +12,7 @@ import { unknownsIn } from "./outputs.ts";
 
 /** The steps that a route shares with the consumer and the subscribers. */
 interface FunctionSteps {
-  /** @returns a text if the function cannot run here */
+  /** @returns the reason as a string if the function cannot run here */
   readCode(resource: Resource): Promise<ReturnType<typeof codeOf>>;
   readSettings(resource: Resource): Promise<Omit<FunctionSettings, "linked">>;
 }
@@ -43,7 +44,7 @@ export async function readRoutes(
     const url = await outputs.resolve(resource.args?.url);
     if (!url) return;
     const link = await outputs.resolve(resource.args?.link);
-    if (!running.some((one) => [link].flat().includes(one.resource.instance))) {
+    if (!running.some((component) => [link].flat().includes(component.resource.instance))) {
       unlinkedRoutes.push(resource.name);
       return;
     }
@@ -71,7 +72,7 @@ export async function readRoutes(
     return {
       ...code,
       ...settings,
-      cors: cors === false ? undefined : corsOf(cors, warn),
+      cors: cors === false ? undefined : toCors(cors, warn),
       isStreaming: streaming === true,
       timeoutSeconds: count ? Number(count) * (unit === "minute" ? 60 : 1) : undefined,
     };
@@ -88,11 +89,11 @@ export async function readRoutes(
   return { routes, unlinkedRoutes };
 }
 
-function corsOf(cors: unknown, warn: (text: string) => void): Cors {
-  const known = Object.entries(isPlain(cors) ? cors : {}).filter(([name, value]) => {
+function toCors(cors: unknown, warn: (text: string) => void): Cors {
+  const knownEntries = Object.entries(isPlain(cors) ? cors : {}).filter(([name, value]) => {
     const isKnown = unknownsIn(value).length === 0;
     if (!isKnown) warn(`only AWS knows url.cors.${name}, so it has SST's default here`);
     return isKnown;
   });
-  return Object.fromEntries(known);
+  return Object.fromEntries(knownEntries);
 }

@@ -22,7 +22,7 @@ export interface Configuration {
   readonly root: string;
   readonly stage: string;
   readonly app: AppSettings;
-  /** Its sources, and the `.env` files that it reads if they exist. */
+  /** The source files of the configuration, and the `.env` files that are read if they exist. */
   readonly files: readonly string[];
   readonly declarations: Declarations;
 }
@@ -31,7 +31,8 @@ const FILE = "sst.config.ts";
 const STILL_RUNNING = `${FILE} has not finished yet. It cannot await a callback of apply here, because those run later.`;
 
 /**
- * Runs it with stand-ins for SST's globals. They stay defined afterwards.
+ * Runs `sst.config.ts` with stand-ins for SST's globals: objects that note what is declared, and
+ * create nothing. These globals stay defined afterwards.
  *
  * @throws UsageError
  */
@@ -43,14 +44,17 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
   });
   // A variable that is already set is kept, so the first file wins.
   for (const file of envFilesOf(root, stage).filter(isEnvFile)) process.loadEnvFile(file);
-  const slow = setTimeout(print, APPLY_MILLISECONDS, STILL_RUNNING);
-  return run(bundle, root, stage, new Map()).finally(() => {
-    clearTimeout(slow);
+  const slowTimer = setTimeout(print, APPLY_MILLISECONDS, STILL_RUNNING);
+  return runBundle(bundle, root, stage, new Map()).finally(() => {
+    clearTimeout(slowTimer);
     rmSync(bundle.file);
   });
 }
 
-/** `sst.config.ts` may read files by their path from the app's folder. */
+/**
+ * Runs `work` with `folder` as the current directory, because `sst.config.ts` may read files by
+ * their path from the app's folder.
+ */
 export async function inFolder<Result>(
   folder: string,
   work: () => Promise<Result>,
@@ -62,8 +66,8 @@ export async function inFolder<Result>(
 
 const MODULES = "$todokeModules";
 
-/** @param undefinedNames the error of each global that an earlier run has missed */
-async function run(
+/** @param undefinedNames the globals that were not defined in earlier runs, each with its error */
+async function runBundle(
   bundle: Bundle,
   root: string,
   stage: string,
@@ -80,10 +84,10 @@ async function run(
     const { default: config } = await import(`${pathToFileURL(bundle.file)}?${randomUUID()}`);
     const app: AppSettings = await config.app({ stage });
     Object.assign(globalThis, { $app: { protect: false, removal: "remove", ...app, stage } });
-    const providers = providerNamesOf(app, root);
+    const providers = readProviderNames(app, root);
     for (const name of providers) if (!(name in globalThis)) provide(name);
     for (const [name, error] of undefinedNames) {
-      if (providers.some((one) => one.includes(name.toLowerCase()))) continue;
+      if (providers.some((provider) => provider.includes(name.toLowerCase()))) continue;
       declarations.warn(
         `${name} is not defined, and is no provider in app(). A deploy fails`,
         error,
@@ -96,18 +100,21 @@ async function run(
     // Only SST knows the global name of a provider. Learn it from the error, and run again.
     const name = /^(\S+) is not defined$/.exec(String(asObject(error).message))?.[1];
     if (error instanceof ReferenceError && name && !undefinedNames.has(name))
-      return run(bundle, root, stage, new Map([...undefinedNames, [name, error]]));
+      return runBundle(bundle, root, stage, new Map([...undefinedNames, [name, error]]));
     const cause =
       error instanceof UsageError
         ? error.message
         : declarations.located(`${FILE} has failed: ${error}`, error) +
-          adviceFor(error, stage, countAwaitedCalls() > awaitedBefore);
+          chooseAdvice(error, stage, countAwaitedCalls() > awaitedBefore);
     throw new UsageError([...declarations.warnings, cause].join("\n"));
   }
 }
 
-/** A provider's global has its name without other characters, or a part of that. */
-function providerNamesOf({ providers = {} }: AppSettings, root: string): string[] {
+/**
+ * The providers' names in lower case, without punctuation. The name of a provider's global is such
+ * a name, or a part of it.
+ */
+function readProviderNames({ providers = {} }: AppSettings, root: string): string[] {
   const names = Object.keys(providers).map((name) => name.replace(/^@pulumi\w*\//, ""));
   const lock = join(root, ".sst/provider-lock.json");
   const installed = existsSync(lock) ? readFileSync(lock, "utf8") : "";
@@ -115,8 +122,11 @@ function providerNamesOf({ providers = {} }: AppSettings, root: string): string[
   return [...names, ...aliases].map((name) => name.replace(/\W/g, "").toLowerCase());
 }
 
-/** @param hasAskedAws the configuration has got a stand-in for an answer of AWS */
-function adviceFor(error: unknown, stage: string, hasAskedAws: boolean): string {
+/**
+ * @param hasAskedAws the configuration has awaited a call to AWS, and has got a stand-in as the
+ * result
+ */
+function chooseAdvice(error: unknown, stage: string, hasAskedAws: boolean): string {
   if (error instanceof TypeError && /Todoke\d* is not a constructor/.test(error.message))
     return '\nThe component is in "todoke/sst": const { Todoke } = await import("todoke/sst");';
   const { name, $metadata } = asObject(error);
@@ -164,8 +174,9 @@ async function bundleConfiguration(root: string) {
     logLevel: "silent",
     plugins: [standIn],
   });
-  const textOf = (ending: string) => outputFiles.find(({ path }) => path.endsWith(ending))?.text;
-  writeFileSync(file, textOf(".mjs") ?? "");
+  const findOutput = (ending: string) =>
+    outputFiles.find(({ path }) => path.endsWith(ending))?.text;
+  writeFileSync(file, findOutput(".mjs") ?? "");
 
   const source = readFileSync(join(root, FILE), "utf8");
   const warnings = (metafile.inputs[FILE]?.imports ?? []).flatMap(
@@ -174,7 +185,7 @@ async function bundleConfiguration(root: string) {
         new RegExp(`(from|import)\\s*["']${RegExp.escape(original)}["']`),
       );
       // esbuild also lists an import of types, as external, although it removes that.
-      const isKept = textOf(".mjs")?.includes(`"${original}"`) || path in metafile.inputs;
+      const isKept = findOutput(".mjs")?.includes(`"${original}"`) || path in metafile.inputs;
       if (kind !== "import-statement" || index < 0 || !isKept) return [];
       const line = source.slice(0, index).split("\n").length;
       return `Warning: SST refuses a top-level import, so a deploy fails. Use await import("${original}") inside run() (at ${FILE}:${line})`;
@@ -184,7 +195,7 @@ async function bundleConfiguration(root: string) {
   let map: SourceMap | undefined;
   const locate = (at: unknown) => {
     if (!(at instanceof Error)) return undefined;
-    map ??= new SourceMap(JSON.parse(textOf(".map") ?? ""));
+    map ??= new SourceMap(JSON.parse(findOutput(".map") ?? ""));
     // Only the frames of the configuration, by a path without the query and without links.
     const frames = [...(at.stack ?? "").matchAll(/(sst\.config\.\d+\.mjs)\?[\w-]+(:\d+:\d+)/g)];
     const stack = frames.map(([, name, position]) => `    at ${name}${position}`).join("\n");

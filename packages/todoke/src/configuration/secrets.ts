@@ -1,4 +1,5 @@
-// Where a secret has its value on this machine. `todoke start` and `todoke/test` both follow this.
+// Where the value of an `sst.Secret` comes from on this machine. `todoke start` and `todoke/test`
+// both use these rules.
 import { existsSync, readFileSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { parseEnv } from "node:util";
@@ -6,11 +7,14 @@ import { defaultIdentity } from "@todoke/local/base/app";
 
 export const secretVariable = (name: string): string => `SST_SECRET_${name}`;
 
-/** The shell comes before all of them. Then the first file with the variable wins. */
+/**
+ * A variable of the shell wins over these files. Otherwise the first file that has the variable
+ * wins.
+ */
 export const envFilesOf = (root: string, stage: string): string[] =>
   [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"].map((name) => join(root, name));
 
-/** Python's `.env` is a folder. */
+/** In a Python project, `.env` can be a folder. */
 export const isEnvFile = (path: string): boolean =>
   existsSync(path) && !statSync(path).isDirectory();
 
@@ -21,7 +25,7 @@ export const isEnvFile = (path: string): boolean =>
 export function findSecret(name: string, stage: string): string | undefined {
   const variable = secretVariable(name);
   if (process.env[variable] !== undefined) return process.env[variable];
-  for (const file of envFilesOf(appFolderOf(process.cwd()) ?? process.cwd(), stage)) {
+  for (const file of envFilesOf(findAppFolder(process.cwd()) ?? process.cwd(), stage)) {
     if (!isEnvFile(file)) continue;
     const value = parseEnv(readFileSync(file, "utf8"))[variable];
     if (value !== undefined) return value;
@@ -29,8 +33,8 @@ export function findSecret(name: string, stage: string): string | undefined {
   return undefined;
 }
 
-/** In a monorepo, tests run in a package's folder, and the files are beside `sst.config.ts`. */
-function appFolderOf(folder: string): string | undefined {
+/** In a monorepo, tests run in a package's folder, but the `.env` files are beside `sst.config.ts`. */
+function findAppFolder(folder: string): string | undefined {
   if (existsSync(join(folder, "sst.config.ts"))) return folder;
-  return dirname(folder) === folder ? undefined : appFolderOf(dirname(folder));
+  return dirname(folder) === folder ? undefined : findAppFolder(dirname(folder));
 }

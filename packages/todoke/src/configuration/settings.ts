@@ -1,4 +1,6 @@
-// Works out what a deploy would create, as far as this machine knows it, and says what the deploy says.
+// Lets the local system report the same warnings and errors about a component's settings as a
+// deploy. For that, it computes the resources that a deploy would create, as far as that is
+// possible without AWS.
 import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { inOrder, isPlain } from "../args/function-args.ts";
@@ -28,8 +30,8 @@ const RESOURCES: Readonly<Record<string, readonly [string, string]>> = {
 
 const UNIT_SECONDS: Readonly<Record<string, number>> = { second: 1, minute: 60, hour: 3_600 };
 
-/** As SST reads a duration. @returns NaN if it is not known */
-function secondsOf(duration: unknown): number {
+/** Reads a duration as SST does. @returns NaN if it is not known */
+function parseDurationSeconds(duration: unknown): number {
   const [, count, unit = ""] = /^(\d+)\S* (second|minute|hour)/.exec(String(duration)) ?? [];
   return Number(count) * Number(UNIT_SECONDS[unit]);
 }
@@ -41,25 +43,25 @@ export async function checkSettings(
 ): Promise<void> {
   const { resources, outputs, withChosenArchitecture } = declarations;
   const { resolve } = outputs;
-  const { name, instance, args: given = {} } = component.resource;
+  const { name, instance, args: componentArgs = {} } = component.resource;
   const warn = (text: string | undefined) => text && declarations.warn(text, undefined);
   const refuse = (fault: string | undefined) => {
     if (fault) throw new UsageError(fault);
   };
 
   /** @returns the arguments of the provider's resource, or undefined if they are not known here */
-  function plan(resource: Resource | undefined, ofSst: Args): Args | undefined {
+  function plan(resource: Resource | undefined, defaults: Args): Args | undefined {
     if (resource?.args === undefined) return undefined;
     const [key = "", path = ""] = RESOURCES[resource.type] ?? [];
     // A child has the transforms that existed when its component was declared.
     const { transforms } = resource.isOwn ? component.resource : resource;
-    const all = [asObject(resource.args.transform)[key], ...(transforms.get(path) ?? [])];
-    const planned = { ...ofSst };
+    const callbacks = [asObject(resource.args.transform)[key], ...(transforms.get(path) ?? [])];
+    const planned = { ...defaults };
     try {
-      inOrder(...all)(planned, {}, resource.name + path.split(".").at(-1));
+      inOrder(...callbacks)(planned, {}, resource.name + path.split(".").at(-1));
       return planned;
     } catch {
-      // It may read an argument that only a deploy has.
+      // A transform may have read an argument that exists only in a deploy.
       return undefined;
     }
   }
@@ -69,13 +71,13 @@ export async function checkSettings(
     return isPlain(fifo) || fifo;
   }
 
-  /** @param inheritedFifo its type, if a transform sets none */
+  /** @param inheritedFifo whether a subscriber's queue is FIFO, unless a transform sets that */
   async function planQueue(queue: unknown, inheritedFifo?: unknown) {
     const resource = resources.get(queue);
     const { fifo, dlq, visibilityTimeout = "30 seconds" } = resource?.args ?? {};
     const planned = plan(resource, {
       fifoQueue: fifo === anything ? inheritedFifo : await isFifo(resource),
-      visibilityTimeoutSeconds: secondsOf(await resolve(visibilityTimeout)),
+      visibilityTimeoutSeconds: parseDurationSeconds(await resolve(visibilityTimeout)),
       redrivePolicy: dlq,
       sqsManagedSseEnabled: true,
     });
@@ -99,12 +101,13 @@ export async function checkSettings(
       refuse(queueTypeFault(queue.name, queue.isFifo, other));
   }
 
-  async function timeoutOf({ name, args, givenArgs }: Resource): Promise<number> {
-    const [changed, own] = [await resolve(args?.timeout), await resolve(givenArgs?.timeout)];
+  async function resolveTimeoutSeconds({ name, args, givenArgs }: Resource): Promise<number> {
+    const [changed, original] = [await resolve(args?.timeout), await resolve(givenArgs?.timeout)];
     const isKnown = changed === undefined || typeof changed === "string";
-    if (changed === own || !isKnown || !isTooShort(changed)) return secondsOf(changed);
-    warn(shortTimeoutWarning(name, own));
-    return secondsOf(own);
+    if (changed === original || !isKnown || !isTooShort(changed))
+      return parseDurationSeconds(changed);
+    warn(shortTimeoutWarning(name, original));
+    return parseDurationSeconds(original);
   }
 
   async function checkFunction(
@@ -116,7 +119,7 @@ export async function checkSettings(
     const architectures = [args.architecture];
     const planned = plan(resource, {
       runtime: args.runtime ?? "nodejs24.x",
-      timeout: await timeoutOf(resource),
+      timeout: await resolveTimeoutSeconds(resource),
       layers: args.layers,
       architectures,
       environment: anything,
@@ -139,7 +142,7 @@ export async function checkSettings(
   const undelivered = await planQueue(asObject(parts.nodes).undelivered);
   const topic = resources.get(parts.topic);
   const { fifoTopic } = plan(topic, { fifoTopic: await isFifo(topic) }) ?? {};
-  if (given.queue === undefined) checkTypes(queue, await planQueue(parts.deadLetterQueue));
+  if (componentArgs.queue === undefined) checkTypes(queue, await planQueue(parts.deadLetterQueue));
   refuse(keyForSnsFault(name, undelivered.key));
   // Not refused here, because the local queue has its own settings.
   const tooShort = eventQueueFault(name, queue.visibilitySeconds);
@@ -147,11 +150,11 @@ export async function checkSettings(
   await checkFunction(component.consumer.resource, tooShort ? undefined : queue);
   await checkFunction(component.sweeper.resource);
   if (component.api) await checkFunction(component.api.resource);
-  for (const [subscriber, one] of component.subscribers) {
-    const own = await planQueue(one.queue, fifoTopic);
-    checkTypes(own, undelivered);
-    refuse(keyForSnsFault(subscriber, own.key));
-    await checkFunction(one.resource, own, one.given.runtime !== undefined);
+  for (const [subscriber, declared] of component.subscribers) {
+    const subscriberQueue = await planQueue(declared.queue, fifoTopic);
+    checkTypes(subscriberQueue, undelivered);
+    refuse(keyForSnsFault(subscriber, subscriberQueue.key));
+    await checkFunction(declared.resource, subscriberQueue, declared.given.runtime !== undefined);
   }
 
   const { schedule } = component;

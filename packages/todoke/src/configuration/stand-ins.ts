@@ -1,7 +1,11 @@
-// Stand-ins for the parts of SST, Pulumi and the providers that the local system does not run.
+// Stand-ins for the parts of SST, Pulumi and the providers that the local system does not run. A
+// stand-in is a proxy that accepts any use, so that `sst.config.ts` runs to its end without AWS.
 import { asObject } from "@todoke/core/base/object";
 
-/** A stand-in as text. It is invisible, and shows later that the text has an unknown part. */
+/**
+ * What a stand-in becomes in a string. This character is invisible, and shows later that the string
+ * has an unknown part.
+ */
 export const UNKNOWN_TEXT = "\u2063";
 
 let awaitedCalls = 0;
@@ -10,9 +14,9 @@ export const countAwaitedCalls = (): number => awaitedCalls;
 
 /** Any value. It can be called, constructed, extended and awaited, has every property, and does nothing. */
 export const anything: object = new Proxy(nothing, {
-  get(_, key, one) {
+  get(_, key, receiver) {
     // The result of a call can be awaited. A constructed resource must not look like a promise.
-    if (key === "then") return one === anything ? answer : undefined;
+    if (key === "then") return receiver === anything ? resolveToStandIn : undefined;
     if (key === Symbol.toPrimitive || key === "toJSON") return () => UNKNOWN_TEXT;
     if (key === Symbol.iterator) return [].values;
     // Otherwise `links.concat(secret)` would take it for an empty list.
@@ -20,9 +24,9 @@ export const anything: object = new Proxy(nothing, {
     return anything;
   },
   // Derived objects keep the properties that are set on them.
-  set: (_, key, value, one) =>
-    one === anything ||
-    Reflect.defineProperty(one, key, {
+  set: (_, key, value, receiver) =>
+    receiver === anything ||
+    Reflect.defineProperty(receiver, key, {
       value,
       writable: true,
       enumerable: true,
@@ -30,13 +34,14 @@ export const anything: object = new Proxy(nothing, {
     }),
   apply: () => anything,
   // A subclass keeps its own methods.
-  construct: (_, __, made) => (made === anything ? anything : Object.create(made.prototype)),
+  construct: (_, __, newTarget) =>
+    newTarget === anything ? anything : Object.create(newTarget.prototype),
 });
 
 /** Not an arrow function, because it must be constructible. */
 function nothing(): void {}
 
-function answer(next?: (value: object) => unknown): object {
+function resolveToStandIn(next?: (value: object) => unknown): object {
   awaitedCalls += 1;
   next?.(Object.create(anything));
   return anything;
@@ -51,7 +56,7 @@ export const isStandIn = (value: unknown): boolean => asObject(value)[NO_PROPERT
 export const standInWith = (properties: object): object =>
   Object.assign(Object.create(anything), properties);
 
-/** What the names of a namespace do. `path` is such as `aws.ssm.Parameter`. */
+/** Decides what the members of a namespace do. An example of `path` is `aws.ssm.Parameter`. */
 export interface Members {
   /** @returns the real member, or undefined for a stand-in */
   find(path: string): unknown;
@@ -70,8 +75,8 @@ export function namespace(path: string, members: Members): object {
   const prototype: object = Object.create(anything);
   Class.prototype = prototype;
   members.prepare(path, prototype);
-  const create = (ofClass: object, args: readonly unknown[], isExisting: boolean) => {
-    const instance: object = Object.create(ofClass);
+  const create = (classPrototype: object, args: readonly unknown[], isExisting: boolean) => {
+    const instance: object = Object.create(classPrototype);
     members.create(path, instance, args, isExisting);
     return instance;
   };
@@ -90,6 +95,6 @@ export function namespace(path: string, members: Members): object {
       return child;
     },
     apply: () => anything,
-    construct: (_, args, made) => create(made.prototype, args, false),
+    construct: (_, args, newTarget) => create(newTarget.prototype, args, false),
   });
 }

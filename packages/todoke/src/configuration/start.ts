@@ -9,13 +9,15 @@ import type { Choice } from "./choose.ts";
 import { writeResourceTypes } from "./resource-types.ts";
 import { type Configuration, runConfiguration } from "./run.ts";
 
-function choiceOf(names: Choice["names"], flags: Flags): Choice {
+function createChoice(names: Choice["names"], flags: Flags): Choice {
   if (!flags.once) return { names, flagForOne: flags.fifo ? "--fifo" : undefined };
-  // The name says which component gets the input. Its events may lead to events of the others.
+  // With `--once`, the name says which component gets the input. Its events may lead to events of
+  // the components that it links, so those run too.
   return {
     names,
     flagForOne: flags.input === undefined ? "--once" : "--input",
-    followsLinksOf: (one) => !flags.noSubscribers && !flags.skipSubscribers.includes(one),
+    followsLinksOf: (subscriber) =>
+      !flags.noSubscribers && !flags.skipSubscribers.includes(subscriber),
   };
 }
 
@@ -35,7 +37,7 @@ export async function readApp(
   leftOut: readonly string[],
 ): Promise<App> {
   try {
-    return await toApp(configuration, { ...choiceOf(names, flags), leftOut }, !flags.once);
+    return await toApp(configuration, { ...createChoice(names, flags), leftOut }, !flags.once);
   } finally {
     for (const warning of configuration.declarations.warnings.difference(printed)) {
       print(warning);

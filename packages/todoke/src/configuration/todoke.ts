@@ -1,5 +1,6 @@
-// `new Todoke` and `subscribe` on this machine. They declare their functions as a deploy does, so that
-// each transform applies in the same order.
+// What `new Todoke` and `subscribe` do when the local system runs `sst.config.ts`. They create
+// nothing, but declare their functions as a deploy does, so that the transforms apply in the same
+// order.
 
 import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
@@ -34,17 +35,17 @@ type DeclareOwn = (kind: string, name: string, args: Args, parent?: object) => R
 /** The key of its resource in a component's `transform`. */
 const TRANSFORM_KEYS = { Queue: "queue", SnsTopic: "topic", Dynamo: "table" };
 
-const subscribeOf = new WeakMap<object, (name: string, args: Args) => object>();
+const subscribeByInstance = new WeakMap<object, (name: string, args: Args) => object>();
 
-/** For the prototype, because an app may extend the class. */
+/** These methods go on the prototype, because an app may extend the class. */
 export const todokeMethods = {
   subscribe(name: string, args: Args): object | undefined {
-    return subscribeOf.get(this)?.(name, args);
+    return subscribeByInstance.get(this)?.(name, args);
   },
 };
 
 /**
- * @returns its link, for the case that it does not run
+ * @returns the component's link, which is used if the local system does not run the component
  * @throws UsageError
  */
 export function declareTodoke(
@@ -63,19 +64,27 @@ export function declareTodoke(
 
   function transformFunction(
     functionName: string,
-    given: Args,
+    givenArgs: Args,
     seconds: number,
     transform?: unknown,
   ): Args {
     const onChoice = () => declarations.withChosenArchitecture.add(functionName);
-    if (given.architecture) onChoice();
-    const all = { logging: {}, architecture: "arm64", ...given, timeout: `${seconds} seconds` };
-    const watched = inOrder((shown: Args) => watchArchitecture(shown, onChoice), transform);
+    if (givenArgs.architecture) onChoice();
+    const withDefaults = {
+      logging: {},
+      architecture: "arm64",
+      ...givenArgs,
+      timeout: `${seconds} seconds`,
+    };
+    const watched = inOrder(
+      (functionArgs: Args) => watchArchitecture(functionArgs, onChoice),
+      transform,
+    );
     try {
-      return withTransform<Args>(functionName, all, {}, watched, outputs.whenResolved);
+      return withTransform<Args>(functionName, withDefaults, {}, watched, outputs.whenResolved);
     } catch (error) {
       warn(`The transform of ${functionName} has failed, and is not applied here: ${error}`, error);
-      return all;
+      return withDefaults;
     }
   }
 
@@ -92,49 +101,65 @@ export function declareTodoke(
   function declareSweeper(transform: unknown): Pick<Component, "sweeper" | "schedule"> {
     const functionName = `${name}SweeperHandler`;
     const given = { handler: "" };
-    const shown = transformFunction(functionName, given, limits.sweeperTimeoutSeconds, transform);
-    const cron = { schedule: "rate(1 minute)", function: shown };
+    const transformed = transformFunction(
+      functionName,
+      given,
+      limits.sweeperTimeoutSeconds,
+      transform,
+    );
+    const cron = { schedule: "rate(1 minute)", function: transformed };
     const schedule = declareOwn("CronV2", `${name}Sweeper`, cron, instance);
     const changed = schedule.args?.function;
-    const all = { ...shown, ...(isPlain(changed) && changed) };
+    const functionArgs = { ...transformed, ...(isPlain(changed) && changed) };
     return {
       schedule,
-      sweeper: { resource: declareOwn("Function", functionName, all, instance), given },
+      sweeper: { resource: declareOwn("Function", functionName, functionArgs, instance), given },
     };
   }
 
   const partTransforms: Component["partTransforms"] = new Map();
 
-  /** The local system creates these itself. They are declared for their types and their settings. */
+  /**
+   * Declares a table, queue or topic. The local system creates these itself, so they are declared
+   * only for their types and their settings.
+   */
   function declarePart(
     kind: keyof typeof TRANSFORM_KEYS,
     part: string,
-    given: object,
+    partArgs: object,
     transform: unknown,
     parent?: object,
   ): object {
-    const own = createPartTransform(part, transform);
-    const all = { ...given, transform: { [TRANSFORM_KEYS[kind]]: own.shown } };
-    const declared = declareOwn(kind, part, all, parent);
-    partTransforms.set(declared, own);
+    const partTransform = createPartTransform(part, transform);
+    const withPartTransform = {
+      ...partArgs,
+      transform: { [TRANSFORM_KEYS[kind]]: partTransform.shown },
+    };
+    const declared = declareOwn(kind, part, withPartTransform, parent);
+    partTransforms.set(declared, partTransform);
     return declared.instance;
   }
 
-  const retryArgs = (seconds: number, deadLetterQueue: unknown, retry: number) => ({
+  const buildRetryArgs = (seconds: number, deadLetterQueue: unknown, retry: number) => ({
     visibilityTimeout: `${seconds} seconds`,
     dlq: { queue: asObject(deadLetterQueue).arn, retry },
   });
 
   const isTaken = components.some((other) => other.resource.name === name);
-  report(name, [...componentWarnings(args), ...(isTaken ? [TAKEN] : [])], componentFault(args));
+  report(
+    name,
+    [...componentWarnings(args), ...(isTaken ? [NAME_TAKEN] : [])],
+    componentFault(args),
+  );
   const transform: Args = isPlain(args.transform) ? args.transform : {};
-  const given = typeof args.consumer === "string" ? { handler: args.consumer } : args.consumer;
+  const consumerArgs =
+    typeof args.consumer === "string" ? { handler: args.consumer } : args.consumer;
   const { router = { instance: anything } } = asObject(args.dashboard);
   const component: Component = {
     resource,
     consumer: declareFunction(
       `${name}Consumer`,
-      { ...asObject(given), tables: args.tables },
+      { ...asObject(consumerArgs), tables: args.tables },
       limits.consumerTimeoutSeconds,
       transform.consumer,
     ),
@@ -153,35 +178,39 @@ export function declareTodoke(
   };
   components.push(component);
 
-  const part = (kind: keyof typeof TRANSFORM_KEYS, suffix: string, key: string, own: object) =>
-    declarePart(kind, name + suffix, own, transform[key], instance);
+  const declareChild = (
+    kind: keyof typeof TRANSFORM_KEYS,
+    suffix: string,
+    key: string,
+    partArgs: object,
+  ) => declarePart(kind, name + suffix, partArgs, transform[key], instance);
   const { fifo = false } = args;
   const deadLetterQueue =
-    args.deadLetterQueue ?? part("Queue", "DeadLetterQueue", "deadLetterQueue", { fifo });
-  const retries = retryArgs(limits.visibilitySeconds, deadLetterQueue, limits.maxReceives);
-  const undelivered = part("Queue", "Undelivered", "undelivered", { fifo });
+    args.deadLetterQueue ?? declareChild("Queue", "DeadLetterQueue", "deadLetterQueue", { fifo });
+  const retries = buildRetryArgs(limits.visibilitySeconds, deadLetterQueue, limits.maxReceives);
+  const undelivered = declareChild("Queue", "Undelivered", "undelivered", { fifo });
   Object.assign(instance, {
-    queue: args.queue ?? part("Queue", "Queue", "queue", { fifo, ...retries }),
+    queue: args.queue ?? declareChild("Queue", "Queue", "queue", { fifo, ...retries }),
     deadLetterQueue,
-    topic: args.topic ?? part("SnsTopic", "Topic", "topic", { fifo }),
+    topic: args.topic ?? declareChild("SnsTopic", "Topic", "topic", { fifo }),
     nodes: standInWith({ undelivered, consumer: component.consumer.resource.instance }),
   });
-  if (!args.inbox) part("Dynamo", "Inbox", "inbox", ownTables.ProcessedEvents);
-  part("Dynamo", "Ops", "ops", ownTables.Ops);
-  part("Dynamo", "DeadLetterRows", "deadLetters", ownTables.TodokeDeadLetters);
-  subscribeOf.set(instance, (subscriber, subscriberArgs) => {
+  if (!args.inbox) declareChild("Dynamo", "Inbox", "inbox", ownTables.ProcessedEvents);
+  declareChild("Dynamo", "Ops", "ops", ownTables.Ops);
+  declareChild("Dynamo", "DeadLetterRows", "deadLetters", ownTables.TodokeDeadLetters);
+  subscribeByInstance.set(instance, (subscriber, subscriberArgs) => {
     const isRepeated = components.some(({ subscribers }) => subscribers.has(subscriber));
-    const warnings = [...subscriberWarnings(subscriberArgs), ...(isRepeated ? [TAKEN] : [])];
+    const warnings = [...subscriberWarnings(subscriberArgs), ...(isRepeated ? [NAME_TAKEN] : [])];
     report(subscriber, warnings, subscriberFault(subscriberArgs));
     // Invalid options are refused later, if the component runs.
     const options = readDeliveryOptions(subscriberArgs);
     const delivery = deliveryOf(typeof options === "string" ? {} : options);
     const declared = declareFunction(subscriber, subscriberArgs, delivery.timeoutSeconds);
     const transforms = asObject(subscriberArgs.transform);
-    // Its type is that of the topic, which `checkSettings` works out.
+    // The queue is FIFO if the topic is. `checkSettings` finds that out later.
     const queueArgs = {
       fifo: anything,
-      ...retryArgs(delivery.visibilitySeconds, undelivered, delivery.maxAttempts),
+      ...buildRetryArgs(delivery.visibilitySeconds, undelivered, delivery.maxAttempts),
     };
     const queue = declarePart("Queue", `${subscriber}Queue`, queueArgs, transforms.queue, instance);
     component.subscribers.set(subscriber, { ...declared, queue });
@@ -192,5 +221,5 @@ export function declareTodoke(
   return { properties: new Unknown({ placeholder }) };
 }
 
-const TAKEN =
+const NAME_TAKEN =
   "this name is used twice, so only one of the two runs here. A deploy fails until you rename the one that you have just added";

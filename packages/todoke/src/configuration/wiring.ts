@@ -1,4 +1,5 @@
-// Names and links that work on this machine, and that a deploy refuses.
+// Warns of names and links in `sst.config.ts` that work in the local system, but make a deploy
+// fail.
 
 import { asObject } from "@todoke/core/base/object";
 import { inboxOf, LINK_PREFIX } from "@todoke/functions/variables";
@@ -15,36 +16,40 @@ import type { Component, Declarations, Resource } from "./declarations.ts";
 const FAILS = "A deploy fails.";
 
 /** The name of the function that one of the app's components builds, if any. */
-function functionOf({ type, name, args }: Resource): string | undefined {
+function findFunctionName({ type, name, args }: Resource): string | undefined {
   if (type === "sst.aws.Function" || type === "sst.cloudflare.Worker") return name;
   if (type === "sst.aws.Workflow") return `${name}Handler`;
   if (type !== "sst.aws.Cron" && type !== "sst.aws.CronV2") return undefined;
   // A schedule can also get a task, a function that exists, or its ARN.
-  const given = args?.function ?? args?.job;
-  const handler = typeof given === "string" ? given : asObject(given).handler;
+  const target = args?.function ?? args?.job;
+  const handler = typeof target === "string" ? target : asObject(target).handler;
   return typeof handler === "string" && !handler.startsWith("arn:") ? `${name}Handler` : undefined;
 }
 
-/** For all components, because a deploy has them all. @param root the folder of `sst.config.ts` */
+/**
+ * Checks all components, also those that do not run here, because a deploy creates them all.
+ *
+ * @param root the folder of `sst.config.ts`
+ */
 export function warnOfEqualNames(declarations: Declarations, root: string): void {
   const { resources, components, warn } = declarations;
-  const others = [...resources.values()].filter(({ isOwn }) => !isOwn);
-  /** The names of Todoke's functions and their owners, by folder. */
-  const own = new Map<string, string>();
+  const appResources = [...resources.values()].filter(({ isOwn }) => !isOwn);
+  /** For the folder of each of Todoke's functions, the name of its component or subscriber. */
+  const ownerByFolder = new Map<string, string>();
 
   function reserve(name: string, owner: Resource): void {
-    const earlier = own.get(folderOf(name, root));
+    const earlier = ownerByFolder.get(folderOf(name, root));
     // Two components or two subscribers with one name have a warning already.
     if (earlier !== undefined && earlier !== owner.name)
       warn(`${FAILS} ${repeatedNameFault(name)}`, owner.at);
-    own.set(folderOf(name, root), owner.name);
+    ownerByFolder.set(folderOf(name, root), owner.name);
   }
 
   for (const { resource, subscribers } of components) {
     const { dashboard } = resource.args ?? {};
     for (const name of functionsOf(resource.name, dashboard !== false)) reserve(name, resource);
     const router = asObject(asObject(dashboard).router).instance;
-    const site = others.find(
+    const site = appResources.find(
       ({ name, args }) =>
         name === `${resource.name}Api` && router && asObject(args?.router).instance === router,
     );
@@ -52,23 +57,27 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
     for (const { resource: subscriber } of subscribers.values())
       reserve(subscriber.name, subscriber);
   }
-  for (const one of others) {
-    const name = functionOf(one);
-    if (name && own.has(folderOf(name, root))) warn(`${FAILS} ${sharedNameFault(name)}`, one.at);
+  for (const appResource of appResources) {
+    const name = findFunctionName(appResource);
+    if (name && ownerByFolder.has(folderOf(name, root)))
+      warn(`${FAILS} ${sharedNameFault(name)}`, appResource.at);
   }
   for (const { subscribers } of components) {
     for (const { resource, given } of subscribers.values()) {
       warnOfQueueName(resource, declarations);
-      if (!given.inbox) warnOfInboxName(resource, others, declarations);
+      if (!given.inbox) warnOfInboxName(resource, appResources, declarations);
     }
   }
 }
 
 function warnOfQueueName({ name, at }: Resource, { components, warn }: Declarations): void {
   // Pulumi keeps the names of components with different kinds of parents apart.
-  const plain = components.filter(({ resource }) => !resource.hasParent);
-  const isOfPlain = plain.some(({ subscribers }) => subscribers.has(name));
-  if (!isOfPlain || !plain.some(({ resource }) => resource.name === name && !resource.args?.queue))
+  const topLevel = components.filter(({ resource }) => !resource.hasParent);
+  const isOfTopLevel = topLevel.some(({ subscribers }) => subscribers.has(name));
+  if (
+    !isOfTopLevel ||
+    !topLevel.some(({ resource }) => resource.name === name && !resource.args?.queue)
+  )
     return;
   warn(
     `${FAILS} The subscriber ${name} has the name of a component, so both would have the queue ${name}Queue. Choose another name for the one that you have just added.`,
@@ -77,10 +86,17 @@ function warnOfQueueName({ name, at }: Resource, { components, warn }: Declarati
 }
 
 /** SST compares the names of its components without a parent, and ignores their case. */
-function warnOfInboxName({ name }: Resource, others: Resource[], { warn }: Declarations): void {
+function warnOfInboxName(
+  { name }: Resource,
+  appResources: Resource[],
+  { warn }: Declarations,
+): void {
   const inbox = inboxOf(name).toLowerCase();
-  const other = others.find(
-    (one) => one.type.startsWith("sst.") && !one.hasParent && one.name.toLowerCase() === inbox,
+  const other = appResources.find(
+    (resource) =>
+      resource.type.startsWith("sst.") &&
+      !resource.hasParent &&
+      resource.name.toLowerCase() === inbox,
   );
   if (other === undefined) return;
   warn(
@@ -89,7 +105,10 @@ function warnOfInboxName({ name }: Resource, others: Resource[], { warn }: Decla
   );
 }
 
-/** The component's link has the consumer's name, so a function with that link waits for the consumer. */
+/**
+ * The component's link contains the consumer's name. So a deploy creates a function with that link
+ * only after the consumer. If the consumer also uses that function's URL, each waits for the other.
+ */
 export async function warnOfCycle(
   { resource: component }: Component,
   { late = [] }: AppFunction,
