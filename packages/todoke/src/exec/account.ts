@@ -1,10 +1,11 @@
-// Keeps a command away from real AWS accounts, which the shell or the app's .env files may name.
+// Keeps the command of `todoke exec` away from real AWS accounts, which the shell or the app's .env
+// files may name.
 import { existsSync, globSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Variables } from "@todoke/local/base/state";
 
 /** Each of these would win over the local system's variables, or make the SDK refuse them. */
-const OF_AN_ACCOUNT = [
+const ACCOUNT_VARIABLES = [
   /^AWS_(DEFAULT_)?PROFILE$/,
   /^AWS_(SESSION_TOKEN|SECURITY_TOKEN|CREDENTIAL_EXPIRATION)$/,
   /^AWS_(ENDPOINT_URL|USE_FIPS_ENDPOINT$|USE_DUALSTACK_ENDPOINT$)/,
@@ -16,7 +17,7 @@ export const withoutAccount = (shell: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
   Object.fromEntries(
     // Windows ignores the case of names.
     Object.entries(shell).filter(
-      ([name]) => !OF_AN_ACCOUNT.some((pattern) => pattern.test(name.toUpperCase())),
+      ([name]) => !ACCOUNT_VARIABLES.some((pattern) => pattern.test(name.toUpperCase())),
     ),
   );
 
@@ -38,11 +39,12 @@ export function accountOverrides(
   if (!existsSync(configFile)) writeFileSync(configFile, '[profile ""]\n');
   const endpoints = [
     ...["SQS", "SNS", "DYNAMODB", "S3"].map((service) => `AWS_ENDPOINT_URL_${service}`),
-    ...folders.flatMap(endpointNamesIn),
+    ...folders.flatMap(readEndpointVariables),
   ];
   return {
     ...Object.fromEntries(endpoints.map((name) => [name, endpoint])),
-    // Not a name: with any profile, the JavaScript SDK ignores the local system's credentials.
+    // The profile must be empty: with any named profile, the JavaScript SDK ignores the local
+    // system's credentials.
     AWS_PROFILE: "",
     AWS_DEFAULT_PROFILE: "",
     AWS_CONFIG_FILE: configFile,
@@ -59,11 +61,14 @@ export function accountOverrides(
   };
 }
 
-/** Each of AWS's hundreds of services has such a variable, so only those in use are overridden. */
-const endpointNamesIn = (folder: string): string[] =>
+/**
+ * Each of AWS's hundreds of services has a variable `AWS_ENDPOINT_URL_…`. So only those that the
+ * folder's .env files name are overridden.
+ */
+const readEndpointVariables = (folder: string): string[] =>
   globSync([".env*", "*.env"], { cwd: folder })
     .map((name) => join(folder, name))
-    // Python's `.env` is a folder, and a password manager's is a pipe.
+    // `.env` can be a folder in a Python project, or a pipe of a password manager.
     .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile())
     .flatMap((file) => readIfAllowed(file).match(/\bAWS_ENDPOINT_URL_\w+/g) ?? []);
 

@@ -41,7 +41,7 @@ export async function exec(args: readonly string[]): Promise<number> {
   const [command, ...commandArgs] = args.slice(dashes + 1);
   if (!command) throw new UsageError(`Name a command after two dashes, such as: ${EXAMPLE}`);
 
-  const folders = foldersUpFrom(process.cwd());
+  const folders = listFoldersUpFrom(process.cwd());
   // As with SST, the command may run in a package of the app.
   const root = folders.find((folder) => existsSync(join(folder, "sst.config.ts")));
   if (root === undefined) {
@@ -49,15 +49,16 @@ export async function exec(args: readonly string[]): Promise<number> {
       `There is no sst.config.ts in ${process.cwd()}. Run this in your app's folder.`,
     );
   }
-  // Before the configuration loads the .env files: the command reads those by its own rules.
+  // Copy the variables before the configuration loads the .env files. The command reads those files
+  // by its own rules.
   const shell = withoutAccount(process.env);
   const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
   const local = await inFolder(root, () => localVariables(root, stateDirectory));
-  const ofApp = folders.slice(0, folders.indexOf(root) + 1);
-  const overrides = accountOverrides(local.AWS_ENDPOINT_URL ?? "", ofApp, stateDirectory);
+  const appFolders = folders.slice(0, folders.indexOf(root) + 1);
+  const overrides = accountOverrides(local.AWS_ENDPOINT_URL ?? "", appFolders, stateDirectory);
   const variables = { ...shell, ...overrides, ...withShellProofLinks(local) };
-  const programs = folders.map((folder) => join(folder, "node_modules/.bin"));
-  return runChild(command, commandArgs, variables, programs);
+  const binFolders = folders.map((folder) => join(folder, "node_modules/.bin"));
+  return runChild(command, commandArgs, variables, binFolders);
 }
 
 function parseFlags(args: string[]) {
@@ -71,5 +72,5 @@ function parseFlags(args: string[]) {
   }
 }
 
-const foldersUpFrom = (folder: string): string[] =>
-  dirname(folder) === folder ? [folder] : [folder, ...foldersUpFrom(dirname(folder))];
+const listFoldersUpFrom = (folder: string): string[] =>
+  dirname(folder) === folder ? [folder] : [folder, ...listFoldersUpFrom(dirname(folder))];

@@ -26,8 +26,8 @@ import { runConfiguration } from "../configuration/run.ts";
 const warn = (problem: string) => process.stderr.write(`${problem}\n`);
 
 /**
- * The variables that connect the app's own code to the running system. The state folder has no
- * secrets, and no links that only that code uses, so this runs `sst.config.ts` again.
+ * For `todoke exec`: the variables that connect the app's own code to the running system. The state
+ * folder has no secrets, and no links that only that code uses, so this runs `sst.config.ts` again.
  *
  * @throws UsageError
  */
@@ -47,16 +47,21 @@ export async function localVariables(root: string, stateDirectory: string): Prom
 
   const tables = declaredTables(declarations);
   const missing = tables.filter(({ name }) => !isSystemTable(name, system));
-  await createOwnTables(await tablesOf(missing, declarations), system.AWS_ENDPOINT_URL ?? "");
+  await createMissingTables(await tablesOf(missing, declarations), system.AWS_ENDPOINT_URL ?? "");
 
   // The system has the links of its components, and of each subscriber's inbox.
   const resources = [...declarations.resources.values()];
-  const inboxes = resources.filter((one) => one.isOwn && !one.hasParent).map(({ name }) => name);
+  const inboxes = resources
+    .filter((resource) => resource.isOwn && !resource.hasParent)
+    .map(({ name }) => name);
   const links = resources.filter(
-    (one) =>
-      isLinkable(one) && !one.isOwn && !running.includes(one.name) && !inboxes.includes(one.name),
+    (resource) =>
+      isLinkable(resource) &&
+      !resource.isOwn &&
+      !running.includes(resource.name) &&
+      !inboxes.includes(resource.name),
   );
-  const values = await Promise.all(links.map((one) => resolveLink(one, declarations)));
+  const values = await Promise.all(links.map((link) => resolveLink(link, declarations)));
   const filled = fillIn(toEnvironment(Object.assign({}, ...values)), readSources(stateDirectory));
   const connected = url === undefined ? filled : connectTo(url, filled);
 
@@ -68,7 +73,8 @@ export async function localVariables(root: string, stateDirectory: string): Prom
   const unknown = describeLateValues([{ late }]);
   if (unknown) warn(unknown);
 
-  // Without its type, `send` does not ask to choose between a component that runs and one that does not.
+  // `links` has the Todoke components that do not run. Their links lose their type here. Otherwise
+  // `send` would ask to choose between a component that runs and one that does not.
   const others = links
     .filter(({ type }) => type === COMPONENT_TYPE)
     .map(({ name }) => [
@@ -82,8 +88,11 @@ export async function localVariables(root: string, stateDirectory: string): Prom
 const isSystemTable = (link: string, system: Variables): boolean =>
   system[LINK_PREFIX + localTableName(link)] !== undefined;
 
-/** The system has only the tables of its functions. */
-async function createOwnTables(tables: Tables, endpoint: string): Promise<void> {
+/**
+ * The running system has only the tables that its functions use. The command may use the app's
+ * other tables too.
+ */
+async function createMissingTables(tables: Tables, endpoint: string): Promise<void> {
   const dynamodb = new DynamoDBClient(clientConfig(endpoint));
   for (const [name, table] of Object.entries(tables)) {
     // The command may not need this table, so it runs anyway.
