@@ -1,3 +1,5 @@
+// What the readers of the input file of `todoke mark-applied` have in common: positions and errors.
+
 /** The place of an id in a user's file, and its text. */
 export interface Cell {
   /** Counts from 1. */
@@ -25,7 +27,10 @@ export class LineFault extends Error {
 /** A value that looks wrong, and that `--exact` accepts. The message ends with that advice. */
 export class Doubt extends LineFault {}
 
-/** For a message. A user's text can be long, or hold characters that a terminal would act on. */
+/**
+ * Shortens and escapes a user's text, which can be long, or hold characters that a terminal would
+ * act on.
+ */
 export const quoted = (text: string): string =>
   JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text).replace(
     /[\p{Cc}\p{Cf}]/gu,

@@ -49,9 +49,14 @@ const FLAGS = {
 const SHOWN_IDS = 5;
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
-const note = (line: string) => process.stderr.write(`${line}\n`);
+const printNote = (line: string) => process.stderr.write(`${line}\n`);
 
-/** `todoke mark-applied`. @throws UsageError, or an Error that says how to continue */
+/**
+ * `todoke mark-applied`: marks the ids of events that another program has applied, so that the
+ * consumer skips those events.
+ *
+ * @throws UsageError, or an Error that says how to continue
+ */
 export async function markApplied(args: readonly string[]): Promise<void> {
   const { values, positionals } = parseArgs({
     args: [...args],
@@ -68,7 +73,7 @@ export async function markApplied(args: readonly string[]): Promise<void> {
 
   // The whole list is checked before anything is written.
   const name = file === "-" ? "stdin" : file;
-  const list = parseList(await readText(file, name, values.encoding, note), name, values);
+  const list = parseList(await readText(file, name, values.encoding, printNote), name, values);
   printList(list, name);
 
   const { components, variables } = findStage(stage, values.state);
@@ -78,16 +83,19 @@ export async function markApplied(args: readonly string[]): Promise<void> {
   const at = isoTime(Date.now());
   const inbox = { dynamodb, tableName: component.inbox, sleep, random: Math.random, at };
   try {
-    const found = await lookUpIds(list.ids, {
+    const states = await lookUpIds(list.ids, {
       ...inbox,
-      ...progress("Looked up", list.ids.length),
+      ...createProgressPrinter("Looked up", list.ids.length),
     });
-    if (values["dry-run"]) return printTotals(found, "Nothing was changed.");
+    if (values["dry-run"]) return printTotals(states, "Nothing was changed.");
 
-    const open = idsIn(found, "new");
-    const audit = auditWrite(component, `${open.length} ids of ${basename(name)}`);
-    const marked = await markIds(open, audit, { ...inbox, ...progress("Marked", open.length) });
-    printTotals(new Map([...found, ...marked]), "The consumer skips them all.");
+    const newIds = filterIdsByState(states, "new");
+    const audit = createAuditWrite(component, `${newIds.length} ids of ${basename(name)}`);
+    const marked = await markIds(newIds, audit, {
+      ...inbox,
+      ...createProgressPrinter("Marked", newIds.length),
+    });
+    printTotals(new Map([...states, ...marked]), "The consumer skips them all.");
   } catch (error) {
     throw new Error(`It has not finished: ${messageOf(error)}\nFix the cause, and run it again.`);
   } finally {
@@ -96,19 +104,21 @@ export async function markApplied(args: readonly string[]): Promise<void> {
 }
 
 function chooseComponent(components: readonly DeployedComponent[], name: string | undefined) {
-  const [found, ...others] = components.filter((one) => name === undefined || one.name === name);
-  if (found && others.length === 0) return found;
-  const names = components.map((one) => one.name).join(", ");
+  const [chosen, ...others] = components.filter(
+    (component) => name === undefined || component.name === name,
+  );
+  if (chosen && others.length === 0) return chosen;
+  const names = components.map((component) => component.name).join(", ");
   throw new UsageError(`Name one of the stage's components with --component: ${names}`);
 }
 
-function auditWrite({ ops }: DeployedComponent, reason: string) {
-  const actor = { name: `${userName()} (command line)`, reason };
+function createAuditWrite({ ops }: DeployedComponent, reason: string) {
+  const actor = { name: `${getUserName()} (command line)`, reason };
   const entry = entryOf("events.mark_applied", actor, { clock: Date.now, random: Math.random });
   return putAuditEntry(ops, entry);
 }
 
-function userName(): string {
+function getUserName(): string {
   try {
     return userInfo().username;
   } catch {
@@ -129,12 +139,15 @@ function printList({ ids, repeats }: IdList, name: string): void {
 }
 
 /** Prints at most one line a second, and the last one. Whole lines also suit the log of a CI job. */
-function progress(verb: string, total: number): Pick<Marking, "onProgress" | "onRetry"> {
+function createProgressPrinter(
+  verb: string,
+  total: number,
+): Pick<Marking, "onProgress" | "onRetry"> {
   let [done, printedAt] = [0, Date.now()];
   function show(suffix: string): void {
     if (done < total && Date.now() - printedAt < 1_000) return;
     printedAt = Date.now();
-    note(`${verb} ${done} of ${total}${suffix}`);
+    printNote(`${verb} ${done} of ${total}${suffix}`);
   }
   return {
     onProgress(count) {
@@ -145,13 +158,13 @@ function progress(verb: string, total: number): Pick<Marking, "onProgress" | "on
   };
 }
 
-const idsIn = (states: ReadonlyMap<string, IdState>, wanted: IdState): string[] =>
+const filterIdsByState = (states: ReadonlyMap<string, IdState>, wanted: IdState): string[] =>
   [...states].flatMap(([id, state]) => (state === wanted ? id : []));
 
 function printTotals(states: ReadonlyMap<string, IdState>, result: string): void {
-  const added = idsIn(states, "new").length;
+  const added = filterIdsByState(states, "new").length;
   print(`${added} new, ${states.size - added} known. ${result}`);
-  const recorded = idsIn(states, "recorded");
+  const recorded = filterIdsByState(states, "recorded");
   if (recorded.length === 0) return;
   print(
     `The consumer has already handled ${recorded.length} of the known events. Check whether they were applied twice:`,

@@ -1,4 +1,5 @@
-// Finds the ids in JSON: an array, one value on each line, or the pages of an API's answer.
+// For `todoke mark-applied`: finds the event ids in JSON. That is an array, one value on each line,
+// or the pages of an API's response.
 import { isJsonObject, type Json, type JsonObject } from "@todoke/core/base/json";
 import { findJsonValues } from "@todoke/local/commands/json-values";
 import { type Cell, LineFault, quoted } from "./cell.ts";
@@ -8,7 +9,7 @@ import { type Cell, LineFault, quoted } from "./cell.ts";
  * @throws LineFault
  */
 export function cellsOfJson(text: string, column: string | undefined): Cell[] {
-  const lineAt = lineCounter(text);
+  const lineAt = createLineCounter(text);
   const spans = findJsonValues(text);
   if ("cause" in spans) {
     throw new LineFault(lineAt(spans.offset), `not valid JSON: ${spans.cause}. Fix the file`);
@@ -21,18 +22,24 @@ export function cellsOfJson(text: string, column: string | undefined): Cell[] {
     })),
   );
   return values.flatMap(({ line, value, isTop }, index) => {
-    const items = isTop ? itemsOfPage(value, column) : undefined;
-    if (items === undefined) return { line, text: idOf(value, column, line) };
-    const more = NEXT_PAGE.find((name) => fieldOf(value, name));
-    if (more !== undefined && index === values.length - 1) {
-      throw new LineFault(line, `the last page has ${more}, so ids are missing. Export all pages`);
+    const items = isTop ? findPageItems(value, column) : undefined;
+    if (items === undefined) return { line, text: extractId(value, column, line) };
+    const nextPageField = NEXT_PAGE_FIELDS.find((name) => findField(value, name));
+    if (nextPageField !== undefined && index === values.length - 1) {
+      throw new LineFault(
+        line,
+        `the last page has ${nextPageField}, so ids are missing. Export all pages`,
+      );
     }
-    return items.map((item) => ({ line, text: idOf(item, column, line) }));
+    return items.map((item) => ({ line, text: extractId(item, column, line) }));
   });
 }
 
-/** Of DynamoDB, the AWS CLI and Stripe, and the usual names in other APIs. */
-const NEXT_PAGE = [
+/**
+ * The fields that say that another page follows: those of DynamoDB, the AWS CLI and Stripe, and the
+ * usual names in other APIs.
+ */
+const NEXT_PAGE_FIELDS = [
   "LastEvaluatedKey",
   "NextToken",
   "has_more",
@@ -48,32 +55,38 @@ const NEXT_PAGE = [
   "paging.next",
 ];
 
-/** A number stays as it was written. As a value, 1.23E+15 would look like a valid id. */
+/**
+ * Keeps each number as the text that the file has. Parsed to a number, 1.23E+15 would look like a
+ * valid id.
+ */
 const parseWithDigits = (text: string): Json =>
   JSON.parse(text, (_, value: unknown, context?: { source: string }) =>
     typeof value === "number" ? context?.source : value,
   );
 
 /** @returns the list in an object such as `{ "Items": [...], "Count": 2 }` */
-function itemsOfPage(value: Json, column: string | undefined): readonly Json[] | undefined {
+function findPageItems(value: Json, column: string | undefined): readonly Json[] | undefined {
   if (!isJsonObject(value) || column === undefined) return undefined;
   const list = PAGE_FIELDS.map((name) => value[name]).find(Array.isArray);
-  return fieldOf(value, column) === undefined ? list : undefined;
+  return findField(value, column) === undefined ? list : undefined;
 }
 
-/** Not any array: an event that lacks its id must not be taken for a page of its order lines. */
+/**
+ * Only an array with one of these names makes an object a page. Otherwise an event that lacks its
+ * id could be mistaken for a page of its order lines.
+ */
 const PAGE_FIELDS = ["Items", "data", "events", "rows"];
 
-function idOf(value: Json, column: string | undefined, line: number): string {
+function extractId(value: Json, column: string | undefined, line: number): string {
   if (column === undefined && isJsonObject(value)) {
     throw new LineFault(
       line,
-      `this object has ${namesOf(value)}. Name the field with the id: --column NAME`,
+      `this object has ${formatFieldNames(value)}. Name the field with the id: --column NAME`,
     );
   }
-  const field = column === undefined ? value : fieldOf(value, column);
+  const field = column === undefined ? value : findField(value, column);
   if (field === undefined) {
-    const has = isJsonObject(value) ? `It has ${namesOf(value)}` : "It is not an object";
+    const has = isJsonObject(value) ? `It has ${formatFieldNames(value)}` : "It is not an object";
     throw new LineFault(
       line,
       `a value has no field ${quoted(column ?? "")}. ${has}. Correct --column or the file`,
@@ -85,18 +98,18 @@ function idOf(value: Json, column: string | undefined, line: number): string {
   throw new LineFault(line, "the id is not a text or a number. Correct --column or the file");
 }
 
-function fieldOf(value: Json | undefined, path: string): Json | undefined {
+function findField(value: Json | undefined, path: string): Json | undefined {
   if (!isJsonObject(value)) return undefined;
   if (Object.hasOwn(value, path)) return value[path];
   const [name = "", ...rest] = path.split(".");
-  return rest.length > 0 ? fieldOf(value[name], rest.join(".")) : undefined;
+  return rest.length > 0 ? findField(value[name], rest.join(".")) : undefined;
 }
 
-const namesOf = (object: JsonObject): string =>
+const formatFieldNames = (object: JsonObject): string =>
   Object.keys(object).map(quoted).join(", ") || "no fields";
 
 /** Gives the line of an offset. The offsets must rise, so that a long file is read only once. */
-function lineCounter(text: string): (offset: number) => number {
+function createLineCounter(text: string): (offset: number) => number {
   let [line, position] = [1, 0];
   return (offset) => {
     for (; position < offset; position++) if (text[position] === "\n") line += 1;

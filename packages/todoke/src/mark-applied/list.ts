@@ -1,5 +1,6 @@
-// From a user's file to event ids. A wrong id marks nothing useful, and its event is applied a second
-// time. So a value that may be damaged is refused, and never repaired.
+// Turns the file that a user gives to `todoke mark-applied` into event ids. If an id is wrong, the
+// real event is not marked, and is applied a second time. So a value that may be damaged is
+// refused, and never repaired.
 import { eventIdFault } from "@todoke/core/definition/event-id";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { type Cell, Doubt, LineFault, quoted } from "./cell.ts";
@@ -10,7 +11,7 @@ export interface ListOptions {
   readonly column?: string | undefined;
   /** Goes before each id. */
   readonly prefix?: string | undefined;
-  /** Values that look damaged are ids too. In a plain list, so is each whole line. */
+  /** Accepts values that look damaged. In a plain list, each whole line is then an id. */
   readonly exact?: boolean | undefined;
 }
 
@@ -27,23 +28,26 @@ export interface IdList {
  */
 export function parseList(text: string, name: string, options: ListOptions): IdList {
   try {
-    const cells = cellsOf(text, options);
+    const cells = parseCells(text, options);
     if (cells.length === 0) throw new UsageError(`${name} has no ids. Check the export.`);
-    const all = cells.map((cell) => toId(cell, options));
+    const idsWithRepeats = cells.map((cell) => toId(cell, options));
     if (!options.exact) refuseRounded(cells);
-    const ids = [...new Set(all)];
-    return { ids, repeats: all.length - ids.length };
+    const ids = [...new Set(idsWithRepeats)];
+    return { ids, repeats: idsWithRepeats.length - ids.length };
   } catch (error) {
     if (!(error instanceof LineFault)) throw error;
-    const caution = error instanceof Doubt ? cautionOf(text, options) : "";
+    const caution = error instanceof Doubt ? describeExactCaution(text, options) : "";
     throw new UsageError(`${name}:${error.line}: ${error.message}${caution}. Nothing was marked.`);
   }
 }
 
-/** A user who adds `--exact` for one id does not expect that it changes others. */
-function cautionOf(text: string, options: ListOptions): string {
+/**
+ * The addition to the advice to use `--exact`. A user who adds that flag for one id does not expect
+ * that it also keeps the spaces and quotes around other ids.
+ */
+function describeExactCaution(text: string, options: ListOptions): string {
   try {
-    const changed = cellsOf(text, { ...options, exact: true }).find((cell) =>
+    const changed = parseCells(text, { ...options, exact: true }).find((cell) =>
       /^\s|\s$|^".*"$/.test(cell.text),
     );
     return changed
@@ -56,21 +60,27 @@ function cautionOf(text: string, options: ListOptions): string {
   }
 }
 
-function cellsOf(given: string, { column, exact }: ListOptions): Cell[] {
+function parseCells(rawText: string, { column, exact }: ListOptions): Cell[] {
   // Files that were joined have a byte order mark each.
-  const text = given.replace(/\r\n?/g, "\n").replace(/^\u{feff}/gmu, "");
-  // Not every brace: Windows writes a GUID in braces.
+  const text = rawText.replace(/\r\n?/g, "\n").replace(/^\u{feff}/gmu, "");
+  // A leading brace alone does not mean JSON: Windows writes a GUID in braces.
   if (/^\s*(\[|\{\s*["}])/.test(text)) return cellsOfJson(text, column);
   return cellsOfTable(text, column, exact ?? false);
 }
 
-const AGAIN = "Export the list again, and do not open it in a spreadsheet";
+const EXPORT_AGAIN = "Export the list again, and do not open it in a spreadsheet";
 
 const DOUBTS: readonly (readonly [RegExp, string])[] = [
-  // Not `123e4567`, which is hexadecimal.
-  [/^-?\d([.,]\d+e[+-]?|e[+-])\d+$/i, `is a number that a spreadsheet has rounded. ${AGAIN}`],
-  [/^-?(\d{1,3}([,.']\d{3})+|\d+[.,]0+)$/, `is a formatted number. ${AGAIN}`],
-  [/^(#+|#[A-Z/0]+[!?]|#N\/A)$|^[=']/, `is a spreadsheet's formula, mark or error. ${AGAIN}`],
+  // This must not match `123e4567`, which is hexadecimal.
+  [
+    /^-?\d([.,]\d+e[+-]?|e[+-])\d+$/i,
+    `is a number that a spreadsheet has rounded. ${EXPORT_AGAIN}`,
+  ],
+  [/^-?(\d{1,3}([,.']\d{3})+|\d+[.,]0+)$/, `is a formatted number. ${EXPORT_AGAIN}`],
+  [
+    /^(#+|#[A-Z/0]+[!?]|#N\/A)$|^[=']/,
+    `is a spreadsheet's formula, mark or error. ${EXPORT_AGAIN}`,
+  ],
   [/^(null|none|nan|n\/a|\\N|-)$/i, "stands for a missing value. Fix or remove the line"],
   [/(…|\.\.\.)$/, "was shortened for display. Export the whole ids"],
   [/^[“”‘’"]|\\/, "has a quote or an escape. Remove it"],
@@ -82,7 +92,7 @@ const DOUBTS: readonly (readonly [RegExp, string])[] = [
 function toId({ line, text }: Cell, { prefix = "", exact }: ListOptions): string {
   const value = exact ? text : text.trim();
   if (value === "") throw new LineFault(line, "the id is empty. Fix or remove the line");
-  const doubt = exact ? undefined : doubtOf(value, prefix);
+  const doubt = exact ? undefined : findDoubt(value, prefix);
   if (doubt !== undefined) {
     throw new Doubt(line, `${quoted(value)} ${doubt}. If it is the id, add --exact`);
   }
@@ -91,14 +101,15 @@ function toId({ line, text }: Cell, { prefix = "", exact }: ListOptions): string
   return prefix + value;
 }
 
-function doubtOf(value: string, prefix: string): string | undefined {
+function findDoubt(value: string, prefix: string): string | undefined {
   if (prefix !== "" && value.startsWith(prefix)) return "has the prefix already. Omit --prefix";
   return DOUBTS.find(([pattern]) => pattern.test(value))?.[1];
 }
 
 /**
- * A spreadsheet keeps 15 digits of a number, and writes zeros for the rest. One real id of ten ends
- * in a zero too. So all long numbers must look rounded, with at least three such zeros in the file.
+ * A spreadsheet keeps 15 digits of a number, and writes zeros for the rest. But one real id in ten
+ * also ends in a zero. So the file is refused only if all long numbers look rounded, and there are
+ * at least three such zeros in total.
  */
 function refuseRounded(cells: readonly Cell[]): void {
   const long = cells.filter(({ text }) => /^[1-9]\d{15,}$/.test(text.trim()));
@@ -107,6 +118,6 @@ function refuseRounded(cells: readonly Cell[]): void {
   if (first === undefined || ends.length < 3 || /[1-9]/.test(ends)) return;
   throw new Doubt(
     first.line,
-    `${quoted(first.text.trim())} and every other long number has only zeros after 15 digits, so a spreadsheet has rounded them. ${AGAIN}. If these are the ids, add --exact`,
+    `${quoted(first.text.trim())} and every other long number has only zeros after 15 digits, so a spreadsheet has rounded them. ${EXPORT_AGAIN}. If these are the ids, add --exact`,
   );
 }

@@ -1,4 +1,5 @@
-// Reads the tables that psql and mysql print. Only their rows hold ids, and each table must be whole.
+// For `todoke mark-applied`: parses the tables that psql and mysql print. Only their rows hold ids.
+// A table that is cut off is refused.
 import { LineFault, quoted, type Row } from "./cell.ts";
 
 /** `-----+-----`, below a header or around a table. */
@@ -16,7 +17,7 @@ const ERROR = /^(psql:|(ERROR|FATAL)(:| \d))/;
 /** One field on each line: psql's `\x` and mysql's `\G`. */
 const EXPANDED = /^[+┌]?[-─]\[ \p{L}+ \d+ \]|^\* Record \d+\s*$|^\*{3,} \d+\. row \*{3,}/u;
 
-const AGAIN = "Export the list again, with psql --csv or mysql --batch";
+const EXPORT_AGAIN = "Export the list again, with psql --csv or mysql --batch";
 
 const isChatter = (text: string): boolean => CHATTER.some((pattern) => pattern.test(text));
 const isBlank = (text: string): boolean => text.trim() === "" || isChatter(text);
@@ -38,49 +39,52 @@ export interface PrintedTable {
 }
 
 /**
- * @param headerLines how far down the first rule may stand. Later, it may be in a value of a CSV file.
+ * @param headerLines the first rule must be within this many lines. A later one may be part of a
+ * value in a CSV file.
  * @returns one table for each query, or undefined if the text is not printed that way
  * @throws LineFault
  */
 export function printedTables(text: string, headerLines: number): PrintedTable[] | undefined {
   const lines = withAsciiBorders(text)
     .split("\n")
-    .map((one, index) => ({ line: index + 1, text: one }));
-  const expanded = lines.find((one) => EXPANDED.test(one.text));
+    .map((lineText, index) => ({ line: index + 1, text: lineText }));
+  const expanded = lines.find((line) => EXPANDED.test(line.text));
   if (expanded) {
     const display = expanded.text.startsWith("***") ? "mysql's vertical" : "psql's expanded";
-    throw new LineFault(expanded.line, `this is ${display} display. ${AGAIN}`);
+    throw new LineFault(expanded.line, `this is ${display} display. ${EXPORT_AGAIN}`);
   }
-  const filled = lines.filter((one) => !isBlank(one.text));
-  const hasRule = filled.slice(0, headerLines).some((one) => RULE.test(one.text));
+  const filled = lines.filter((line) => !isBlank(line.text));
+  const hasRule = filled.slice(0, headerLines).some((line) => RULE.test(line.text));
   if (!hasRule && !FOOTER.test(filled.at(-1)?.text ?? "")) return undefined;
-  const error = lines.find((one) => ERROR.test(one.text));
+  const error = lines.find((line) => ERROR.test(line.text));
   if (error)
-    throw new LineFault(error.line, `the query has failed: ${quoted(error.text)}. ${AGAIN}`);
-  const coloured = lines.find((one) => one.text.includes("\u001b["));
-  if (coloured) throw new LineFault(coloured.line, `this line has a terminal's codes. ${AGAIN}`);
+    throw new LineFault(error.line, `the query has failed: ${quoted(error.text)}. ${EXPORT_AGAIN}`);
+  const coloured = lines.find((line) => line.text.includes("\u001b["));
+  if (coloured)
+    throw new LineFault(coloured.line, `this line has a terminal's codes. ${EXPORT_AGAIN}`);
 
   const tables: PrintedTable[] = [];
   let section: Line[] = [];
-  for (const one of lines) {
-    // Inside a table, such a line can be an id. The footer's count decides.
-    if (one.text.trim() === "" || (section.length === 0 && isChatter(one.text))) continue;
-    const footer = FOOTER.exec(one.text);
+  for (const line of lines) {
+    // Inside a table, a line that looks like the client's chatter can be an id, so it is kept. The
+    // footer's count shows whether that was right.
+    if (line.text.trim() === "" || (section.length === 0 && isChatter(line.text))) continue;
+    const footer = FOOTER.exec(line.text);
     if (footer === null) {
-      section.push(one);
+      section.push(line);
       continue;
     }
-    const found = tablesOf(section, true);
-    assertCount(found.at(-1)?.rows.length ?? 0, Number(footer[1] ?? footer[2] ?? 0), one);
-    tables.push(...found);
+    const sectionTables = parseSection(section, true);
+    assertCount(sectionTables.at(-1)?.rows.length ?? 0, Number(footer[1] ?? footer[2] ?? 0), line);
+    tables.push(...sectionTables);
     section = [];
   }
-  const last = tablesOf(section, false);
+  const last = parseSection(section, false);
   // psql can be told to print no footers. But then no table has one.
   if (tables.length > 0 && last.length > 0 && !RULE.test(section.at(-1)?.text ?? "")) {
     throw new LineFault(
       section.at(-1)?.line ?? 1,
-      `the last table ends without a footer, so it may be cut off. ${AGAIN}`,
+      `the last table ends without a footer, so it may be cut off. ${EXPORT_AGAIN}`,
     );
   }
   return [...tables, ...last];
@@ -96,66 +100,74 @@ const withAsciiBorders = (text: string): string =>
         .replace(/[│║]/g, "|")
     : text;
 
-function assertCount(found: number, stated: number, { line, text }: Line): void {
-  if (found === stated) return;
+function assertCount(actual: number, stated: number, { line, text }: Line): void {
+  if (actual === stated) return;
   const cause =
-    found < stated
+    actual < stated
       ? "The list is cut off, or an id is NULL"
       : "A value has a line break, or lines were added";
   throw new LineFault(
     line,
-    `the footer says ${quoted(text.trim())}, but the table has ${found}. ${cause}. ${AGAIN}`,
+    `the footer says ${quoted(text.trim())}, but the table has ${actual}. ${cause}. ${EXPORT_AGAIN}`,
   );
 }
 
 /** @param lines those before a footer, or after the last one */
-function tablesOf(lines: readonly Line[], hasFooter: boolean): PrintedTable[] {
+function parseSection(lines: readonly Line[], hasFooter: boolean): PrintedTable[] {
   const at = lines.findIndex(({ text }) => RULE.test(text));
   const [first, rule] = [lines[0], lines[at]];
   if (first === undefined) return [];
   // psql -A has no rule, and -F chooses its delimiter.
   if (rule === undefined && hasFooter)
     return [toTable(first, lines.slice(1), ["|", "\t", ",", ";"])];
-  if (rule === undefined) throw outside(first);
-  if (rule.text.trim().startsWith("+")) return framedTables(lines, at);
+  if (rule === undefined) throw createOutsideTableFault(first);
+  if (rule.text.trim().startsWith("+")) return parseFramedTables(lines, at);
 
   const header = lines[at - 1];
-  if (header === undefined) throw new LineFault(rule.line, `the header is missing. ${AGAIN}`);
+  if (header === undefined)
+    throw new LineFault(rule.line, `the header is missing. ${EXPORT_AGAIN}`);
   assertTitle(lines.slice(0, at - 1));
   // If the header is indented, each row is too. So a line such as `COMMIT` is no id.
   const isIndented = header.text.startsWith(" ");
   const rows = lines.slice(at + 1).filter(({ text }) => !(isIndented && isChatter(text)));
   const second = rows.find(({ text }) => RULE.test(text));
-  if (second) throw outside(second);
+  if (second) throw createOutsideTableFault(second);
   return [toTable(header, rows)];
 }
 
-/** mysql's tables, and psql's with `border 2`. Without a footer, the last rule shows that one is whole. */
-function framedTables(lines: readonly Line[], firstRule: number): PrintedTable[] {
+/**
+ * Parses mysql's tables, and psql's with `border 2`. Without a footer, the last rule shows that a
+ * table is complete.
+ */
+function parseFramedTables(lines: readonly Line[], firstRule: number): PrintedTable[] {
   assertTitle(lines.slice(0, firstRule));
   const tables: PrintedTable[] = [];
-  /** Of the open frame: the lines after each of its rules. */
+  /** For the table that is being read: the lines after each of its rules. */
   let parts: Line[][] = [];
   const close = () => {
     const [top = [], body] = parts.slice(0, -1);
     // One line alone is a header whose rows are missing.
     const hasHeader = top.length === 1;
-    if (parts.length > 3 || (body && !hasHeader)) throw outside(top[0] ?? lines[firstRule]);
+    if (parts.length > 3 || (body && !hasHeader))
+      throw createOutsideTableFault(top[0] ?? lines[firstRule]);
     tables.push(hasHeader ? toTable(top[0], body ?? []) : toTable(undefined, top));
     parts = [];
   };
-  for (const one of lines.slice(firstRule)) {
+  for (const line of lines.slice(firstRule)) {
     const isAfterRule = parts.length > 1 && parts.at(-1)?.length === 0;
-    if (RULE.test(one.text)) {
+    if (RULE.test(line.text)) {
       // Two rules in a row: the next table begins.
       if (isAfterRule) close();
       parts.push([]);
-    } else if (one.text.trim().startsWith("|")) parts.at(-1)?.push(one);
-    else if (!isChatter(one.text)) throw outside(one);
+    } else if (line.text.trim().startsWith("|")) parts.at(-1)?.push(line);
+    else if (!isChatter(line.text)) throw createOutsideTableFault(line);
   }
   const open = parts.length < 2 ? lines.at(-1) : parts.at(-1)?.at(-1);
   if (open) {
-    throw new LineFault(open.line, `the table has no last border, so it is cut off. ${AGAIN}`);
+    throw new LineFault(
+      open.line,
+      `the table has no last border, so it is cut off. ${EXPORT_AGAIN}`,
+    );
   }
   close();
   return tables;
@@ -164,13 +176,13 @@ function framedTables(lines: readonly Line[], firstRule: number): PrintedTable[]
 /** A title has several words. Any other line may be an id, or a row whose header is cut off. */
 function assertTitle(lines: readonly Line[]): void {
   const other = lines.find(({ text }) => !/\S\s+\S/.test(text) || text.includes("|"));
-  if (other) throw outside(other);
+  if (other) throw createOutsideTableFault(other);
 }
 
-const outside = ({ line, text }: Line = { line: 1, text: "" }) =>
+const createOutsideTableFault = ({ line, text }: Line = { line: 1, text: "" }) =>
   new LineFault(
     line,
-    `${quoted(text.trim())} is not in a whole table, so the list is cut off or was edited. ${AGAIN}`,
+    `${quoted(text.trim())} is not in a whole table, so the list is cut off or was edited. ${EXPORT_AGAIN}`,
   );
 
 /** A printed table has no quoting: a quote in it is part of the value. */
@@ -180,12 +192,13 @@ function toTable(
   delimiters = ["|"],
 ): PrintedTable {
   const first = (header ?? rows[0])?.text.trim() ?? "";
-  const inner = (text: string) =>
+  const stripBorders = (text: string) =>
     first.startsWith("|") ? text.trim().replace(/^\||\|$/g, "") : text;
   // With one column, a delimiter is part of the id, as in `auth0|1`.
-  const delimiter = delimiters.find((one) => inner(first).includes(one));
+  const delimiter = delimiters.find((candidate) => stripBorders(first).includes(candidate));
   const toRow = ({ line, text }: Line): Row => {
-    const values = delimiter === undefined ? [inner(text)] : inner(text).split(delimiter);
+    const values =
+      delimiter === undefined ? [stripBorders(text)] : stripBorders(text).split(delimiter);
     return { line, values: values.map((value) => value.trim()) };
   };
   return { header: header && toRow(header), rows: rows.map(toRow) };

@@ -1,4 +1,5 @@
-// Finds the ids in a text of lines: a plain list, CSV, TSV, or a table as psql or mysql prints it.
+// For `todoke mark-applied`: finds the event ids in a plain list, in CSV or TSV, or in a table as
+// psql or mysql prints it.
 import { CsvError, type Options, parse } from "csv-parse/sync";
 import { type Cell, Doubt, LineFault, quoted, type Row } from "./cell.ts";
 import { isClientText, type PrintedTable, printedTables } from "./printed.ts";
@@ -7,7 +8,7 @@ const FORMATS: readonly Options[] = [",", "\t", ";", "|"].map((delimiter) => ({ 
 /** A title can stand above the header. */
 const HEADER_LINES = 20;
 
-const NAME_IT = "Name the one with the ids, as in its header: --column NAME";
+const NAME_THE_COLUMN = "Name the one with the ids, as in its header: --column NAME";
 const AS_JSON = "If it is an id, write the list as a JSON array";
 
 /**
@@ -17,11 +18,11 @@ const AS_JSON = "If it is an id, write the list as a JSON array";
  */
 export function cellsOfTable(text: string, column: string | undefined, exact: boolean): Cell[] {
   const tables = printedTables(text, HEADER_LINES);
-  if (tables) return tables.flatMap((table) => cellsOfPrinted(table, column));
+  if (tables) return tables.flatMap((table) => selectPrintedCells(table, column));
 
   const lines = text.split("\n");
   if (lines.every((line) => line.trim() === "")) return [];
-  const cells = column === undefined ? cellsOfList(lines, exact) : cellsOfCsv(lines, column);
+  const cells = column === undefined ? parseListCells(lines, exact) : parseCsvCells(lines, column);
   const stray = cells.find((cell) => isClientText(cell.text));
   if (stray) {
     throw new LineFault(
@@ -32,21 +33,22 @@ export function cellsOfTable(text: string, column: string | undefined, exact: bo
   return cells;
 }
 
-function cellsOfPrinted({ header, rows }: PrintedTable, column: string | undefined): Cell[] {
+function selectPrintedCells({ header, rows }: PrintedTable, column: string | undefined): Cell[] {
   const top = header ?? rows[0];
   if (top === undefined) return [];
-  if (column !== undefined) return cellsOfColumn(top, header ? rows : rows.slice(1), column);
-  if (top.values.length > 1) throw new LineFault(top.line, severalColumns(top.values));
+  if (column !== undefined) return selectColumn(top, header ? rows : rows.slice(1), column);
+  if (top.values.length > 1) throw new LineFault(top.line, describeSeveralColumns(top.values));
   return rows.map(({ line, values: [text = ""] }) => ({ line, text }));
 }
 
-const severalColumns = (names: readonly string[]): string =>
-  `this line has several columns: ${names.map(quoted).join(", ")}. ${NAME_IT}`;
+const describeSeveralColumns = (names: readonly string[]): string =>
+  `this line has several columns: ${names.map(quoted).join(", ")}. ${NAME_THE_COLUMN}`;
 
-function cellsOfList(lines: readonly string[], exact: boolean): Cell[] {
-  const cells = exact ? wholeLines(lines) : singleValues(lines);
+function parseListCells(lines: readonly string[], exact: boolean): Cell[] {
+  const cells = exact ? parseWholeLines(lines) : parseSingleValues(lines);
   const [first, ...others] = cells;
-  // With --exact, the header of one column is only one id too many. Below that of several, no line is an id.
+  // With --exact, a header of one column is accepted: it only adds one wrong id. A header of
+  // several columns is still refused, because then no whole line is an id.
   if (
     first &&
     (!exact || /[,;|\t]/.test(first.text)) &&
@@ -62,9 +64,9 @@ function cellsOfList(lines: readonly string[], exact: boolean): Cell[] {
 
 const looksLikeHeader = (text: string, others: readonly Cell[]): boolean =>
   !/\d/.test(text) &&
-  (/id$/i.test(text) || (others.length > 0 && others.every((one) => /\d/.test(one.text))));
+  (/id$/i.test(text) || (others.length > 0 && others.every((cell) => /\d/.test(cell.text))));
 
-function wholeLines(lines: readonly string[]): Cell[] {
+function parseWholeLines(lines: readonly string[]): Cell[] {
   // `psql -Ax` prints the column's name before each id, and an empty line after it.
   if (/^\w*id\|/i.test(lines[0] ?? "") && lines[1] === "") {
     throw new LineFault(1, `this is psql's expanded display. Use --csv. ${AS_JSON}`);
@@ -85,31 +87,31 @@ function wholeLines(lines: readonly string[]): Cell[] {
   return cells;
 }
 
-function singleValues(lines: readonly string[]): Cell[] {
+function parseSingleValues(lines: readonly string[]): Cell[] {
   const whole = "If the whole line is an id, add --exact";
   const first = lines.findIndex((line) => line.trim() !== "");
-  const names = headersIn(lines, first)[0]?.names ?? [];
+  const names = parseHeaderCandidates(lines, first)[0]?.names ?? [];
   if (names.filter(Boolean).length > 1) {
-    throw new Doubt(first + 1, `${severalColumns(names)}. ${whole}`);
+    throw new Doubt(first + 1, `${describeSeveralColumns(names)}. ${whole}`);
   }
-  return rowsOf(lines, 0, { delimiter: "," }).map(({ line, values: [text = "", ...others] }) => {
+  return parseRows(lines, 0, { delimiter: "," }).map(({ line, values: [text = "", ...others] }) => {
     if (others.some((value) => value.trim() !== "") || /[;|\t]/.test(text.trim())) {
-      throw new Doubt(line, `this line has several columns. ${NAME_IT}. ${whole}`);
+      throw new Doubt(line, `this line has several columns. ${NAME_THE_COLUMN}. ${whole}`);
     }
     return { line, text };
   });
 }
 
-function cellsOfCsv(lines: readonly string[], column: string): Cell[] {
-  const headers = lines.slice(0, HEADER_LINES).flatMap((_, at) => headersIn(lines, at));
+function parseCsvCells(lines: readonly string[], column: string): Cell[] {
+  const headers = lines.slice(0, HEADER_LINES).flatMap((_, at) => parseHeaderCandidates(lines, at));
   const header = headers.find(({ names }) => names.some(isNamed(column)));
   if (header === undefined) {
     const [widest] = headers.toSorted((a, b) => b.names.length - a.names.length);
-    throw noColumn(column, { line: (widest?.at ?? 0) + 1, values: widest?.names ?? [] });
+    throw createNoColumnFault(column, { line: (widest?.at ?? 0) + 1, values: widest?.names ?? [] });
   }
   const { names, format, at } = header;
-  const above = headers.filter((one) => one.at < at && one.format === format);
-  const row = above.find((one) => looksLikeRow(one.names, names, column));
+  const above = headers.filter((candidate) => candidate.at < at && candidate.format === format);
+  const row = above.find((candidate) => looksLikeRow(candidate.names, names, column));
   if (row) {
     throw new LineFault(
       row.at + 1,
@@ -117,10 +119,10 @@ function cellsOfCsv(lines: readonly string[], column: string): Cell[] {
     );
   }
   // The header is left out wherever it stands: files that were joined repeat it.
-  const rows = rowsOf(lines, at, format).filter(
+  const rows = parseRows(lines, at, format).filter(
     ({ values }) => !names.every((name, place) => name === (values[place] ?? "").trim()),
   );
-  return cellsOfColumn({ line: at + 1, values: names }, rows, column);
+  return selectColumn({ line: at + 1, values: names }, rows, column);
 }
 
 /** `sort` moves the header between the rows. Those above it must not be skipped as a title. */
@@ -128,7 +130,7 @@ function looksLikeRow(values: readonly string[], names: readonly string[], colum
   const id = values[names.findIndex(isNamed(column))] ?? "";
   const isFull = values.length === names.length && values.every(Boolean);
   return (
-    values.length >= widthOf(names) &&
+    values.length >= countColumns(names) &&
     /^\S+$/.test(id) &&
     (isFull || /\d/.test(id)) &&
     id !== "sep="
@@ -138,23 +140,23 @@ function looksLikeRow(values: readonly string[], names: readonly string[], colum
 const isNamed = (column: string) => (name: string) =>
   name.toLowerCase() === column.trim().toLowerCase();
 
-/** A spreadsheet can add empty columns. */
-const widthOf = (names: readonly string[]): number => names.findLastIndex(Boolean) + 1;
+/** Leaves out the empty columns at the end, which a spreadsheet can add. */
+const countColumns = (names: readonly string[]): number => names.findLastIndex(Boolean) + 1;
 
-const noColumn = (column: string, { line, values }: Row) =>
+const createNoColumnFault = (column: string, { line, values }: Row) =>
   new LineFault(
     line,
     `there is no column ${quoted(column)}. This line has: ${values.map(quoted).join(", ") || "nothing"}. Correct --column, or add a header`,
   );
 
-function cellsOfColumn(header: Row, rows: readonly Row[], column: string): Cell[] {
+function selectColumn(header: Row, rows: readonly Row[], column: string): Cell[] {
   const names = header.values;
   const index = names.findIndex(isNamed(column));
-  if (index < 0) throw noColumn(column, header);
+  if (index < 0) throw createNoColumnFault(column, header);
   if (names.filter(isNamed(column)).length > 1) {
     throw new LineFault(header.line, `two columns are named ${quoted(column)}. Rename one`);
   }
-  const width = widthOf(names);
+  const width = countColumns(names);
   return rows.map(({ line, values }) => {
     // A delimiter inside a value moves the later values into other columns.
     if (values.length < width || values.slice(names.length).some((value) => value.trim())) {
@@ -168,13 +170,13 @@ function cellsOfColumn(header: Row, rows: readonly Row[], column: string): Cell[
 }
 
 /** The ways to read one line as a header. The one with the most columns comes first. */
-function headersIn(lines: readonly string[], at: number) {
+function parseHeaderCandidates(lines: readonly string[], at: number) {
   if (!lines[at]?.trim()) return [];
   // A quoted name can have a line break.
   const start = lines.slice(at, at + HEADER_LINES).join("\n");
   const headers = FORMATS.flatMap((format) => {
     try {
-      const [values = []] = parse(start, { ...optionsOf(format), to: 1 });
+      const [values = []] = parse(start, { ...toParserOptions(format), to: 1 });
       return [{ at, format, names: values.map((value) => value.trim()) }];
     } catch (error) {
       // With a wrong delimiter, quotes stand in the middle of a value.
@@ -186,21 +188,22 @@ function headersIn(lines: readonly string[], at: number) {
 }
 
 /** Quotes are strict. Otherwise one stray quote could hide the ids of the next lines in a value. */
-const optionsOf = (format: Options): Options => ({
+const toParserOptions = (format: Options): Options => ({
   ...format,
   record_delimiter: "\n",
   relax_column_count: true,
-  // For `"a", "b"`. It would take a tab between two values for a space.
+  // Trimming allows `"a", "b"`. It is off for TSV, where it would treat a tab between two values as
+  // a space.
   trim: format.delimiter !== "\t",
 });
 
 /** The rows that are not empty, from the line with the index `from` on. */
-function rowsOf(lines: readonly string[], from: number, format: Options) {
+function parseRows(lines: readonly string[], from: number, format: Options) {
   const rows: Row[] = [];
   let line = from + 1;
   try {
     parse(lines.slice(from).join("\n"), {
-      ...optionsOf(format),
+      ...toParserOptions(format),
       on_record(values, context) {
         if (values.some((value) => value.trim() !== "")) rows.push({ line, values });
         line = from + context.lines + 1;
