@@ -41,7 +41,12 @@ type Step = (file: string, args: string[], databases: Databases) => Promise<0 | 
 
 const print = (line: string) => process.stdout.write(`${line}\n`);
 
-/** @returns the exit status: 1 if events of the list are left for this step */
+/**
+ * `todoke recover`: finds the events that Postgres or a restored inbox has lost, so that they can
+ * be sent again.
+ *
+ * @returns the exit status: 1 if events of the list are left for this step
+ */
 export async function recover(args: readonly string[]): Promise<0 | 1> {
   const [name, file, ...flags] = args;
   if (name === undefined || args.includes("--help")) {
@@ -100,19 +105,19 @@ const findAll: Step = async (file, args, databases) => {
 
 const forgetAll: Step = async (file, args, databases) => {
   const { values } = parseArgs({ args, options: { unsure: { type: "boolean" } } });
-  const outcomeOf = async (event: LostEvent) => {
+  const processEvent = async (event: LostEvent) => {
     if (await isApplied(event, databases)) return "applied";
     return event.unsure && !values.unsure ? "unsure" : forget(event, databases.dynamodb);
   };
-  return report(file, outcomeOf, ["forgotten", "applied"]);
+  return processList(file, processEvent, ["forgotten", "applied"]);
 };
 
 const checkAll: Step = async (file, args, databases) => {
   // Refuses every flag.
   parseArgs({ args });
-  const outcomeOf = async (event: LostEvent) =>
+  const processEvent = async (event: LostEvent) =>
     (await isApplied(event, databases)) ? "applied" : "missing";
-  return report(file, outcomeOf, ["applied"]);
+  return processList(file, processEvent, ["applied"]);
 };
 
 const steps = new Map(Object.entries({ find: findAll, forget: forgetAll, check: checkAll }));
@@ -121,14 +126,14 @@ const isApplied = async (event: LostEvent, { postgres }: Databases): Promise<boo
   (await appliedOf([event], event.component, postgres)).size > 0;
 
 /** Goes through the list. Prints each event whose outcome is not `done`, and then the totals. */
-async function report(
+async function processList(
   file: string,
-  outcomeOf: (event: LostEvent) => Promise<string>,
+  processEvent: (event: LostEvent) => Promise<string>,
   done: readonly string[],
 ): Promise<0 | 1> {
   const totals = new Map(done.map((outcome) => [outcome, 0]));
   for (const event of readList(file)) {
-    const outcome = await outcomeOf(event);
+    const outcome = await processEvent(event);
     totals.set(outcome, (totals.get(outcome) ?? 0) + 1);
     if (!done.includes(outcome)) print(`${outcome}\t${event.event_id}`);
   }

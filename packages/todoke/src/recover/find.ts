@@ -1,3 +1,5 @@
+// `todoke recover find`: lists the events that have a receipt in DynamoDB and none in Postgres. A
+// receipt is the permanent record that an event was applied.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime, sleep } from "@todoke/core/base/time";
 import { scanItems } from "@todoke/core/dynamodb/pages";
@@ -57,7 +59,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   const missing: LostEvent[] = [];
   let confirmed = 0;
 
-  for await (const page of recordedEvents(search)) {
+  for await (const page of scanRecordedEvents(search)) {
     const applied = await appliedOf(page, component, postgres);
     for (const event of page) {
       const type = event.event_type;
@@ -78,7 +80,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   const unknown = search.types?.find((type) => !seenTypes.has(type));
   if (unknown !== undefined) throw new UsageError(`${table} has no event of type "${unknown}"`);
 
-  const rows = await read(
+  const rows = await fetchItems(
     inbox,
     missing.map(({ event_id }) => event_id),
     search,
@@ -87,7 +89,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
     const item = rows.get(event.event_id);
     const row = item && readRow(item);
     if (subscriber === undefined && row?.wrote.length) return [];
-    const unsure = whyUnsure(event, row, periods.get(event.event_type));
+    const unsure = findUnsureReason(event, row, periods.get(event.event_type));
     return { ...event, unsure, notification: row?.notification };
   });
   return {
@@ -97,23 +99,26 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   };
 }
 
-/** Those that have a receipt in Postgres. A subscriber's can be under either of its keys. */
+/**
+ * The events that have a receipt in Postgres. A subscriber's receipt can be under either of its two
+ * keys.
+ */
 export async function appliedOf(
   events: readonly Recorded[],
   component: string,
   postgres: ReceiptReader,
 ): Promise<ReadonlySet<Recorded>> {
-  const keysOf = ({ subscriber, event_id: eventId, event_type: eventType }: Recorded) =>
+  const listKeys = ({ subscriber, event_id: eventId, event_type: eventType }: Recorded) =>
     subscriber === undefined ? [eventId] : subscriberKeys(subscriber, { eventId, eventType });
-  const types = await postgres.existing(component, events.flatMap(keysOf));
+  const types = await postgres.existing(component, events.flatMap(listKeys));
   const isApplied = (event: Recorded) =>
-    keysOf(event).some((key) =>
+    listKeys(event).some((key) =>
       event.subscriber === undefined ? types.has(key) : types.get(key) === event.event_type,
     );
   return new Set(events.filter(isApplied));
 }
 
-function whyUnsure(event: Recorded, row?: InboxRow, period?: Period): LostEvent["unsure"] {
+function findUnsureReason(event: Recorded, row?: InboxRow, period?: Period): LostEvent["unsure"] {
   // Outside the period, the type may have used another database or component name.
   if (period === undefined || timeOf(event) < period.first) return "before_first";
   if (timeOf(event) > period.last) return "after_last";
@@ -126,31 +131,34 @@ function whyUnsure(event: Recorded, row?: InboxRow, period?: Period): LostEvent[
 }
 
 /** Reads receipts and not the timeline, because receipts outlive their inbox rows. */
-async function* recordedEvents(search: Search): AsyncGenerator<readonly Recorded[]> {
+async function* scanRecordedEvents(search: Search): AsyncGenerator<readonly Recorded[]> {
   for await (const items of scanItems({ dynamodb: search.dynamodb, tableName: search.inbox })) {
     const events = items.flatMap((item): Recorded | [] => {
       if (!isReceiptKey(item.event_id?.S ?? "") || item.superseded?.BOOL) return [];
       const { event_id, event_type, recorded_at, digest } = readReceipt(item);
-      // Version 0.1 stored no digest, and could not write to Postgres.
+      // Receipts that 0.1 wrote have no digest. That version could not write to Postgres.
       if (digest === undefined && search.subscriber === undefined) return [];
       return event_type && recorded_at ? { event_id, event_type, recorded_at } : [];
     });
-    yield await asHandled(events, search);
+    yield await keepHandledEvents(events, search);
   }
 }
 
-/** The events that the subscriber has finished, if there is one. Its own receipts may have no type. */
-async function asHandled(
+/**
+ * If the search is for a subscriber, keeps only the events that it has finished. The types come
+ * from the consumer's receipts, because the subscriber's may have none.
+ */
+async function keepHandledEvents(
   events: readonly Recorded[],
   search: Search,
 ): Promise<readonly Recorded[]> {
   const { subscriber } = search;
   if (subscriber === undefined) return events;
-  const keysOf = ({ event_id: eventId, event_type: eventType }: Recorded) =>
+  const listKeys = ({ event_id: eventId, event_type: eventType }: Recorded) =>
     subscriberKeys(subscriber.name, { eventId, eventType });
-  const receipts = await read(subscriber.inbox, events.flatMap(keysOf), search);
+  const receipts = await fetchItems(subscriber.inbox, events.flatMap(listKeys), search);
   return events.flatMap((event) =>
-    keysOf(event).flatMap((key, index) => {
+    listKeys(event).flatMap((key, index) => {
       const receipt = receipts.get(key);
       if (!receipt?.done_at || !isOfType(receipt, event.event_type)) return [];
       const recorded_at = isoTime(Number(receipt.done_at.N));
@@ -159,7 +167,7 @@ async function asHandled(
   );
 }
 
-const read = (tableName: string, keys: readonly string[], { dynamodb }: Search) =>
+const fetchItems = (tableName: string, keys: readonly string[], { dynamodb }: Search) =>
   findItems(
     { dynamodb, tableName, sleep, random: Math.random },
     keys,

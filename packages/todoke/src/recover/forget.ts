@@ -8,7 +8,8 @@ import { forgetHandled } from "@todoke/core/inbox/subscriber-items";
 import { keyOf, type LostEvent } from "./list.ts";
 
 /**
- * Deletes what makes a lost event a duplicate in DynamoDB. It can be repeated.
+ * For `todoke recover forget`: deletes the receipt and inbox row of an event that Postgres has
+ * lost, so that the event is no duplicate when it is sent again. It can be repeated.
  *
  * Receipt and inbox row go in one transaction. Otherwise the sweeper could write the receipt again
  * from the row, or a kill could leave the event looking expired.

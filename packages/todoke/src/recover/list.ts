@@ -1,3 +1,4 @@
+// The file of lost events that `todoke recover find` writes, and that `forget` and `check` read.
 import { readFileSync, writeFileSync } from "node:fs";
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";

@@ -11,7 +11,7 @@ import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receip
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
 
-/** An item that makes its event a duplicate. */
+/** An item of an inbox that proves that its event was handled, so that a redelivery is a duplicate. */
 interface Proof {
   /** Where the restored table can have a proof of the same event. */
   readonly keys: readonly string[];
@@ -24,13 +24,17 @@ interface Proof {
 export interface Missing {
   /** The ids of the events that only the old table has a receipt or an inbox row for, oldest first. */
   readonly ids: readonly string[];
-  /** How many marked ids are missing too. A resend would apply them, so they are not in `ids`. */
+  /**
+   * How many ids that `todoke mark-applied` has marked are missing too. A resend would apply their
+   * events, so they are not in `ids`.
+   */
   readonly markedCount: number;
 }
 
 /**
- * Compares the receipts of an inbox with those of its restored copy. A range of time would not do:
- * an old event can be redriven, or reach a subscriber, at any later time.
+ * For `todoke recover missing`: compares the receipts of an inbox with those of its restored copy.
+ * A range of time would not do: an old event can be redriven, or reach a subscriber, at any later
+ * time.
  *
  * An event that was pending at the restored time has its receipt, so it is not listed. The sweeper
  * publishes it once more, with the same content.
@@ -46,7 +50,7 @@ export async function findMissing(
   // In the wrong order nothing would be missing.
   if (
     old === restored ||
-    (await createdAt(dynamodb, old)) > (await createdAt(dynamodb, restored))
+    (await fetchCreationTime(dynamodb, old)) > (await fetchCreationTime(dynamodb, restored))
   ) {
     throw new UsageError(`${restored} is not newer than ${old}. Name the old table first`);
   }
@@ -55,12 +59,12 @@ export async function findMissing(
   for await (const items of scanItems({ dynamodb, tableName: old })) {
     const proofs = items.flatMap((item) => asProof(item) ?? []);
     const keys = proofs.flatMap((proof) => proof.keys);
-    const found = await findItems(
+    const restoredItems = await findItems(
       copy,
       keys,
       readOptions(() => 60_000),
     );
-    const isProof = (key: string) => asProof(found.get(key) ?? {}) !== undefined;
+    const isProof = (key: string) => asProof(restoredItems.get(key) ?? {}) !== undefined;
     missing.push(...proofs.filter((proof) => !proof.keys.some(isProof)));
   }
   const recorded = missing.filter(({ marked }) => !marked).sort((a, b) => a.time - b.time);
@@ -68,7 +72,10 @@ export async function findMissing(
   return { ids, markedCount: missing.length - recorded.length };
 }
 
-/** @returns undefined for a subscriber's claim */
+/**
+ * @returns undefined for a subscriber's claim: the item of an event that it has begun and not
+ * finished
+ */
 function asProof(item: Item): Proof | undefined {
   const key = item.event_id?.S ?? "";
   const time = Date.parse(item.recorded_at?.S ?? "") || 0;
@@ -84,7 +91,7 @@ function asProof(item: Item): Proof | undefined {
   return { keys: [key], eventId: eventIdOf(item), time: Number(doneAt) };
 }
 
-async function createdAt(dynamodb: DynamoDBClient, TableName: string): Promise<number> {
+async function fetchCreationTime(dynamodb: DynamoDBClient, TableName: string): Promise<number> {
   const { Table } = await dynamodb.send(new DescribeTableCommand({ TableName })).catch((error) => {
     if (!(error instanceof ResourceNotFoundException)) throw error;
     throw new UsageError(`There is no table ${TableName}. Check the name and AWS_REGION`);
