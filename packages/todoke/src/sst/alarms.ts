@@ -34,7 +34,10 @@ interface Alarm {
   readonly rings: { readonly above: number } | { readonly below: number };
   /** The alarm ends after this many periods without a breach. @default 1 */
   readonly periods?: $util.Input<number>;
-  /** How many of these periods must breach. With all of them, one without a breach ends it. @default 1 */
+  /**
+   * How many of these periods must breach. If all must, one period without a breach ends the alarm.
+   * @default 1
+   */
   readonly breaches?: number;
   /**
    * What missing data means: nothing happened (`notBreaching`), the function that reports it is
@@ -42,7 +45,10 @@ interface Alarm {
    * https://docs.aws.amazon.com/AmazonCloudWatch/latest/monitoring/alarms-and-missing-data.html
    */
   readonly missingData: "notBreaching" | "breaching" | "ignore";
-  /** Version 0.6 lacks it. If it inherited `protect`, a rollback could not delete it, and would fail. */
+  /**
+   * For an alarm that 0.6 does not have. If the alarm inherited `protect`, a rollback to 0.6 could
+   * not delete it, and would fail.
+   */
   readonly isUnprotected?: true;
 }
 
@@ -61,19 +67,19 @@ interface WatchedSubscriber {
 }
 
 /**
- * Makes the alarms of a component, and a CloudWatch dashboard with what each of them watches.
+ * Creates the alarms of a component, and a CloudWatch dashboard with what each of them watches.
  *
- * @param hasQuickRetries of the consumer
- * @param optionsOf for the topic
+ * @param hasQuickRetries whether the consumer has quick retries
+ * @param getPartOptions gives the resource options of the alarms' topic
  */
 export function createAlarms(
   name: string,
   todoke: Watched,
   onCall: readonly string[] | sst.aws.SnsTopic,
   hasQuickRetries = true,
-  optionsOf: (part: string) => $util.ComponentResourceOptions = () => ({ parent: todoke }),
+  getPartOptions: (part: string) => $util.ComponentResourceOptions = () => ({ parent: todoke }),
 ): Alarms {
-  const within = { parent: todoke };
+  const childOptions = { parent: todoke };
   const topic = "length" in onCall ? createTopic(onCall) : onCall;
   const prefix = `${$app.name}-${$app.stage}-${name}`;
 
@@ -82,7 +88,7 @@ export function createAlarms(
     const { arn } = new aws.cloudwatch.MetricAlarm(
       `${name}${alarm}${suffix}Alarm`,
       {
-        ...watchedBy(options),
+        ...toMetricArgs(options),
         name: `${prefix}-${alarm}${suffix}`,
         alarmDescription: $output(todoke.url).apply(
           (url) =>
@@ -96,12 +102,12 @@ export function createAlarms(
         alarmActions: [topic.arn],
         okActions: [topic.arn],
       },
-      options.isUnprotected ? { ...within, protect: false } : within,
+      options.isUnprotected ? { ...childOptions, protect: false } : childOptions,
     );
     return { title: alarm, arn };
   };
-  const arns = Object.entries(alarmsOf(todoke, hasQuickRetries)).map(([title, alarm]) =>
-    createAlarm(title, alarm),
+  const arns = Object.entries(defineComponentAlarms(todoke, hasQuickRetries)).map(
+    ([title, alarm]) => createAlarm(title, alarm),
   );
 
   // https://docs.aws.amazon.com/AmazonCloudWatch/latest/APIReference/CloudWatch-Dashboard-Body-Structure.html
@@ -114,11 +120,11 @@ export function createAlarms(
   const dashboardBody = $jsonStringify({ widgets });
   // CloudWatch refuses other characters in this name, such as a dot.
   const dashboardName = prefix.replace(/[^\w-]/g, "-");
-  new aws.cloudwatch.Dashboard(`${name}Charts`, { dashboardName, dashboardBody }, within);
+  new aws.cloudwatch.Dashboard(`${name}Charts`, { dashboardName, dashboardBody }, childOptions);
   return {
     topic,
     watchSubscriber(subscriberName, subscriber) {
-      const alarms = subscriberAlarmsOf(subscriberName, subscriber, todoke);
+      const alarms = defineSubscriberAlarms(subscriberName, subscriber, todoke);
       for (const [title, alarm] of Object.entries(alarms))
         createAlarm(title, alarm, `-${subscriberName}`);
     },
@@ -126,21 +132,21 @@ export function createAlarms(
 
   // Not encrypted: alarms hold no payload, and a wrong key policy would silence them.
   function createTopic(addresses: readonly string[]) {
-    const alarms = new sst.aws.SnsTopic(`${name}Alarms`, {}, optionsOf(`${name}Alarms`));
+    const alarms = new sst.aws.SnsTopic(`${name}Alarms`, {}, getPartOptions(`${name}Alarms`));
     for (const endpoint of addresses) {
       const subscription = { topic: alarms.arn, protocol: "email", endpoint };
-      new aws.sns.TopicSubscription(`${name}AlarmsTo-${endpoint}`, subscription, within);
+      new aws.sns.TopicSubscription(`${name}AlarmsTo-${endpoint}`, subscription, childOptions);
     }
     return alarms;
   }
 }
 
 /** An alarm on an expression has its statistic and period in each metric. */
-function watchedBy({ metric, statistic, periodSeconds: period }: Alarm) {
+function toMetricArgs({ metric, statistic, periodSeconds: period }: Alarm) {
   if (!("expression" in metric)) return { ...metric, statistic, period };
-  const inputs = Object.entries(metric.of).map(([id, one]) => ({
+  const inputs = Object.entries(metric.of).map(([id, input]) => ({
     id,
-    metric: { ...one, stat: statistic, period },
+    metric: { ...input, stat: statistic, period },
     returnData: false,
   }));
   return {
@@ -152,13 +158,16 @@ function watchedBy({ metric, statistic, periodSeconds: period }: Alarm) {
  * For an alarm that a failing message breaches once per retry. The alarm must span the time between
  * two retries, or it would end and fire again with each. Five minutes are added for a late retry.
  */
-const spanningRetries = (periodSeconds: number, retrySeconds: $util.Input<number>) => ({
+const spanRetries = (periodSeconds: number, retrySeconds: $util.Input<number>) => ({
   periodSeconds,
   periods: $output(retrySeconds).apply((seconds) => Math.ceil((seconds + 300) / periodSeconds)),
 });
 
 /** https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html */
-const chainStopped = ({ name }: sst.aws.Function, retrySeconds: $util.Input<number>): Alarm => ({
+const defineChainStoppedAlarm = (
+  { name }: sst.aws.Function,
+  retrySeconds: $util.Input<number>,
+): Alarm => ({
   description:
     "Lambda stopped a chain of events after about 16 invocations, because it looks like a loop. The function does not get these messages. Todoke could not count this chain. It is a loop, or steady traffic that returns to the queue without the send of a subscriber, for example through a bucket or your own function.",
   metric: {
@@ -167,19 +176,19 @@ const chainStopped = ({ name }: sst.aws.Function, retrySeconds: $util.Input<numb
     dimensions: { FunctionName: name },
   },
   statistic: "Sum",
-  ...spanningRetries(300, retrySeconds),
+  ...spanRetries(300, retrySeconds),
   rings: { above: 0 },
   missingData: "notBreaching",
 });
 
-function subscriberAlarmsOf(
+function defineSubscriberAlarms(
   name: string,
   subscriber: WatchedSubscriber,
   { nodes }: Watched,
 ): Record<string, Alarm> {
   // The sweeper reports the overview's verdict. SQS's metrics cannot tell a stall from one failing
   // message, and the queue's age leaves out the messages that keep failing.
-  const verdict = (metricName: string): Omit<Alarm, "description"> => ({
+  const defineVerdictAlarm = (metricName: string): Omit<Alarm, "description"> => ({
     metric: {
       namespace: metrics.namespace,
       metricName,
@@ -193,14 +202,14 @@ function subscriberAlarmsOf(
     missingData: "notBreaching",
   });
   return {
-    ChainStopped: chainStopped(subscriber.function, subscriber.retrySeconds),
+    ChainStopped: defineChainStoppedAlarm(subscriber.function, subscriber.retrySeconds),
     SubscriberStalled: {
-      ...verdict(metrics.sweeper.subscriberStalled),
+      ...defineVerdictAlarm(metrics.sweeper.subscriberStalled),
       description:
         "Notifications wait for a subscriber, and it has finished none for longer than its timeout. They stay in its queue. Read its last log lines, and run todoke check.",
     },
     SubscriberBehind: {
-      ...verdict(metrics.sweeper.subscriberBehind),
+      ...defineVerdictAlarm(metrics.sweeper.subscriberBehind),
       description:
         "A subscriber's queue keeps growing, or a notification has waited or failed for longer than two retries take. Open the dashboard, and check the subscriber's errors and its maximumConcurrency.",
     },
@@ -208,32 +217,40 @@ function subscriberAlarmsOf(
 }
 
 /** The keys are the headings in docs/operations.md. */
-function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<string, Alarm> {
+function defineComponentAlarms(
+  { queue, nodes }: Watched,
+  hasQuickRetries: boolean,
+): Record<string, Alarm> {
   const { consumer, api, inbox } = nodes;
-  // A queue that the app supplied can have a longer one than ours.
+  // A queue that the app supplied can have a longer visibility timeout than Todoke's own queue.
   const retrySeconds = queue.nodes.queue.visibilityTimeoutSeconds.apply(
     (seconds) => seconds ?? limits.visibilitySeconds,
   );
-  const ofFunction = ({ name }: sst.aws.Function, metricName: string) => ({
+  const toLambdaMetric = ({ name }: sst.aws.Function, metricName: string) => ({
     namespace: "AWS/Lambda",
     metricName,
     dimensions: { FunctionName: name },
   });
-  const ofQueue = (metricName: string) => ({
+  const toQueueMetric = (metricName: string) => ({
     namespace: "AWS/SQS",
     metricName,
     dimensions: { QueueName: queue.nodes.queue.name },
   });
-  const counted = (service: "consumer" | "sweeper" | "webhook", metricName: string) => ({
+  const toTodokeMetric = (service: "consumer" | "sweeper" | "webhook", metricName: string) => ({
     namespace: metrics.namespace,
     metricName,
     dimensions: { service, inbox: inbox.name },
   });
-  // The sweeper reports these. If it does not run, SweeperMissed fires.
-  const swept = { statistic: "Maximum", periodSeconds: 60, missingData: "ignore" } as const;
-  // The sweeper writes these only during the problem, and can skip a run.
+  // For the metrics that the sweeper reports. If the sweeper does not run, SweeperMissed fires.
+  const sweeperDefaults = {
+    statistic: "Maximum",
+    periodSeconds: 60,
+    missingData: "ignore",
+  } as const;
+  // For the metrics that the sweeper writes only while the problem lasts. Three periods, because
+  // the sweeper can skip a run.
   const whileWritten = {
-    ...swept,
+    ...sweeperDefaults,
     periods: 3,
     rings: { above: 0 },
     missingData: "notBreaching",
@@ -241,20 +258,21 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
   } as const;
 
   return {
-    // Not the depth of the queue: copies stay there, so a second burst would change nothing.
+    // This counts new dead letters, and not the messages in the dead-letter queue. Copies stay in
+    // that queue, so a second burst would not change an alarm on its depth.
     DeadLetters: {
-      ...swept,
+      ...sweeperDefaults,
       rings: { above: 0 },
       description:
         "New dead letters have arrived. Their events are not recorded. Open Dead letters in the dashboard, fix the cause, then redrive.",
-      metric: counted("sweeper", metrics.sweeper.newDeadLetters),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.newDeadLetters),
     },
     OpenDeadLetters: {
-      ...swept,
+      ...sweeperDefaults,
       rings: { above: 0 },
       description:
         "Dead letters are still open. They do not expire. Redrive, correct or discard them in the dashboard.",
-      metric: counted("sweeper", metrics.sweeper.openDeadLetters),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.openDeadLetters),
     },
     // SQS's own metric, and not the overview's verdict: it also works while the sweeper is down.
     QueueAge: {
@@ -268,8 +286,8 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       metric: {
         expression: `age - IF(delayed > 0, ${MAX_DELAY_SECONDS}, 0)`,
         of: {
-          age: ofQueue("ApproximateAgeOfOldestMessage"),
-          delayed: ofQueue("ApproximateNumberOfMessagesDelayed"),
+          age: toQueueMetric("ApproximateAgeOfOldestMessage"),
+          delayed: toQueueMetric("ApproximateNumberOfMessagesDelayed"),
         },
       },
       // When the last delay ends, the age can include it for a minute or two.
@@ -278,78 +296,79 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       description:
         "The oldest message in the event queue has waited more than 400 seconds, not counting delays. SQS deletes messages after 14 days. Check whether the consumer is paused, throttled or at its maximumConcurrency, or whether the app throws RetryAfter.",
     },
-    // QueueAge misses these: a standard queue leaves a message out of its age from the third receive.
+    // QueueAge misses a message that keeps failing: from the third receive on, a standard queue
+    // leaves a message out of its age.
     // https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-available-cloudwatch-metrics.html
     KeepsFailing: {
       statistic: "Maximum",
-      ...spanningRetries(60, retrySeconds),
+      ...spanRetries(60, retrySeconds),
       missingData: "notBreaching",
       // Ten pauses of 200 seconds. The quick ones come before them.
       rings: { above: 10 + (hasQuickRetries ? QUICK_PAUSES_SECONDS.length : 0) },
       description:
         "A message has been retried for more than half an hour. After two days SQS makes it a dead letter. The dashboard's overview names the cause.",
-      metric: counted("consumer", metrics.consumer.mostReceives),
+      metric: toTodokeMetric("consumer", metrics.consumer.mostReceives),
     },
     ConsumerErrors: {
       description:
         "The consumer crashed, timed out or could not start. SQS retries the whole batch. If this began with a deploy, roll it back. Otherwise read the consumer's last log lines.",
-      metric: ofFunction(consumer, "Errors"),
+      metric: toLambdaMetric(consumer, "Errors"),
       statistic: "Sum",
-      ...spanningRetries(300, retrySeconds),
+      ...spanRetries(300, retrySeconds),
       rings: { above: 0 },
       missingData: "notBreaching",
     },
-    ChainStopped: chainStopped(consumer, retrySeconds),
+    ChainStopped: defineChainStoppedAlarm(consumer, retrySeconds),
     OldestPending: {
-      ...swept,
+      ...sweeperDefaults,
       // After a failed attempt, the sweeper does not read the row for up to 12.5 minutes.
       periods: 15,
       rings: { above: limits.pendingBehindSeconds },
       description:
         "An event was recorded more than five minutes ago and is not sent. The sweeper publishes it when SNS accepts it. The dashboard's overview shows SNS's error.",
-      metric: counted("sweeper", metrics.sweeper.oldestPendingSeconds),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.oldestPendingSeconds),
     },
     Parked: {
-      ...swept,
+      ...sweeperDefaults,
       rings: { above: 0 },
       description:
         "Publishing was stopped for some events, after ten attempts or a permanent refusal. Fix the cause in their last error, then send them again in the dashboard.",
-      metric: counted("sweeper", metrics.sweeper.stopped),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.stopped),
     },
     SweeperMissed: {
       description:
         "The sweeper has not completed a run for five minutes. Pending events and jobs wait. This is normal right after the first deploy. Otherwise check its log and its schedule.",
-      metric: counted("sweeper", metrics.sweeper.runs),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.runs),
       statistic: "Sum",
       periodSeconds: 300,
       rings: { below: 1 },
       missingData: "breaching",
     },
     Undelivered: {
-      ...swept,
+      ...sweeperDefaults,
       rings: { above: 0 },
       description:
         "A subscriber has not handled some notifications, and they are no longer retried. Open Subscribers in the dashboard, fix the cause, then send them again.",
-      metric: counted("sweeper", metrics.sweeper.newUndelivered),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.newUndelivered),
     },
     OpenUndelivered: {
-      ...swept,
+      ...sweeperDefaults,
       rings: { above: 0 },
       description:
         "Undelivered notifications are still open. They do not expire. Send them again or discard them in the dashboard.",
-      metric: counted("sweeper", metrics.sweeper.openUndelivered),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.openUndelivered),
     },
     LostWork: {
       ...whileWritten,
       description:
         "The consumer or a subscriber has lost or doubled work. The dashboard's overview names the warning and leads to the events. Fix the code and the rows, then mark it as fixed. The alarm also ends after an hour without a warning, which does not mean that it is fixed.",
-      metric: counted("sweeper", metrics.sweeper.lostWork),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.lostWork),
     },
     TaskFailing: {
       ...whileWritten,
       description:
         "A task of the sweeper has failed for five minutes, so other problems can go unnoticed. The dashboard's overview and the sweeper's log name the task and its error. A permission is often missing.",
-      metric: counted("sweeper", metrics.sweeper.taskFailing),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.taskFailing),
     },
     ActionNeeded: {
       ...whileWritten,
@@ -358,12 +377,12 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       breaches: 2,
       description:
         "The dashboard's overview has a problem that needs action and has no alarm of its own, such as events that are ignored since a deploy. Open the overview.",
-      metric: counted("sweeper", metrics.sweeper.actionNeeded),
+      metric: toTodokeMetric("sweeper", metrics.sweeper.actionNeeded),
     },
     WebhooksRefused: {
       description:
         "A webhook did not accept a request that has a signature or a token. If the provider sent it, its event is not in the queue. The dashboard and the route's log name the webhook and the reason.",
-      metric: counted("webhook", metrics.webhook.refused),
+      metric: toTodokeMetric("webhook", metrics.webhook.refused),
       statistic: "Sum",
       periodSeconds: 300,
       // Providers retry after longer and longer pauses. Each retry must not fire it again.
@@ -377,7 +396,7 @@ function alarmsOf({ queue, nodes }: Watched, hasQuickRetries: boolean): Record<s
       ApiErrors: {
         description:
           "The dashboard's API answered more than ten requests with a server error in five minutes. Events are not affected. Read the API's log.",
-        metric: ofFunction(api, "Url5xxCount"),
+        metric: toLambdaMetric(api, "Url5xxCount"),
         statistic: "Sum",
         periodSeconds: 300,
         rings: { above: 10 },

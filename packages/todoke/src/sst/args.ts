@@ -1,6 +1,8 @@
+// The options of `new Todoke` and of its `subscribe`. The type parameter `Missing` is `undefined`
+// where an optional value may also be passed as `undefined`.
 import type { Transform } from "./transform.ts";
 
-/** A function's arguments, without those that Todoke sets itself. */
+/** The arguments of a function that reads a queue, without those that Todoke sets itself. */
 export type ReaderArgs = Omit<sst.aws.FunctionArgs, "timeout" | "url">;
 
 export interface TodokeArgs<Missing = never> {

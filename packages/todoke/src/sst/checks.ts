@@ -1,4 +1,5 @@
-// Refuses settings that would fail in the middle of a deploy, or at the first event.
+// The checks of the SST component. They refuse settings that would fail in the middle of a deploy,
+// or at the first event.
 import { existsSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { limits } from "@todoke/core/base/limits";
@@ -43,13 +44,19 @@ interface Described {
 }
 type NamesOfTypes = { [List in keyof Described]: KnownNames<Described[List]> };
 type Covers<Names extends Others, Others> = Names;
-/** It does not compile if a list lacks a name of its type, or has another. */
+/**
+ * A check by the compiler: this type fails if a list in `knownNames` lacks a property of its type,
+ * or has an extra one.
+ */
 export type NamesAgree = [
   Covers<typeof knownNames, NamesOfTypes>,
   Covers<NamesOfTypes, typeof knownNames>,
 ];
 
-/** SST's CLI prints an error of this name without a stack trace. A bundler could rename the class. */
+/**
+ * SST's CLI prints an error of this name without a stack trace. The name is set explicitly, because
+ * a bundler could rename the class.
+ */
 export class VisibleError extends Error {
   static override readonly name = "VisibleError";
   override readonly name = VisibleError.name;
@@ -68,8 +75,11 @@ export function warn(text: string | undefined): void {
   warnings.add(text);
 }
 
-/** SST puts imports at the top of each file, so the stack has the right file and a wrong line. */
-function callOf(name: string): string | undefined {
+/**
+ * Finds the file and line of the app's call of `new Todoke` or `subscribe` with this name. SST puts
+ * imports at the top of each file, so the stack has the right file and a wrong line.
+ */
+function locateCall(name: string): string | undefined {
   const file = sourceLocation(new Error())?.replace(/:\d+$/, "");
   if (file === undefined || !existsSync(resolve($cli.paths.root, file))) return undefined;
   const source = readFileSync(resolve($cli.paths.root, file), "utf8");
@@ -80,12 +90,14 @@ function callOf(name: string): string | undefined {
 
 /** Reports the mistakes of one call, with its file and line. @throws VisibleError for `fault` */
 function report(name: string, mistakes: readonly string[], fault: string | undefined): void {
-  const describe = (text: string) => located(`${name}: ${text}`, callOf(name));
+  const describe = (text: string) => located(`${name}: ${text}`, locateCall(name));
   for (const mistake of mistakes) warn(describe(mistake));
   if (fault) throw new VisibleError(describe(fault));
 }
 
-function tablesFault({ tables = [] }: Pick<TodokeArgs<undefined>, "tables">): string | undefined {
+function findTablesFault({
+  tables = [],
+}: Pick<TodokeArgs<undefined>, "tables">): string | undefined {
   const index = tables.findIndex((table) => !(table instanceof sst.aws.Dynamo));
   return index < 0 ? undefined : notATable(index);
 }
@@ -98,14 +110,16 @@ export function checkArgs(name: string, args: TodokeArgs<undefined>): void {
     );
   }
   const fault =
-    componentFault(args) ?? (args.alerts && alertsFault(args.alerts, typeOf)) ?? tablesFault(args);
+    componentFault(args) ??
+    (args.alerts && alertsFault(args.alerts, findResourceType)) ??
+    findTablesFault(args);
   report(name, componentWarnings(args), fault);
   for (const key of ["queue", "deadLetterQueue", "topic", "inbox"] as const) {
     checkNotBoth(name, key, args);
   }
 }
 
-function typeOf(resource: unknown): string | undefined {
+function findResourceType(resource: unknown): string | undefined {
   if (resource instanceof sst.Secret) return "sst.sst.Secret";
   return resource instanceof sst.aws.SnsTopic ? "sst.aws.SnsTopic" : undefined;
 }

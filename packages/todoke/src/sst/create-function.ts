@@ -1,6 +1,7 @@
-// Creates a function in three steps: the component's `transform`, the app's `$transform`, and last
-// what Todoke needs. The transforms see only the app's own variables, links and permissions. So an
-// assignment cannot remove Todoke's, and a default with `??=` applies.
+// The SST component creates each of its Lambda functions in three steps: the component's
+// `transform`, the app's `$transform`, and last the settings that Todoke needs. The transforms see
+// only the app's own variables, links and permissions. So an assignment cannot remove Todoke's, and
+// a default with `??=` applies.
 
 import { asObject } from "@todoke/core/base/object";
 import { watchArchitecture } from "../args/architecture.ts";
@@ -33,7 +34,7 @@ export interface Needs
     Pick<Args, "permissions" | "link" | "copyFiles" | "nodejs" | "transform"> {
   /** Inner transforms that run after those of the app. */
   readonly lastTransform?: Args["transform"];
-  /** It keeps a runtime that is too old for Todoke's code. */
+  /** If true, the function keeps its runtime even if that is too old for Todoke's code. */
   readonly keepsRuntime?: boolean | undefined;
   /** Changes the Lambda function last, also after a `$transform` of `aws.lambda.Function`. */
   readonly complete?: (lambda: aws.lambda.FunctionArgs) => aws.lambda.FunctionArgs;
@@ -44,7 +45,7 @@ const withChosenArchitecture = new Set<string>();
 
 export const noteChosenArchitecture = (name: string): void => void withChosenArchitecture.add(name);
 
-const watch = (name: string, args: Args): void =>
+const watchArchitectureChoice = (name: string, args: Args): void =>
   watchArchitecture(args, () => noteChosenArchitecture(name));
 
 const whenResolved: WhenResolved = (both, combine) => $output(both).apply(combine);
@@ -57,24 +58,27 @@ export function transformFunction(
   transform: Transform<Args> | undefined,
 ): [Args, Opts] {
   const changed = { ...opts };
-  const watched = inOrder<Args>((shown) => watch(name, shown), transform);
+  const watched = inOrder<Args>(
+    (transformArgs) => watchArchitectureChoice(name, transformArgs),
+    transform,
+  );
   return [withTransform(name, args, changed, watched, whenResolved), changed];
 }
 
 export function createFunction(
   name: string,
-  given: Args,
+  original: Args,
   opts: Opts,
   needs: Needs,
 ): sst.aws.Function {
-  const args = copyOf(given);
-  watch(name, args);
+  const args = copyOf(original);
+  watchArchitectureChoice(name, args);
   const settle = provideMissingArgs(args, { whenResolved, warn });
   let placed: Placed | undefined;
   afterGlobalTransforms(sst.aws.Function, args, () => {
     settle();
     placed = placeVariables(name, needs, args);
-    Object.assign(args, withNeeds(name, args, needs, placed), timeoutOf(name, args, given));
+    Object.assign(args, withNeeds(name, args, needs, placed), correctTimeout(name, args, original));
   });
   const created = new sst.aws.Function(name, args, { ...opts });
   let isCorrected = false;
@@ -97,26 +101,28 @@ export function createFunction(
 /** Creates the function `NAMEHandler`, and the schedule `NAME` that invokes it each minute. */
 export function createScheduledFunction(
   name: string,
-  given: Args,
+  original: Args,
   opts: Opts,
   needs: Needs,
 ): $util.Output<sst.aws.Function> {
-  let schedule = (_: sst.aws.Function): void => {};
+  let resolveCreated = (_: sst.aws.Function): void => {};
   const created = new Promise<sst.aws.Function>((resolve) => {
-    schedule = resolve;
+    resolveCreated = resolve;
   });
   // SST 4.2 accepts no function here, and has no `targetArn`, which names a published version.
-  const arn = $output(created).apply((one) => one.targetArn ?? one.arn);
-  let args = given;
-  const shown = copyOf(given);
-  watch(`${name}Handler`, shown);
-  const settle = provideMissingArgs(shown, { whenResolved, warn });
-  const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: shown };
-  // The schedule would create the function from a copy of its arguments, which `createFunction` cannot
-  // reach. So it gets the ARN of a function that is its own child.
+  const arn = $output(created).apply(
+    (lambdaFunction) => lambdaFunction.targetArn ?? lambdaFunction.arn,
+  );
+  let args = original;
+  const cronFunctionArgs = copyOf(original);
+  watchArchitectureChoice(`${name}Handler`, cronFunctionArgs);
+  const settle = provideMissingArgs(cronFunctionArgs, { whenResolved, warn });
+  const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: cronFunctionArgs };
+  // `CronV2` would create the function from a copy of its arguments, which `createFunction` cannot
+  // reach. So `CronV2` only gets an ARN, and the function is created below as its child.
   afterGlobalTransforms(sst.aws.CronV2, cron, () => {
     settle();
-    if (isPlain(cron.function)) args = { ...shown, ...asObject(cron.function) };
+    if (isPlain(cron.function)) args = { ...cronFunctionArgs, ...asObject(cron.function) };
     else
       warn(
         `${name} ignores the function that $transform gives its schedule. Use transform.sweeper of Todoke.`,
@@ -127,34 +133,37 @@ export function createScheduledFunction(
   parent.nodes.schedule.state.apply((state) => {
     if (state === "DISABLED") warn(scheduleWarning(name));
   });
-  schedule(createFunction(`${name}Handler`, args, { parent }, needs));
+  resolveCreated(createFunction(`${name}Handler`, args, { parent }, needs));
   return $output(created);
 }
 
 function withNeeds(name: string, args: Args, needs: Needs, placed: Placed): object {
   const link = args.link && withoutHidingLinks(name, args.link, needs.ownLinks);
-  const nodejs = $output([needs.nodejs, args.nodejs]).apply(([own, others]) => {
-    const esbuild = others?.esbuild ?? own?.esbuild;
+  const nodejs = $output([needs.nodejs, args.nodejs]).apply(([needed, fromApp]) => {
+    const esbuild = fromApp?.esbuild ?? needed?.esbuild;
     return {
-      ...own,
-      ...others,
-      ...(own?.format && { format: own.format }),
+      ...needed,
+      ...fromApp,
+      ...(needed?.format && { format: needed.format }),
       esbuild: { ...esbuild, define: { ...define, ...esbuild?.define } },
     };
   });
-  const own = addArgs({ ...needs, environment: undefined }, placed, whenResolved);
-  const added = addArgs(own, { ...args, link }, whenResolved);
+  const neededArgs = addArgs({ ...needs, environment: undefined }, placed, whenResolved);
+  const added = addArgs(neededArgs, { ...args, link }, whenResolved);
   return { ...addArgs(added, { transform: needs.lastTransform }, whenResolved), nodejs };
 }
 
-/** SST prefers a real link to a variable, so the function would use the app's table or topic. */
+/**
+ * Removes the app's links that have the name of one of Todoke's. SST prefers a real link to a
+ * variable, so the function would use the app's table or topic instead of Todoke's.
+ */
 function withoutHidingLinks(
   name: string,
   link: NonNullable<Args["link"]>,
   ownLinks: readonly string[],
 ): $util.Output<unknown[]> {
   return $output(link).apply((links) =>
-    $output(links.map((one): string => one?.urn ?? "")).apply((urns) =>
+    $output(links.map((resource): string => resource?.urn ?? "")).apply((urns) =>
       links.filter((_, index) => {
         const linked = urns[index].split("::").at(-1) ?? "";
         if (ownLinks.includes(linked)) warn(hiddenLinkWarning(name, linked));
@@ -164,9 +173,14 @@ function withoutHidingLinks(
   );
 }
 
-function timeoutOf(name: string, { timeout }: Args, { timeout: own }: Args): Partial<Args> {
-  if (timeout === own) return {};
-  const checked = $output([timeout, own]).apply(([changed, before]) => {
+/** Undoes a transform that has made the timeout too short, and warns. */
+function correctTimeout(
+  name: string,
+  { timeout }: Args,
+  { timeout: original }: Args,
+): Partial<Args> {
+  if (timeout === original) return {};
+  const checked = $output([timeout, original]).apply(([changed, before]) => {
     if (!isTooShort(changed)) return changed;
     warn(shortTimeoutWarning(name, before));
     return before;

@@ -1,8 +1,13 @@
+// The settings that the SST component gives its Lambda functions, and the paths of Todoke's own
+// code.
 import { createRequire } from "node:module";
 import { dirname, join, relative } from "node:path";
 import { version } from "@todoke/core/base/version";
 
-/** The package has its version built in. In a clone, SST bundles the sources. */
+/**
+ * esbuild's `define`. The published package has its version built in. In a clone of the repository,
+ * SST bundles the sources, which need it from here.
+ */
 export const define = { TODOKE_VERSION: JSON.stringify(version) };
 
 /** The settings of every function. */
@@ -44,21 +49,21 @@ const deployed = {
 /** What a function with Todoke's code needs. The API finds its page with `import.meta`. */
 export const ownCode = { ...deployed, nodejs: { ...deployed.nodejs, format: "esm" } } as const;
 
-/** The same for a function with the app's code. Under `sst dev` it runs on a laptop. */
+/** What a function with the app's code needs. Under `sst dev` it runs on a laptop. */
 export const appCode: { nodejs: object; transform?: sst.aws.FunctionArgs["transform"] } = $dev
   ? { nodejs: { minify: true, esbuild: { external: [] } } }
   : deployed;
 
 export const ownHandler = (name: string): string =>
-  ownFile(`#functions/${name}`).replace(/\.[jt]s$/, ".handler");
+  resolveOwnFile(`#functions/${name}`).replace(/\.[jt]s$/, ".handler");
 
-export const ownPage = (): string => dirname(ownFile("#page/index.html"));
+export const ownPage = (): string => dirname(resolveOwnFile("#page/index.html"));
 
 /**
  * A file of this package, as a path from the app's root. `import.meta` is of no use here, because
  * SST bundles this file into another.
  */
-function ownFile(specifier: string): string {
+function resolveOwnFile(specifier: string): string {
   const { root } = $cli.paths;
   // From inside node_modules: at the root of a clone, "todoke" means the build and not the sources.
   const home = createRequire(join(root, "node_modules/")).resolve("todoke/package.json");

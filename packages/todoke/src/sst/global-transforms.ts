@@ -14,14 +14,18 @@ export function afterGlobalTransforms<Args>(
   complete: () => void,
 ): void {
   incomplete.add(args);
-  $transform(component, (given) => {
-    if (given !== args) return;
+  $transform(component, (transformedArgs) => {
+    if (transformedArgs !== args) return;
     incomplete.delete(args);
     complete();
   });
 }
 
-/** Call it before the constructors. @returns a function that gives the fault after them, if there is one */
+/**
+ * Call this before the constructors of the components.
+ *
+ * @returns a function to call after them. It gives an error message if SST has skipped a `complete`
+ */
 export function watchGlobalTransforms(): () => string | undefined {
   // A `$transform` of the app may have thrown in an earlier component.
   incomplete.clear();

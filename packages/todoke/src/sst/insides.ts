@@ -1,8 +1,9 @@
-// What Todoke says if SST or Pulumi differs from what it relies on. The package's README lists each place.
+// The component relies on some internals of SST and Pulumi, which the package's README lists. These
+// are the messages for the case that one of them has changed.
 import { warn } from "./checks.ts";
 
-/** @param found what differs, and what follows from it */
-export const insidesText = (found: string): string =>
-  `This SST differs from what Todoke expects. ${found} Upgrade Todoke, or use an earlier SST.`;
+/** @param difference what differs, and what follows from it */
+export const insidesText = (difference: string): string =>
+  `This SST differs from what Todoke expects. ${difference} Upgrade Todoke, or use an earlier SST.`;
 
-export const warnOfInsides = (found: string): void => warn(insidesText(found));
+export const warnOfInsides = (difference: string): void => warn(insidesText(difference));

@@ -1,4 +1,5 @@
-// Corrects a Lambda function after every transform of the app, wherever that has set a value.
+// Checks and corrects the runtime, layers and timeout of the component's Lambda functions. This
+// happens after all transforms of the app, so it does not matter which of them has set a value.
 import {
   layerWarning,
   longTimeoutWarning,
@@ -13,7 +14,7 @@ import { readDeployed } from "./state.ts";
 type Args = aws.lambda.FunctionArgs;
 
 export function withUsableRuntime(name: string, lambda: Args, isKept = false): Args {
-  // A container has none.
+  // A function from a container image has no runtime.
   if (lambda.runtime === undefined) return lambda;
   const runtime = $output(lambda.runtime).apply((wanted) => {
     warn(runtimeWarning(name, wanted, isKept));
@@ -23,10 +24,11 @@ export function withUsableRuntime(name: string, lambda: Args, isKept = false): A
 }
 
 export function warnOfLayers(name: string, { layers, architectures }: Args): void {
-  // SST passes a list with an output. Anything else is the choice of a transform.
+  // SST passes `architectures` as a list with an output. Any other form means that a transform has
+  // chosen it.
   if (!Array.isArray(architectures) || !$util.Output.isInstance(architectures[0])) return;
-  $output({ layers, architectures }).apply((all) => {
-    if (all.architectures[0] === "arm64") warn(layerWarning(name, all.layers ?? []));
+  $output({ layers, architectures }).apply((resolved) => {
+    if (resolved.architectures[0] === "arm64") warn(layerWarning(name, resolved.layers ?? []));
   });
 }
 
@@ -36,7 +38,7 @@ export function withTimeoutFor(queue: sst.aws.Queue, name: string, lambda: Args)
   // These defaults are AWS's.
   const timeout = $output(both).apply(({ seconds = 3, most = 30 }) => {
     if (seconds <= most) return seconds;
-    const isKept = readsQueueWith(name, seconds);
+    const isKept = isDeployedWithTimeout(name, seconds);
     if (!isKept) throwIfFault(visibilityFault(name, most));
     const used = isKept ? seconds : most;
     warn(longTimeoutWarning(name, seconds, most, used));
@@ -46,10 +48,11 @@ export function withTimeoutFor(queue: sst.aws.Queue, name: string, lambda: Args)
 }
 
 /**
- * Lambda compares the two timeouts only when a mapping is created or changed. So a function whose
- * timeout was raised later does run, and may need that time.
+ * Whether the deployed function already has this timeout and an event source mapping. Lambda
+ * compares the function's timeout with the queue's only when a mapping is created or changed. So a
+ * function whose timeout was raised later does run, and may need that time.
  */
-function readsQueueWith(name: string, timeoutSeconds: number): boolean {
+function isDeployedWithTimeout(name: string, timeoutSeconds: number): boolean {
   const deployed = readDeployed();
   if (deployed === undefined) {
     warnOfInsides(

@@ -10,13 +10,13 @@ import { protectionOf } from "./tree.ts";
 
 type Opts = $util.ComponentResourceOptions;
 
-/** @param part its name */
+/** Gives the resource options of a part of the component, by the part's name. */
 export type OptionsOf = (part: string) => Opts;
 
 export interface PartOptions {
   /** For a queue, topic or table. Its `subscribe` passes on a provider only if that is in these options. */
   readonly ofChild: OptionsOf;
-  /** It has no parent, so that SST declares it in `Resource`. */
+  /** For a subscriber's inbox. That table has no parent, so that SST declares it in `Resource`. */
   readonly ofSubscriberInbox: OptionsOf;
 }
 
@@ -42,19 +42,27 @@ export function createPartOptions(
   }
   // If the app gives the component another provider, the parts that had the old one move with it.
   // The schedule depends on nearly everything, so it also has the old one after a failed deploy.
-  const schedule = deployed.find((one) => one.urn.endsWith(`${SCHEDULE}::${name}SweeperSchedule`));
-  const ofComponent = [provider && $util.resourceName(provider), schedule?.provider].filter(
+  const schedule = deployed.find((resource) =>
+    resource.urn.endsWith(`${SCHEDULE}::${name}SweeperSchedule`),
+  );
+  const componentProviders = [provider && $util.resourceName(provider), schedule?.provider].filter(
     Boolean,
   );
-  const stays = (matches: (one: DeployedResource) => boolean): boolean =>
-    deployed.some((one) => matches(one) && !ofComponent.includes(one.provider));
-  if ($dev && provider) uploadStubWith(provider, (stub) => stays((one) => one.name === stub));
+  const staysOnOtherProvider = (matches: (resource: DeployedResource) => boolean): boolean =>
+    deployed.some(
+      (resource) => matches(resource) && !componentProviders.includes(resource.provider),
+    );
+  if ($dev && provider)
+    uploadStubWith(provider, (stub) => staysOnOtherProvider((resource) => resource.name === stub));
 
   return {
     ofChild(part) {
-      const isItsSubscription = (one: DeployedResource) =>
-        one.name.startsWith(`${part}Subscriber`) && SUBSCRIPTION.test(one.urn);
-      return { parent: component, provider: stays(isItsSubscription) ? undefined : provider };
+      const isItsSubscription = (resource: DeployedResource) =>
+        resource.name.startsWith(`${part}Subscriber`) && SUBSCRIPTION.test(resource.urn);
+      return {
+        parent: component,
+        provider: staysOnOtherProvider(isItsSubscription) ? undefined : provider,
+      };
     },
     ofSubscriberInbox(part) {
       const urn = `::${TABLE}::${part}Table`;
@@ -62,7 +70,9 @@ export function createPartOptions(
       if (protection === "unknown" && protect === undefined) checkUnprotected(name, part, urn);
       const isProtected = protection === "unknown" ? protect : protection === "protected";
       return {
-        provider: stays((one) => one.urn.endsWith(urn)) ? undefined : provider,
+        provider: staysOnOtherProvider((resource) => resource.urn.endsWith(urn))
+          ? undefined
+          : provider,
         protect: isProtected || undefined,
         // `false` would override the app's `removal`, which retains tables.
         retainOnDelete: retainOnDelete || undefined,
@@ -72,7 +82,8 @@ export function createPartOptions(
 }
 
 /**
- * For a component whose protection is unknown. It may have it from its parent, or from a transform.
+ * For a component whose protection is unknown. The component may be protected by its parent, or by
+ * a transform.
  *
  * @param urn the end of the inbox's URN
  * @throws VisibleError unless the state shows that the inbox has no protection to lose
@@ -81,7 +92,10 @@ function checkUnprotected(name: string, inbox: string, urn: string): void {
   const cause = `Todoke cannot see whether ${name} is protected`;
   const fix = "Set protect to true or false in the third argument of new Todoke.";
   const deployed = readDeployed();
-  if (!deployed || deployed.some((one) => one.urn.endsWith(urn) && one.isProtected)) {
+  if (
+    !deployed ||
+    deployed.some((resource) => resource.urn.endsWith(urn) && resource.isProtected)
+  ) {
     throw new VisibleError(
       insidesText(`${cause}. The deploy could unprotect ${inbox}, and is refused. ${fix}`),
     );
@@ -93,13 +107,17 @@ function checkUnprotected(name: string, inbox: string, urn: string): void {
  * SST uploads its stub once for each region, and ignores a provider that a function inherits. The
  * stub of the default region is left alone, because the app's own functions share it.
  */
-function uploadStubWith(provider: $util.ProviderResource, stays: (stub: string) => boolean): void {
+function uploadStubWith(
+  provider: $util.ProviderResource,
+  staysOnOtherProvider: (stub: string) => boolean,
+): void {
   const region: $util.Input<string | undefined> = Reflect.get(provider, "region");
-  $output(region).apply((own) => {
-    if (!own || own === process.env.SST_AWS_REGION) return;
-    const start = `devbridgecode${own.replaceAll("-", "")}`;
+  $output(region).apply((providerRegion) => {
+    if (!providerRegion || providerRegion === process.env.SST_AWS_REGION) return;
+    const start = `devbridgecode${providerRegion.replaceAll("-", "")}`;
     $transform(aws.s3.BucketObjectv2, (_, opts, stub) => {
-      if (opts && stub.toLowerCase().startsWith(start) && !stays(stub)) opts.provider ??= provider;
+      if (opts && stub.toLowerCase().startsWith(start) && !staysOnOtherProvider(stub))
+        opts.provider ??= provider;
     });
   });
 }
@@ -111,12 +129,12 @@ export function warnOfDistantInbox(
   queue: sst.aws.Queue,
 ): void {
   $resolve([inbox.arn, queue.arn]).apply((arns) => {
-    const [ofInbox, ofQueue] = arns
+    const [inboxLocation, queueLocation] = arns
       .map((arn) => arn.split(":"))
       .map(([, , , region, account]) => `${region} (account ${account})`);
-    if (ofInbox === ofQueue) return;
+    if (inboxLocation === queueLocation) return;
     warn(
-      `${name} runs in ${ofQueue}, and cannot reach its inbox in ${ofInbox}. Todoke does not move an existing inbox. To get a new, empty one, give the subscriber transform: { inbox: (_, opts) => { opts.provider = provider; } }. A protected inbox must be unprotected first.`,
+      `${name} runs in ${queueLocation}, and cannot reach its inbox in ${inboxLocation}. Todoke does not move an existing inbox. To get a new, empty one, give the subscriber transform: { inbox: (_, opts) => { opts.provider = provider; } }. A protected inbox must be unprotected first.`,
     );
   });
 }

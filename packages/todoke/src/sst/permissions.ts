@@ -33,49 +33,56 @@ export interface SubscriberStorage {
   readonly inbox: sst.aws.Dynamo;
 }
 
-/** Reads the key from the resource, so it is found wherever the app has set it. */
-function targetOf({ arn, nodes }: Storage): $util.Output<Target> {
+/**
+ * The ARN and KMS key of a table, queue or topic. The key is read from the provider's resource, so
+ * it is found wherever the app has set it.
+ */
+function toTarget({ arn, nodes }: Storage): $util.Output<Target> {
   if ("table" in nodes) {
-    return $output({ arn, key: nodes.table.serverSideEncryption.apply((it) => it?.kmsKeyArn) });
+    return $output({
+      arn,
+      key: nodes.table.serverSideEncryption.apply((encryption) => encryption?.kmsKeyArn),
+    });
   }
   return $output({ arn, key: ("queue" in nodes ? nodes.queue : nodes.topic).kmsMasterKeyId });
 }
 
-const resourcesOf = (own: Components): $util.Output<Resources> =>
+const toResources = (components: Components): $util.Output<Resources> =>
   $output({
-    inbox: targetOf(own.inbox),
-    ops: targetOf(own.ops),
-    deadLetters: targetOf(own.deadLetters),
-    queue: targetOf(own.queue),
-    deadLetterQueue: targetOf(own.deadLetterQueue),
-    undelivered: targetOf(own.undelivered),
-    topic: targetOf(own.topic),
+    inbox: toTarget(components.inbox),
+    ops: toTarget(components.ops),
+    deadLetters: toTarget(components.deadLetters),
+    queue: toTarget(components.queue),
+    deadLetterQueue: toTarget(components.deadLetterQueue),
+    undelivered: toTarget(components.undelivered),
+    topic: toTarget(components.topic),
   });
 
-const operatedOf = (
+const toOperated = (
   consumer: Consumer,
   subscribers: $util.Output<SubscriberStorage[]>,
 ): $util.Output<Operated> =>
   $output({
     consumer: { arn: consumer.function.arn },
     mapping: { arn: consumer.mapping.arn },
-    subscribers: subscribers.apply((all) =>
-      all.map(({ queue, inbox }) => ({ queue: targetOf(queue), inbox: targetOf(inbox) })),
+    subscribers: subscribers.apply((storages) =>
+      storages.map(({ queue, inbox }) => ({ queue: toTarget(queue), inbox: toTarget(inbox) })),
     ),
   });
 
 /**
- * For a link. Its list of permissions is fixed before the queue's key is known. Without a key, the
- * second permission repeats the first.
+ * The permissions in the component's link, for a function that sends events. A link's number of
+ * permissions is fixed before the queue's KMS key is known. So there are always two: without a key,
+ * the second repeats the first.
  */
 export function producerPermissions(queue: sst.aws.Queue): Permission[] {
-  const statements = targetOf(queue).apply(producerStatements);
+  const statements = toTarget(queue).apply(producerStatements);
   return [0, -1].map((index) => {
-    const field = <Name extends keyof Statement>(name: Name) =>
-      statements.apply((all) => all.at(index)?.[name] ?? []);
+    const selectField = <Name extends keyof Statement>(name: Name) =>
+      statements.apply((resolved) => resolved.at(index)?.[name] ?? []);
     // SST's type has no outputs in `actions`, but it resolves them as in the other fields.
-    const actions = field("actions") as unknown as string[];
-    return { actions, resources: field("resources"), conditions: field("conditions") };
+    const actions = selectField("actions") as unknown as string[];
+    return { actions, resources: selectField("resources"), conditions: selectField("conditions") };
   });
 }
 
@@ -83,46 +90,46 @@ export const readerPermissions = (
   queue: sst.aws.Queue,
   tables: readonly sst.aws.Dynamo[],
 ): Permissions =>
-  $output({ queue: targetOf(queue), tables: tables.map(targetOf) }).apply((all) =>
-    readerStatements(all.queue, all.tables),
+  $output({ queue: toTarget(queue), tables: tables.map(toTarget) }).apply((targets) =>
+    readerStatements(targets.queue, targets.tables),
   );
 
-export const consumerPermissions = (own: Components): Permissions =>
-  resourcesOf(own).apply(consumerStatements);
+export const consumerPermissions = (components: Components): Permissions =>
+  toResources(components).apply(consumerStatements);
 
 export const subscriberPermissions = (
-  used: Pick<Components, keyof SubscriberResources>,
+  components: Pick<Components, keyof SubscriberResources>,
 ): Permissions =>
   $output({
-    inbox: targetOf(used.inbox),
-    ops: targetOf(used.ops),
-    queue: targetOf(used.queue),
-    undelivered: targetOf(used.undelivered),
+    inbox: toTarget(components.inbox),
+    ops: toTarget(components.ops),
+    queue: toTarget(components.queue),
+    undelivered: toTarget(components.undelivered),
   }).apply(subscriberStatements);
 
 export const sweeperPermissions = (
-  own: Components,
+  components: Components,
   consumer: Consumer,
   subscribers: $util.Output<SubscriberStorage[]>,
   alertTopic: sst.aws.SnsTopic | undefined,
 ): Permissions =>
   $output({
-    own: resourcesOf(own),
-    operated: operatedOf(consumer, subscribers),
-    alertTopics: alertTopic ? [targetOf(alertTopic)] : [],
-  }).apply((all) => sweeperStatements(all.own, all.operated, all.alertTopics));
+    own: toResources(components),
+    operated: toOperated(consumer, subscribers),
+    alertTopics: alertTopic ? [toTarget(alertTopic)] : [],
+  }).apply((targets) => sweeperStatements(targets.own, targets.operated, targets.alertTopics));
 
 export const apiPermissions = (
-  own: Components,
+  components: Components,
   consumer: Consumer,
   subscribers: $util.Output<SubscriberStorage[]>,
   tables: readonly sst.aws.Dynamo[],
 ): Permissions =>
   $output({
-    own: resourcesOf(own),
-    operated: operatedOf(consumer, subscribers),
-    tables: tables.map(targetOf),
-  }).apply((all) => apiStatements(all.own, all.operated, all.tables));
+    own: toResources(components),
+    operated: toOperated(consumer, subscribers),
+    tables: tables.map(toTarget),
+  }).apply((targets) => apiStatements(targets.own, targets.operated, targets.tables));
 
 /**
  * A queue's policy: SNS may send from one topic. Without the condition, any AWS customer could

@@ -1,5 +1,6 @@
-// Holds a component back until its settings are checked. An error alone does not do that: Pulumi goes
-// on with what the app has declared, and `subscribe` comes after `new Todoke`.
+// Makes the deploy wait with a component's resources until its settings are checked. Throwing an
+// error is not enough: Pulumi still creates what the app has already declared, and the checks of
+// `subscribe` come after `new Todoke`.
 import { throwIfFault } from "./checks.ts";
 
 type Opts = $util.ComponentResourceOptions;

@@ -1,3 +1,5 @@
+// Deploys a reader: a Lambda function that processes a queue, with its event source mapping. The
+// consumer and each subscriber are readers.
 import { limits } from "@todoke/core/base/limits";
 import { LINK_PREFIX, tableKeysVariable, type Variables } from "@todoke/functions/variables";
 import type { ReaderArgs } from "./args.ts";
@@ -24,7 +26,10 @@ interface ReaderOptions {
   readonly batchSize: number;
   readonly keepsRuntime?: boolean;
   readonly transform?: Transform<sst.aws.FunctionArgs> | undefined;
-  /** What must exist before the first message is read. It is called when the function exists. */
+  /**
+   * Returns the resources that must exist before the first message is read. It is called when the
+   * function exists.
+   */
   readonly startAfter?: () => $util.Resource[];
 }
 
@@ -42,12 +47,12 @@ export function createReader(
   opts: $util.ComponentResourceOptions,
 ): QueueFunction {
   const { queue, reader, tables, permissions, timeoutSeconds, batchSize, startAfter } = options;
-  const given = typeof reader === "string" ? { handler: reader } : reader;
-  checkHandler(name, given);
-  if (given.architecture) noteChosenArchitecture(name);
+  const appArgs = typeof reader === "string" ? { handler: reader } : reader;
+  checkHandler(name, appArgs);
+  if (appArgs.architecture) noteChosenArchitecture(name);
   const [args, functionOpts] = transformFunction(
     name,
-    { ...defaults, ...given, timeout: `${timeoutSeconds} seconds` },
+    { ...defaults, ...appArgs, timeout: `${timeoutSeconds} seconds` },
     opts,
     options.transform,
   );
@@ -55,16 +60,16 @@ export function createReader(
   const lambdaFunction = createFunction(name, args, functionOpts, {
     ownLinks: options.ownLinks,
     keepsRuntime: options.keepsRuntime,
-    environment: environmentOf(name, given.link, options),
+    environment: buildEnvironment(name, appArgs.link, options),
     // Without the tables' keys, the function uses the keys of the ElectroDB entities.
-    optionalVariables: keysOf(tables),
-    permissions: $output([permissions, readerPermissions(queue, tables)]).apply((all) =>
-      all.flat(),
+    optionalVariables: buildTableKeysVariable(tables),
+    permissions: $output([permissions, readerPermissions(queue, tables)]).apply((lists) =>
+      lists.flat(),
     ),
     // With the source map, an error in a definition names the app's file and line. An app with
     // settings of its own may need the modules that `appCode` leaves out.
-    nodejs: { sourcemap: true, minify: true, ...(given.nodejs === undefined && appCode.nodejs) },
-    transform: given.transform?.role ? undefined : appCode.transform,
+    nodejs: { sourcemap: true, minify: true, ...(appArgs.nodejs === undefined && appCode.nodejs) },
+    transform: appArgs.transform?.role ? undefined : appCode.transform,
     lastTransform: live ? { function: shrinkStub } : undefined,
     complete: (lambda) => withTimeoutFor(queue, name, lambda),
   });
@@ -82,7 +87,7 @@ export function createReader(
       },
       transform: {
         eventSourceMapping: (args, mappingOptions) => {
-          args.functionName = targetOf(invoked, args.functionName);
+          args.functionName = chooseMappingTarget(invoked, args.functionName);
           if (maximumConcurrency) args.scalingConfig = { maximumConcurrency };
           // A deploy must not resume a function that an operator has paused. Only a deploy that
           // replaces the mapping, for example with another `queue`, ends the pause.
@@ -102,25 +107,29 @@ export function createReader(
 
 /**
  * With `versioning`, the mapping must name the published version: provisioned concurrency belongs to
- * it, and the plain name runs `$LATEST`. Not through `subscribe`, where older SSTs drop the version.
+ * it, and the plain name runs `$LATEST`. The version is not passed to `subscribe`, because older
+ * versions of SST drop it there.
  */
-function targetOf({ nodes }: sst.aws.Function, latest: $util.Input<string>): $util.Output<string> {
+function chooseMappingTarget(
+  { nodes }: sst.aws.Function,
+  latest: $util.Input<string>,
+): $util.Output<string> {
   return nodes.function.publish.apply((isPublished) =>
     isPublished ? nodes.function.qualifiedArn : $output(latest),
   );
 }
 
-function environmentOf(
+function buildEnvironment(
   name: string,
   link: ReaderArgs["link"],
   { tables, variables }: ReaderOptions,
 ): $util.Output<Record<string, string>> {
-  const all = $output({
+  const sources = $output({
     own: variables,
     business: sst.Linkable.env([...tables]),
     linked: sst.Linkable.env(link ?? []),
   });
-  return all.apply(({ own, business, linked }): Record<string, string> => {
+  return sources.apply(({ own, business, linked }): Record<string, string> => {
     const taken = Object.keys({ ...business, ...linked }).find((link) => link in own);
     if (taken !== undefined) {
       throw new VisibleError(
@@ -131,13 +140,13 @@ function environmentOf(
   });
 }
 
-function keysOf(tables: readonly sst.aws.Dynamo[]): $util.Output<Variables> {
+function buildTableKeysVariable(tables: readonly sst.aws.Dynamo[]): $util.Output<Variables> {
   const keys = tables.map(({ nodes: { table } }) => ({
     table: table.name,
     key: [table.hashKey, table.rangeKey],
   }));
-  return $output(keys).apply((all) => {
-    const byTable = all.map(({ table, key }) => [table, key.filter(Boolean)]);
+  return $output(keys).apply((resolved) => {
+    const byTable = resolved.map(({ table, key }) => [table, key.filter(Boolean)]);
     return tableKeysVariable(Object.fromEntries(byTable));
   });
 }

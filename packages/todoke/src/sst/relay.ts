@@ -1,5 +1,7 @@
-// In a stage of `sst dev`, a live function is a stub that reports a success when `sst dev` is not
-// running. So it never reads a queue itself: a relay does, and turns that answer into a failure.
+// In a stage of `sst dev`, a live function runs on the developer's machine, and Lambda has only a
+// stub. The stub reports a success when `sst dev` is not running, which would delete the messages.
+// So a second function, the relay, reads the queue, invokes the stub, and turns that answer into a
+// failure.
 // When `sst dev` runs again, the waiting messages continue within about six minutes.
 import { createFunction } from "./create-function.ts";
 import { onLambda, ownCode, ownHandler } from "./functions.ts";
@@ -16,7 +18,10 @@ const MAX_TIMEOUT_SECONDS = 900;
  */
 export const LIVE_CONCURRENCY = 2;
 
-/** It can be wrongly true, for `dev` as an output or from `$transform`. A relay does no harm then. */
+/**
+ * The result can be wrongly true if `dev` is an output, or is set by `$transform`. A needless relay
+ * does no harm.
+ */
 export const isLive = ({ dev, live }: sst.aws.FunctionArgs): boolean =>
   $dev && dev !== false && live !== false;
 
@@ -37,8 +42,8 @@ export function createRelay(
   // An app may have both "Mail" and "MailRelay".
   const relay = `${name}TodokeRelay`;
   reserveName(relay, live);
-  // Longer than the function's, so that it gets that function's answer or its timeout.
-  // Lambda allows no more than the queue's visibility timeout.
+  // The relay's timeout is longer than the live function's, so that the relay sees that function
+  // answer or time out. Lambda allows no more than the queue's visibility timeout.
   const timeout = $output([
     live.nodes.function.timeout,
     queue.nodes.queue.visibilityTimeoutSeconds,

@@ -4,33 +4,35 @@ import { VisibleError } from "./checks.ts";
 import { declaredBeside } from "./tree.ts";
 
 /** The components that SST builds in a folder with their name. */
-const BUILT = [sst.aws.Function, sst.cloudflare.Worker];
+const BUILT_COMPONENTS = [sst.aws.Function, sst.cloudflare.Worker];
 
-const folder = (name: string): string => folderOf(name, $cli.paths.root);
+const toBuildFolder = (name: string): string => folderOf(name, $cli.paths.root);
 
 /** The folders of Todoke's functions. A value becomes true when that function is created. */
 const reserved = new Map<string, boolean>();
 
 /**
- * Call it before Todoke creates that function, with no `await` in between.
+ * Reserves the name for one of Todoke's functions. Call this before that function is created, with
+ * no `await` in between.
  *
  * @param resource any resource of the app
  * @throws VisibleError if a function has that name. A later function with it throws too
  */
 export function reserveName(name: string, resource: $util.Resource): void {
-  if (reserved.has(folder(name))) throw new VisibleError(repeatedNameFault(name));
+  if (reserved.has(toBuildFolder(name))) throw new VisibleError(repeatedNameFault(name));
   const other = declaredBeside(resource).find(
-    (one) =>
-      BUILT.some((kind) => one.resource instanceof kind) && folder(one.name) === folder(name),
+    (declared) =>
+      BUILT_COMPONENTS.some((kind) => declared.resource instanceof kind) &&
+      toBuildFolder(declared.name) === toBuildFolder(name),
   );
   if (other) throw new VisibleError(sharedNameFault(other.name));
-  reserved.set(folder(name), false);
+  reserved.set(toBuildFolder(name), false);
 }
 
 function refuseSecondUse(_args: unknown, _opts: unknown, name: string): void {
-  const isCreated = reserved.get(folder(name));
+  const isCreated = reserved.get(toBuildFolder(name));
   if (isCreated) throw new VisibleError(sharedNameFault(name));
-  if (isCreated === false) reserved.set(folder(name), true);
+  if (isCreated === false) reserved.set(toBuildFolder(name), true);
 }
 
 $transform(sst.aws.Function, refuseSecondUse);

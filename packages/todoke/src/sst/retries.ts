@@ -8,7 +8,8 @@ const VISIBILITY_SECONDS = 30;
  * How SQS retries the messages of a queue. It is read from the deployed queue,
  * because the app may have supplied or transformed it.
  *
- * @param isQuick gets the receives that the queue allows
+ * @param isQuick decides whether there are quick retries, from the number of receives that the
+ * queue allows
  */
 export function retriesOf(
   queue: sst.aws.Queue,

@@ -1,5 +1,6 @@
-// On an app's own router, the dashboard takes every path of its domain. If a site has the same
-// domain, or neither has one, SST's router serves only one of them, and reports no error.
+// Refuses a deploy in which the dashboard and a site would have the same address. On an app's own
+// router, the dashboard takes every path of its domain. If a site has the same domain, or neither
+// has one, SST's router serves only one of them, and reports no error.
 import { sharedRouteFault } from "../args/function-names.ts";
 import { VisibleError } from "./checks.ts";
 import { warnOfInsides } from "./insides.ts";
@@ -16,7 +17,7 @@ interface Route {
 /** SST adds a dashboard's route late, so two dashboards would not find each other in Pulumi's tree. */
 const dashboards: Route[] = [];
 
-const unreadRoutes = (name: string): string =>
+const describeUnreadRoutes = (name: string): string =>
   `Todoke cannot read the routes on the router of ${name}. Check yourself that no site has the dashboard's address, or the name of its function.`;
 
 /**
@@ -30,16 +31,16 @@ export function checkRoute(
   { instance, domain = "" }: { instance: sst.aws.Router; domain?: string },
   declared: $util.Output<unknown>,
 ): $util.Output<void> {
-  if (!("_kvStoreArn" in instance)) return $output(warnOfInsides(unreadRoutes(name)));
-  const own = { name: `${name}'s dashboard`, store: instance._kvStoreArn };
+  if (!("_kvStoreArn" in instance)) return $output(warnOfInsides(describeUnreadRoutes(name)));
+  const ownRoute = { name: `${name}'s dashboard`, store: instance._kvStoreArn };
   const earlier = [...dashboards];
-  dashboards.push({ ...own, entry: $interpolate`url,,${domain},` });
-  const others = declared.apply(() => $output([...earlier, ...routesBeside(instance)]));
-  return $output({ store: own.store, host: domain, routes: others }).apply(
+  dashboards.push({ ...ownRoute, entry: $interpolate`url,,${domain},` });
+  const others = declared.apply(() => $output([...earlier, ...listDeclaredRoutes(instance)]));
+  return $output({ store: ownRoute.store, host: domain, routes: others }).apply(
     ({ store, host, routes }) => {
       if (routes.some((route) => route.store === store && route.name === `${name}Api`))
         throw new VisibleError(sharedRouteFault(`${name}Api`));
-      const taken = routes.find((route) => route.store === store && isRootOf(host, route.entry));
+      const taken = routes.find((route) => route.store === store && isRootRoute(host, route.entry));
       if (taken === undefined) return;
       throw new VisibleError(
         `${name}: the dashboard would have the same address on the router as ${taken.name}, and one would hide the other. Give dashboard.router a domain that nothing else uses, or remove dashboard.router.`,
@@ -49,26 +50,30 @@ export function checkRoute(
 }
 
 /**
- * `checkRoute` passes if it finds no route. So this tests the search with the dashboard's own route.
+ * Warns if Todoke cannot read SST's routes. `checkRoute` would then find no route, and pass. So
+ * this tests the search with the dashboard's own route, which must exist.
  *
- * @param url the dashboard's. SST has declared the route when that is known
+ * @param url the dashboard's URL. When that is known, SST has declared the route
  */
 export function warnOfUnreadRoutes(name: string, router: sst.aws.Router, url: string): void {
   // A transform has taken the dashboard off the router.
   if (url.includes(".lambda-url.")) return;
-  const own = routesBeside(router).find((route) => route.name === `${name}Api`);
-  $output({ store: own?.store, entry: own?.entry }).apply(({ store, entry = "" }) => {
-    if (!store || !/^url(,[^,]*){3}$/.test(entry)) warnOfInsides(unreadRoutes(name));
+  const ownRoute = listDeclaredRoutes(router).find((route) => route.name === `${name}Api`);
+  $output({ store: ownRoute?.store, entry: ownRoute?.entry }).apply(({ store, entry = "" }) => {
+    if (!store || !/^url(,[^,]*){3}$/.test(entry)) warnOfInsides(describeUnreadRoutes(name));
   });
 }
 
-/** A route with the path "/" always wins. It hides the dashboard, and never the app's own site. */
-function isRootOf(domain: string, entry: string): boolean {
+/**
+ * Whether the entry takes every path of the domain. A route with the path "/" does not count: it
+ * always wins, so it hides the dashboard, and never the app's own site.
+ */
+function isRootRoute(domain: string, entry: string): boolean {
   const [, , pattern = "", path] = entry.split(",");
   return path === "" && pattern.replaceAll(".*", "*").replaceAll("\\", "") === domain;
 }
 
-function routesBeside(router: sst.aws.Router): Route[] {
+function listDeclaredRoutes(router: sst.aws.Router): Route[] {
   return declaredBeside(router).flatMap(({ name: declared, resource }) => {
     const name = /^(.*)RoutesUpdate\.sst\.aws\.KvRoutesUpdate$/.exec(declared)?.[1];
     const { store, entry }: Partial<Route> = resource;

@@ -1,5 +1,6 @@
-// What the stage's previous deploy has created. Neither SST nor Pulumi tells a program that. But SST
-// downloads the stage's state before it runs the configuration, and names the folder in a variable.
+// Reads which resources the stage's previous deploy has created. Neither SST nor Pulumi tells a
+// program that. But SST downloads the stage's state before it runs the configuration, and names the
+// folder in a variable.
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { asObject } from "@todoke/core/base/object";
@@ -12,7 +13,7 @@ export interface DeployedResource {
   readonly provider: string | undefined;
   readonly isProtected: boolean;
   readonly inputs: Readonly<Record<string, unknown>>;
-  /** Their URNs. */
+  /** The URNs of the resources that it depends on. */
   readonly dependencies: readonly string[];
 }
 
@@ -30,7 +31,7 @@ interface StoredResource {
 const deployedByFile = new Map<string, readonly DeployedResource[] | undefined>();
 
 /**
- * It reads the state once, because the running deploy changes it.
+ * Reads the state only once, because the running deploy changes it.
  *
  * @returns an empty list for a new stage, and undefined if the state is elsewhere or has another form
  */
@@ -40,7 +41,7 @@ export function readDeployed(): readonly DeployedResource[] | undefined {
   const file = join(folder, ".pulumi/stacks", $app.name, `${$app.stage}.json`);
   if (!deployedByFile.has(file)) {
     // An entry with `delete` was replaced, and waits for its removal.
-    const current = resourcesIn(readJson(file))?.filter((one) => !one.delete);
+    const current = parseResources(readJson(file))?.filter((resource) => !resource.delete);
     deployedByFile.set(file, current?.map(toDeployed));
   }
   return deployedByFile.get(file);
@@ -54,19 +55,30 @@ function readJson(file: string): unknown {
   }
 }
 
-/** A state of another form must not look like a new stage, or like one without providers. */
-function resourcesIn(state: unknown): StoredResource[] | undefined {
+/**
+ * @returns undefined for a state of another form, which must not look like a new stage, or like a
+ * stage without providers
+ */
+function parseResources(state: unknown): StoredResource[] | undefined {
   const { checkpoint } = asObject(state);
   if (!(checkpoint instanceof Object)) return undefined;
   const { resources } = asObject(asObject(checkpoint).latest);
-  if (!Array.isArray(resources)) return namesResource(state) ? undefined : [];
+  if (!Array.isArray(resources)) return mentionsResource(state) ? undefined : [];
   if (!resources.every(isStoredResource)) return undefined;
-  const ofAws = resources.filter(({ urn, external }) => !external && /(::|\$)aws:\w+\//.test(urn));
-  return ofAws.length === 0 || ofAws.some(({ provider }) => provider) ? resources : undefined;
+  const awsResources = resources.filter(
+    ({ urn, external }) => !external && /(::|\$)aws:\w+\//.test(urn),
+  );
+  return awsResources.length === 0 || awsResources.some(({ provider }) => provider)
+    ? resources
+    : undefined;
 }
 
-/** Pulumi leaves out an empty list. After an interrupted first deploy, there may be only operations. */
-const namesResource = (state: unknown): boolean =>
+/**
+ * Tells an empty state from one of another form. Pulumi leaves out an empty list of resources.
+ * After an interrupted first deploy, the state may have only pending operations, which do not
+ * count.
+ */
+const mentionsResource = (state: unknown): boolean =>
   JSON.stringify(state, (key, value) =>
     key === "pending_operations" ? undefined : value,
   ).includes("urn:pulumi:");

@@ -1,5 +1,5 @@
-// What each function may do, by action. SST's links would grant `dynamodb:*` and `sqs:*`.
-// `TransactWriteItems` is authorised by the actions of its items:
+// The IAM statements of each function of the SST component, by action. SST's links would grant
+// `dynamodb:*` and `sqs:*`. `TransactWriteItems` is authorised by the actions of its items:
 // https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis-iam.html
 //
 // This file uses neither SST nor Pulumi, so that tests without a deploy can check calls against it.
@@ -50,7 +50,7 @@ const lambda = allow("lambda");
 const sns = allow("sns");
 const sqs = allow("sqs");
 
-const indexesOf = ({ arn }: Target): Target => ({ arn: `${arn}/index/*` });
+const toIndexesTarget = ({ arn }: Target): Target => ({ arn: `${arn}/index/*` });
 
 export const producerStatements = (queue: Target): Statement[] =>
   toStatements([sqs(["SendMessage"], queue)]);
@@ -71,7 +71,7 @@ export const readerStatements = (queue: Target, tables: readonly Target[]): Stat
       ],
       ...tables,
     ),
-    dynamodb(["Query"], ...tables.map(indexesOf)),
+    dynamodb(["Query"], ...tables.map(toIndexesTarget)),
     sqs(
       ["ReceiveMessage", "DeleteMessage", "GetQueueAttributes", "ChangeMessageVisibility"],
       queue,
@@ -86,7 +86,7 @@ export const consumerStatements = (own: Resources): Statement[] =>
     sns(["Publish", "GetTopicAttributes"], own.topic),
   ]);
 
-/** The subscriber's own inbox. The others are the component's. */
+/** `inbox` is the subscriber's own inbox. The other resources are the component's. */
 export type SubscriberResources = Pick<Resources, "inbox" | "ops" | "queue" | "undelivered">;
 
 export const subscriberStatements = ({
@@ -123,7 +123,7 @@ const lacksTagConditions = ({ arn }: Target): boolean =>
   WITHOUT_TAG_CONDITIONS.includes(arn.split(":")[3] ?? "");
 
 /** For the overview and operators' actions. The API starts a job, and the sweeper function continues it. */
-function actionGrants(own: Resources, operated: Operated): Grant[] {
+function buildActionGrants(own: Resources, operated: Operated): Grant[] {
   const { consumer, mapping, subscribers } = operated;
   const { inbox, ops, deadLetters, queue, topic } = own;
   // Any queue of the account may subscribe to the topic, and the dashboard shows its backlog.
@@ -136,9 +136,9 @@ function actionGrants(own: Resources, operated: Operated): Grant[] {
       ops,
       deadLetters,
     ),
-    dynamodb(["Query"], ...[inbox, ops, deadLetters].map(indexesOf)),
+    dynamodb(["Query"], ...[inbox, ops, deadLetters].map(toIndexesTarget)),
     // The overview reads a short backlog with one call, and a small inbox too.
-    dynamodb(["Scan"], indexesOf(inbox)),
+    dynamodb(["Scan"], toIndexesTarget(inbox)),
     sqs(["SendMessage"], queue),
     sqs(
       ["ReceiveMessage", "ChangeMessageVisibility", "DeleteMessage", "SendMessage"],
@@ -154,8 +154,12 @@ function actionGrants(own: Resources, operated: Operated): Grant[] {
         { test: "StringEquals", variable: "aws:ResourceTag/todoke:ops", values: [opsName] },
       ],
     },
-    // Not in every region: each ARN counts towards the size of the role's policy.
-    sqs(["SendMessage"], ...subscribers.map((one) => one.queue).filter(lacksTagConditions)),
+    // Queues are named by ARN only in the regions where the tag does not work, because each ARN
+    // counts towards the size of the role's policy.
+    sqs(
+      ["SendMessage"],
+      ...subscribers.map((subscriber) => subscriber.queue).filter(lacksTagConditions),
+    ),
     sns(["Publish", "GetTopicAttributes", "ListSubscriptionsByTopic"], topic),
     // A subscription's ARN is that of its topic with one more part.
     sns(["GetSubscriptionAttributes"], topic, { arn: `${topic.arn}:*` }),
@@ -168,10 +172,12 @@ function actionGrants(own: Resources, operated: Operated): Grant[] {
 }
 
 /**
- * What the queues' tag and the inboxes' policies allow. The queues' keys are also needed to read
- * undelivered notifications: a message that SQS has moved keeps its key.
+ * What the sweeper and the API may already do through the tag of the subscribers' queues and the
+ * policies of their inboxes. It is listed here to get the permissions for the KMS keys. The queues'
+ * keys are also needed to read undelivered notifications: a message that SQS has moved keeps its
+ * key.
  */
-const onSubscribers = ({ subscribers }: Operated): Grant[] =>
+const listSubscriberGrants = ({ subscribers }: Operated): Grant[] =>
   subscribers.flatMap(({ queue, inbox }) => [
     sqs(["SendMessage"], queue),
     dynamodb(["Scan"], inbox),
@@ -184,14 +190,14 @@ export const sweeperStatements = (
 ): Statement[] =>
   toStatements(
     [
-      ...actionGrants(own, operated),
-      // It writes the receipts of inbox rows that have none.
+      ...buildActionGrants(own, operated),
+      // The sweeper writes the receipts of inbox rows that have none.
       dynamodb(["BatchWriteItem"], own.inbox),
       sns(["Publish"], ...alertTopics),
       // For the names of refused webhooks.
       allow("cloudwatch")(["GetMetricData"], { arn: "*" }),
     ],
-    onSubscribers(operated),
+    listSubscriberGrants(operated),
   );
 
 export const apiStatements = (
@@ -201,12 +207,12 @@ export const apiStatements = (
 ): Statement[] =>
   toStatements(
     [
-      ...actionGrants(own, operated),
+      ...buildActionGrants(own, operated),
       dynamodb(["GetItem"], ...tables),
-      // It searches reasons and errors for personal data.
+      // The API searches reasons and errors for personal data.
       dynamodb(["Scan"], own.ops),
     ],
-    onSubscribers(operated),
+    listSubscriberGrants(operated),
   );
 
 /**
@@ -220,7 +226,7 @@ export const subscriberInboxActions = {
   api: ["dynamodb:Scan", "dynamodb:BatchGetItem", "dynamodb:UpdateItem"],
 };
 
-/** @param grantedElsewhere only their keys are added */
+/** @param grantedElsewhere these get no statements, except for their KMS keys */
 function toStatements(
   grants: readonly Grant[],
   grantedElsewhere: readonly Grant[] = [],
@@ -232,7 +238,7 @@ function toStatements(
       resources: targets.map(({ arn }) => arn),
       ...(conditions && { conditions }),
     }));
-  return [...statements, ...keyStatements([...grants, ...grantedElsewhere])];
+  return [...statements, ...buildKeyStatements([...grants, ...grantedElsewhere])];
 }
 
 /**
@@ -242,16 +248,22 @@ function toStatements(
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
  */
-function keyStatements(grants: readonly Grant[]): Statement[] {
+function buildKeyStatements(grants: readonly Grant[]): Statement[] {
   return [...new Set(grants.map(({ service }) => service))].flatMap((service): Statement | [] => {
-    const withKeys = grants.filter((one) => one.service === service && one.targets.some(keyArnOf));
+    const withKeys = grants.filter(
+      (grant) => grant.service === service && grant.targets.some(findKeyArn),
+    );
     if (withKeys.length === 0) return [];
-    const keys = withKeys.flatMap(({ targets }) => targets).flatMap((one) => keyArnOf(one) ?? []);
-    const sends = withKeys.some(({ actions }) => actions.some((one) => SENDING.includes(one)));
+    const keys = withKeys
+      .flatMap(({ targets }) => targets)
+      .flatMap((target) => findKeyArn(target) ?? []);
+    const sends = withKeys.some(({ actions }) =>
+      actions.some((action) => SENDING_ACTIONS.includes(action)),
+    );
     return {
       actions: sends ? ["kms:Decrypt", "kms:GenerateDataKey"] : ["kms:Decrypt"],
       resources: [...new Set(keys)],
-      // The function cannot use the key itself.
+      // The function can use the key only through the service, and not directly.
       conditions: [
         { test: "StringLike", variable: "kms:ViaService", values: [`${service}.*.amazonaws.com`] },
       ],
@@ -259,10 +271,10 @@ function keyStatements(grants: readonly Grant[]): Statement[] {
   });
 }
 
-const SENDING = ["SendMessage", "Publish"];
+const SENDING_ACTIONS = ["SendMessage", "Publish"];
 
 /** @returns undefined without a key, and for an AWS-managed one, which every role may use */
-function keyArnOf({ arn, key }: Target): string | undefined {
+function findKeyArn({ arn, key }: Target): string | undefined {
   if (!key || key.includes("alias/aws/")) return undefined;
   const [, partition, , region, account] = (key.startsWith("arn:") ? key : arn).split(":");
   // An alias cannot stand for its key in a policy, and it can move to another key.

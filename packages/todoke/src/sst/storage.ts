@@ -20,11 +20,12 @@ import { transformLast } from "./tree.ts";
  * the topic. It may have removed a subscription by then.
  */
 const withProtection = (opts: $util.ComponentResourceOptions): $util.ComponentResourceOptions =>
-  // `protect: false` would override the protection that it inherits from the component.
+  // Never set `protect: false`: that would override the protection that the resource inherits from
+  // the component.
   $app.protect ? { ...opts, protect: true } : opts;
 
 /** A change of one of these replaces a table, a queue or a topic. */
-const REPLACING =
+const REPLACING_ARGS =
   /^(name|namePrefix|region|fifo(Queue|Topic)|(hash|range)Key|localSecondaryIndexes|restore.*)$/;
 
 /** What Todoke sets around the app's transform. */
@@ -51,14 +52,15 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
   const part = createPartTransform(name, transform, defaults);
   const last: Transform<Inner> = (_, opts) => {
     warn(part.warning());
-    // A stage of version 0.6 has its resources without the copied arguments, and must keep them.
-    const kept = part.copied().filter((argument) => REPLACING.test(argument));
-    if (kept.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...kept];
+    // A stage that 0.6 has deployed has its resources without the copied arguments. Those that
+    // would replace a resource are ignored, so that the stage keeps it.
+    const ignored = part.copied().filter((argument) => REPLACING_ARGS.test(argument));
+    if (ignored.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...ignored];
   };
   args.transform = { [key]: part.shown };
-  const lostDefault = watchForLostDefault(name, args);
+  const checkLostDefault = watchForLostDefault(name, args);
   afterGlobalTransforms(component, args, () => {
-    warn(lostDefault());
+    warn(checkLostDefault());
     args.transform = {
       [key]: inOrder<Inner>(first, Reflect.get(args.transform ?? {}, key), after, last),
     };
@@ -82,19 +84,19 @@ const plans = new WeakMap<object, QueuePlan>();
 
 export function createQueue(
   name: string,
-  { tags, transform, ...given }: QueueOptions,
-  optionsOf: OptionsOf,
+  { tags, transform, ...queueArgs }: QueueOptions,
+  getPartOptions: OptionsOf,
 ): sst.aws.Queue {
-  const args: sst.aws.QueueArgs = { ...given };
-  const target = asObject(given.dlq).queue;
+  const args: sst.aws.QueueArgs = { ...queueArgs };
+  const target = asObject(queueArgs.dlq).queue;
   let canCompleteLast = false;
-  const first: Transform<aws.sqs.QueueArgs> = (ofSst, { parent }) => {
-    ofSst.messageRetentionSeconds = daysToSeconds(limits.queueRetentionDays);
+  const first: Transform<aws.sqs.QueueArgs> = (sqsArgs, { parent }) => {
+    sqsArgs.messageRetentionSeconds = daysToSeconds(limits.queueRetentionDays);
     // SQS's own default, but the provider's is 256 KiB.
-    ofSst.maxMessageSize = limits.queueMessageBytes;
-    const { fifoQueue, redrivePolicy } = ofSst;
+    sqsArgs.maxMessageSize = limits.queueMessageBytes;
+    const { fifoQueue, redrivePolicy } = sqsArgs;
     canCompleteLast = transformLast<aws.sqs.QueueArgs>(parent, "aws:sqs/queue:Queue", (queue) => {
-      const keepsType = args.fifo === given.fifo && queue.fifoQueue === fifoQueue;
+      const keepsType = args.fifo === queueArgs.fifo && queue.fifoQueue === fifoQueue;
       const keepsTarget =
         asObject(args.dlq).queue === target && queue.redrivePolicy === redrivePolicy;
       if (parent)
@@ -109,7 +111,7 @@ export function createQueue(
     if (!canCompleteLast) queue.tags = completeQueue(queue, tags).tags;
   };
   setTransform(sst.aws.Queue, name, args, "queue", transform, { first, after });
-  const created = new sst.aws.Queue(name, args, withProtection(optionsOf(name)));
+  const created = new sst.aws.Queue(name, args, withProtection(getPartOptions(name)));
   if (!plans.has(created)) {
     plans.set(created, { isAsGiven: false, key: undefined });
     warnOfInsides(
@@ -120,8 +122,9 @@ export function createQueue(
 }
 
 /**
- * Not with a KMS key: if its policy does not allow SNS, messages are dropped silently. A `$transform` must
- * see this setting, because it may add a key to each queue that has no encryption.
+ * Uses SQS's own encryption and not a KMS key: if a key's policy does not allow SNS, messages are
+ * dropped silently. A `$transform` must see this setting, because it may add a key to each queue
+ * that has no encryption.
  */
 function encryptByDefault(queue: aws.sqs.QueueArgs): void {
   if (queue.kmsMasterKeyId === undefined) queue.sqsManagedSseEnabled ??= true;
@@ -147,20 +150,22 @@ function checkTransformedTypes(name: string, queue: aws.sqs.QueueArgs): void {
 }
 
 /** A queue, and whether it is FIFO unless a transform changes that. */
-type Typed = readonly [sst.aws.Queue, $util.Input<boolean | undefined>];
+type TypedQueue = readonly [sst.aws.Queue, $util.Input<boolean | undefined>];
 
 /** Refuses a queue whose dead-letter queue has the other type. */
 export function checkQueueTypes(
   name: string,
-  queue: Typed,
-  deadLetterQueue: Typed,
+  queue: TypedQueue,
+  deadLetterQueue: TypedQueue,
   preflight: Preflight,
 ): void {
   const both = [queue, deadLetterQueue];
-  if (both.some(([one]) => plans.get(one)?.isAsGiven === false)) return;
+  if (both.some(([checked]) => plans.get(checked)?.isAsGiven === false)) return;
   const types = $output(both.map(([, isFifo]) => isFifo));
   preflight.refuse(
-    types.apply(([own, other]) => queueTypeFault(name, Boolean(own), Boolean(other))),
+    types.apply(([isQueueFifo, isDeadLetterFifo]) =>
+      queueTypeFault(name, Boolean(isQueueFifo), Boolean(isDeadLetterFifo)),
+    ),
   );
 }
 
@@ -174,21 +179,21 @@ export function checkKeyForSns(name: string, queue: sst.aws.Queue, preflight: Pr
 export function createTopic(
   name: string,
   { fifo, transform }: { fifo: boolean; transform: Transform<aws.sns.TopicArgs> | undefined },
-  optionsOf: OptionsOf,
+  getPartOptions: OptionsOf,
 ): sst.aws.SnsTopic {
   const args: sst.aws.SnsTopicArgs = { fifo };
   // The AWS-managed key has no monthly fee, and every role that may publish can use it.
   // https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
   const defaults: aws.sns.TopicArgs = { kmsMasterKeyId: "alias/aws/sns" };
   setTransform(sst.aws.SnsTopic, name, args, "topic", transform, { defaults });
-  return new sst.aws.SnsTopic(name, args, withProtection(optionsOf(name)));
+  return new sst.aws.SnsTopic(name, args, withProtection(getPartOptions(name)));
 }
 
 export function createTable(
   name: string,
   definition: Table,
   transform: Transform<aws.dynamodb.TableArgs> | undefined,
-  optionsOf: OptionsOf,
+  getPartOptions: OptionsOf,
 ): sst.aws.Dynamo {
   const args: sst.aws.DynamoArgs = {
     // SST's type asks for mutable arrays, but SST does not change them.
@@ -196,5 +201,5 @@ export function createTable(
     deletionProtection: $app.protect,
   };
   setTransform(sst.aws.Dynamo, name, args, "table", transform);
-  return new sst.aws.Dynamo(name, args, optionsOf(name));
+  return new sst.aws.Dynamo(name, args, getPartOptions(name));
 }

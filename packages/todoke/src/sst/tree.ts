@@ -1,5 +1,6 @@
-// What neither SST nor Pulumi offers, such as a list of the declared resources. This uses private fields
-// of Pulumi. A later Pulumi may change them, so each function checks what it finds.
+// Helpers for what neither SST nor Pulumi offers, such as a list of the declared resources. They
+// use private fields of Pulumi. A later Pulumi may change those, so each function checks what it
+// finds.
 import { asObject } from "@todoke/core/base/object";
 import { warnOfInsides } from "./insides.ts";
 
@@ -10,7 +11,7 @@ interface TreeNode {
   readonly __childResources?: ReadonlySet<$util.Resource>;
 }
 
-const nodeOf = (resource: unknown): TreeNode => asObject(resource);
+const asTreeNode = (resource: unknown): TreeNode => asObject(resource);
 
 export interface Declared {
   readonly name: string;
@@ -19,32 +20,32 @@ export interface Declared {
 
 /** Everything that the app has declared so far. @param resource any resource of the app */
 export function declaredBeside(resource: $util.Resource): Declared[] {
-  const all = descendantsOf(rootOf(resource));
+  const resources = listDescendants(findRoot(resource));
   // The root is Pulumi's stack, so a complete list has the resource itself.
-  if (!all.includes(resource)) {
+  if (!resources.includes(resource)) {
     warnOfInsides(
       "Todoke cannot list the app's resources. Check yourself that none of your functions has the name of one of Todoke's, and that no site has the dashboard's address.",
     );
   }
-  return all.map((one) => ({ name: $util.resourceName(one), resource: one }));
+  return resources.map((declared) => ({ name: $util.resourceName(declared), resource: declared }));
 }
 
-function rootOf(resource: $util.Resource): $util.Resource {
-  const parent = nodeOf(resource).__parentResource;
-  return parent ? rootOf(parent) : resource;
+function findRoot(resource: $util.Resource): $util.Resource {
+  const parent = asTreeNode(resource).__parentResource;
+  return parent ? findRoot(parent) : resource;
 }
 
-function descendantsOf(resource: $util.Resource): $util.Resource[] {
-  const children = nodeOf(resource).__childResources;
+function listDescendants(resource: $util.Resource): $util.Resource[] {
+  const children = asTreeNode(resource).__childResources;
   if (!(children instanceof Set)) return [];
-  return [...children].flatMap((child) => [child, ...descendantsOf(child)]);
+  return [...children].flatMap((child) => [child, ...listDescendants(child)]);
 }
 
-/** It is also protected if it has that option from its parent, or from a transform. */
+/** A resource is also protected if it has the option `protect` from its parent, or from a transform. */
 export function protectionOf(resource: object): "protected" | "unprotected" | "unknown" {
   // Without the option, the field exists and is undefined.
   if (!("__protect" in resource)) return "unknown";
-  const { __protect = false } = nodeOf(resource);
+  const { __protect = false } = asTreeNode(resource);
   if (__protect === true) return "protected";
   return __protect ? "unknown" : "unprotected";
 }
@@ -61,7 +62,7 @@ export function transformLast<Args extends object>(
   type: string,
   change: (args: Args) => Args,
 ): boolean {
-  const { __transformations } = nodeOf(parent);
+  const { __transformations } = asTreeNode(parent);
   if (!Array.isArray(__transformations)) return false;
   __transformations.push((child) =>
     // The type says which arguments it has.
@@ -70,10 +71,14 @@ export function transformLast<Args extends object>(
   return true;
 }
 
-/** For `sst diff`, which does not know the outputs of new resources */
+/**
+ * Replaces a list whose value is not known yet with an empty one. That happens in `sst diff`, which
+ * does not know the outputs of new resources.
+ */
 export function knownOrEmpty(list: $util.Output<object[]>): $util.Output<object[]> {
   const isKnown: unknown = Reflect.get(list, "isKnown");
-  // An output answers an unknown name with another output. Taken for false, it would empty the list.
+  // If Pulumi no longer has `isKnown`, reading it gives another output. That would count as false,
+  // and empty the list.
   if (!(isKnown instanceof Promise)) {
     warnOfInsides(
       "Todoke cannot tell which values are known, so sst diff may show its functions as removed. A deploy keeps them.",

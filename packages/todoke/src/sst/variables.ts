@@ -1,5 +1,7 @@
-// Todoke passes its links as variables. Those that Lambda would refuse go into the file that SST puts
-// beside the code. `Resource` reads both. The others stay, because an app may read a variable itself.
+// Decides how each of Todoke's links reaches a deployed function. Usually it is an environment
+// variable. A link that Lambda would refuse, for its size or its name, goes into the file that SST
+// puts beside the code. `Resource` reads both. The other links stay variables, because an app may
+// read a variable itself.
 // https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html
 import { LINK_PREFIX, linkVariables, type Variables } from "@todoke/functions/variables";
 import { isPlain } from "../args/function-args.ts";
@@ -27,9 +29,9 @@ export interface OwnVariables {
   readonly ownLinks: readonly string[];
 }
 
-const bytesOf = (variables: object): number => Buffer.byteLength(JSON.stringify(variables));
+const countBytes = (variables: object): number => Buffer.byteLength(JSON.stringify(variables));
 
-const without = (variables: object, names: readonly string[]): Variables =>
+const omitVariables = (variables: object, names: readonly string[]): Variables =>
   Object.fromEntries(Object.entries(variables).filter(([name]) => !names.includes(name)));
 
 /** The `bundle` of each function that has one. */
@@ -46,38 +48,54 @@ export function placeVariables(
   { environment: ofApp, bundle }: sst.aws.FunctionArgs,
 ) {
   if (bundle) bundles.push(bundle);
-  const known = {
-    ...textsOf(ofApp),
+  const plainVariables = {
+    ...toPlainVariables(ofApp),
     ...linkVariables({ App: { name: $app.name, stage: $app.stage } }),
   };
-  const placed = $output(required ?? {}).apply((own) => {
-    const bytes = bytesOf({ ...own, ...known });
-    const links = Object.keys(own).filter((one) => one.startsWith(LINK_PREFIX) && !(one in known));
-    const moved = links.filter((one) => bytes > MAX_BYTES || /\W/.test(one));
-    // SST writes its file into that folder, so all these functions would get the links of one.
-    const sharesFile = bundles.filter((one) => one === bundle).length > 1;
-    if (sharesFile && moved[0]) throw new VisibleError(sharedBundleFault(name, moved[0]));
-    const isTable = (one: string) => !ownLinks.includes(one.slice(LINK_PREFIX.length));
+  const placed = $output(required ?? {}).apply((todokeVariables) => {
+    const bytes = countBytes({ ...todokeVariables, ...plainVariables });
+    const links = Object.keys(todokeVariables).filter(
+      (variable) => variable.startsWith(LINK_PREFIX) && !(variable in plainVariables),
+    );
+    const moved = links.filter((variable) => bytes > MAX_BYTES || /\W/.test(variable));
+    // SST writes its file into the bundle's folder. So functions with the same bundle would all get
+    // the links of one of them.
+    const sharesFile = bundles.filter((other) => other === bundle).length > 1;
+    if (sharesFile && moved[0]) throw new VisibleError(describeSharedBundle(name, moved[0]));
+    const isTable = (variable: string) => !ownLinks.includes(variable.slice(LINK_PREFIX.length));
     const copied = bytes > CROWDED_BYTES && !sharesFile ? links.filter(isTable) : [];
     const inFile = [...new Set([...moved, ...copied])];
-    return { kept: without(own, moved), inFile, link: inFile.map((one) => toLink(one, own)) };
+    return {
+      kept: omitVariables(todokeVariables, moved),
+      inFile,
+      link: inFile.map((variable) => toLink(variable, todokeVariables)),
+    };
   });
 
   function fit(lambda: Lambda): Lambda {
-    const given = $output(lambda.environment).apply((one) => one?.variables ?? {});
-    const variables = $output({ given, optional, inFile: placed.inFile }).apply((all) => {
-      if (bytesOf(all.given) <= LAMBDA_BYTES) return all.given;
-      const fewer = without(all.given, [...all.inFile, ...Object.keys(all.optional ?? {})]);
-      if (bytesOf(fewer) > LAMBDA_BYTES) warn(tooLargeWarning(name));
-      return fewer;
-    });
+    const current = $output(lambda.environment).apply(
+      (environment) => environment?.variables ?? {},
+    );
+    const variables = $output({ given: current, optional, inFile: placed.inFile }).apply(
+      (resolved) => {
+        if (countBytes(resolved.given) <= LAMBDA_BYTES) return resolved.given;
+        const fewer = omitVariables(resolved.given, [
+          ...resolved.inFile,
+          ...Object.keys(resolved.optional ?? {}),
+        ]);
+        if (countBytes(fewer) > LAMBDA_BYTES) warn(describeTooLarge(name));
+        return fewer;
+      },
+    );
     return { ...lambda, environment: { variables } };
   }
 
   return {
-    environment: $output({ kept: placed.kept, optional, ofApp }).apply((all) => {
-      const complete = { ...all.optional, ...all.kept };
-      return bytesOf({ ...complete, ...all.ofApp }) <= ROOMY_BYTES ? complete : all.kept;
+    environment: $output({ kept: placed.kept, optional, ofApp }).apply((resolved) => {
+      const complete = { ...resolved.optional, ...resolved.kept };
+      return countBytes({ ...complete, ...resolved.ofApp }) <= ROOMY_BYTES
+        ? complete
+        : resolved.kept;
     }),
     // SST plans no function whose links are unknown, so `sst diff` would show it as removed.
     // A secret among the variables must not hide the role's policy there either.
@@ -86,8 +104,8 @@ export function placeVariables(
   };
 }
 
-/** An output counts as empty. */
-const textsOf = (environment: Environment): Variables =>
+/** The value of an output is not known yet, and counts as an empty string. */
+const toPlainVariables = (environment: Environment): Variables =>
   Object.fromEntries(
     Object.entries(isPlain(environment) ? environment : {}).map(([name, value]) => [
       name,
@@ -95,15 +113,18 @@ const textsOf = (environment: Environment): Variables =>
     ]),
   );
 
-/** It grants no permission. SST takes the type and the name from the end of the URN. */
-function toLink(variable: string, all: Variables): object {
-  const { type = "sst.sst.Linkable", ...properties } = JSON.parse(all[variable] ?? "{}");
+/**
+ * Turns a variable into a link that grants no permission. SST takes the type and the name from the
+ * end of the URN.
+ */
+function toLink(variable: string, variables: Variables): object {
+  const { type = "sst.sst.Linkable", ...properties } = JSON.parse(variables[variable] ?? "{}");
   const link = {
     urn: `${type}::${variable.slice(LINK_PREFIX.length)}`,
     getSSTLink: () => ({ properties }),
   };
-  sst.Linkable.env([link]).apply((read) => {
-    if (variable in read) return;
+  sst.Linkable.env([link]).apply((linkedVariables) => {
+    if (variable in linkedVariables) return;
     warnOfInsides(
       "A function may lack the links that do not fit into Lambda's variables. Send a test event after the deploy.",
     );
@@ -111,8 +132,8 @@ function toLink(variable: string, all: Variables): object {
   return link;
 }
 
-const sharedBundleFault = (name: string, variable: string): string =>
+const describeSharedBundle = (name: string, variable: string): string =>
   `${name}: Lambda would refuse the variable ${variable}, so that link needs a file in the function's bundle. Another function has the same bundle, and would overwrite the file. Give each its own folder.`;
 
-const tooLargeWarning = (name: string): string =>
+const describeTooLarge = (name: string): string =>
   `${name}: its variables exceed Lambda's 4 KB. Put long values into an sst.Secret, and link that.`;
