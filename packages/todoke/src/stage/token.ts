@@ -71,9 +71,9 @@ export function manageTokens(args: readonly string[]): string | undefined {
     if (id === undefined)
       throw new UsageError("The id is missing. Find it with: todoke token list");
     const tokens = readTokens(stage);
-    const left = tokens.filter((token) => token.id !== id);
-    if (left.length === tokens.length) throw new UsageError(`There is no token "${id}"`);
-    return storeTokens(stage, left);
+    const remaining = tokens.filter((token) => token.id !== id);
+    if (remaining.length === tokens.length) throw new UsageError(`There is no token "${id}"`);
+    return storeTokens(stage, remaining);
   }
   if (command !== "create") throw new UsageError("todoke token takes create, list or remove ID");
   const role = Role.safeParse(values.role).data;
@@ -82,6 +82,6 @@ export function manageTokens(args: readonly string[]): string | undefined {
   if (!(days > 0)) throw new UsageError("--expires-in-days takes a number of days, above 0");
   const expiresAt = Number.isFinite(days) ? Date.now() + days * 86_400_000 : undefined;
   const { token, hashed } = createToken({ name, role, expiresAt });
-  const rest = storeTokens(stage, [...readTokens(stage), hashed]);
-  return `Give this token to ${name}. It is not stored and cannot be shown again:\n\n  ${token}\n\n${rest}`;
+  const reminder = storeTokens(stage, [...readTokens(stage), hashed]);
+  return `Give this token to ${name}. It is not stored and cannot be shown again:\n\n  ${token}\n\n${reminder}`;
 }
