@@ -1,7 +1,9 @@
-// Connects the app's own DynamoDB clients to the tables of a trial.
+// Connects the app's own DynamoDB clients to the in-memory tables of a trial: one call of
+// `tryEvent`, `tryConsumer` or `trySubscriber`.
 //
-// It changes their `config`, which a document client shares with the client that it wraps. A middleware
-// would not do: the SDK looks for a region and credentials before a document client converts its values.
+// This changes each client's `config`, which a document client shares with the client that it
+// wraps. A middleware would not do: the SDK looks for a region and credentials before a document
+// client converts its values.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
 import { trackTrials } from "@todoke/core/hooks/current-trial";
@@ -11,10 +13,10 @@ export interface AppClient {
   readonly config: { readonly serviceId: string };
 }
 
-/** Each is an option of the client's constructor. */
+/** The fields of `config` that a trial replaces. Each is an option of the client's constructor. */
 const REPLACED = [
   "region",
-  // It reads the region.
+  // The default of this option reads the region.
   "useFipsEndpoint",
   "credentials",
   "signer",
@@ -30,7 +32,10 @@ export type Connection = Pick<DynamoDBClient["config"], (typeof REPLACED)[number
 const trials = trackTrials<ReadonlyMap<object, Connection>>();
 const prepared = new WeakSet<object>();
 
-/** @throws TypeError, because a client that is left out would reach the shell's account */
+/**
+ * @throws TypeError for anything but a list of DynamoDB clients. A client that is not connected
+ * would reach the shell's AWS account
+ */
 export function checkClients(clients: unknown): void {
   if (!Array.isArray(clients))
     throw new TypeError("The option clients must be a list of your DynamoDB clients.");
@@ -49,15 +54,18 @@ export function withConnection<Result>(
   run: () => Result,
 ): Result {
   if (clients.length === 0) return run();
-  for (const { config } of clients) prepare(config);
+  for (const { config } of clients) redirectConfig(config);
   // In a trial inside another, the outer one keeps its other clients.
   const connections = new Map(trials.getStore());
   for (const { config } of clients) connections.set(config, connection);
   return trials.run(connections, run);
 }
 
-/** It is never undone. A call that a handler has not awaited must fail, and not go to AWS. */
-function prepare(config: object): void {
+/**
+ * Makes the config use the current trial's connection, if there is one. This is never undone: a
+ * call that a handler has not awaited must fail, and not go to AWS.
+ */
+function redirectConfig(config: object): void {
   if (prepared.has(config)) return;
   prepared.add(config);
   // Not only the values: the SDK defines `credentials` with a getter and a setter.

@@ -1,5 +1,6 @@
-// What a trial does with a request of the app's own client. On AWS every table exists. Here a table is
-// created when its key is known.
+// Handles the requests of the app's own DynamoDB clients during a call of `todoke/test`, such as
+// `tryEvent`. On AWS every table exists. Here a table is created when a request shows its key, or
+// the test declares it.
 import { Readable } from "node:stream";
 import { json } from "node:stream/consumers";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
@@ -10,7 +11,10 @@ import type { Connection } from "./app-clients.ts";
 
 export interface TableUse {
   readonly table: string;
-  /** Only its names and types count. Undefined for a Put, a Query and a Scan. */
+  /**
+   * Only the names and types of the key's attributes matter. Undefined for a Put, a Query and a
+   * Scan.
+   */
   readonly key?: Readonly<Record<string, unknown>> | undefined;
 }
 
@@ -24,7 +28,7 @@ interface Engine {
   createTablesFor(uses: readonly TableUse[]): Promise<void>;
 }
 
-const DECLARE =
+const DECLARE_TABLE_ADVICE =
   "The test does not know the table's keys and indexes. Declare the table in the option tables.";
 
 export function createConnection(engine: Engine): Connection {
@@ -35,14 +39,14 @@ export function createConnection(engine: Engine): Connection {
     const { body } = request;
     const input = JSON.parse(typeof body === "string" ? body : new TextDecoder().decode(body));
     const fault = expressionFault(input);
-    if (fault) return answer(400, { __type: "ValidationException", message: fault });
+    if (fault) return createResponse(400, { __type: "ValidationException", message: fault });
 
-    // A statement of PartiQL can use any of them.
+    // A PartiQL statement can use any of the declared tables, so all of them are created.
     await createTablesFor(Object.keys(declared).map((table) => ({ table })));
     const uses = findTableUses(input);
     const isSearch = /\.(Query|Scan)$/.test(request.headers["x-amz-target"]);
     if (isSearch && uses.some(({ table }) => !hasTable(table)))
-      return answer(200, { Items: [], Count: 0, ScannedCount: 0 });
+      return createResponse(200, { Items: [], Count: 0, ScannedCount: 0 });
     await createTablesFor(uses);
 
     // An SDK from before 2023 may have no `endpointProvider`.
@@ -54,7 +58,10 @@ export function createConnection(engine: Engine): Connection {
     const error = asObject(await json(response.body));
     const mayBeSchema =
       /ValidationException$/.test(String(error.__type)) && /key|index/i.test(String(error.message));
-    return answer(400, mayBeSchema ? { ...error, message: `${error.message}. ${DECLARE}` } : error);
+    return createResponse(
+      400,
+      mayBeSchema ? { ...error, message: `${error.message}. ${DECLARE_TABLE_ADVICE}` } : error,
+    );
   };
   return {
     region,
@@ -67,16 +74,16 @@ export function createConnection(engine: Engine): Connection {
   };
 }
 
-const answer = (statusCode: number, body: object) => ({
+const createResponse = (statusCode: number, body: object) => ({
   response: { statusCode, headers: {}, body: Readable.from([Buffer.from(JSON.stringify(body))]) },
 });
 
-/** Of a single request, a transaction or a batch. */
+/** The tables and keys in a single request, a transaction or a batch. */
 function findTableUses(input: unknown): TableUse[] {
   const { TableName, Key, TransactItems, RequestItems } = asObject(input);
   // Without a name, the engine refuses the request. An ARN ends with the name.
   if (typeof TableName === "string" && TableName !== "")
-    return [{ table: TableName.replace(/^arn:.*\//, ""), key: Key ? readKey(Key) : undefined }];
+    return [{ table: TableName.replace(/^arn:.*\//, ""), key: Key ? parseKey(Key) : undefined }];
   if (Array.isArray(TransactItems))
     return TransactItems.flatMap(Object.values).flatMap(findTableUses);
   return Object.entries(asObject(RequestItems)).flatMap(([table, requests]) => {
@@ -88,7 +95,7 @@ function findTableUses(input: unknown): TableUse[] {
 }
 
 /** @param key as JSON on the wire, where a binary value is a text too */
-function readKey(key: unknown): TableUse["key"] {
+function parseKey(key: unknown): TableUse["key"] {
   const entries = Object.entries(asObject(key)).map(([name, value]) => {
     const { S, N, B } = asObject(value);
     if (typeof B === "string") return [name, Buffer.from(B, "base64")];

@@ -63,12 +63,12 @@ const headersByProvider: Record<
   github: ({ signature, id, type }) => ({
     "x-hub-signature-256": `sha256=${signature}`,
     "x-github-delivery": id,
-    "x-github-event": required(type),
+    "x-github-event": requireType(type),
   }),
   shopify: ({ signature, id, type }) => ({
     "x-shopify-hmac-sha256": signature,
     "x-shopify-webhook-id": id,
-    "x-shopify-topic": required(type),
+    "x-shopify-topic": requireType(type),
     "x-shopify-shop-domain": "test.myshopify.com",
   }),
   slack: ({ signature, seconds }) => ({
@@ -85,7 +85,7 @@ const headersByProvider: Record<
   gitlab: ({ id }) => ({ "idempotency-key": id }),
 };
 
-function required(type: string | undefined): string {
+function requireType(type: string | undefined): string {
   if (type !== undefined) return type;
   throw new TypeError("This provider sends the event's type as a header. Pass the option type.");
 }
@@ -120,15 +120,15 @@ export function signedRequest<Use extends string = "call">(
   const [, providersHeaders] =
     Object.entries(headersByProvider).find(([known]) => known === chosen) ?? [];
   const seconds = String(Math.floor(now.getTime() / 1_000));
-  const headersWith = (signature: string) => {
-    const own = providersHeaders?.({ signature, seconds, id, type });
-    const all = new Headers({ "content-type": "application/json", ...own });
-    if (endpoint.kind === "token") all.set(endpoint.provider.tokenHeader, endpoint.tokens[0]);
+  const buildHeaders = (signature: string) => {
+    const standardHeaders = providersHeaders?.({ signature, seconds, id, type });
+    const result = new Headers({ "content-type": "application/json", ...standardHeaders });
+    if (endpoint.kind === "token") result.set(endpoint.provider.tokenHeader, endpoint.tokens[0]);
     const further = typeof headers === "function" ? headers(signature) : headers;
-    for (const [header, value] of Object.entries(further ?? {})) all.set(header, value);
-    return all;
+    for (const [header, value] of Object.entries(further ?? {})) result.set(header, value);
+    return result;
   };
-  const unsigned = headersWith("");
+  const unsigned = buildHeaders("");
   const body = toBytes(options.body);
   if (endpoint.kind === "token")
     return new Request(url, { method: "POST", headers: unsigned, body });
@@ -136,7 +136,7 @@ export function signedRequest<Use extends string = "call">(
   // What is signed before the body comes from the other headers.
   const signed = provider.signed((header) => unsigned.get(header) ?? "");
   const signature = signatureOf(provider, keys[0], signed, body);
-  return new Request(url, { method: "POST", headers: headersWith(signature), body });
+  return new Request(url, { method: "POST", headers: buildHeaders(signature), body });
 }
 
 function toBytes(body: unknown) {

@@ -1,3 +1,4 @@
+// The in-memory DynamoDB of a trial: one call of a function of `todoke/test`, such as `tryEvent`.
 import {
   type DynamoDBClient,
   GetItemCommand,
@@ -32,7 +33,7 @@ export interface TestTables {
   readonly dynamodb: DynamoDBClient;
   readonly tableKeys: TableKeys;
   /** Creates the inbox. The returned recorder creates each table that it writes, and adds to {@link rows}. */
-  prepareRecorder<Given extends Recorder>(recorder: Given): Promise<Given>;
+  prepareRecorder<AnyRecorder extends Recorder>(recorder: AnyRecorder): Promise<AnyRecorder>;
   rows(): Promise<readonly Row[]>;
 }
 
@@ -74,13 +75,14 @@ interface StartedTables extends TestTables {
 }
 
 async function startTestTables(
-  given: Readonly<Record<string, TableInput>>,
+  tableInputs: Readonly<Record<string, TableInput>>,
   hasAppClients: boolean,
 ): Promise<StartedTables> {
-  // Each reader of a declaration takes an undefined field as a missing one.
-  const declared = given as Tables;
+  // This cast is safe: all code that reads a declaration treats an undefined field as a missing
+  // one.
+  const declared = tableInputs as Tables;
   const tableKeys = Object.fromEntries(
-    Object.entries(declared).map(([name, table]) => [name, keyNamesOf(table)]),
+    Object.entries(declared).map(([name, table]) => [name, listKeyNames(table)]),
   );
   // Never AWS_ENDPOINT_URL_DYNAMODB: a test must not write to tables that hold other data.
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
@@ -99,7 +101,7 @@ async function startTestTables(
   const createTablesFor = async (uses: readonly TableUse[]) => {
     for (const use of uses.toSorted((a, b) => Number(!a.key) - Number(!b.key))) {
       if (!created.has(use.table)) {
-        const table = declared[use.table] ?? tableOf(use);
+        const table = declared[use.table] ?? inferTable(use);
         created.set(use.table, table);
         creations.push(createTables(dynamodb, { [use.table]: table }));
       }
@@ -110,9 +112,9 @@ async function startTestTables(
     const table = created.get(write.table);
     if (write.key || table === undefined) return write;
     const Item = toUnrounded(write.item.Put?.Item ?? {});
-    return toWrite({ TableName: write.table, Item }, keyNamesOf(table));
+    return toWrite({ TableName: write.table, Item }, listKeyNames(table));
   };
-  const read = async ({ table, key = {} }: Write): Promise<Row[]> => {
+  const readRow = async ({ table, key = {} }: Write): Promise<Row[]> => {
     try {
       const { Item } = await dynamodb.send(
         new GetItemCommand({ TableName: table, Key: toItem(key, table) }),
@@ -127,16 +129,16 @@ async function startTestTables(
     }
   };
   /** Only a scan finds the rows that the app's own clients have written. */
-  const scan = async (): Promise<Write[]> => {
-    const found: Write[] = [];
+  const scanRows = async (): Promise<Write[]> => {
+    const writes: Write[] = [];
     for (const [TableName, table] of created) {
       if (TableName === INBOX) continue;
       for await (const { Items = [] } of paginateScan({ client: dynamodb }, { TableName })) {
         for (const item of Items)
-          found.push(toWrite({ TableName, Item: toUnrounded(item) }, keyNamesOf(table)));
+          writes.push(toWrite({ TableName, Item: toUnrounded(item) }, listKeyNames(table)));
       }
     }
-    return found;
+    return writes;
   };
   return {
     dynamodb,
@@ -169,11 +171,11 @@ async function startTestTables(
       };
     },
     async rows() {
-      const others = hasAppClients ? await scan() : [];
+      const others = hasAppClients ? await scanRows() : [];
       const distinct = new Map(
         [...written, ...seeded, ...others].map(withKey).map((write) => [write.rowId, write]),
       );
-      return (await Promise.all([...distinct.values()].map(read))).flat();
+      return (await Promise.all([...distinct.values()].map(readRow))).flat();
     },
     async stop() {
       dynamodb.destroy();
@@ -182,10 +184,10 @@ async function startTestTables(
   };
 }
 
-const keyNamesOf = ({ primaryIndex: { hashKey, rangeKey } }: Table): string[] =>
+const listKeyNames = ({ primaryIndex: { hashKey, rangeKey } }: Table): string[] =>
   rangeKey === undefined ? [hashKey] : [hashKey, rangeKey];
 
-function tableOf({ table, key = {} }: TableUse): Table {
+function inferTable({ table, key = {} }: TableUse): Table {
   const [hashKey, rangeKey] = Object.keys(key);
   if (hashKey === undefined) {
     throw new TypeError(
@@ -194,13 +196,13 @@ function tableOf({ table, key = {} }: TableUse): Table {
   }
   return {
     fields: Object.fromEntries(
-      Object.entries(key).map(([name, value]) => [name, fieldType(value)]),
+      Object.entries(key).map(([name, value]) => [name, inferFieldType(value)]),
     ),
     primaryIndex: { hashKey, ...(rangeKey !== undefined && { rangeKey }) },
   };
 }
 
-function fieldType(value: unknown): Table["fields"][string] {
+function inferFieldType(value: unknown): Table["fields"][string] {
   if (ArrayBuffer.isView(value)) return "binary";
   return typeof value === "number" || typeof value === "bigint" || isNumberValue(value)
     ? "number"

@@ -3,7 +3,7 @@ import { createWarnings, type Warning, type Warnings } from "@todoke/core/diagno
 /**
  * Prints each warning of one call of `todoke/test`, and collects its text.
  *
- * @param first those about the call's own arguments
+ * @param first the warnings about the call's own arguments, which are printed at once
  */
 export function collectWarnings(first: readonly Warning[]): {
   readonly warn: Warnings;

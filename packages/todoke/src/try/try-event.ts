@@ -90,7 +90,10 @@ export interface TriedNotification {
   readonly attributes: Readonly<Record<string, string>>;
 }
 
-/** It includes null only if one of the definitions may have no notification. */
+/**
+ * The type of an event's notification. It includes null only if one of the definitions may have no
+ * notification.
+ */
 type NotificationOf<Event extends EventType> =
   | TriedNotification
   | (Event extends EventType<string, infer Body>
@@ -123,8 +126,8 @@ export interface ConsumerTrial<Notification = TriedNotification> {
    */
   readonly rows: readonly Row[];
   /**
-   * About code that is suspicious but may be intended. They are also printed. `toEqual` and snapshots
-   * of the whole result leave this field out.
+   * Warnings about code that is suspicious but may be intended. They are also printed. `toEqual`
+   * and snapshots of the whole result leave this field out.
    */
   readonly warnings: readonly string[];
 }
@@ -177,8 +180,17 @@ export async function tryEvent<Event extends EventType, Use extends string = "ca
     },
     attributes,
   }));
-  const unknown = unknownOptions({ name: "tryEvent", callee: tryEvent }, options, EVENT_OPTIONS);
-  const { events, rows, warnings } = await deliver({ events: [event] }, messages, options, unknown);
+  const optionWarnings = unknownOptions(
+    { name: "tryEvent", callee: tryEvent },
+    options,
+    EVENT_OPTIONS,
+  );
+  const { events, rows, warnings } = await deliver(
+    { events: [event] },
+    messages,
+    options,
+    optionWarnings,
+  );
   const result = events.find(({ outcome }) => outcome === "refused") ?? events.at(-1);
   if (result?.outcome === "refused") throw new EventRefused(result, rows);
   if (result === undefined || result.outcome === "ignored") {
@@ -202,20 +214,20 @@ export async function tryConsumer<Event extends EventType, Use extends string = 
   options: OrInCall<Use, TryOptions, TestInput<TryOptions>> = {},
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {
   const call = { name: "tryConsumer", callee: tryConsumer };
-  const unknown = [
+  const optionWarnings = [
     ...checkConsumerOptions(call, consumer),
     ...unknownOptions(call, options, OPTIONS),
   ];
-  return deliver(consumer, messages, options, unknown);
+  return deliver(consumer, messages, options, optionWarnings);
 }
 
 async function deliver<Event extends EventType>(
   consumer: RegistryOptions & { readonly events: readonly Event[] },
   messages: readonly AllowUndefined<TestMessage>[],
   options: TestInput<TryOptions>,
-  aboutOptions: readonly Warning[],
+  optionWarnings: readonly Warning[],
 ): Promise<ConsumerTrial<NotificationOf<Event>>> {
-  const { warn, warnings } = collectWarnings(aboutOptions);
+  const { warn, warnings } = collectWarnings(optionWarnings);
   const { now = new Date(), maximumMessageSize: maxBytes = limits.notificationBytes } = options;
   const registry = createRegistry(consumer.events, consumer);
   const records = messages.map(toRecord);
@@ -227,13 +239,15 @@ async function deliver<Event extends EventType>(
     const component = `tryEvent/${randomUUID()}`;
     const recorder = withSql(createRecorder(inbox), { ...inbox, component });
     const sizeLimit = async () => ({ maxBytes });
-    const received = records.flatMap((one) =>
-      prepare(one, clock(), { registry, recorder, warn, sizeLimit, tableKeys }),
+    const received = records.flatMap((queueRecord) =>
+      prepare(queueRecord, clock(), { registry, recorder, warn, sizeLimit, tableKeys }),
     );
     const context = { ...inbox, recorder: await tables.prepareRecorder(recorder) };
     const tried: AnyTried[] = [];
-    for (const one of await checkTopicLimit(received, sizeLimit)) {
-      tried.push(await record(one, { ...context, timeLeft: startTimer() }, warn, tried));
+    for (const receivedEvent of await checkTopicLimit(received, sizeLimit)) {
+      tried.push(
+        await recordEvent(receivedEvent, { ...context, timeLeft: startTimer() }, warn, tried),
+      );
     }
     // A notification is null only for a definition whose type says so.
     const events = tried as TriedEvent<NotificationOf<Event>>[];
@@ -241,18 +255,24 @@ async function deliver<Event extends EventType>(
   });
 }
 
-/** Not enumerable, because apps' tests compare the whole result with `toEqual` or a snapshot. */
+/**
+ * Adds `warnings` as a field that is not enumerable, because apps' tests compare the whole result
+ * with `toEqual` or a snapshot.
+ */
 const withWarnings = <Result extends object>(result: Result, warnings: readonly string[]) =>
   Object.defineProperty({ ...result, warnings }, "warnings", { enumerable: false });
 
-/** `thrown` is not enumerable, for the same reason. */
-function refused({ reason, detail, thrown }: Refusal): AnyTried {
+/** `thrown` is not enumerable, so that `toEqual` and snapshots ignore it. */
+function toRefusedEvent({ reason, detail, thrown }: Refusal): AnyTried {
   const event = { outcome: "refused", reason, detail } as const;
   return thrown ? Object.defineProperty(event, "thrown", { value: thrown }) : event;
 }
 
-/** A table that nothing has written yet does not exist here. It has no rows. */
-const readingMissingTables = (content: Unloaded): Unloaded => ({
+/**
+ * A table that nothing has written yet does not exist here. So a read from it finds no row, and
+ * does not fail.
+ */
+const tolerateMissingTables = (content: Unloaded): Unloaded => ({
   ...content,
   load: (readRow, milliseconds) =>
     content.load(
@@ -265,49 +285,54 @@ const readingMissingTables = (content: Unloaded): Unloaded => ({
     ),
 });
 
-async function record(
+async function recordEvent(
   received: ReceivedEvent,
   context: LoopContext,
   warn: Warnings,
   earlier: readonly AnyTried[],
 ): Promise<AnyTried> {
-  const earlierWith = (id: string | undefined) =>
-    earlier.filter((one) => "eventId" in one).find(({ eventId }) => eventId === id);
+  const findEarlier = (id: string | undefined) =>
+    earlier.filter((tried) => "eventId" in tried).find(({ eventId }) => eventId === id);
   const { content } = received;
   if (content.kind === "ignored") return { outcome: "ignored" };
   if (content.kind === "refused") {
     const { identified } = content;
-    const first = earlierWith(identified?.eventId);
-    const found =
+    const first = findEarlier(identified?.eventId);
+    const duplicate =
       first &&
       identified &&
       (await context.recorder.findDuplicates([identified], context.timeLeft))[0];
-    if (!found || found.kind === "given-back" || found.kind === "refused") return refused(content);
-    return { ...first, outcome: found.kind === "superseded" ? "superseded" : "duplicate" };
+    if (!duplicate || duplicate.kind === "given-back" || duplicate.kind === "refused")
+      return toRefusedEvent(content);
+    return { ...first, outcome: duplicate.kind === "superseded" ? "superseded" : "duplicate" };
   }
   if (content.kind === "given-back") throw new Error(content.error);
 
   const { eventId, eventType } = content.event;
-  const valid = content.kind === "unloaded" ? readingMissingTables(content) : content;
+  const valid = content.kind === "unloaded" ? tolerateMissingTables(content) : content;
   const entry = toEntry({ ...received, content: valid });
   await recordAll([[entry]], context, async () => undefined);
   // Nothing stores a dead letter here, and a valid event is not ignored.
   const outcome = entry.outcome as RecordOutcome;
   if (outcome.kind === "given-back" && outcome.why === "not_yet")
-    return refused({ reason: "not_yet", detail: outcome.error ?? "", thrown: outcome.thrown });
+    return toRefusedEvent({
+      reason: "not_yet",
+      detail: outcome.error ?? "",
+      thrown: outcome.thrown,
+    });
   if (outcome.kind === "given-back") {
     throw new Error(
       `The consumer would retry event ${eventId}: ${outcome.error ?? outcome.why}`,
       outcome.thrown && { cause: outcome.thrown.error },
     );
   }
-  if (outcome.kind === "refused") return refused(outcome);
+  if (outcome.kind === "refused") return toRefusedEvent(outcome);
   if ("warning" in outcome && outcome.warning) warn(outcome.warning, { type: eventType });
   // A duplicate is not loaded, and its SQL function does not run. So it builds no notification.
   const built = entry.prepared?.notification;
   const notification = built
     ? { ...built, attributes: messageAttributes(content.event, built) }
-    : (earlierWith(eventId)?.notification ?? null);
+    : (findEarlier(eventId)?.notification ?? null);
   return {
     outcome: outcome.kind === "already-applied" ? "duplicate" : outcome.kind,
     eventId,

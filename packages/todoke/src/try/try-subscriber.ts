@@ -71,7 +71,10 @@ export interface SentEvent {
 }
 
 export interface SubscriberTrial {
-  /** Of the last delivery. After `failed`, SQS would deliver again, unless `givenUp` is set. */
+  /**
+   * The outcome of the last delivery. After `failed`, SQS would deliver again, unless `givenUp` is
+   * set.
+   */
   readonly outcome: "done" | "skipped" | "failed";
   /** The last delivery threw `GiveUp`, so the notification would be undelivered. */
   readonly givenUp?: true;
@@ -81,7 +84,7 @@ export interface SubscriberTrial {
   readonly rows: readonly Row[];
   /** The events of `send`, in order. An event that a retry sent again is there twice. */
   readonly sent: readonly SentEvent[];
-  /** About code that is suspicious but may be intended. They are also printed. */
+  /** Warnings about code that is suspicious but may be intended. They are also printed. */
   readonly warnings: readonly string[];
 }
 
@@ -109,18 +112,19 @@ export async function trySubscriber<
   const { deliveries = 1, sendFailures = 0 } = options;
   checkCount("deliveries", deliveries, 1);
   checkCount("sendFailures", sendFailures, 0);
-  const given = typeof subscriber === "function" ? optionsOfHandlers.get(subscriber) : subscriber;
-  if (given === undefined) {
+  const subscriberOptions =
+    typeof subscriber === "function" ? optionsOfHandlers.get(subscriber) : subscriber;
+  if (subscriberOptions === undefined) {
     throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
   }
   optionsOfHandlers.get(subscriber)?.onTried?.();
   const call = { name: "trySubscriber", callee: trySubscriber };
   const { warn, warnings } = collectWarnings([
     ...(optionsOfHandlers.get(subscriber)?.warnings ??
-      checkSubscriberOptions(call, given, { needsInbox: false })),
+      checkSubscriberOptions(call, subscriberOptions, { needsInbox: false })),
     ...unknownOptions(call, options, OPTIONS),
   ]);
-  const handler = handlerOf(given.on, notification.eventType);
+  const handler = handlerOf(subscriberOptions.on, notification.eventType);
   if (handler === undefined) {
     throw new TypeError(`The subscriber has no handler for "${notification.eventType}" in on.`);
   }
@@ -150,7 +154,7 @@ export async function trySubscriber<
       };
       // A test has its own timeout, so this time never runs out.
       const timeLeft = () => limits.consumerTimeoutSeconds * 1_000;
-      const reader = { ...inbox, name: given.name ?? "test", warn, sendEvents };
+      const reader = { ...inbox, name: subscriberOptions.name ?? "test", warn, sendEvents };
       const result = await handleNotification(asReceived(notification), handler, timeLeft, reader, {
         messageId: `message-${delivery}`,
         attempt,
