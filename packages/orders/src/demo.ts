@@ -23,7 +23,7 @@ const products = ["茶-煎茶", "茶-玄米茶", "器-湯呑", "器-急須", "�
  */
 export function demoMessage(number: number, now: number, random: Random): DemoMessage {
   // The lists are not empty, and the index is in range.
-  const pick = <T>(all: readonly T[]): T => all[Math.floor(random() * all.length)] as T;
+  const pick = <T>(choices: readonly T[]): T => choices[Math.floor(random() * choices.length)] as T;
   const customerId = pick(customers);
   const order = {
     orderId: `DEMO-${now.toString(36)}-${number}`,

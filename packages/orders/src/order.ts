@@ -49,6 +49,9 @@ export function orderTotal(order: Order): number {
 export function piecesOf({ lines }: Order): Readonly<Record<string, number>> {
   const byProduct = Map.groupBy(lines, ({ productId }) => productId);
   return Object.fromEntries(
-    [...byProduct].map(([id, all]) => [id, all.reduce((sum, { quantity }) => sum + quantity, 0)]),
+    [...byProduct].map(([id, productLines]) => [
+      id,
+      productLines.reduce((sum, { quantity }) => sum + quantity, 0),
+    ]),
   );
 }
