@@ -1,4 +1,5 @@
-// Finds out where the proof would run. It only reads.
+// Finds the AWS account, region and credentials with which `npm run prove` would deploy. It changes
+// nothing.
 import { GetCallerIdentityCommand, STSClient } from "@aws-sdk/client-sts";
 import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
@@ -24,8 +25,8 @@ export interface Credentials {
 
 const AWS_HOST = /\.(amazonaws\.com|amazonaws\.com\.cn|amazonaws\.eu|api\.aws)$/;
 
-/** The AWS CLI also reads the second variable, and the SDK does not. */
-const givenRegion = () => process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION;
+/** The AWS CLI also reads `AWS_DEFAULT_REGION`, and the SDK does not. */
+const getRegionVariable = () => process.env.AWS_REGION || process.env.AWS_DEFAULT_REGION;
 
 /**
  * Reads the user's variables and files anew.
@@ -33,7 +34,7 @@ const givenRegion = () => process.env.AWS_REGION || process.env.AWS_DEFAULT_REGI
  * @throws UsageError
  */
 export async function readCredentials(): Promise<Credentials> {
-  const region = givenRegion();
+  const region = getRegionVariable();
   // Without `ignoreCache`, the SDK reads ~/.aws/credentials only once in a process.
   const settings = { ignoreCache: true, ...(region && { region }) };
   return new STSClient(settings).config.credentials().catch((error: unknown) => {
@@ -49,9 +50,10 @@ export async function readCredentials(): Promise<Credentials> {
 
 /** @throws UsageError */
 export async function findRegion(): Promise<string> {
-  const given = givenRegion();
-  if (given) return given;
-  // An STS client would use us-east-1, so this asks one that has no default.
+  const region = getRegionVariable();
+  if (region) return region;
+  // An STS client would fall back to us-east-1. An SQS client has no default, so it shows whether a
+  // region is set.
   const { SQSClient } = await import("@aws-sdk/client-sqs");
   return new SQSClient().config.region().catch(() => {
     throw new UsageError("No region is set. Set one, for example AWS_REGION=ap-northeast-1.");

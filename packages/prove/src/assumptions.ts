@@ -1,4 +1,6 @@
-// What Todoke expects of AWS. The stand-ins behave as we have read it, so only AWS can confirm these.
+// The judges of what Todoke expects of AWS, for `npm run prove`. Each judge reads the evidence of a
+// run, and gives the verdict of one line of the report. The local stand-ins were built on the same
+// assumptions, so only a run on AWS can confirm them.
 import { asObject } from "@todoke/core/base/object";
 import type { Invocation } from "./app/note.ts";
 import {
@@ -44,15 +46,19 @@ import {
   verdict,
 } from "./verdict.ts";
 
-const ofType = (type: string): PlannedEvent[] => planned.filter((event) => event.type === type);
+const listPlannedOfType = (type: string): PlannedEvent[] =>
+  planned.filter((event) => event.type === type);
 
-/** For an operator's action. Its effects are judged only if both APIs have accepted it. */
-function afterAction(name: Action["name"], judge: (evidence: Evidence) => Verdict) {
+/**
+ * Wraps the judge of an operator's action. The action's effects are judged only if the APIs of both
+ * components have accepted it.
+ */
+function judgeAfterAction(name: Action["name"], judge: (evidence: Evidence) => Verdict) {
   return (evidence: Evidence): Verdict => {
     // `repeated` means that an attempt whose answer was lost has worked.
     const refused = evidence.actions.filter(
-      ({ name: own, answer }) =>
-        own === name && answer.status !== 200 && answer.body.code !== "repeated",
+      ({ name: actionName, answer }) =>
+        actionName === name && answer.status !== 200 && answer.body.code !== "repeated",
     );
     if (refused.length === 0) return unlessLate(judge)(evidence);
     const result = refused.every(({ answer }) => isUnanswered(answer)) ? notTried : failed;
@@ -67,16 +73,20 @@ function afterAction(name: Action["name"], judge: (evidence: Evidence) => Verdic
  * Seconds from the end of the invocation that failed the event to the next one with it. Undefined if
  * Lambda has throttled a delivery between them, because that costs a whole visibility timeout.
  */
-function pauseOf(snapshot: Snapshot, event: PlannedEvent, reader: string): number | undefined {
+function measurePauseSeconds(
+  snapshot: Snapshot,
+  event: PlannedEvent,
+  reader: string,
+): number | undefined {
   const [first, second] = invocationsWith(snapshot, event, reader);
   if (first?.endedAt === undefined || second === undefined) return undefined;
-  const receives = ({ deliveries }: Invocation) =>
+  const countReceives = ({ deliveries }: Invocation) =>
     deliveries.find(({ eventId }) => eventId === event.id)?.receives ?? 0;
-  if (receives(second) > receives(first) + 1) return undefined;
+  if (countReceives(second) > countReceives(first) + 1) return undefined;
   return (second.startedAt - first.endedAt) / 1_000;
 }
 
-function quickRetries(evidence: Evidence): Verdict {
+function judgeQuickRetries(evidence: Evidence): Verdict {
   const { end, waits } = evidence;
   const pauses = Map.groupBy(struckBy(evidence, "throw", "subscriber-throws"), (event) =>
     event.fault === "throw" ? `${event.component} consumer` : subscriberOf[event.component],
@@ -85,13 +95,15 @@ function quickRetries(evidence: Evidence): Verdict {
     // The shortest counts, because a message can also wait for a free function.
     .map(([name, events]) => {
       const reader = name.endsWith(CONSUMER) ? CONSUMER : name;
-      const all = events.map((event) => pauseOf(end, event, reader) ?? Infinity);
-      return { name, seconds: Math.min(...all) };
+      const pauseSeconds = events.map(
+        (event) => measurePauseSeconds(end, event, reader) ?? Infinity,
+      );
+      return { name, seconds: Math.min(...pauseSeconds) };
     })
     .toArray();
   const unmeasured = pauses.filter(({ seconds }) => seconds === Infinity);
   const slow = pauses.filter(
-    (one) => !unmeasured.includes(one) && one.seconds > waits.visibilitySeconds / 2,
+    (pause) => !unmeasured.includes(pause) && pause.seconds > waits.visibilitySeconds / 2,
   );
   return verdict({
     violations: [
@@ -114,7 +126,7 @@ function quickRetries(evidence: Evidence): Verdict {
 /** SQS counts a pause in whole seconds, and by its own clock. */
 const TOLERANCE_SECONDS = 1;
 
-function retryAfter(evidence: Evidence): Verdict {
+function judgeRetryAfter(evidence: Evidence): Verdict {
   const { end, waits, hasSettled } = evidence;
   const faults = ["retry-after", "subscriber-retry-after"] as const;
   const events = struckBy(evidence, ...faults).map((event) => {
@@ -130,7 +142,7 @@ function retryAfter(evidence: Evidence): Verdict {
   );
   // The visibility timeout explains a longer pause too. It begins a little before the throw.
   const measured = events.filter(({ seconds }) => seconds < 0.9 * waits.visibilitySeconds);
-  const unmeasured = faults.filter((fault) => !measured.some((one) => one.fault === fault));
+  const unmeasured = faults.filter((fault) => !measured.some((event) => event.fault === fault));
   const shortest = Math.round(Math.min(...events.map(({ seconds }) => seconds)));
   return verdict({
     violations: [named("retried too early", early), hasSettled && unfinished],
@@ -143,7 +155,7 @@ function retryAfter(evidence: Evidence): Verdict {
   });
 }
 
-function mergedTotal({ end, hasSettled }: Evidence): Verdict {
+function judgeMergedTotal({ end, hasSettled }: Evidence): Verdict {
   const written = plan.sales.filter((sale) => timesWritten(end, sale) > 0);
   const expected = written.reduce((sum, { number = 0 }) => sum + number, 0);
   const total = end.rows.get(keys.sales)?.n ?? 0;
@@ -168,18 +180,18 @@ function mergedTotal({ end, hasSettled }: Evidence): Verdict {
   });
 }
 
-function redelivery(evidence: Evidence): Verdict {
+function judgeRedelivery(evidence: Evidence): Verdict {
   const { invocations } = evidence.end;
   const hasMessage = ({ deliveries }: Invocation, id: string) =>
     deliveries.some(({ messageId }) => messageId === id);
   // A later invocation without an answer may still be running.
   const { startedAt: latest = 0 } = evidence.beforeActions.invocations.at(-1) ?? {};
   const lost = invocations.flatMap(({ reader, deliveries, startedAt, failed: ids }, index) => {
-    const later = invocations.slice(index + 1).filter((one) => one.reader === reader);
+    const later = invocations.slice(index + 1).filter((invocation) => invocation.reader === reader);
     // After a kill, there is no answer, and every message has failed.
     return deliveries
       .filter(({ messageId }) => startedAt <= latest && (ids?.includes(messageId) ?? true))
-      .filter(({ messageId }) => !later.some((one) => hasMessage(one, messageId)))
+      .filter(({ messageId }) => !later.some((invocation) => hasMessage(invocation, messageId)))
       .map(({ eventId }) => eventId);
   });
   return verdict({
@@ -196,8 +208,8 @@ const hasPassedFilter = ({ end }: Evidence, event: PlannedEvent): boolean =>
   invocationsWith(end, event, FILTERED).length > 0;
 
 /** Only the standard component has the subscriber with a filter. */
-function fateInFilter(evidence: Evidence, type: string): "passed" | "dropped" | "unknown" {
-  const events = ofType(type).filter(({ component }) => component === "standard");
+function findFateInFilter(evidence: Evidence, type: string): "passed" | "dropped" | "unknown" {
+  const events = listPlannedOfType(type).filter(({ component }) => component === "standard");
   if (events.every((event) => hasPassedFilter(evidence, event))) return "passed";
   const isOver = evidence.hasSettled && events.every((event) => isPublished(evidence, event));
   return isOver ? "dropped" : "unknown";
@@ -206,9 +218,9 @@ function fateInFilter(evidence: Evidence, type: string): "passed" | "dropped" | 
 /** @see https://docs.aws.amazon.com/sns/latest/dg/sns-subscription-filter-policies.html */
 const FILTER_DELAY = "A new filter can take 15 minutes";
 
-function filterPassesItsTypes(evidence: Evidence): Verdict {
+function judgeFilterTypes(evidence: Evidence): Verdict {
   const strays = planned.filter(
-    (one) => !filteredTypes.includes(one.type) && hasPassedFilter(evidence, one),
+    (event) => !filteredTypes.includes(event.type) && hasPassedFilter(evidence, event),
   );
   // This event is sent last. If its type has passed before, the filter was not in effect then.
   const last = plan.resent.find(({ component }) => component === "standard");
@@ -218,7 +230,7 @@ function filterPassesItsTypes(evidence: Evidence): Verdict {
     isPublished(evidence, last) &&
     !hasPassedFilter(evidence, last);
   if (wasLate) return notTried(`other types have passed, but only at first. ${FILTER_DELAY}`);
-  const fate = fateInFilter(evidence, types.picked);
+  const fate = findFateInFilter(evidence, types.picked);
   return verdict({
     violations: [
       named("another type has passed", strays),
@@ -230,12 +242,12 @@ function filterPassesItsTypes(evidence: Evidence): Verdict {
 }
 
 /** An experiment. Todoke lists a type with single backslashes in both spellings, so either is right. */
-function filterPassesBackslash(evidence: Evidence): Verdict {
-  const inBothSpellings = fateInFilter(evidence, types.backslash);
-  const escapedTwice = fateInFilter(evidence, types.twoBackslashes);
+function judgeFilterBackslash(evidence: Evidence): Verdict {
+  const inBothSpellings = findFateInFilter(evidence, types.backslash);
+  const escapedTwice = findFateInFilter(evidence, types.twoBackslashes);
   if (inBothSpellings === "unknown" || escapedTwice === "unknown")
     return notTried("a notification with a backslash has not arrived");
-  if (filterPassesItsTypes(evidence).result !== "held")
+  if (judgeFilterTypes(evidence).result !== "held")
     return notTried("it needs a filter that passes only its types");
   if (inBothSpellings === "dropped")
     return failed(`${types.backslash} has passed in neither spelling`);
@@ -245,29 +257,29 @@ function filterPassesBackslash(evidence: Evidence): Verdict {
 }
 
 /** The sweeper reads the webhooks' metrics, and no other line needs that. */
-function overviewNamesWebhook({ overview, webhook }: Evidence): Verdict {
+function judgeWebhookInOverview({ overview, webhook }: Evidence): Verdict {
   if (webhook.forged.status !== 401) return notTried("the webhook has refused no request");
   if (overview.status !== 200) {
     const result = isUnanswered(overview) ? notTried : failed;
     return result(`the overview answered ${describeAnswer(overview)}`);
   }
   const { causes } = overview.body;
-  const all = Array.isArray(causes) ? causes.map(asObject) : [];
-  if (all.some((one) => one.code === "webhook_refused" && one.webhook === WEBHOOK))
+  const causeList = Array.isArray(causes) ? causes.map(asObject) : [];
+  if (causeList.some((cause) => cause.code === "webhook_refused" && cause.webhook === WEBHOOK))
     return held("the sweeper has read its name from CloudWatch");
-  const unread = all.find(({ code }) => code === "webhooks_unknown");
+  const unread = causeList.find(({ code }) => code === "webhooks_unknown");
   if (unread === undefined) return notTried("CloudWatch has not named it yet");
   // Todoke writes the sweeper's role and its query. An organization's policy or a timeout is not its fault.
   const error = String(unread.error);
-  const isOwn =
+  const isTodokesFault =
     /AccessDenied|Validation|InvalidParameter/.test(error) && !/control policy/.test(error);
-  return (isOwn ? failed : notTried)(`the sweeper cannot read CloudWatch: ${error}`);
+  return (isTodokesFault ? failed : notTried)(`the sweeper cannot read CloudWatch: ${error}`);
 }
 
-/** `QueueAge` subtracts the longest delay while SQS reports a delayed message. */
-function delayedMessage({ metrics, waits }: Evidence): Verdict {
+/** The alarm `QueueAge` subtracts the longest delay while SQS reports a delayed message. */
+function judgeDelayedMessage({ metrics, waits }: Evidence): Verdict {
   const { plainAge, delayedAge, delayedCount } = metrics;
-  const error = [plainAge, delayedAge, delayedCount].find((one) => typeof one === "string");
+  const error = [plainAge, delayedAge, delayedCount].find((metric) => typeof metric === "string");
   if (error !== undefined) return notTried(`CloudWatch could not be read: ${error}`);
   if (
     delayedAge === undefined ||
@@ -334,17 +346,17 @@ export const assumptions: Judges = {
   }),
 
   "a guard may have 299 operators": unlessLate(({ end }) => {
-    const missing = ofType(types.wide).filter((event) => timesWritten(end, event) === 0);
+    const missing = listPlannedOfType(types.wide).filter((event) => timesWritten(end, event) === 0);
     return verdict({
       violations: [named("not written", missing)],
       held: "an event has read a row with 150 attributes, and has committed",
     });
   }),
 
-  "Lambda delivers failed messages again": unlessLate(redelivery),
-  "quick retries come early": quickRetries,
-  "RetryAfter delays the retry": retryAfter,
-  "a mergeable total is exact": mergedTotal,
+  "Lambda delivers failed messages again": unlessLate(judgeRedelivery),
+  "quick retries come early": judgeQuickRetries,
+  "RetryAfter delays the retry": judgeRetryAfter,
+  "a mergeable total is exact": judgeMergedTotal,
   "steady follow-ups are not stopped": ({ end, traffic }) => steadyFollowUps(end, traffic),
   "a loop ends in a dead letter": ({ beforeActions, hasSettled }) =>
     loopEnds(plan.loop, beforeActions, hasSettled),
@@ -365,8 +377,8 @@ export const assumptions: Judges = {
       : notTried("no event was left to the sweeper");
   },
 
-  "a filter passes only its types": filterPassesItsTypes,
-  "a filter passes a type with a backslash": filterPassesBackslash,
+  "a filter passes only its types": judgeFilterTypes,
+  "a filter passes a type with a backslash": judgeFilterBackslash,
 
   "a signed webhook is recorded"({ end, hasSettled, webhook: { signed, forged } }) {
     const unanswered = [signed, forged].find(isUnanswered);
@@ -384,9 +396,9 @@ export const assumptions: Judges = {
     });
   },
 
-  "the overview names a forged webhook": overviewNamesWebhook,
+  "the overview names a forged webhook": judgeWebhookInOverview,
 
-  "a redrive records a dead letter": afterAction("redrive", ({ beforeActions, end }) => {
+  "a redrive records a dead letter": judgeAfterAction("redrive", ({ beforeActions, end }) => {
     const events = withFault("give-up").filter((event) => refusalOf(beforeActions, event));
     const left = events.filter(
       (event) => timesWritten(end, event) === 0 || refusalOf(end, event)?.status !== "resolved",
@@ -398,7 +410,7 @@ export const assumptions: Judges = {
     });
   }),
 
-  "a redrive counts a loop from the start": afterAction(
+  "a redrive counts a loop from the start": judgeAfterAction(
     "redrive",
     ({ beforeActions, end, hasSettled }) =>
       refusalOf(beforeActions, plan.loop.refused)
@@ -406,7 +418,7 @@ export const assumptions: Judges = {
         : notTried("the loop has left no dead letter"),
   ),
 
-  "a replay reaches one subscriber": afterAction("replay", (evidence) => {
+  "a replay reaches one subscriber": judgeAfterAction("replay", (evidence) => {
     const { beforeActions, end } = evidence;
     const events = struckBy(evidence, "subscriber-gives-up");
     const missing = events.filter((event) => timesHandled(end, event) === 0);
@@ -418,15 +430,15 @@ export const assumptions: Judges = {
     });
   }),
 
-  "an event can be sent again at once": afterAction("resend", ({ beforeActions, end }) => {
-    const sentAt = ({ inbox }: Snapshot, { id }: PlannedEvent) =>
+  "an event can be sent again at once": judgeAfterAction("resend", ({ beforeActions, end }) => {
+    const getSentTime = ({ inbox }: Snapshot, { id }: PlannedEvent) =>
       Date.parse(inbox.get(id)?.sent_at ?? "");
     const dropped = plan.resent.filter(
       (event) => copiesOf(end, event).size <= copiesOf(beforeActions, event).size,
     );
     const isSoon = (event: PlannedEvent) =>
       copiesOf(beforeActions, event).size > 0 &&
-      sentAt(end, event) - sentAt(beforeActions, event) < DEDUPLICATION_MILLISECONDS;
+      getSentTime(end, event) - getSentTime(beforeActions, event) < DEDUPLICATION_MILLISECONDS;
     return verdict({
       violations: [named("no new copy has arrived", dropped)],
       untried: [!plan.resent.every(isSoon) && "no copy was published in the five minutes before"],
@@ -447,7 +459,7 @@ export const assumptions: Judges = {
     });
   },
 
-  "SQS reports a delayed message": delayedMessage,
+  "SQS reports a delayed message": judgeDelayedMessage,
 
   "alarms fire and reach their address": "the alarms are deployed, but no address confirms them",
   "CloudFront passes the dashboard's requests on": "this stage has no CloudFront",

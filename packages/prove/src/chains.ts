@@ -1,4 +1,5 @@
-// The judges of follow-ups: steady traffic must flow, and a real loop must end.
+// For `npm run prove`: judges chains of follow-ups, the events that a subscriber sends. Steady
+// traffic must not be stopped as a loop, and a real loop must end in a dead letter.
 
 import { types } from "./app/payload.ts";
 import { CONVINCING_COUNT, inheritedCount } from "./inherited-count.ts";
@@ -13,9 +14,11 @@ export function steadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Ve
   );
   // A message that Lambda has stopped stays in its queue. So here, a late event is a violation.
   const missing = events.filter(
-    (one) => timesWritten(end, one) === 0 || timesHandled(end, one) === 0,
+    (event) => timesWritten(end, event) === 0 || timesHandled(end, event) === 0,
   );
-  const doubled = events.filter((one) => timesWritten(end, one) > 1 || timesHandled(end, one) > 1);
+  const doubled = events.filter(
+    (event) => timesWritten(end, event) > 1 || timesHandled(end, event) > 1,
+  );
   const count = inheritedCount(end, traffic);
   return verdict({
     violations: [

@@ -1,4 +1,4 @@
-// Turns the result of `todoke check --json` into a line of the report.
+// Turns the result of `todoke check --json` into a line of the report of `npm run prove`.
 import * as z from "zod";
 import { type Ended, ERROR_LINES, jsonIn, lastLines } from "./program.ts";
 import { failed, held, notTried, type Verdict } from "./verdict.ts";

@@ -1,4 +1,5 @@
-// `npm run prove`
+// `npm run prove`: asks for confirmation, runs the proof on the user's AWS account, and prints its
+// report.
 import { randomBytes } from "node:crypto";
 import { writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
@@ -96,7 +97,8 @@ async function main(): Promise<number> {
   const signals = listenForSignals();
   print(`If this process is killed, remove the stage with:\n\n  ${removal}\n`);
   const findings = await prove(session, stage, signals);
-  // First, so that no fault of the report can hide it.
+  // This warning is set up before the report is built, so that an error in the report cannot hide
+  // it.
   const warning = `The stage ${stage} may still exist, and cost money. Remove it with:\n\n  ${removal}`;
   if (findings.mayExist) process.once("exit", () => print(`\n${warning}`));
   else forgetStage(stage);

@@ -17,7 +17,7 @@ export interface CredentialServer extends AsyncDisposable {
 }
 
 const ABOUT_AWS = /^((SST_|TF_)?AWS_|PULUMI_CONFIG$)/;
-/** These say how to reach AWS, and not as whom. */
+/** These variables say how to reach AWS, and not with which identity. They are passed on. */
 const ABOUT_NETWORK =
   /^AWS_(ENDPOINT_URL(_\w+)?|IGNORE_CONFIGURED_ENDPOINT_URLS|USE_\w+_ENDPOINT|CA_BUNDLE|\w+_CHECKSUM_\w+|MAX_ATTEMPTS|RETRY_MODE)$/;
 
@@ -29,29 +29,29 @@ export async function serveCredentials(
   // Other users of this machine can reach the port.
   const token = randomBytes(32).toString("hex");
   const server = createServer(async (request, response) => {
-    const answer = (status: number, body: object) =>
+    const respond = (status: number, body: object) =>
       response.writeHead(status, { "content-type": "application/json" }).end(JSON.stringify(body));
     if (request.headers.authorization !== token)
-      return answer(403, { code: "Forbidden", message: "The token is wrong." });
+      return respond(403, { code: "Forbidden", message: "The token is wrong." });
     try {
       const { accessKeyId, secretAccessKey, sessionToken, expiration } = await credentials();
-      return answer(200, {
+      return respond(200, {
         AccessKeyId: accessKeyId,
         SecretAccessKey: secretAccessKey,
         Token: sessionToken,
         Expiration: expiration,
       });
     } catch (error) {
-      return answer(400, { code: "NoCredentials", message: errorText(error) });
+      return respond(400, { code: "NoCredentials", message: errorText(error) });
     }
   });
   const port = await listen(server);
-  const kept = Object.entries(inherited).filter(
+  const passedOn = Object.entries(inherited).filter(
     ([name]) => !ABOUT_AWS.test(name) || ABOUT_NETWORK.test(name),
   );
   return {
     variables: {
-      ...Object.fromEntries(kept),
+      ...Object.fromEntries(passedOn),
       // A profile can set the endpoint too. Without it, a rehearsal would deploy to AWS.
       ...(!account.isAws && { AWS_ENDPOINT_URL: inherited.AWS_ENDPOINT_URL || account.endpoint }),
       AWS_REGION: account.region,

@@ -1,4 +1,5 @@
-// One judge for each guarantee of docs/guarantees.md, with the same name.
+// For `npm run prove`: one judge for each guarantee of docs/guarantees.md, with the same name. A
+// judge reads the evidence of a run, and gives the verdict of one line of the report.
 import { isDeepStrictEqual } from "node:util";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
@@ -46,32 +47,33 @@ const OUTAGES = ["dynamodb-down", "sns-down", "throw"] as const;
 
 const everyEvent = [...planned, plan.forged];
 const refused = planned.filter(({ refusal }) => refusal);
-/** No operator redrives these. */
+/** The refused events that the proof never redrives. */
 const invalid = refused.filter(({ fault }) => fault !== "give-up");
 
 /** If DynamoDB refuses the widest guard, that says nothing about the events around it. */
 const ordinary = valid.filter(({ type }) => type !== types.wide);
 
-const has = ({ deliveries }: Invocation, events: readonly PlannedEvent[]): boolean =>
+const hasAnyEvent = ({ deliveries }: Invocation, events: readonly PlannedEvent[]): boolean =>
   deliveries.some(({ eventId }) => events.some(({ id }) => id === eventId));
 
 const isDeadLetter = ({ deadLetters }: Snapshot, { id }: PlannedEvent): boolean =>
-  // The second content of such an id is a dead letter on purpose.
+  // The proof also sends other content under some ids. Their `payload_mismatch` is a dead letter on
+  // purpose.
   deadLetters.some(({ event_id, reason }) => event_id === id && reason !== "payload_mismatch");
 
-const pendingRows = ({ history }: Evidence) =>
+const listPendingRows = ({ history }: Evidence) =>
   history.flatMap(({ inbox }) => [...inbox.values()].filter(({ status }) => status === "pending"));
 
-function oneEffect(evidence: Evidence): Verdict {
+function judgeOneEffect(evidence: Evidence): Verdict {
   const { end } = evidence;
-  const deliveries = (event: PlannedEvent) =>
-    invocationsWith(end, event).flatMap((one) =>
-      one.deliveries.filter(({ eventId }) => eventId === event.id),
+  const listDeliveries = (event: PlannedEvent) =>
+    invocationsWith(end, event).flatMap((invocation) =>
+      invocation.deliveries.filter(({ eventId }) => eventId === event.id),
     );
-  const repeated = valid.filter((event) => deliveries(event).length > 1);
+  const repeated = valid.filter((event) => listDeliveries(event).length > 1);
   const killed = struckBy(evidence, "die-after-commit", "die-after-publish");
   const total = end.rows.get(keys.total)?.n ?? 0;
-  const counted = planned.filter((one) => !one.group && timesWritten(end, one) > 0).length;
+  const counted = planned.filter((event) => !event.group && timesWritten(end, event) > 0).length;
   return verdict({
     violations: [
       named(
@@ -80,7 +82,9 @@ function oneEffect(evidence: Evidence): Verdict {
       ),
       named(
         "handled more than once",
-        planned.filter((one) => timesHandled(end, one) > 1 || timesHandled(end, one, FILTERED) > 1),
+        planned.filter(
+          (event) => timesHandled(end, event) > 1 || timesHandled(end, event, FILTERED) > 1,
+        ),
       ),
       total !== counted && `the total is ${total} for ${counted} events`,
     ],
@@ -101,10 +105,10 @@ function oneEffect(evidence: Evidence): Verdict {
   });
 }
 
-function noLoss(evidence: Evidence): Verdict {
+function judgeNoLoss(evidence: Evidence): Verdict {
   const { end, webhook } = evidence;
   // A provider retries what was not answered with 200.
-  const accepted = valid.filter((one) => one !== plan.webhook || webhook.signed.status === 200);
+  const accepted = valid.filter((event) => event !== plan.webhook || webhook.signed.status === 200);
   const recorded = planned.filter((event) => timesWritten(end, event) > 0);
   const missing = [
     named(
@@ -135,24 +139,25 @@ function noLoss(evidence: Evidence): Verdict {
 /** Lambda's clocks agree within milliseconds. */
 const CLOCK_MILLISECONDS = 100;
 
-function fewDuplicates(evidence: Evidence): Verdict {
+function judgeFewDuplicates(evidence: Evidence): Verdict {
   const { beforeActions: snapshot } = evidence;
   const cutOff = withFault("sns-down");
-  function mostCopies(event: PlannedEvent): number {
+  function computeMaxCopies(event: PlannedEvent): number {
     const invocations = invocationsWith(snapshot, event);
-    const causes = invocations.filter((one, index) => {
+    const causes = invocations.filter((invocation, index) => {
       const { endedAt = 0 } = invocations[index - 1] ?? {};
-      const overlaps = one.startedAt < endedAt + CLOCK_MILLISECONDS;
-      return overlaps || one.endedAt === undefined || has(one, cutOff);
+      const overlaps = invocation.startedAt < endedAt + CLOCK_MILLISECONDS;
+      return overlaps || invocation.endedAt === undefined || hasAnyEvent(invocation, cutOff);
     });
     // After a kill, the sweeper and the redelivery can both publish.
     return 1 + 2 * causes.length;
   }
-  // A failed mark is a cause too, and has a line of its own.
+  // A failure to mark a row as sent also causes a duplicate. Another line of the report judges
+  // that, so only marked rows count here.
   const marked = planned.filter(({ id }) => snapshot.inbox.get(id)?.status === "sent");
   const repeated = marked.filter(
     (event) =>
-      mostCopies(event) === 1 &&
+      computeMaxCopies(event) === 1 &&
       copiesOf(snapshot, event).size > 0 &&
       invocationsWith(snapshot, event).length > 1,
   );
@@ -160,7 +165,7 @@ function fewDuplicates(evidence: Evidence): Verdict {
     violations: [
       named(
         "published again without a cause",
-        marked.filter((event) => copiesOf(snapshot, event).size > mostCopies(event)),
+        marked.filter((event) => copiesOf(snapshot, event).size > computeMaxCopies(event)),
       ),
     ],
     untried: [repeated.length === 0 && "no event was delivered twice without an overlap"],
@@ -183,7 +188,7 @@ function isolation(evidence: Evidence): Verdict {
       sent.filter((id) => ids.has(id)),
     );
   };
-  const disordered = (writer: string) =>
+  const findDisorderedGroups = (writer: string) =>
     [...groups].flatMap(([group, events]) => (isInOrder(writer, group, events) ? [] : group));
   const unlisted = plan.followers.filter(({ id, group = "" }) =>
     [CONSUMER, subscriberOf.fifo].some(
@@ -192,10 +197,10 @@ function isolation(evidence: Evidence): Verdict {
   );
   const behindInvalid = ordinary.filter((event) =>
     invalid.some(
-      (one) =>
-        one.group !== undefined &&
-        one.group === event.group &&
-        planned.indexOf(one) < planned.indexOf(event),
+      (invalidEvent) =>
+        invalidEvent.group !== undefined &&
+        invalidEvent.group === event.group &&
+        planned.indexOf(invalidEvent) < planned.indexOf(event),
     ),
   );
   const blocked = named(
@@ -204,8 +209,8 @@ function isolation(evidence: Evidence): Verdict {
   );
   return verdict({
     violations: [
-      named("written out of order", disordered(CONSUMER)),
-      named("handled out of order", disordered(subscriberOf.fifo)),
+      named("written out of order", findDisorderedGroups(CONSUMER)),
+      named("handled out of order", findDisorderedGroups(subscriberOf.fifo)),
       evidence.hasSettled && blocked,
     ],
     untried: [
@@ -223,7 +228,9 @@ function audit({ actions, activity }: Evidence): Verdict {
   );
   const done = actions.filter(({ answer }) => answer.status === 200);
   const unread = activity.find(({ status }) => status !== 200);
-  const wrong = done.filter(({ reason }) => reasons.filter((one) => one === reason).length !== 1);
+  const wrong = done.filter(
+    ({ reason }) => reasons.filter((logged) => logged === reason).length !== 1,
+  );
   return verdict({
     violations: [
       !unread &&
@@ -248,7 +255,7 @@ function audit({ actions, activity }: Evidence): Verdict {
   });
 }
 
-function payloadsExpire({ end, hasTtl }: Evidence): Verdict {
+function judgePayloadExpiry({ end, hasTtl }: Evidence): Verdict {
   const sent = [...end.inbox.values()].filter(({ status }) => status === "sent");
   const retention = daysToSeconds(limits.defaultRetentionDays);
   const wrong = sent.filter(
@@ -275,7 +282,7 @@ function payloadsExpire({ end, hasTtl }: Evidence): Verdict {
 }
 
 export const guarantees: Judges = {
-  "one effect": oneEffect,
+  "one effect": judgeOneEffect,
 
   atomic(evidence) {
     const { end } = evidence;
@@ -289,7 +296,7 @@ export const guarantees: Judges = {
     });
   },
 
-  "no loss": unlessLate(noLoss),
+  "no loss": unlessLate(judgeNoLoss),
 
   "no ghosts"(evidence) {
     const { end } = evidence;
@@ -332,11 +339,11 @@ export const guarantees: Judges = {
         statuses.includes("sent") && statuses.lastIndexOf("pending") > statuses.indexOf("sent")
       );
     });
-    const redelivered = history.some((now, index) =>
+    const redelivered = history.some((snapshot, index) =>
       valid.some((event) => {
         const before = history[index - 1];
         if (before?.inbox.get(event.id)?.status !== "sent") return false;
-        return invocationsWith(now, event).length > invocationsWith(before, event).length;
+        return invocationsWith(snapshot, event).length > invocationsWith(before, event).length;
       }),
     );
     return verdict({
@@ -347,7 +354,7 @@ export const guarantees: Judges = {
   },
 
   "pending never expires"(evidence) {
-    const rows = pendingRows(evidence);
+    const rows = listPendingRows(evidence);
     const expiring = rows.flatMap(({ ttl, event_id }) => (ttl === undefined ? [] : event_id));
     return verdict({
       violations: [named("pending with a TTL", expiring)],
@@ -357,7 +364,7 @@ export const guarantees: Judges = {
   },
 
   "always findable"(evidence) {
-    const hidden = pendingRows(evidence).flatMap(({ pending_shard, due_at, event_id }) =>
+    const hidden = listPendingRows(evidence).flatMap(({ pending_shard, due_at, event_id }) =>
       pending_shard && due_at ? [] : event_id,
     );
     const swept = [...evidence.end.inbox.values()].filter(({ sent_by }) => sent_by === "sweeper");
@@ -368,13 +375,15 @@ export const guarantees: Judges = {
     });
   },
 
-  "few duplicates": fewDuplicates,
+  "few duplicates": judgeFewDuplicates,
   isolation,
   audit,
 
   "nothing changes silently"({ end }) {
     const rows = planned.flatMap(({ id, component }) =>
-      [CONSUMER, subscriberOf[component]].flatMap((one) => end.rows.get(keys.event(one, id)) ?? []),
+      [CONSUMER, subscriberOf[component]].flatMap(
+        (writer) => end.rows.get(keys.event(writer, id)) ?? [],
+      ),
     );
     const changed = rows.flatMap(({ words, big, pk }) => (words === TEXT && big === BIG ? [] : pk));
     return verdict({
@@ -415,11 +424,15 @@ export const guarantees: Judges = {
     });
   },
 
-  "payloads expire": payloadsExpire,
+  "payloads expire": judgePayloadExpiry,
 
   "independent of the batch"({ end }) {
-    const mixed = end.invocations.filter((one) => one.reader === CONSUMER && has(one, refused));
-    const beside = ordinary.filter((event) => mixed.some((one) => has(one, [event])));
+    const mixed = end.invocations.filter(
+      (invocation) => invocation.reader === CONSUMER && hasAnyEvent(invocation, refused),
+    );
+    const beside = ordinary.filter((event) =>
+      mixed.some((invocation) => hasAnyEvent(invocation, [event])),
+    );
     return verdict({
       violations: [
         named(
@@ -444,7 +457,9 @@ export const guarantees: Judges = {
 
   "no stale decision"(evidence) {
     const { end } = evidence;
-    const written = struckBy(evidence, "row-changes").filter((one) => timesWritten(end, one) === 1);
+    const written = struckBy(evidence, "row-changes").filter(
+      (event) => timesWritten(end, event) === 1,
+    );
     const stale = written.filter(({ id }) => end.rows.get(keys.changing(id))?.n !== 11);
     return verdict({
       violations: [named("committed with an old value", stale)],
@@ -458,11 +473,11 @@ export const guarantees: Judges = {
   "sent with the commit": "it needs a Postgres database",
 
   "nothing is dropped on a guess": unlessLate(({ beforeActions: snapshot }) => {
-    const all = [...refused, ...plan.mismatches];
-    const dropped = all.filter((event) => refusalOf(snapshot, event)?.status !== "open");
+    const refusedEvents = [...refused, ...plan.mismatches];
+    const dropped = refusedEvents.filter((event) => refusalOf(snapshot, event)?.status !== "open");
     return verdict({
       violations: [named("no open dead letter with the right reason", dropped)],
-      held: `${all.length} refused events are open dead letters, each with its reason`,
+      held: `${refusedEvents.length} refused events are open dead letters, each with its reason`,
     });
   }),
 };

@@ -1,3 +1,6 @@
+// Lambda counts the invocations of a chain to detect loops. In the steady traffic of `npm run
+// prove`, a subscriber sends a label for each order. The traffic proves something only if that
+// count would have passed Lambda's limit, had the labels inherited it.
 import { CONSUMER } from "./app/payload.ts";
 import { type Shipment, subscriberOf } from "./plan.ts";
 import type { Snapshot } from "./snapshot.ts";
@@ -10,21 +13,22 @@ export const CONVINCING_COUNT = 20;
  * its order's batch. A batch takes the highest count of its messages. Without shared batches, it is 2.
  */
 export function inheritedCount({ invocations }: Snapshot, traffic: readonly Shipment[]): number {
-  const labelOf = new Map(traffic.map(({ order, label }) => [order.id, label.id]));
-  const ofLabels = new Map<string, number>();
-  const ofNotifications = new Map<string, number>();
+  const labelByOrder = new Map(traffic.map(({ order, label }) => [order.id, label.id]));
+  const labelCounts = new Map<string, number>();
+  const notificationCounts = new Map<string, number>();
   for (const { reader, deliveries } of invocations) {
     const ids = deliveries.map(({ eventId }) => eventId);
-    const highest = (counts: ReadonlyMap<string, number>) =>
+    const findHighest = (counts: ReadonlyMap<string, number>) =>
       Math.max(...ids.map((id) => counts.get(id) ?? 0));
     // Only an event's first delivery counts, because a duplicate sends nothing.
     if (reader === CONSUMER) {
       for (const id of ids)
-        if (!ofNotifications.has(id)) ofNotifications.set(id, highest(ofLabels) + 1);
+        if (!notificationCounts.has(id)) notificationCounts.set(id, findHighest(labelCounts) + 1);
     } else if (reader === subscriberOf.standard) {
-      const labels = ids.flatMap((id) => labelOf.get(id) ?? []);
-      for (const id of labels) if (!ofLabels.has(id)) ofLabels.set(id, highest(ofNotifications));
+      const labels = ids.flatMap((id) => labelByOrder.get(id) ?? []);
+      for (const id of labels)
+        if (!labelCounts.has(id)) labelCounts.set(id, findHighest(notificationCounts));
     }
   }
-  return Math.max(0, ...ofNotifications.values());
+  return Math.max(0, ...notificationCounts.values());
 }

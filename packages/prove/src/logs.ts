@@ -1,4 +1,5 @@
-// The removal deletes the stage's logs and tables. So the report of a failure quotes their errors.
+// When `npm run prove` removes its stage, the logs and tables are deleted. So after a failure,
+// their errors are collected first, and the report quotes them.
 import { errorText } from "@todoke/core/base/errors";
 import { plan, planned } from "./plan.ts";
 import { takeSnapshot } from "./snapshot.ts";
@@ -22,7 +23,7 @@ export async function collectErrors(stage: Stage): Promise<string[]> {
   // One at a time, because CloudWatch Logs allows only a few such calls a second.
   for (const [title, read] of sources) {
     const lines = await read().catch((error: unknown) => [`Not read: ${errorText(error)}`]);
-    const chosen = distinct(lines.filter((line) => !ON_PURPOSE.test(line)));
+    const chosen = selectDistinctLines(lines.filter((line) => !ON_PURPOSE.test(line)));
     if (chosen.length > 0) paragraphs.push([`${title}:`, ...chosen].join("\n  "));
   }
   return paragraphs;
@@ -33,7 +34,12 @@ async function readTables(stage: Stage): Promise<string[]> {
   const expected = [...planned, ...plan.mismatches, plan.loop.refused, plan.redrivenLoop.refused];
   return [
     ...deadLetters
-      .filter((one) => !expected.some((to) => to.id === one.event_id && to.refusal === one.reason))
+      .filter(
+        (deadLetter) =>
+          !expected.some(
+            (event) => event.id === deadLetter.event_id && event.refusal === deadLetter.reason,
+          ),
+      )
       .map(
         ({ event_id, reason, detail = "" }) => `${event_id} is a dead letter, ${reason}: ${detail}`,
       ),
@@ -44,7 +50,7 @@ async function readTables(stage: Stage): Promise<string[]> {
 }
 
 /** Lines that differ only in ids, numbers and times count as one. Errors come before warnings. */
-function distinct(lines: readonly string[]): string[] {
+function selectDistinctLines(lines: readonly string[]): string[] {
   const isError = (line: string) => Number(/ERROR|Runtime\./.test(line));
   const byShape = new Map(
     lines.map((line) => [line.replace(/[\w-]*\d[\w-]*|(standard|fifo)-[\w-]+/g, ""), line]),

@@ -1,4 +1,4 @@
-// The events that the proof sends, and what must become of each.
+// The events that `npm run prove` sends, and what must become of each.
 import { type Fault, idIn, type Series, types } from "./app/payload.ts";
 
 export const components = ["standard", "fifo"] as const;
@@ -25,7 +25,7 @@ export interface PlannedEvent {
   readonly refusal?: string;
 }
 
-const IN_LOAD: readonly unknown[] = [
+const FAULTS_IN_LOAD: readonly unknown[] = [
   "die-before-commit",
   "throw",
   "retry-after",
@@ -33,19 +33,23 @@ const IN_LOAD: readonly unknown[] = [
   "condition-fails",
 ];
 
-function event(component: Component, name: string, more: Partial<PlannedEvent> = {}): PlannedEvent {
-  const group = component === "fifo" ? (more.group ?? name) : undefined;
-  const type = IN_LOAD.includes(more.fault) ? types.faulty : types.plain;
-  return { component, id: `${component}-${name}`, type, text: TEXT, ...more, group };
+function planEvent(
+  component: Component,
+  name: string,
+  overrides: Partial<PlannedEvent> = {},
+): PlannedEvent {
+  const group = component === "fifo" ? (overrides.group ?? name) : undefined;
+  const type = FAULTS_IN_LOAD.includes(overrides.fault) ? types.faulty : types.plain;
+  return { component, id: `${component}-${name}`, type, text: TEXT, ...overrides, group };
 }
 
-const onBoth = <One>(make: (component: Component) => One | One[]): One[] =>
+const onBoth = <Result>(make: (component: Component) => Result | Result[]): Result[] =>
   components.flatMap(make);
-const times = <One>(count: number, make: (index: number) => One): One[] =>
+const times = <Result>(count: number, make: (index: number) => Result): Result[] =>
   Array.from({ length: count }, (_, index) => make(index));
 
-/** They show that the functions run. */
-const first = onBoth((component) => event(component, "first"));
+/** These events show that the functions run. */
+const first = onBoth((component) => planEvent(component, "first"));
 
 const disruptions = [
   "die-before-commit",
@@ -60,7 +64,9 @@ const disruptions = [
  * Each is sent alone, because its fault hits the whole batch. Two kills in one batch would each
  * take a visibility timeout.
  */
-const alone = onBoth((component) => disruptions.map((fault) => event(component, fault, { fault })));
+const alone = onBoth((component) =>
+  disruptions.map((fault) => planEvent(component, fault, { fault })),
+);
 
 /** Both followers arrive in the batch of the redelivery. If the first fails, the second must wait. */
 const faultOfFollower: Partial<Record<Fault, Fault>> = {
@@ -70,8 +76,8 @@ const faultOfFollower: Partial<Record<Fault, Fault>> = {
 
 /** On FIFO, these must wait for the event before them. */
 const followers = disruptions.flatMap((group) => [
-  event("fifo", `after-${group}-1`, { group, fault: faultOfFollower[group] }),
-  event("fifo", `after-${group}-2`, { group }),
+  planEvent("fifo", `after-${group}-1`, { group, fault: faultOfFollower[group] }),
+  planEvent("fifo", `after-${group}-2`, { group }),
 ]);
 
 const GROUP_COUNT = 5;
@@ -97,7 +103,10 @@ const unusual: Readonly<Record<number, Partial<PlannedEvent>>> = {
 
 const many = onBoth((component) =>
   times(85, (index) =>
-    event(component, String(index), { group: `group-${index % GROUP_COUNT}`, ...unusual[index] }),
+    planEvent(component, String(index), {
+      group: `group-${index % GROUP_COUNT}`,
+      ...unusual[index],
+    }),
   ),
 );
 
@@ -111,11 +120,11 @@ const healthy = many.filter(({ fault, refusal }) => !fault && !refusal);
  */
 const retriedWhenIdle = onBoth((component) =>
   (["throw", "subscriber-throws", "retry-after", "subscriber-retry-after"] as const).map((fault) =>
-    event(component, fault, { fault }),
+    planEvent(component, fault, { fault }),
   ),
 );
 
-const inSeries = (series: Series, number: number): PlannedEvent => ({
+const planInSeries = (series: Series, number: number): PlannedEvent => ({
   component: "standard",
   id: idIn(series, number),
   type: types[series],
@@ -127,26 +136,26 @@ export const ORDERS_PER_SECOND = 3;
 
 /** The command sends the order, and the subscriber its label. */
 export const shipment = (number: number) => ({
-  order: inSeries("order", number),
-  label: inSeries("label", number),
+  order: planInSeries("order", number),
+  label: planInSeries("label", number),
 });
 export type Shipment = ReturnType<typeof shipment>;
 
-/** Todoke records so many events of one chain. Lambda allows about as many invocations. */
+/** Todoke records at most this many events of one chain. Lambda allows about as many invocations. */
 export const LONGEST_CHAIN = 16;
 
-const loopFrom = (number: number) => ({
-  recorded: times(LONGEST_CHAIN, (index) => inSeries("loop", number + index)),
-  refused: { ...inSeries("loop", number + LONGEST_CHAIN), refusal: "chain_too_long" },
+const planLoopFrom = (number: number) => ({
+  recorded: times(LONGEST_CHAIN, (index) => planInSeries("loop", number + index)),
+  refused: { ...planInSeries("loop", number + LONGEST_CHAIN), refusal: "chain_too_long" },
 });
-export type Loop = ReturnType<typeof loopFrom>;
+export type Loop = ReturnType<typeof planLoopFrom>;
 
-const sales = times(40, (index) => inSeries("sale", index + 1));
+const sales = times(40, (index) => planInSeries("sale", index + 1));
 
 /** A sale of the first half is followed by its own copy, and a later one by the copy of an earlier sale. */
-const salesWithCopies = sales.flatMap((one, index) => [
-  one,
-  sales[index - sales.length / 2] ?? one,
+const salesWithCopies = sales.flatMap((sale, index) => [
+  sale,
+  sales[index - sales.length / 2] ?? sale,
 ]);
 
 export const plan = {
@@ -156,23 +165,25 @@ export const plan = {
   /** A copy right behind its event can overlap with it. The copies at the end find it sent. */
   together: [
     ...followers,
-    ...many.flatMap((one, index) => (healthy.includes(one) && index % 4 === 0 ? [one, one] : one)),
+    ...many.flatMap((event, index) =>
+      healthy.includes(event) && index % 4 === 0 ? [event, event] : event,
+    ),
     ...salesWithCopies,
     ...healthy,
     ...sales,
-    inSeries("loop", 1),
+    planInSeries("loop", 1),
   ],
   sales,
-  loop: loopFrom(1),
+  loop: planLoopFrom(1),
   /** It begins with the dead letter of `loop`. */
-  redrivenLoop: loopFrom(LONGEST_CHAIN + 1),
-  webhook: event("standard", "webhook", { type: types.webhook }),
+  redrivenLoop: planLoopFrom(LONGEST_CHAIN + 1),
+  webhook: planEvent("standard", "webhook", { type: types.webhook }),
   /** It has a wrong signature. */
-  forged: event("standard", "forged", { type: types.webhook }),
+  forged: planEvent("standard", "forged", { type: types.webhook }),
   /** An id of `first`, with other content. */
-  mismatches: first.map((one) => ({ ...one, text: "other", refusal: "payload_mismatch" })),
+  mismatches: first.map((event) => ({ ...event, text: "other", refusal: "payload_mismatch" })),
   /** An operator sends them again within the five minutes in which a FIFO topic drops copies. */
-  resent: onBoth((component) => event(component, "resent")),
+  resent: onBoth((component) => planEvent(component, "resent")),
   retriedWhenIdle,
 };
 

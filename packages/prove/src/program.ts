@@ -1,4 +1,4 @@
-// Runs SST's CLI and `todoke check` in the app's folder.
+// For `npm run prove`: runs SST's CLI and `todoke check` in the app's folder.
 import { spawn } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
@@ -29,7 +29,7 @@ export type RunProgram = (
   ...signals: readonly AbortSignal[]
 ) => Promise<Ended>;
 
-/** @param variables all that a program gets */
+/** @param variables the whole environment of each program */
 export const createRunner =
   (variables: NodeJS.ProcessEnv): RunProgram =>
   (file, args, ...signals) => {
@@ -47,7 +47,7 @@ export const createRunner =
       try {
         if (child.pid) process.kill(-child.pid, "SIGINT");
       } catch {
-        // It has just ended.
+        // The program has just ended.
       }
     };
     if (signals.some(({ aborted }) => aborted)) interrupt();
@@ -80,10 +80,10 @@ export const jsonIn = (output: string): unknown =>
 export const ERROR_LINES = 30;
 
 /** Call it before SST's next command, which overwrites the log. */
-export function describeFailure(what: string, { output }: Ended): string {
+export function describeFailure(command: string, { output }: Ended): string {
   // SST may print only "Unexpected error occurred".
   const log = join(appFolder, ".sst/log/sst.log");
   const lines = existsSync(log) ? readFileSync(log, "utf8").match(/level=ERROR .{0,500}/g) : null;
   const logged = lines?.slice(-3).join("\n") ?? "";
-  return `${what} has failed:\n${lastLines(`${output}\n${logged}`, ERROR_LINES)}`;
+  return `${command} has failed:\n${lastLines(`${output}\n${logged}`, ERROR_LINES)}`;
 }

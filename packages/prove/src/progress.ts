@@ -1,11 +1,13 @@
-const begun = Date.now();
-let lastSaidAt = begun;
+// The progress lines of `npm run prove`. Each begins with the time since the start.
 
-export const minutesSoFar = (): number => Math.ceil((Date.now() - begun) / 60_000);
+const startedAt = Date.now();
+let lastSaidAt = startedAt;
+
+export const minutesSoFar = (): number => Math.ceil((Date.now() - startedAt) / 60_000);
 
 export function say(text: string): void {
   lastSaidAt = Date.now();
-  const seconds = Math.round((lastSaidAt - begun) / 1_000);
+  const seconds = Math.round((lastSaidAt - startedAt) / 1_000);
   const clock = `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, "0")}`;
   process.stdout.write(`${clock.padStart(5)}  ${text}\n`);
 }

@@ -1,4 +1,5 @@
-// One run, from the deploy to the removal.
+// One run of `npm run prove`: deploys a stage, runs the scenario and `todoke check`, and removes
+// the stage.
 import { randomBytes } from "node:crypto";
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -46,22 +47,22 @@ export async function prove(session: Session, name: string, signals: Signals): P
     SST_SECRET_OpsTokens: JSON.stringify([hashed]),
     SST_SECRET_WebhookSecret: secrets.webhook,
   });
-  const sst = (command: string, ...ends: readonly AbortSignal[]) =>
+  const runSst = (command: string, ...ends: readonly AbortSignal[]) =>
     runProgram(SST, [command, "--stage", name], ...ends);
   let hasCreated = false;
   const steps: Findings["steps"] = {};
   const errors: string[] = [];
 
   /** Quotes the error in the report. */
-  function noteFailure(what: string, ended: Ended): Verdict {
-    const quote = describeFailure(what, ended);
+  function noteFailure(command: string, ended: Ended): Verdict {
+    const quote = describeFailure(command, ended);
     errors.push(quote);
     return judgeSstFailure(`${ended.output}\n${quote}`, account);
   }
 
   async function deployOnce(): Promise<Ended> {
     // At a second Ctrl-C, SST no longer waits for the resources that it is creating.
-    const ended = await sst("deploy", stop, leave);
+    const ended = await runSst("deploy", stop, leave);
     hasCreated ||= ended.succeeded || /\bCreat(ed|ing)\b/.test(ended.output);
     stop.throwIfAborted();
     // SST also exits with 0 if a signal has ended Pulumi, although the deploy is not complete.
@@ -74,7 +75,7 @@ export async function prove(session: Session, name: string, signals: Signals): P
     say("Deploying. SST takes a few minutes");
     const first = await deployOnce();
     if (first.succeeded) return held("sst deploy has succeeded");
-    // Some errors pass, such as Lambda's 409 for two changes to a function at once.
+    // Some errors are transient, such as Lambda's 409 for two changes to a function at once.
     noteFailure("The first sst deploy", first);
     say("The deploy has failed. Deploying once more");
     const second = await deployOnce();
@@ -96,7 +97,7 @@ export async function prove(session: Session, name: string, signals: Signals): P
       steps.start = hasStarted
         ? held("a first event has gone from each queue to its subscriber")
         : failed("a first event has not reached its subscriber");
-      // Also after a failed start, because it may name the cause.
+      // The check also runs after a failed start, because it may name the cause.
       await check();
       evidence = hasStarted ? await scenario.run() : undefined;
       return evidence;
@@ -140,10 +141,11 @@ export async function prove(session: Session, name: string, signals: Signals): P
     }
   }
 
-  // A step of its own, because it creates nothing: after its failure, there is nothing to remove.
+  // The installation is a step of its own, because it creates nothing on AWS: if it fails, there is
+  // nothing to remove.
   if (!existsSync(join(appFolder, ".sst/provider-lock.json"))) {
     say("Installing SST's components, once");
-    const install = await sst("install", stop);
+    const install = await runSst("install", stop);
     if (!install.succeeded || stop.aborted) {
       if (stop.aborted) errors.push("The run was interrupted.");
       else noteFailure("sst install", install);

@@ -1,4 +1,4 @@
-// Removes a stage, and checks that SST's state has nothing left.
+// Removes the stage of `npm run prove`, and checks that SST's state has nothing left.
 import { asObject } from "@todoke/core/base/object";
 import { type Ended, jsonIn, type RunProgram, SST } from "./program.ts";
 import { say } from "./progress.ts";
@@ -17,13 +17,13 @@ export async function removeStage(
   leave: AbortSignal,
   known: { readonly hasCreated: boolean },
 ): Promise<Removal> {
-  const sst = (...command: readonly string[]) =>
+  const runSst = (...command: readonly string[]) =>
     runProgram(SST, [...command, "--stage", stage], leave);
 
-  /** Not by SST's exit status: that is also 0 after a Ctrl-C, when resources are left. */
+  /** Reads SST's state, because its exit status is also 0 after a Ctrl-C, when resources are left. */
   async function isEmpty(): Promise<boolean> {
     if (leave.aborted) return false;
-    const { output } = await sst("state", "export");
+    const { output } = await runSst("state", "export");
     const state = asObject(jsonIn(output));
     const { resources = [] } = asObject(state.latest);
     return "stack" in state && Array.isArray(resources) && resources.length === 0;
@@ -32,8 +32,8 @@ export async function removeStage(
   for (let attempt = 1; !leave.aborted; attempt += 1) {
     say(attempt === 1 ? "Removing the stage. SST takes a few minutes" : "Trying the removal again");
     // A deploy that was interrupted can leave its lock. No one else uses this stage.
-    if (attempt === 2) await sst("unlock");
-    const ended = await sst("remove");
+    if (attempt === 2) await runSst("unlock");
+    const ended = await runSst("remove");
     // If SST has created something and could not save its state, the stage is not gone.
     if (!known.hasCreated && ended.output.includes("Stage not found")) return { kind: "not-found" };
     if (ended.succeeded && (await isEmpty())) return { kind: "removed" };

@@ -1,4 +1,5 @@
-// Removes a stage that a run has left. The proof prints the line that starts this file.
+// Removes a stage that a run of `npm run prove` has left. That run prints the command that starts
+// this file.
 import { errorText } from "@todoke/core/base/errors";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { serveCredentials } from "./credential-server.ts";

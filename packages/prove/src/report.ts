@@ -1,4 +1,5 @@
-// The text that ends a run. A user can send it to us, so it names no account.
+// The report that ends a run of `npm run prove`: one line for each guarantee and each assumption. A
+// user can send it to us, so it names no account.
 import { homedir } from "node:os";
 import type { Account } from "./account.ts";
 import { assumptions } from "./assumptions.ts";
@@ -20,7 +21,7 @@ export interface Findings {
   readonly steps: Partial<Record<keyof typeof steps, Verdict>>;
   /** Undefined if the run has ended early. */
   readonly evidence?: Evidence | undefined;
-  /** Why it has, the last lines of a program that failed, and errors of the stage. */
+  /** Why the run has ended early, the last lines of a program that failed, and errors of the stage. */
   readonly errors: readonly string[];
   /** Something was deployed, and its removal has not succeeded. */
   readonly mayExist: boolean;
@@ -32,23 +33,23 @@ const ENDED_EARLY = notTried("the run has ended before this");
 
 export function judge(findings: Findings): Record<"guarantees" | "assumptions", Line[]> {
   const { evidence } = findings;
-  const linesOf = (judges: Judges) =>
+  const judgeLines = (judges: Judges) =>
     Object.entries(judges).map(([name, decide]) => {
       if (typeof decide === "string") return { name, ...notTried(decide) };
       return { name, ...(evidence ? decide(evidence) : ENDED_EARLY) };
     });
-  const step = (key: keyof typeof steps) => ({
+  const toStepLine = (key: keyof typeof steps) => ({
     name: steps[key],
     ...(findings.steps[key] ?? ENDED_EARLY),
   });
   return {
-    guarantees: linesOf(guarantees),
+    guarantees: judgeLines(guarantees),
     assumptions: [
-      step("deploy"),
-      step("start"),
-      step("check"),
-      ...linesOf(assumptions),
-      step("remove"),
+      toStepLine("deploy"),
+      toStepLine("start"),
+      toStepLine("check"),
+      ...judgeLines(assumptions),
+      toStepLine("remove"),
     ],
   };
 }
@@ -87,12 +88,12 @@ export interface Run {
 
 export function toReport({ account, version, minutes }: Run, findings: Findings): string {
   const judged = judge(findings);
-  const all = [...judged.guarantees, ...judged.assumptions];
-  const width = Math.max(...all.map(({ name }) => name.length));
-  const table = (lines: readonly Line[]) =>
+  const allLines = [...judged.guarantees, ...judged.assumptions];
+  const width = Math.max(...allLines.map(({ name }) => name.length));
+  const formatTable = (lines: readonly Line[]) =>
     lines.map(({ result, name, detail }) => `${result.padEnd(11)}${name.padEnd(width)}  ${detail}`);
   const count = (wanted: Verdict["result"]) =>
-    `${all.filter(({ result }) => result === wanted).length} ${wanted}`;
+    `${allLines.filter(({ result }) => result === wanted).length} ${wanted}`;
   const place = account.isAws
     ? `This run was on AWS, in ${account.region}.`
     : "This was a rehearsal on stand-ins, NOT on AWS. It confirms nothing about AWS.";
@@ -101,10 +102,10 @@ export function toReport({ account, version, minutes }: Run, findings: Findings)
     place,
     "",
     "Guarantees",
-    ...table(judged.guarantees),
+    ...formatTable(judged.guarantees),
     "",
     "Assumptions that only AWS can confirm",
-    ...table(judged.assumptions),
+    ...formatTable(judged.assumptions),
     "",
     ...findings.errors.flatMap((error) => [error, ""]),
     `${count("held")}, ${count("failed")}, ${count("not tried")}${account.isAws ? "" : " (not on AWS)"}`,
@@ -119,8 +120,8 @@ export const withoutNames = (text: string, { id }: Pick<Account, "id">): string 
     .replaceAll(homedir().length > 1 ? homedir() : "~", "~")
     .replace(/(:(?:assumed-role|federated-user|user|role)\/)[^\s"']+/g, "$1NAME")
     .replace(/\bo-[a-z\d]{10,32}\b/g, "ORGANIZATION")
-    .replace(/(profile[ ,:="'`[]+)(\S+?)(?=["'`\]]*(\s|$))/gi, (all, before, name) =>
-      name === process.env.AWS_PROFILE ? `${before}NAME` : all,
+    .replace(/(profile[ ,:="'`[]+)(\S+?)(?=["'`\]]*(\s|$))/gi, (match, before, name) =>
+      name === process.env.AWS_PROFILE ? `${before}NAME` : match,
     )
     .replace(/\b(?:AKIA|ASIA|AROA|AIDA)[A-Z\d]{16,}\b/g, "KEY")
     // AWS can decode this to the account and the user.

@@ -1,4 +1,5 @@
-// Sends the events, acts as an operator, and collects what the stage did. It judges nothing.
+// The scenario of `npm run prove`: sends the events, acts as an operator, and collects the evidence
+// of what the stage did. It judges nothing.
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
@@ -35,7 +36,7 @@ import type { Waits } from "./waits.ts";
 export interface Action {
   readonly component: Component;
   readonly name: "redrive" | "replay" | "resend";
-  /** Unique, so that Activity shows how many audit rows it has. */
+  /** Unique for each action, so that its audit rows can be counted in the activity log. */
   readonly reason: string;
   readonly answer: Answer;
   /** The answer to the same request, with the same `Idempotency-Key`. */
@@ -54,7 +55,7 @@ export interface Evidence {
   readonly traffic: readonly Shipment[];
   readonly actions: readonly Action[];
   readonly activity: readonly Answer[];
-  /** Of the component that has the webhook. */
+  /** The overview of the component that has the webhook. */
   readonly overview: Answer;
   readonly taskFailures: readonly TaskFailure[];
   readonly hasTtl: boolean;
@@ -82,10 +83,10 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
   const pause = () => wait(waits.pollSeconds * 1_000, undefined, { signal });
 
   /** Repeats a call, so that a short gap in the network does not end the run. */
-  async function patiently<Result>(read: () => Promise<Result>): Promise<Result> {
+  async function callWithRetries<Result>(call: () => Promise<Result>): Promise<Result> {
     for (const end = Date.now() + waits.offlineSeconds * 1_000; ; await pause()) {
       try {
-        return await read();
+        return await call();
       } catch (error) {
         if (signal.aborted || Date.now() > end) throw error;
         sayNowAndThen(`A call has failed, and is retried: ${errorText(error)}`);
@@ -93,48 +94,60 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     }
   }
 
-  async function look(): Promise<Snapshot> {
-    const snapshot = await patiently(() => takeSnapshot(stage));
+  async function recordSnapshot(): Promise<Snapshot> {
+    const snapshot = await callWithRetries(() => takeSnapshot(stage));
     history.push(snapshot);
     return snapshot;
   }
 
-  /** @returns false if the time is over first */
-  async function until(seconds: number, isDone: (now: Snapshot) => boolean | Promise<boolean>) {
+  /** Takes snapshots until `isDone`. @returns false if the time is over first */
+  async function pollUntil(
+    seconds: number,
+    isDone: (snapshot: Snapshot) => boolean | Promise<boolean>,
+  ) {
     for (const end = Date.now() + seconds * 1_000; ; await pause()) {
-      // Before the look: after a laptop's sleep, the stage must get one more.
+      // The time is checked before the snapshot. So after a laptop's sleep, the stage gets one more
+      // snapshot.
       const isLast = Date.now() > end;
-      if (await isDone(await look())) return true;
+      if (await isDone(await recordSnapshot())) return true;
       if (isLast) return false;
     }
   }
 
   /** Waits until nothing is under way, and either all is as expected or nothing more happens. */
-  async function settle(seconds: number, isExpected: (now: Snapshot) => boolean): Promise<boolean> {
-    const queues = (await patiently(() => Promise.all(components.map(stage.queuesOf)))).flat();
+  async function settle(
+    seconds: number,
+    isExpected: (snapshot: Snapshot) => boolean,
+  ): Promise<boolean> {
+    const queues = (
+      await callWithRetries(() => Promise.all(components.map(stage.queuesOf)))
+    ).flat();
     let quietSince: number | undefined;
-    return until(seconds, async (now) => {
-      const counts = await patiently(() => Promise.all(queues.map(stage.countMessages)));
+    return pollUntil(seconds, async (snapshot) => {
+      const counts = await callWithRetries(() => Promise.all(queues.map(stage.countMessages)));
       const waiting = counts.reduce((sum, count) => sum + count);
-      const pending = [...now.inbox.values()].filter(({ status }) => status === "pending").length;
+      const pending = [...snapshot.inbox.values()].filter(
+        ({ status }) => status === "pending",
+      ).length;
       sayNowAndThen(
-        `${now.inbox.size} recorded, ${pending} pending, ${waiting} messages in queues`,
+        `${snapshot.inbox.size} recorded, ${pending} pending, ${waiting} messages in queues`,
       );
       if (waiting + pending !== 0) {
         quietSince = undefined;
         return false;
       }
-      // Not at the first quiet look: that snapshot is older than the counts.
+      // The first quiet poll does not decide, because its snapshot is older than the counts of the
+      // queues.
       if (quietSince === undefined) {
         quietSince = Date.now();
         return false;
       }
-      return isExpected(now) || Date.now() - quietSince > waits.quietSeconds * 1_000;
+      return isExpected(snapshot) || Date.now() - quietSince > waits.quietSeconds * 1_000;
     });
   }
 
-  const areHandled = (events: readonly PlannedEvent[]) => (now: Snapshot) =>
-    events.every((event) => timesHandled(now, event) > 0);
+  const areHandled = (events: readonly PlannedEvent[]) => (snapshot: Snapshot) =>
+    events.every((event) => timesHandled(snapshot, event) > 0);
 
   /** @returns whether an event has reached the subscriber of each component */
   async function start(): Promise<boolean> {
@@ -144,29 +157,32 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const attributes = Array.from({ length: WIDE_ATTRIBUTES - 1 }, (_, at) => [`a${at}`, 1]);
     await stage.put(outputs.rows, { pk: keys.wide, ...Object.fromEntries(attributes) });
     await stage.send(plan.first);
-    return until(waits.mostSeconds / 2, (now) => {
+    return pollUntil(waits.mostSeconds / 2, (snapshot) => {
       sayNowAndThen("Waiting for Lambda to read the queues");
-      return areHandled(plan.first)(now);
+      return areHandled(plan.first)(snapshot);
     });
   }
 
-  /** It goes on beyond its time until enough batches were shared, because a slow stage has fewer. */
+  /**
+   * Sends orders for `steadySeconds`, and then until enough batches had both orders and labels. A
+   * slow stage has fewer such batches.
+   */
   async function sendOrders(): Promise<void> {
     const sends: Promise<void>[] = [];
     // No send waits for the one before it: the way to a distant region must not lower the rate.
     const timer = setInterval(() => {
       const next = shipment(traffic.length + 1);
       traffic.push(next);
-      const sending = patiently(() => stage.send([next.order]));
+      const sending = callWithRetries(() => stage.send([next.order]));
       // Its error is thrown below.
       sending.catch(() => {});
       sends.push(sending);
       if (traffic.length === MOST_STEADY_SECONDS * ORDERS_PER_SECOND) clearInterval(timer);
     }, 1_000 / ORDERS_PER_SECOND);
-    await until(MOST_STEADY_SECONDS, (now) => {
+    await pollUntil(MOST_STEADY_SECONDS, (snapshot) => {
       sayNowAndThen(`${traffic.length} orders sent`);
       const isLongEnough = traffic.length >= waits.steadySeconds * ORDERS_PER_SECOND;
-      return isLongEnough && inheritedCount(now, traffic) >= CONVINCING_COUNT;
+      return isLongEnough && inheritedCount(snapshot, traffic) >= CONVINCING_COUNT;
     }).finally(() => clearInterval(timer));
     await Promise.all(sends);
   }
@@ -179,7 +195,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     for (const [fault, events] of Map.groupBy(plan.alone, (event) => event.fault)) {
       say(`Causing the fault ${fault}`);
       await stage.send(events);
-      await until(waits.faultSeconds, ({ struck }) => events.every(({ id }) => struck.has(id)));
+      await pollUntil(waits.faultSeconds, ({ struck }) => events.every(({ id }) => struck.has(id)));
     }
     say(`Sending ${plan.together.length} messages with duplicates and errors`);
     await stage.send([...plan.together, ...plan.mismatches]);
@@ -202,45 +218,46 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const killed = withFault("die-after-commit", "die-after-publish");
     const hasSettled = await settle(
       waits.mostSeconds,
-      (now) =>
-        sent.every((event) => copiesOf(now, event).size > 0) &&
-        areHandled(sent.filter(({ fault }) => fault !== "subscriber-gives-up"))(now) &&
+      (snapshot) =>
+        sent.every((event) => copiesOf(snapshot, event).size > 0) &&
+        areHandled(sent.filter(({ fault }) => fault !== "subscriber-gives-up"))(snapshot) &&
         areHandled([...plan.sales, ...traffic.flatMap(({ order, label }) => [order, label])])(
-          now,
+          snapshot,
         ) &&
-        refused.every((event) => refusalOf(now, event)) &&
-        killed.every((event) => invocationsWith(now, event).length > 1),
+        refused.every((event) => refusalOf(snapshot, event)) &&
+        killed.every((event) => invocationsWith(snapshot, event).length > 1),
     );
     // If something is stuck, each further wait would take its whole time.
     const seconds = hasSettled ? waits.mostSeconds / 2 : waits.faultSeconds;
     await stage.send(last);
-    await until(seconds, (now) => {
+    await pollUntil(seconds, (snapshot) => {
       sayNowAndThen("Waiting for the last events");
-      const isSent = last.every(({ id }) => now.inbox.get(id)?.status === "sent");
-      return isSent && areHandled(last)(now);
+      const isSent = last.every(({ id }) => snapshot.inbox.get(id)?.status === "sent");
+      return isSent && areHandled(last)(snapshot);
     });
     return { hasSettled, seconds, webhook: { signed, forged } };
   }
 
-  async function act(component: Component, before: Snapshot): Promise<Action[]> {
-    const own = (events: readonly PlannedEvent[]) =>
+  async function actAsOperator(component: Component, before: Snapshot): Promise<Action[]> {
+    const filterByComponent = (events: readonly PlannedEvent[]) =>
       events.filter((event) => event.component === component);
-    const idsOf = (events: readonly PlannedEvent[]) => own(events).map(({ id }) => id);
+    const listIds = (events: readonly PlannedEvent[]) =>
+      filterByComponent(events).map(({ id }) => id);
     const post = async (name: Action["name"], path: string, body: object): Promise<Action> => {
       const action = { ...body, reason: `proof-${component}-${name}` };
       const answer = await stage.api(component, path, action);
       const repeated = await stage.api(component, path, action);
       return { component, name, reason: action.reason, answer, repeated };
     };
-    const [resent] = idsOf(plan.resent);
+    const [resent] = listIds(plan.resent);
     const resend = await post("resend", `/events/${resent}/republish`, { force: true });
     // The subscriber has handled the first event, so the replay must not apply that again.
     const replay = await post("replay", "/jobs", {
       action: "subscriber.replay",
       subscriber: subscriberOf[component],
-      events: { event_ids: idsOf([...withFault("subscriber-gives-up"), ...plan.first]) },
+      events: { event_ids: listIds([...withFault("subscriber-gives-up"), ...plan.first]) },
     });
-    const message_ids = own([...withFault("give-up"), plan.loop.refused]).flatMap(
+    const message_ids = filterByComponent([...withFault("give-up"), plan.loop.refused]).flatMap(
       (event) => refusalOf(before, event)?.message_id ?? [],
     );
     if (message_ids.length === 0) return [resend, replay];
@@ -252,22 +269,25 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     // A user who may deploy need not be allowed to read metrics. The other results still count.
     const read = (...metric: Parameters<Stage["readMetric"]>) =>
       stage.readMetric(...metric).catch(errorText);
-    const ofQueue = (url: string, name: string) =>
+    const readQueueMetric = (url: string, name: string) =>
       read("AWS/SQS", name, "QueueName", url.replace(/.*\//, ""));
     return {
       conflicts: await read("AWS/DynamoDB", "TransactionConflict", "TableName", outputs.rows),
-      plainAge: await ofQueue(outputs.plainQueue, "ApproximateAgeOfOldestMessage"),
-      delayedAge: await ofQueue(outputs.delayedQueue, "ApproximateAgeOfOldestMessage"),
-      delayedCount: await ofQueue(outputs.delayedQueue, "ApproximateNumberOfMessagesDelayed"),
+      plainAge: await readQueueMetric(outputs.plainQueue, "ApproximateAgeOfOldestMessage"),
+      delayedAge: await readQueueMetric(outputs.delayedQueue, "ApproximateAgeOfOldestMessage"),
+      delayedCount: await readQueueMetric(
+        outputs.delayedQueue,
+        "ApproximateNumberOfMessagesDelayed",
+      ),
     };
   }
 
   /** One throttled run is no fault. So this waits until a task has either recovered or kept failing. */
   async function watchTasks(): Promise<TaskFailure[]> {
     let failures: TaskFailure[] = [];
-    await until(waits.taskFailingSeconds + waits.faultSeconds, async () => {
+    await pollUntil(waits.taskFailingSeconds + waits.faultSeconds, async () => {
       const read = () => Promise.all(components.map(stage.readTaskFailures));
-      failures = (await patiently(read)).flat();
+      failures = (await callWithRetries(read)).flat();
       const isDecided = failures.every((failure) => keepsFailing(failure, waits));
       if (!isDecided) sayNowAndThen("A task of the sweeper has failed. Waiting for its next run");
       return isDecided;
@@ -277,28 +297,28 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
 
   async function run(): Promise<Evidence> {
     const { hasSettled, seconds, webhook } = await causeFaults();
-    const beforeActions = await look();
+    const beforeActions = await recordSnapshot();
     const earlier = [...history];
 
     say("Sending again, replaying and redriving through the API");
-    await patiently(() => stage.put(outputs.notes, { pk: FIXED, kind: "fixed" }));
-    const actions = await Promise.all(components.map((name) => act(name, beforeActions)));
+    await callWithRetries(() => stage.put(outputs.notes, { pk: FIXED, kind: "fixed" }));
+    const actions = await Promise.all(components.map((name) => actAsOperator(name, beforeActions)));
     const hasSettledAgain = await settle(
       seconds,
-      (now) =>
-        areHandled(withFault("give-up", "subscriber-gives-up"))(now) &&
-        refusalOf(now, plan.redrivenLoop.refused) !== undefined &&
-        plan.resent.every((event) => copiesOf(now, event).size > 1),
+      (snapshot) =>
+        areHandled(withFault("give-up", "subscriber-gives-up"))(snapshot) &&
+        refusalOf(snapshot, plan.redrivenLoop.refused) !== undefined &&
+        plan.resent.every((event) => copiesOf(snapshot, event).size > 1),
     );
 
     say("Counting the rows");
-    const ttls = await patiently(() =>
+    const ttls = await callWithRetries(() =>
       Promise.all(components.map((name) => stage.hasTtl(outputs[name].inbox))),
     );
     const evidence = {
       history: earlier,
       beforeActions,
-      end: await takeStillSnapshot(look),
+      end: await takeStillSnapshot(recordSnapshot),
       hasSettled: hasSettled && hasSettledAgain,
       webhook,
       traffic,

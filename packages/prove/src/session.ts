@@ -1,4 +1,5 @@
-// The only source of credentials in a run. It renews them, and never leaves its account.
+// The only source of AWS credentials in a run of `npm run prove`. It renews them, and refuses
+// credentials of another account.
 import { UsageError } from "@todoke/local/base/usage-error";
 import {
   type Account,
@@ -16,21 +17,24 @@ export interface Session {
 
 /** AWS's SDKs also ask for new credentials this long before they expire. */
 const RENEW_MILLISECONDS = 5 * 60_000;
-/** A source can return the same credentials until they expire. Each call must not ask it again. */
+/**
+ * The least time between two renewals. A source can return the same credentials until they expire,
+ * and must not be asked at every call.
+ */
 const PAUSE_MILLISECONDS = 10_000;
 
 /**
- * Temporary keys in ~/.aws/credentials have no known end, and a tool may replace them there.
- * With this end, they are read again each minute.
+ * Temporary keys in ~/.aws/credentials have no known expiration, and a tool may replace them there.
+ * This gives them one, so that they are read again each minute.
  */
-const withEnd = (credentials: Credentials): Credentials =>
+const withExpiration = (credentials: Credentials): Credentials =>
   credentials.sessionToken && !credentials.expiration
     ? { ...credentials, expiration: new Date(Date.now() + RENEW_MILLISECONDS + 60_000) }
     : credentials;
 
 /** @throws UsageError without valid credentials or a region */
 export async function openSession(): Promise<Session> {
-  let current = withEnd(await readCredentials());
+  let current = withExpiration(await readCredentials());
   const account = await findAccount(current, await findRegion());
   let renewedAt = Date.now();
   let renewal: Promise<void> | undefined;
@@ -38,7 +42,7 @@ export async function openSession(): Promise<Session> {
 
   async function renew(): Promise<void> {
     renewedAt = Date.now();
-    const next = withEnd(await readCredentials());
+    const next = withExpiration(await readCredentials());
     // The user may have signed in to another account meanwhile, under the same profile.
     const isNew = next.accessKeyId !== current.accessKeyId;
     if (isNew && (await findAccount(next, account.region)).id !== account.id)

@@ -1,4 +1,4 @@
-// The settings that the proof refuses before its question.
+// The settings that `npm run prove` refuses before it asks for confirmation.
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { UsageError } from "@todoke/local/base/usage-error";

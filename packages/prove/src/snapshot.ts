@@ -1,4 +1,5 @@
-// What the stage's tables hold at one time.
+// A snapshot is what the tables of the stage of `npm run prove` hold at one time. The judges read
+// it with the functions of this file.
 import { isDeepStrictEqual } from "node:util";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
@@ -57,8 +58,12 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
     isReceiptKey(event_id?.S ?? "") ? "receipt" : "row",
   );
   return {
-    rows: new Map(rows.map((item) => Row.parse(toPlain(item))).map((one) => [one.pk, one])),
-    inbox: new Map(row.map(readRow).map((one) => [one.event_id, one])),
+    rows: new Map(
+      rows
+        .map((item) => Row.parse(toPlain(item)))
+        .map((businessRow) => [businessRow.pk, businessRow]),
+    ),
+    inbox: new Map(row.map(readRow).map((inboxRow) => [inboxRow.event_id, inboxRow])),
     receipts: new Map(receipt.map((item) => [readReceipt(item).event_id, Object.keys(item)])),
     deadLetters: deadLetters
       .filter(({ sk }) => sk?.S === "row")
@@ -73,16 +78,16 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
   };
 }
 
-const MOST_LOOKS = 10;
+const MAX_SNAPSHOTS = 10;
 
 /**
- * A scan can see one half of a transaction, which would look like a broken guarantee. So this looks
- * until the next snapshot has the same rows and receipts, or until it has taken ten.
+ * A scan can see one half of a transaction, which would look like a broken guarantee. So this takes
+ * snapshots until the next one has the same rows and receipts, or until it has taken ten.
  */
-export async function takeStillSnapshot(look: () => Promise<Snapshot>): Promise<Snapshot> {
-  let snapshot = await look();
-  for (let count = 1; count < MOST_LOOKS; count += 1) {
-    const next = await look();
+export async function takeStillSnapshot(takeNext: () => Promise<Snapshot>): Promise<Snapshot> {
+  let snapshot = await takeNext();
+  for (let count = 1; count < MAX_SNAPSHOTS; count += 1) {
+    const next = await takeNext();
     if (isDeepStrictEqual([snapshot.rows, snapshot.receipts], [next.rows, next.receipts])) break;
     snapshot = next;
   }
@@ -103,7 +108,8 @@ export const timesHandled = (
 /** The invocations of a function that had the event in their batch. */
 export const invocationsWith = (snapshot: Snapshot, { id }: PlannedEvent, reader = CONSUMER) =>
   snapshot.invocations.filter(
-    (one) => one.reader === reader && one.deliveries.some(({ eventId }) => eventId === id),
+    (invocation) =>
+      invocation.reader === reader && invocation.deliveries.some(({ eventId }) => eventId === id),
   );
 
 /** The hash of each notification that has reached the subscriber, by SNS's id of it. */

@@ -1,4 +1,5 @@
-// The deployed stage, as the command reaches it: queues, tables, the API and the webhook.
+// The client with which `npm run prove` reaches its deployed stage: queues, tables, the API and the
+// webhook.
 import { createHmac, randomUUID } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { CloudWatch } from "@aws-sdk/client-cloudwatch";
@@ -23,7 +24,7 @@ import type { Session } from "./session.ts";
 import type { TaskFailure } from "./sweeper-tasks.ts";
 
 const text = z.string();
-const OfComponent = z.object({
+const ComponentOutputs = z.object({
   queue: text,
   topic: text,
   isTopicEncrypted: z.boolean(),
@@ -43,8 +44,8 @@ export const Outputs = z.object({
   logs: z.record(text, text),
   delayedQueue: text,
   plainQueue: text,
-  standard: OfComponent,
-  fifo: OfComponent,
+  standard: ComponentOutputs,
+  fifo: ComponentOutputs,
 });
 export type Outputs = z.infer<typeof Outputs>;
 
@@ -83,13 +84,16 @@ export function openStage(
   const sns = new SNS(config);
   const cloudwatch = new CloudWatch(config);
   const logs = new CloudWatchLogs(config);
-  const limited = () => ({
+  const createCallOptions = () => ({
     abortSignal: AbortSignal.any([signal, AbortSignal.timeout(CALL_MILLISECONDS)]),
   });
 
-  /** Lambda answers 429 while a new account's ten functions are all busy. */
-  async function request(url: string, init: RequestInit, attempt = 1): Promise<Answer> {
-    const answer = await fetch(url, { ...init, signal: limited().abortSignal })
+  /**
+   * Sends an HTTP request, with retries: Lambda answers 429 while a new account's ten functions are
+   * all busy.
+   */
+  async function sendRequest(url: string, init: RequestInit, attempt = 1): Promise<Answer> {
+    const answer = await fetch(url, { ...init, signal: createCallOptions().abortSignal })
       .then(async (response) => {
         const body = await response.text();
         return { status: response.status, body: asObject(parseJson(body) ?? { title: body }) };
@@ -97,7 +101,7 @@ export function openStage(
       .catch((error: unknown) => ({ status: 0, body: { title: errorText(error) } }));
     if (![0, 429, 503].includes(answer.status) || attempt === HTTP_ATTEMPTS) return answer;
     await wait(attempt * 2_000, undefined, { signal });
-    return request(url, init, attempt + 1);
+    return sendRequest(url, init, attempt + 1);
   }
 
   return {
@@ -105,17 +109,20 @@ export function openStage(
 
     /** Sends in the given order. Every call is a new message, also on FIFO. */
     async send(events: readonly PlannedEvent[]): Promise<void> {
-      for (const [component, own] of Map.groupBy(events, (one) => one.component)) {
-        for (const batch of inBatches(own, { maxEntries: 10 })) {
-          const Entries = batch.map((one, index) => ({
+      for (const [component, componentEvents] of Map.groupBy(events, (event) => event.component)) {
+        for (const batch of inBatches(componentEvents, { maxEntries: 10 })) {
+          const Entries = batch.map((event, index) => ({
             Id: String(index),
-            MessageBody: stringifyJson({ type: one.type, data: payloadOf(one) }),
-            ...(one.group && { MessageGroupId: one.group, MessageDeduplicationId: randomUUID() }),
+            MessageBody: stringifyJson({ type: event.type, data: payloadOf(event) }),
+            ...(event.group && {
+              MessageGroupId: event.group,
+              MessageDeduplicationId: randomUUID(),
+            }),
           }));
           const QueueUrl = outputs[component].queue;
           const { Failed: [failed] = [] } = await sqs.sendMessageBatch(
             { QueueUrl, Entries },
-            limited(),
+            createCallOptions(),
           );
           // A retry could change the order of a group, and that would look like Todoke's fault.
           if (failed) throw new Error(`SQS has refused an event: ${failed.Code} ${failed.Message}`);
@@ -124,7 +131,7 @@ export function openStage(
     },
 
     async sendDelayed(QueueUrl: string, DelaySeconds: number): Promise<void> {
-      await sqs.sendMessage({ QueueUrl, MessageBody: "waits", DelaySeconds }, limited());
+      await sqs.sendMessage({ QueueUrl, MessageBody: "waits", DelaySeconds }, createCallOptions());
     },
 
     /** As a provider of Standard Webhooks does. */
@@ -140,15 +147,15 @@ export function openStage(
         "webhook-timestamp": seconds,
         "webhook-signature": `v1,${signature}`,
       };
-      return request(outputs.webhook, { method: "POST", headers, body });
+      return sendRequest(outputs.webhook, { method: "POST", headers, body });
     },
 
     /** @param action makes it a POST. Its reason is also its `Idempotency-Key` */
     api(component: Component, path: string, action?: { reason: string }): Promise<Answer> {
       const url = `${outputs[component].api.replace(/\/$/, "")}/api/v1${path}`;
       const headers = { "x-ops-token": secrets.token };
-      if (action === undefined) return request(url, { headers });
-      return request(url, {
+      if (action === undefined) return sendRequest(url, { headers });
+      return sendRequest(url, {
         method: "POST",
         headers: {
           ...headers,
@@ -160,31 +167,33 @@ export function openStage(
     },
 
     async put(TableName: string, values: object): Promise<void> {
-      await dynamodb.putItem({ TableName, Item: marshall(values) }, limited());
+      await dynamodb.putItem({ TableName, Item: marshall(values) }, createCallOptions());
     },
 
     async scan(tableName: string): Promise<Item[]> {
-      return (await Array.fromAsync(scanItems({ dynamodb, tableName }, limited()))).flat();
+      return (
+        await Array.fromAsync(scanItems({ dynamodb, tableName }, createCallOptions()))
+      ).flat();
     },
 
     async readTaskFailures(component: Component): Promise<TaskFailure[]> {
       const table = opsTableOf(dynamodb, outputs[component].ops);
-      const { failed_tasks = {} } = (await readSweeperState(table, limited())) ?? {};
+      const { failed_tasks = {} } = (await readSweeperState(table, createCallOptions())) ?? {};
       // This task keeps an error of CloudWatch in its own row, until a run succeeds.
-      const { failure } = (await readWebhookRefusals(table, limited())) ?? {};
+      const { failure } = (await readWebhookRefusals(table, createCallOptions())) ?? {};
       const webhooks = failure && {
         since: isoTime(failure.since),
         failed_at: isoTime(Date.now()),
         error: failure.error,
       };
-      const all = { ...(webhooks && { webhooks }), ...failed_tasks };
-      return Object.entries(all).map(([name, task]) => ({ ...task, component, name }));
+      const failedTasks = { ...(webhooks && { webhooks }), ...failed_tasks };
+      return Object.entries(failedTasks).map(([name, task]) => ({ ...task, component, name }));
     },
 
     async hasTtl(TableName: string): Promise<boolean> {
       const { TimeToLiveDescription: ttl } = await dynamodb.describeTimeToLive(
         { TableName },
-        limited(),
+        createCallOptions(),
       );
       return ttl?.AttributeName === "ttl" && String(ttl.TimeToLiveStatus).startsWith("ENABL");
     },
@@ -192,7 +201,10 @@ export function openStage(
     /** The URLs of the event queue and of the subscribers' queues. */
     async queuesOf(component: Component): Promise<string[]> {
       const { queue, topic: TopicArn } = outputs[component];
-      const { Subscriptions = [] } = await sns.listSubscriptionsByTopic({ TopicArn }, limited());
+      const { Subscriptions = [] } = await sns.listSubscriptionsByTopic(
+        { TopicArn },
+        createCallOptions(),
+      );
       const names = Subscriptions.map(({ Endpoint = "" }) => Endpoint.replace(/.*:/, ""));
       return [queue, ...names.map((name) => queue.replace(/[^/]+$/, name))];
     },
@@ -201,7 +213,7 @@ export function openStage(
     async countMessages(QueueUrl: string): Promise<number> {
       const { Attributes = {} } = await sqs.getQueueAttributes(
         { QueueUrl, AttributeNames: ["All"] },
-        limited(),
+        createCallOptions(),
       );
       const { ApproximateNumberOfMessages, ApproximateNumberOfMessagesNotVisible } = Attributes;
       return Number(ApproximateNumberOfMessages) + Number(ApproximateNumberOfMessagesNotVisible);
@@ -219,7 +231,7 @@ export function openStage(
           Period: 60,
           Statistics: ["Maximum"],
         },
-        limited(),
+        createCallOptions(),
       );
       const values = Datapoints.flatMap(({ Maximum }) => Maximum ?? []);
       return values.length > 0 ? Math.max(...values) : undefined;
@@ -231,12 +243,12 @@ export function openStage(
       let nextToken: string | undefined;
       for (let page = 0; page < LOG_PAGES && (page === 0 || nextToken); page++) {
         const filterPattern = '?ERROR ?WARN ?"Runtime." ?"timed out"';
-        const answer = await logs.filterLogEvents(
+        const response = await logs.filterLogEvents(
           { logGroupName, filterPattern, nextToken },
-          limited(),
+          createCallOptions(),
         );
-        lines.push(...(answer.events ?? []).flatMap(({ message }) => message ?? []));
-        nextToken = answer.nextToken;
+        lines.push(...(response.events ?? []).flatMap(({ message }) => message ?? []));
+        nextToken = response.nextToken;
       }
       return lines;
     },

@@ -1,4 +1,5 @@
-// A task of the sweeper can fail in every run, although every event of the proof finishes.
+// A task of the sweeper can fail in every run, although every event of `npm run prove` finishes. So
+// the proof judges these failures separately.
 
 import type { FailedTask } from "@todoke/core/ops/sweeper-state";
 import type { Component } from "./plan.ts";
@@ -10,6 +11,9 @@ export interface TaskFailure extends FailedTask {
   readonly name: string;
 }
 
-/** The overview waits five minutes. A task that begins to fail late in the proof would not show there. */
+/**
+ * Not the overview's verdict: the overview waits five minutes, so it would miss a task that begins
+ * to fail late in the proof.
+ */
 export const keepsFailing = ({ since, failed_at }: TaskFailure, waits: Waits): boolean =>
   Date.parse(failed_at) - Date.parse(since) >= waits.taskFailingSeconds * 1_000;

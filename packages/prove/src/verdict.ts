@@ -1,3 +1,5 @@
+// Helpers for the judges of `npm run prove`. A judge reads the evidence of a run, and gives the
+// verdict of one line of the report: held, failed or not tried.
 import type { Fault } from "./app/payload.ts";
 import { type PlannedEvent, withFault } from "./plan.ts";
 import type { Evidence } from "./scenario.ts";
@@ -8,7 +10,10 @@ export interface Verdict {
   readonly detail: string;
 }
 
-/** By the name of its line. A text says why this proof never tries it. */
+/**
+ * The judges, by the name of their line. A string instead of a judge says why the proof never tries
+ * that line.
+ */
 export type Judges = Readonly<Record<string, string | ((evidence: Evidence) => Verdict)>>;
 
 export const held = (detail: string): Verdict => ({ result: "held", detail });
@@ -34,10 +39,12 @@ export function verdict(findings: {
 }
 
 /** Such as "written twice: a, b, c and 4 more". Undefined if there is none. */
-export function named(what: string, found: readonly ({ id: string } | string)[]): Finding {
-  const ids = [...new Set(found.map((one) => (typeof one === "string" ? one : one.id)))];
-  const more = ids.length > 3 ? ` and ${ids.length - 3} more` : "";
-  return ids.length > 0 ? `${what}: ${ids.slice(0, 3).join(", ")}${more}` : undefined;
+export function named(label: string, subjects: readonly ({ id: string } | string)[]): Finding {
+  const ids = [
+    ...new Set(subjects.map((subject) => (typeof subject === "string" ? subject : subject.id))),
+  ];
+  const suffix = ids.length > 3 ? ` and ${ids.length - 3} more` : "";
+  return ids.length > 0 ? `${label}: ${ids.slice(0, 3).join(", ")}${suffix}` : undefined;
 }
 
 /** The events with one of these faults, if the app has caused it. */
@@ -58,13 +65,14 @@ export const describeAnswer = ({ status, body }: Answer): string =>
   `${status || "nothing"} ${String(body.code ?? body.title ?? body.Message ?? "").slice(0, 200)}`.trim();
 
 /**
- * For a judge that fails only for something missing. While messages wait, that may still come, so it is
- * neither lost nor proven. The line "all events finish in time" has then failed.
+ * Wraps a judge that fails only if something is missing. If messages were still waiting when the
+ * time was over, the missing thing could still have arrived. So the verdict is "not tried", and the
+ * line "all events finish in time" fails instead.
  */
 export const unlessLate =
   (judge: (evidence: Evidence) => Verdict) =>
   (evidence: Evidence): Verdict => {
-    const found = judge(evidence);
-    if (evidence.hasSettled || found.result !== "failed") return found;
-    return notTried(`when the time was over, ${found.detail}`);
+    const verdict = judge(evidence);
+    if (evidence.hasSettled || verdict.result !== "failed") return verdict;
+    return notTried(`when the time was over, ${verdict.detail}`);
   };

@@ -1,4 +1,7 @@
-/** How long the proof waits. Apart from the endpoints, a rehearsal differs only in these. */
+/**
+ * How long `npm run prove` waits. A rehearsal runs the same command against local stand-ins for
+ * AWS. Apart from the endpoints, it differs only in these times.
+ */
 export interface Waits {
   readonly pollSeconds: number;
   /** Until SQS delivers the batch of a killed function again. */
