@@ -1,3 +1,5 @@
+// The consumer of the app that `npm run prove` deploys. Each event can name a fault, such as a kill
+// after the commit, and this handler causes it.
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
 import { QUICK_PAUSES_SECONDS } from "@todoke/core/retrying/policy";
@@ -7,16 +9,19 @@ import { cutOff, dieAfter, isDue } from "./faults.ts";
 import { CONSUMER, Payload } from "./payload.ts";
 import { watched } from "./watch.ts";
 
-/** The quick retries take about a minute. The sweeper comes before the delivery after them. */
+/**
+ * The quick retries take about a minute. The sweeper publishes the event before the first delivery
+ * after them.
+ */
 const RECEIVES_BEFORE_SWEEPER = QUICK_PAUSES_SECONDS.length + 1;
 
 /** The command also sends events without a text, which the schema refuses. */
-const Sent = Payload.extend({ text: Payload.shape.text.default("") });
+const SentPayload = Payload.extend({ text: Payload.shape.text.default("") });
 
 export const handler = watched(createConsumer({ events }), {
   reader: CONSUMER,
   read({ body }) {
-    const payload = Sent.safeParse(asObject(parseJson(body)).data).data;
+    const payload = SentPayload.safeParse(asObject(parseJson(body)).data).data;
     return payload && { payload };
   },
   async trapOf(payload, { attributes }) {

@@ -1,3 +1,5 @@
+// The event definitions of the app that `npm run prove` deploys. Their writes count how often each
+// event was applied, and some cause the fault that their payload names.
 import { setTimeout as wait } from "node:timers/promises";
 import { defineEvent, GiveUp, mergeable, RetryAfter } from "todoke";
 import * as z from "zod";
@@ -31,7 +33,7 @@ const failingWrite = {
   Put: { TableName, Item: { pk: keys.wide }, ConditionExpression: "attribute_not_exists(pk)" },
 };
 
-const writesOf = (payload: Payload) => [
+const buildWrites = (payload: Payload) => [
   ...countWrites(CONSUMER, payload),
   ...(payload.group === undefined ? [update(keys.total, "ADD n :one", { ":one": 1 })] : []),
   ...(payload.fault === "condition-fails" ? [failingWrite] : []),
@@ -42,15 +44,15 @@ const notify = (payload: Payload) => ({ body: { ...payload, built: crypto.random
 
 const eventId = ({ id }: Payload): string => id;
 
-const counted = (type: string) =>
-  defineEvent({ type, schema: Payload, eventId, write: writesOf, notify });
+const defineCountedEvent = (type: string) =>
+  defineEvent({ type, schema: Payload, eventId, write: buildWrites, notify });
 
 const faulty = defineEvent({
   type: types.faulty,
   schema: Payload,
   eventId,
   load: causeFault,
-  write: writesOf,
+  write: buildWrites,
   notify,
 });
 
@@ -71,7 +73,7 @@ const stale = defineEvent({
     return row?.n ?? 0;
   },
   write: (payload, { loaded }) => [
-    ...writesOf(payload),
+    ...buildWrites(payload),
     { Put: { TableName, Item: { pk: keys.changing(payload.id), n: loaded + 10 } } },
   ],
   notify,
@@ -86,7 +88,7 @@ const wide = defineEvent({
       throw new GiveUp("The wide row is missing");
     return null;
   },
-  write: writesOf,
+  write: buildWrites,
   notify,
 });
 
@@ -118,7 +120,7 @@ const sale = defineEvent({
 });
 
 export const events = [
-  ...[types.plain, types.webhook, ...filteredTypes].map(counted),
+  ...[types.plain, types.webhook, ...filteredTypes].map(defineCountedEvent),
   faulty,
   stale,
   wide,

@@ -1,27 +1,31 @@
-// Causes the fault that an event names. Todoke has no hook for this: Node tells us of each HTTP call.
+// In the app that `npm run prove` deploys: causes the fault that an event names. Todoke has no hook
+// for this, so Node's `diagnostics_channel` reports each HTTP call.
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import type { ClientRequest, IncomingMessage } from "node:http";
 import type { Fault, Payload } from "./payload.ts";
 import { hasNote, writeNote } from "./tables.ts";
 
-const keyOf = (eventId: string): string => `fault/${eventId}`;
+const toFaultKey = (eventId: string): string => `fault/${eventId}`;
 
-/** The command counts a fault as tried only if it has this note. */
+/**
+ * Writes a note, a row in the table `Notes`, that the fault has happened. The command counts a
+ * fault as tried only if it has this note.
+ */
 export const noteFault = (eventId: string, fault: Fault): Promise<void> =>
-  writeNote(keyOf(eventId), { kind: "fault", eventId, fault, at: Date.now() });
+  writeNote(toFaultKey(eventId), { kind: "fault", eventId, fault, at: Date.now() });
 
 /** Whether the event names this fault, and has not had it yet. */
 export const isDue = async ({ id, fault }: Payload, wanted: Fault): Promise<boolean> =>
-  fault === wanted && !(await hasNote(keyOf(id)));
+  fault === wanted && !(await hasNote(toFaultKey(id)));
 
 export async function die(eventId: string, fault: Fault): Promise<void> {
-  // Also without the note, because the caller must not go on.
+  // Kill the process even if the note cannot be written, because the caller must not go on.
   await noteFault(eventId, fault).finally(() => process.kill(process.pid, "SIGKILL"));
 }
 
 type Call = "commit" | "sns";
 
-function callOf(request: ClientRequest): Call | undefined {
+function classifyCall(request: ClientRequest): Call | undefined {
   if (String(request.getHeader("x-amz-target")).endsWith(".TransactWriteItems")) return "commit";
   return String(request.getHeader("authorization")).includes("/sns/aws4_request")
     ? "sns"
@@ -46,7 +50,7 @@ export function dieAfter(call: Call, eventId: string, fault: Fault): Trap {
   const stop = listen<{ request: ClientRequest; response: IncomingMessage }>(
     "http.client.response.finish",
     ({ request, response }) => {
-      const answered = response.statusCode === 200 ? callOf(request) : undefined;
+      const answered = response.statusCode === 200 ? classifyCall(request) : undefined;
       // Before its commit, the consumer may ask SNS for the topic's settings.
       hasCommitted ||= answered === "commit";
       if (answered !== call || !hasCommitted) return;
@@ -57,11 +61,11 @@ export function dieAfter(call: Call, eventId: string, fault: Fault): Trap {
   return { end: async () => stop() };
 }
 
-/** Breaks the connection of each such call, before anything is sent. */
+/** Breaks the connection of each call of this kind, before anything is sent. */
 export function cutOff(call: Call, eventId: string, fault: Fault): Trap {
   let hasHappened = false;
   const stop = listen<{ request: ClientRequest }>("http.client.request.created", ({ request }) => {
-    if (callOf(request) !== call) return;
+    if (classifyCall(request) !== call) return;
     hasHappened = true;
     request.destroy(
       Object.assign(new Error("The proof has cut this call"), { code: "ECONNRESET" }),

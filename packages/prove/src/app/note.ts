@@ -1,4 +1,5 @@
-// The app's own record of what happened. The command judges by it, and not by Todoke's counters.
+// Notes are the rows in which the app of `npm run prove` records its invocations and faults. The
+// command judges by them, and not by Todoke's counters.
 import * as z from "zod";
 import { Fault } from "./payload.ts";
 
@@ -7,7 +8,7 @@ export const FIXED = "fixed";
 
 const Delivery = z.object({
   eventId: z.string(),
-  /** Of SQS. */
+  /** SQS's message id. */
   messageId: z.string(),
   /** SQS's count. It also rises if Lambda throttles the function, which then leaves no note. */
   receives: z.number(),
@@ -24,9 +25,9 @@ export const Note = z.discriminatedUnion("kind", [
     reader: z.string(),
     deliveries: z.array(Delivery),
     startedAt: z.number(),
-    /** Missing while it runs, and after a kill. */
+    /** Missing while the invocation runs, and after a kill. */
     endedAt: z.number().optional(),
-    /** The messages that it has asked SQS to deliver again. */
+    /** The messages that the invocation has asked SQS to deliver again. */
     failed: z.array(z.string()).optional(),
   }),
   z.object({ kind: z.literal("fault"), eventId: z.string(), fault: Fault, at: z.number() }),

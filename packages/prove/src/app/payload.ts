@@ -1,4 +1,5 @@
-// What the command and the deployed app agree on: events, their faults, and the keys of rows.
+// What the command `npm run prove` and the app that it deploys agree on: events, their faults, and
+// the keys of rows.
 import * as z from "zod";
 
 export const types = {
@@ -31,7 +32,7 @@ export const filteredTypes: readonly string[] = [
   types.twoBackslashes,
 ];
 
-/** Each happens once for its event, unless it says otherwise. */
+/** Each fault happens once for its event, unless its comment says otherwise. */
 export const Fault = z.enum([
   "die-before-commit",
   "die-after-commit",

@@ -1,3 +1,5 @@
+// The subscriber of the app that `npm run prove` deploys. It counts how often it has handled each
+// event, causes the faults that an event names, and sends follow-up events.
 import { hash } from "node:crypto";
 import { parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";

@@ -1,4 +1,5 @@
-// The app's two tables, from inside a function.
+// How the functions of the app of `npm run prove` use its two tables: `Rows` has the business rows,
+// and `Notes` records invocations and faults.
 import { DynamoDB } from "@aws-sdk/client-dynamodb";
 import { marshall } from "@aws-sdk/util-dynamodb";
 import { Resource } from "sst";
@@ -7,7 +8,10 @@ import { keys, type Payload } from "./payload.ts";
 
 export const dynamodb = new DynamoDB();
 
-/** Not by name in the code: the types of `Resource` are those of the repository's own app. */
+/**
+ * The code cannot write `Resource.Notes`, because the types of `Resource` are those of the
+ * repository's own app.
+ */
 export const linkOf = (name: string): { name: string; value: string } =>
   Reflect.get(Resource, name);
 

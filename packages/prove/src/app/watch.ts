@@ -1,4 +1,6 @@
-// Wraps a handler: it notes what SQS has delivered, and sets the traps of the batch.
+// Wraps a handler of the app that `npm run prove` deploys. The wrapper writes a note of what SQS
+// has delivered and what has failed. It also sets the traps: the faults that the events of the
+// batch ask for.
 import { asObject } from "@todoke/core/base/object";
 import type { Context, SQSEvent, SQSRecord } from "aws-lambda";
 import type { Trap } from "./faults.ts";
@@ -18,32 +20,35 @@ type Handler = (event: SQSEvent, context: Context) => unknown;
 export const watched =
   (handler: Handler, { reader, read, trapOf }: Watch): Handler =>
   async (event, context) => {
-    const own = (event.Records ?? []).flatMap((record) => {
-      const found = read(record);
-      return found ? { record, ...found } : [];
+    const proofRecords = (event.Records ?? []).flatMap((record) => {
+      const parsed = read(record);
+      return parsed ? { record, ...parsed } : [];
     });
-    if (own.length === 0) return handler(event, context);
-    const deliveries = own.map(({ record, payload, copy }) => ({
+    if (proofRecords.length === 0) return handler(event, context);
+    const deliveries = proofRecords.map(({ record, payload, copy }) => ({
       eventId: payload.id,
       messageId: record.messageId,
       receives: Number(record.attributes.ApproximateReceiveCount),
       copy,
     }));
-    // Not the request id: Lambda may use one for several attempts.
+    // The key is random and not Lambda's request id, because Lambda may use one request id for
+    // several attempts.
     const pk = `invocation/${crypto.randomUUID()}`;
     const note = { kind: "invocation", reader, deliveries, startedAt: Date.now() } as const;
     await writeNote(pk, note);
 
-    const traps = await Promise.all(own.map(({ payload, record }) => trapOf(payload, record)));
-    let answer: unknown;
+    const traps = await Promise.all(
+      proofRecords.map(({ payload, record }) => trapOf(payload, record)),
+    );
+    let response: unknown;
     try {
-      answer = await handler(event, context);
+      response = await handler(event, context);
     } finally {
       await Promise.all(traps.map((trap) => trap?.end()));
     }
-    const { batchItemFailures } = asObject(answer);
+    const { batchItemFailures } = asObject(response);
     const failures: unknown[] = Array.isArray(batchItemFailures) ? batchItemFailures : [];
-    const failed = failures.map((one) => String(asObject(one).itemIdentifier));
+    const failed = failures.map((failure) => String(asObject(failure).itemIdentifier));
     await writeNote(pk, { ...note, endedAt: Date.now(), failed });
-    return answer;
+    return response;
   };

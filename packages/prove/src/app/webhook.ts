@@ -1,3 +1,5 @@
+// The function URL of the app that `npm run prove` deploys. It passes each request to Todoke's
+// `webhook`.
 import type { APIGatewayProxyEventV2, APIGatewayProxyResultV2 } from "aws-lambda";
 import { Resource } from "sst";
 import { webhook } from "todoke/send";
