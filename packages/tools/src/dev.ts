@@ -1,4 +1,5 @@
-// `npm run dev`: `sst dev` for this repository.
+// `npm run dev`: runs `sst dev` for this repository, and adds advice if it fails for lack of AWS
+// credentials.
 import { readFileSync, statSync } from "node:fs";
 import { resolve } from "node:path";
 import { runChild } from "@todoke/local/commands/child";

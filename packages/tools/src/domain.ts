@@ -1,3 +1,5 @@
+// The example app (`@todoke/domain`) as the local system needs it. A clone of the repository may
+// replace that package with its own.
 import { resolve } from "node:path";
 import * as demo from "@todoke/domain/demo";
 import * as declared from "@todoke/domain/tables";

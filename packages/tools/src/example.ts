@@ -1,5 +1,6 @@
-// The example's parts in the declared app. They are known by their handlers, because a clone may have
-// renamed them in `infra/`. Its state folder has them as `Events` and `Subscriber` in any case.
+// Finds the example's component and subscriber among those that `infra/` declares. They are
+// recognised by their handlers, because a clone may have renamed them. In the local state folder,
+// they are always called `Events` and `Subscriber`.
 import { inboxOf, linkVariables } from "@todoke/functions/variables";
 import { type App, declaredOf, defaultIdentity, nameOf } from "@todoke/local/base/app";
 import type { Component } from "../../todoke/src/configuration/declarations.ts";
@@ -34,7 +35,7 @@ export function withExample(app: App): App {
 }
 
 function nameSubscriber(app: App): Partial<App> {
-  const { module, shownAs: ofDomain } = domain.subscribers.Subscriber;
+  const { module, shownAs: domainName } = domain.subscribers.Subscriber;
   const declared = declaredOf(app);
   const allNames = Object.values(declared).flat();
   const name = allNames.includes(SUBSCRIBER)
@@ -43,9 +44,9 @@ function nameSubscriber(app: App): Partial<App> {
   const { [name ?? SUBSCRIBER]: subscriber, ...others } = app.subscribers;
   if (name === undefined || subscriber === undefined) return {};
 
-  // Its code may read the link of its declared name.
+  // The subscriber's code may read its inbox from the link with its declared name.
   const inbox = linkVariables({ [inboxOf(name)]: { name: inboxOf(SUBSCRIBER) } });
-  const shownAs = ofDomain === undefined || allNames.includes(ofDomain) ? name : ofDomain;
+  const shownAs = domainName === undefined || allNames.includes(domainName) ? name : domainName;
   const subscribers = {
     [SUBSCRIBER]: { ...subscriber, shownAs, environment: { ...inbox, ...subscriber.environment } },
     ...others,

@@ -12,13 +12,13 @@ import { domain } from "./domain.ts";
 import { exampleFirst, withExample } from "./example.ts";
 import { provideWebhookSecret, routes } from "./webhooks.ts";
 
-/** @throws OtherComponentFailed with `--once`, which then starts without that component */
+/** @throws OtherComponentFailed with `--once`. The caller then starts without that component. */
 export async function readRepository(
   root: string,
   flags: Flags,
   leftOut: readonly string[],
 ): Promise<App> {
-  const shell = { ...process.env };
+  const originalEnv = { ...process.env };
   try {
     const read = () =>
       catchBackgroundErrors(() => readDeclared(root, flags, leftOut), warnOfLateError);
@@ -29,13 +29,17 @@ export async function readRepository(
     print(
       `Warning: sst.config.ts cannot be loaded, so nothing that you have added in infra/ runs. This run has only the domain's consumer, tables and subscriber, and the example's API. The error is:\n${messageOf(error)}\n`,
     );
-    for (const name of Object.keys(process.env)) if (!(name in shell)) delete process.env[name];
+    for (const name of Object.keys(process.env))
+      if (!(name in originalEnv)) delete process.env[name];
     const identity = await readIdentity(root, flags.stage);
     return { ...domain, routes, identity, configurationError: messageOf(error) };
   }
 }
 
-/** Such as a call to AWS whose promise is the argument of a resource. It can fail after the start. */
+/**
+ * Reports work that the configuration did not await, such as a call to AWS whose promise is the
+ * argument of a resource. That work can fail after the start.
+ */
 const warnOfLateError = (error: unknown): void =>
   print(`Warning: work that sst.config.ts has not awaited has failed: ${messageOf(error)}`);
 
@@ -43,11 +47,11 @@ const warnOfLateError = (error: unknown): void =>
 async function readDeclared(root: string, flags: Flags, leftOut: readonly string[]): Promise<App> {
   provideWebhookSecret(flags.stage);
   const configuration = await runConfiguration(root, flags.stage);
-  const all = exampleFirst(configuration.declarations.components);
-  // These flags are for one component.
-  const names = flags.once || flags.fifo ? all.slice(0, 1) : all;
+  const componentNames = exampleFirst(configuration.declarations.components);
+  // `--once` and `--fifo` apply to only one component.
+  const names = flags.once || flags.fifo ? componentNames.slice(0, 1) : componentNames;
   return withExample(
-    await readApp(configuration, all.length > 0 ? names : undefined, flags, leftOut),
+    await readApp(configuration, componentNames.length > 0 ? names : undefined, flags, leftOut),
   );
 }
 
@@ -58,7 +62,7 @@ async function withoutExit<Result>(load: () => Promise<Result>): Promise<Result>
   const { exit } = process;
   process.once("beforeExit", onStuck);
   process.exit = (status) => {
-    // Such a status is that of a signal, such as Ctrl-C.
+    // A status above 128 comes from a signal, such as Ctrl-C.
     if (Number(status) > 128) exit(status);
     throw new Error("It has called process.exit");
   };
@@ -77,7 +81,7 @@ async function readIdentity(root: string, stage: string): Promise<AppIdentity> {
     const { default: config } = await import(pathToFileURL(join(root, "sst.config.ts")).href);
     return identityOf(await config.app({ stage }), stage);
   } catch {
-    // The warning has this error.
+    // The caller's warning already shows this error.
     return { ...defaultIdentity, stage };
   }
 }

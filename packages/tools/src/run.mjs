@@ -42,7 +42,7 @@ const commands = {
 };
 
 /** The contents of all files that determine the dependencies. */
-const wanted = () =>
+const readDependencyFiles = () =>
   [
     ...["pnpm-lock.yaml", "pnpm-workspace.yaml", "package.json"],
     ...readdirSync(join(root, "packages")).map((name) => `packages/${name}/package.json`),
@@ -50,7 +50,7 @@ const wanted = () =>
     .filter((file) => existsSync(join(root, file)))
     .map((file) => `${file}\n${readFileSync(join(root, file), "utf8")}`)
     .join("\n");
-/** Holds `wanted()` as of the last installation. */
+/** Holds the result of `readDependencyFiles()` as of the last installation. */
 const stamp = join(root, "node_modules/.todoke-installed");
 
 function install() {
@@ -69,7 +69,7 @@ function install() {
       `${stdout ?? ""}${stderr ?? ""}\nThe installation failed. Fix the error above and run the command again.`,
     );
   }
-  writeFileSync(stamp, wanted());
+  writeFileSync(stamp, readDependencyFiles());
 }
 
 /** This Node if it is new enough, else the one that was installed beside it. */
@@ -79,7 +79,7 @@ function findNode() {
     const name = `node-${process.platform}-${process.arch}/package.json`;
     const packaged = createRequire(join(root, "package.json")).resolve(name);
     const binary = join(dirname(packaged), "bin/node");
-    // It does not start on Alpine or with an old glibc.
+    // The installed binary does not start on Alpine or with an old glibc.
     if (spawnSync(binary, ["--version"]).status === 0) return binary;
   } catch {
     // Optional dependencies were not installed.
@@ -98,7 +98,7 @@ if (steps === undefined) {
   fail(`Unknown command "${name}". The commands are: ${Object.keys(commands).join(", ")}`);
 }
 if (runningNode < NEEDED_NODE && !canInstallNode) fail(UNSUITABLE_NODE);
-if (!existsSync(stamp) || readFileSync(stamp, "utf8") !== wanted()) install();
+if (!existsSync(stamp) || readFileSync(stamp, "utf8") !== readDependencyFiles()) install();
 
 const node = findNode();
 const env = {
@@ -121,18 +121,18 @@ if (process.env.npm_lifecycle_event !== undefined) {
   }, 500);
   watch.unref();
 }
-let failed = 0;
+let failedStatus = 0;
 // Later steps run even if an earlier one fails, because each finds other faults.
-for (const [file, ...own] of steps) {
-  const all = [join(root, file), ...own, ...(file === steps.at(-1)[0] ? args : [])];
+for (const [file, ...stepArgs] of steps) {
+  const scriptArgs = [join(root, file), ...stepArgs, ...(file === steps.at(-1)[0] ? args : [])];
   const cwd = file.startsWith("packages/") ? (process.env.INIT_CWD ?? process.cwd()) : root;
   // Without this flag, V8 keeps up to 100 MB more memory for garbage.
   const flags = name === "start" ? ["--max-semi-space-size=2"] : [];
-  child = spawn(node, [...flags, ...all], { cwd, env, stdio: "inherit" });
+  child = spawn(node, [...flags, ...scriptArgs], { cwd, env, stdio: "inherit" });
   const status = await new Promise((done) => {
     child.on("exit", (code, signal) => done(code ?? (signal === "SIGINT" ? 130 : 1)));
   });
   if (status === 130) process.exit(status);
-  if (failed === 0) failed = status;
+  if (failedStatus === 0) failedStatus = status;
 }
-process.exit(failed);
+process.exit(failedStatus);

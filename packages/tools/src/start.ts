@@ -1,3 +1,4 @@
+// `npm start`: runs this repository's app on the local system, without AWS.
 import { resolve } from "node:path";
 import { buildVersion } from "@todoke/local/build-version";
 import type { Program } from "@todoke/local/commands/run";

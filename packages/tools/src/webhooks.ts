@@ -11,19 +11,19 @@ import { demoWebhook, handlerFile } from "./domain.ts";
 const DEMO_PAUSE_MILLISECONDS = 3_000;
 
 const SECRET = "ShopWebhookSecret";
-const generated = `whsec_${randomBytes(24).toString("base64")}`;
+const generatedSecret = `whsec_${randomBytes(24).toString("base64")}`;
 
 /** Call it in the app's folder, before the configuration runs. The user's own secret wins. */
 export function provideWebhookSecret(stage: string): void {
-  process.env[secretVariable(SECRET)] = findSecret(SECRET, stage) || generated;
+  process.env[secretVariable(SECRET)] = findSecret(SECRET, stage) || generatedSecret;
 }
 
-/** For a configuration that cannot be loaded. */
+/** The routes to serve if `sst.config.ts` cannot be loaded. */
 export const routes: App["routes"] = {
   Server: {
     module: handlerFile("server"),
     linkedComponents: [defaultIdentity.component],
-    environment: linkVariables({ [SECRET]: { value: generated } }),
+    environment: linkVariables({ [SECRET]: { value: generatedSecret } }),
   },
 };
 
@@ -44,10 +44,10 @@ export async function sendWebhooks(system: System, demo: Demo | undefined): Prom
     // A demo webhook that cannot be sent is dropped.
     if (demoWebhook && demo?.on) post(demoWebhook(system.clock.now())).catch(() => {});
   }, DEMO_PAUSE_MILLISECONDS);
-  const shown =
-    secret === generated ? `this run's secret ${secret}` : `your ${secretVariable(SECRET)}`;
+  const secretLabel =
+    secret === generatedSecret ? `this run's secret ${secret}` : `your ${secretVariable(SECRET)}`;
   return {
-    rows: [["Webhook", `${url}  Standard Webhooks, with ${shown}`]],
+    rows: [["Webhook", `${url}  Standard Webhooks, with ${secretLabel}`]],
     stop: () => clearInterval(timer),
   };
 }
