@@ -1,4 +1,5 @@
-// Changes core's source in one place at a time, and counts how many changes the quick tests find.
+// `npm run test:mutations`: changes core's source in one place at a time, and counts how many
+// changes the quick tests find.
 import { execSync } from "node:child_process";
 import { existsSync, mkdirSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -31,8 +32,8 @@ const usage = `npm run test:mutations -- [PATH …] [--sample PERCENT] [--seed T
 
 It prints the mutations that no test found, and exits with 1 below ${GOAL_PERCENT} %.`;
 
-function toPattern(given: string): string {
-  const [path = "", lines] = given.split(":");
+function toPattern(argument: string): string {
+  const [path = "", lines] = argument.split(":");
   const found = [resolve(SOURCE, path), resolve(path)].find(existsSync);
   if (!found?.startsWith(resolve(SOURCE))) throw new UsageError(`${path} is not in ${SOURCE}.`);
   const suffix = statSync(found).isDirectory() ? "/**/*.ts" : lines ? `:${lines}` : "";
@@ -66,11 +67,11 @@ function installStryker(): (name: string) => string {
 type Result = Mutation & { readonly status: string };
 
 async function runStryker(patterns: readonly string[]): Promise<Result[]> {
-  const urlOf = installStryker();
-  const { Stryker } = await import(urlOf("core"));
+  const resolvePackageUrl = installStryker();
+  const { Stryker } = await import(resolvePackageUrl("core"));
   return new Stryker({
     mutate: [...patterns, "!**/*.test.ts"],
-    plugins: [urlOf("vitest-runner"), join(import.meta.dirname, "plugins.ts")],
+    plugins: [resolvePackageUrl("vitest-runner"), join(import.meta.dirname, "plugins.ts")],
     ignorers: ["messages"],
     checkers: ["sample"],
     testRunner: "vitest",
@@ -93,8 +94,11 @@ async function runStryker(patterns: readonly string[]): Promise<Result[]> {
 
 /** @returns whether the goal is reached */
 function report(results: readonly Result[]): boolean {
-  const having = (...states: string[]) => results.filter(({ status }) => states.includes(status));
-  const missed = having("Survived", "NoCoverage").sort((a, b) => Number(a.id) - Number(b.id));
+  const filterByStatus = (...states: string[]) =>
+    results.filter(({ status }) => states.includes(status));
+  const missed = filterByStatus("Survived", "NoCoverage").sort(
+    (a, b) => Number(a.id) - Number(b.id),
+  );
   for (const {
     fileName,
     location: { start },
@@ -105,15 +109,15 @@ function report(results: readonly Result[]): boolean {
     );
   }
   // A runtime error is a test file that failed outside its tests.
-  const found = having("Killed", "Timeout", "RuntimeError").length;
+  const found = filterByStatus("Killed", "Timeout", "RuntimeError").length;
   const tried = found + missed.length;
   if (tried === 0) throw new UsageError("The sample has no mutation. Choose a larger one.");
   const percent = (100 * found) / tried;
   console.log(
-    `\n${found} of ${tried} found (${percent.toFixed(1)} %), ${having("Timeout").length} of them by a timeout.`,
+    `\n${found} of ${tried} found (${percent.toFixed(1)} %), ${filterByStatus("Timeout").length} of them by a timeout.`,
   );
   console.log(
-    `Not run: ${having("CompileError").length} outside the sample, ${having("Ignored").length} in messages.`,
+    `Not run: ${filterByStatus("CompileError").length} outside the sample, ${filterByStatus("Ignored").length} in messages.`,
   );
   return percent >= GOAL_PERCENT;
 }

@@ -48,10 +48,13 @@ export const strykerPlugins = [
     name: "sample",
     value: {
       init: async () => {},
-      group: async (all: readonly Mutation[]) => [all.map(({ id }) => id)],
-      check: async (all: readonly Mutation[]) =>
+      group: async (mutations: readonly Mutation[]) => [mutations.map(({ id }) => id)],
+      check: async (mutations: readonly Mutation[]) =>
         Object.fromEntries(
-          all.map((one) => [one.id, { status: isInSample(one) ? "passed" : "compileError" }]),
+          mutations.map((mutation) => [
+            mutation.id,
+            { status: isInSample(mutation) ? "passed" : "compileError" },
+          ]),
         ),
     },
   },
