@@ -56,7 +56,7 @@ async function run(
   return { succeeded: status === 0, output };
 }
 
-/** With the changes that are not committed. */
+/** Copies the checkout, including the changes that are not committed. */
 function copyCheckout(): void {
   const list = "git ls-files -z --cached --others --exclude-standard";
   for (const file of execSync(list, { cwd: root, encoding: "utf8" }).split("\0")) {
@@ -70,12 +70,12 @@ interface Raised {
   readonly newest: string;
 }
 
-function raise(library: Library): Raised {
+function raiseToNewest(library: Library): Raised {
   const pinned = pinnedVersion(copy, library);
   const allowed = `${library.aliasOf ?? library.name}@${allowedRange(copy, library)}`;
-  const answer = execSync(`npm view "${allowed}" version --json`, { encoding: "utf8" });
+  const output = execSync(`npm view "${allowed}" version --json`, { encoding: "utf8" });
   // npm prints a single version without a list.
-  const newest = newestOf([JSON.parse(answer || "[]")].flat());
+  const newest = newestOf([JSON.parse(output || "[]")].flat());
   if (newest === undefined) throw new Error(`The registry has no release of ${allowed}.`);
   console.log(`The newest of ${allowed} is ${newest}.`);
   setVersion(copy, library, newest);
@@ -132,7 +132,7 @@ function verifyVersions(raised: readonly Raised[]): void {
 
 try {
   copyCheckout();
-  const raised = libraries.map(raise);
+  const raised = libraries.map(raiseToNewest);
   await install();
   await runTests();
   await checkTypes();

@@ -1,4 +1,5 @@
-// The libraries that `npm run test:newest` raises, and the tests that meet them.
+// The libraries that `npm run test:newest` raises to their newest version, and the tests that use
+// them.
 
 /** A place that sets a version. The pattern matches only that version. */
 type Pin = readonly [file: string, version: RegExp];
@@ -12,29 +13,29 @@ export interface Library {
   readonly pins: readonly [Pin, ...Pin[]];
 }
 
-const inCatalog = (name: string): Pin => [
+const pinInCatalog = (name: string): Pin => [
   "pnpm-workspace.yaml",
   new RegExp(`(?<=^  ${name}: (npm:.+@)?)\\d\\S*`, "m"),
 ];
 
 /** The tests install Prisma themselves. */
-const inTest = (file: string): Pin => [
+const pinInTest = (file: string): Pin => [
   `packages/postgres/test/${file}`,
   /(?<=const VERSION = ")[^"]+/,
 ];
 
 export const libraries: readonly Library[] = [
-  { name: "sst", pins: [inCatalog("sst"), ["package.json", /(?<="sst": ")\d[^"]*/]] },
-  { name: "drizzle-orm", pins: [inCatalog("drizzle-orm")] },
-  { name: "drizzle-orm1", aliasOf: "drizzle-orm", pins: [inCatalog("drizzle-orm1")] },
-  { name: "kysely", pins: [inCatalog("kysely")] },
-  { name: "@prisma/client", pins: [inTest("prisma.ts")] },
-  { name: "@prisma/orm-postgres", pins: [inTest("prisma-8.ts")] },
-  { name: "pg", pins: [inCatalog("pg")] },
+  { name: "sst", pins: [pinInCatalog("sst"), ["package.json", /(?<="sst": ")\d[^"]*/]] },
+  { name: "drizzle-orm", pins: [pinInCatalog("drizzle-orm")] },
+  { name: "drizzle-orm1", aliasOf: "drizzle-orm", pins: [pinInCatalog("drizzle-orm1")] },
+  { name: "kysely", pins: [pinInCatalog("kysely")] },
+  { name: "@prisma/client", pins: [pinInTest("prisma.ts")] },
+  { name: "@prisma/orm-postgres", pins: [pinInTest("prisma-8.ts")] },
+  { name: "pg", pins: [pinInCatalog("pg")] },
   // The manifest has a range, but the lockfile would keep the old version for it.
   {
     name: "electrodb",
-    pins: [inCatalog("electrodb"), ["package.json", /(?<="electrodb": ")[^"]+/]],
+    pins: [pinInCatalog("electrodb"), ["package.json", /(?<="electrodb": ")[^"]+/]],
   },
 ];
 
