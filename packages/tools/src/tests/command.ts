@@ -47,9 +47,10 @@ async function runVitest({ args, usesPglite }: Run): Promise<Totals | undefined>
   return { passed: 0, skipped: 0, ...totals, failures: ["Vitest, outside the tests. See above."] };
 }
 
-function printEnd(results: readonly Totals[], leftOut: readonly PartName[]): void {
-  const sum = (key: "passed" | "skipped") => results.reduce((total, one) => total + one[key], 0);
-  const failures = results.flatMap((one) => one.failures);
+function printSummary(results: readonly Totals[], leftOut: readonly PartName[]): void {
+  const sum = (key: "passed" | "skipped") =>
+    results.reduce((total, result) => total + result[key], 0);
+  const failures = results.flatMap((result) => result.failures);
   console.log();
   if (leftOut.length > 0) {
     console.log("Left out:");
@@ -69,7 +70,7 @@ function printEnd(results: readonly Totals[], leftOut: readonly PartName[]): voi
 try {
   const args = process.argv.slice(2);
   const { runs, leftOut } = plan(args);
-  // Reading the arguments has printed Vitest's help.
+  // With `--help`, Vitest's parser has already printed its help while it read the arguments.
   if (args.includes("--help") || args.includes("-h")) process.exit(0);
   if (runs.length === 0) throw new Error("No test file of these parts has that path.");
   const results: Totals[] = [];
@@ -77,7 +78,7 @@ try {
     const totals = await runVitest(run);
     if (totals) results.push(totals);
   }
-  if (results.length > 0) printEnd(results, leftOut);
+  if (results.length > 0) printSummary(results, leftOut);
   process.exitCode = results.some(({ failures }) => failures.length > 0) ? 1 : 0;
 } catch (error) {
   console.error(messageOf(error));

@@ -1,4 +1,5 @@
-// Which command runs which test file. Nothing else selects tests.
+// Divides the test files into parts, which are the groups that `npm test -- --part NAME` runs.
+// Nothing else selects tests.
 //
 // A file's name can give its part: `jobs.long.test.ts` is in `long`. With two parts in its name, it
 // runs in both. For any other file, the folder gives the part.

@@ -24,11 +24,11 @@ const choices = new Map<string, readonly PartName[]>([
 ]);
 
 /**
- * @param given paths, `--part NAME`, and flags of Vitest
+ * @param argv paths, `--part NAME`, and flags of Vitest
  * @throws UsageError for an unknown part
  */
-export function plan(given: readonly string[]): Plan {
-  const { named, args } = takeParts(given);
+export function plan(argv: readonly string[]): Plan {
+  const { named, args } = takeParts(argv);
   const { filter: paths } = parseCLI(["vitest", "run", ...args]);
   // A path alone runs once, whichever parts it is in.
   if (named.length === 0 && paths.length > 0) {
@@ -38,8 +38,8 @@ export function plan(given: readonly string[]): Plan {
   const chosen = named.length > 0 ? named : defaultParts;
   const flags = args.filter((arg) => !paths.includes(arg));
   const isWanted = (file: string) =>
-    paths.length === 0 || paths.some((path) => file.includes(fromRoot(path)));
-  // Parts share a run where they can, so that no core waits for the last file of a part.
+    paths.length === 0 || paths.some((path) => file.includes(toPathFromRoot(path)));
+  // Parts share a run where they can, so that no CPU core waits for the last file of a part.
   const runs = [true, false].flatMap((usesPglite) => {
     const files = partNames
       .filter((name) => chosen.includes(name) && (partOf(name).usesPglite ?? false) === usesPglite)
@@ -51,18 +51,18 @@ export function plan(given: readonly string[]): Plan {
   return { runs, leftOut };
 }
 
-const fromRoot = (path: string) => relative(root, resolve(root, path)).replaceAll("\\", "/");
+const toPathFromRoot = (path: string) => relative(root, resolve(root, path)).replaceAll("\\", "/");
 
-function takeParts(given: readonly string[]): { named: PartName[]; args: string[] } {
+function takeParts(argv: readonly string[]): { named: PartName[]; args: string[] } {
   const named: PartName[] = [];
   const args: string[] = [];
-  const left = given.flatMap((arg) => (arg.startsWith("--part=") ? arg.split("=") : arg));
-  for (let arg = left.shift(); arg !== undefined; arg = left.shift()) {
+  const remaining = argv.flatMap((arg) => (arg.startsWith("--part=") ? arg.split("=") : arg));
+  for (let arg = remaining.shift(); arg !== undefined; arg = remaining.shift()) {
     if (arg !== "--part") {
       args.push(arg);
       continue;
     }
-    const names = choices.get(left.shift() ?? "");
+    const names = choices.get(remaining.shift() ?? "");
     if (!names) throw new UsageError(`--part takes one of: ${[...choices.keys()].join(", ")}.`);
     named.push(...names);
   }

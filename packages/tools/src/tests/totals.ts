@@ -19,28 +19,28 @@ export const totalsReporter: Reporter = {
       passed: count("passed"),
       skipped: count("skipped"),
       failures: [
-        ...modules.flatMap(failuresOf),
-        ...unhandledErrors.map((error) => describe("outside the tests", [error])),
+        ...modules.flatMap(listFailures),
+        ...unhandledErrors.map((error) => describeFailure("outside the tests", [error])),
       ],
     };
     writeFileSync(file, JSON.stringify(totals));
   },
 };
 
-function failuresOf(module: TestModule): string[] {
+function listFailures(module: TestModule): string[] {
   const path = module.relativeModuleId;
   // A file that fails to load has no failed tests. Neither has a suite whose hook fails.
-  const file = module.errors().length > 0 ? [describe(path, module.errors())] : [];
+  const file = module.errors().length > 0 ? [describeFailure(path, module.errors())] : [];
   const suites = [...module.children.allSuites()]
     .filter((suite) => suite.errors().length > 0)
-    .map((suite) => describe(`${path} > ${suite.fullName}`, suite.errors()));
+    .map((suite) => describeFailure(`${path} > ${suite.fullName}`, suite.errors()));
   const tests = [...module.children.allTests("failed")].map((test) =>
-    describe(`${path} > ${test.fullName}`, test.result().errors ?? []),
+    describeFailure(`${path} > ${test.fullName}`, test.result().errors ?? []),
   );
   return [...file, ...suites, ...tests];
 }
 
-function describe(place: string, errors: readonly { message: string }[]): string {
+function describeFailure(place: string, errors: readonly { message: string }[]): string {
   const message = (errors[0]?.message ?? "").replaceAll(/\s+/g, " ");
   return `${place}: ${message.slice(0, 300)}`;
 }
