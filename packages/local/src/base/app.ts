@@ -1,3 +1,5 @@
+// Describes an app to the local system: its components, functions and tables. The description is
+// usually read from the app's `sst.config.ts`.
 import type { Random } from "@todoke/core/base/time";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
@@ -37,7 +39,10 @@ export interface App extends Component {
   readonly otherComponents?: readonly Component[] | undefined;
   /** Every component, also one that does not run now. @default those that run */
   readonly declared?: Declared | undefined;
-  /** If the app has no component of this name, the state folder has its first one under this name. */
+  /**
+   * The name under which the state folder stores the app's first component. It applies only if the
+   * app has no component of this name.
+   */
   readonly storedAs?: string | undefined;
   /** Set if `sst.config.ts` cannot be loaded, so that this is only a part of the app. */
   readonly configurationError?: string | undefined;
@@ -49,7 +54,7 @@ export interface App extends Component {
   readonly otherTables?: Tables | undefined;
   /** The tables whose name on AWS is a generated one. */
   readonly generatedNames?: readonly string[] | undefined;
-  /** The files that it was read from. A change of one needs a restart. */
+  /** The files that the app was read from. A change of one needs a restart. */
   readonly configurationFiles?: readonly string[] | undefined;
   /** The functions that have a URL and link no component that runs. They are not served. */
   readonly unlinkedRoutes?: readonly string[] | undefined;
@@ -67,11 +72,16 @@ export const nameOf = ({ identity = defaultIdentity }: Pick<Component, "identity
 
 export const declaredOf = (app: App): Declared =>
   app.declared ??
-  Object.fromEntries(componentsOf(app).map((one) => [nameOf(one), Object.keys(one.subscribers)]));
+  Object.fromEntries(
+    componentsOf(app).map((component) => [nameOf(component), Object.keys(component.subscribers)]),
+  );
 
 /** The consumers and the subscribers. */
 export const readersOf = (app: App): readonly AppFunction[] =>
-  componentsOf(app).flatMap((one) => [one.consumer, ...Object.values(one.subscribers)]);
+  componentsOf(app).flatMap((component) => [
+    component.consumer,
+    ...Object.values(component.subscribers),
+  ]);
 
 export const changeComponents = (
   app: App,
@@ -79,16 +89,21 @@ export const changeComponents = (
 ): App => ({
   ...app,
   ...change(app),
-  otherComponents: app.otherComponents?.map((one) => ({ ...one, ...change(one) })),
+  otherComponents: app.otherComponents?.map((component) => ({
+    ...component,
+    ...change(component),
+  })),
 });
 
 /** Changes each function that has code of the app. A sweeper has only Todoke's. */
 export function changeAppFunctions(
   app: App,
-  change: <One extends AppFunction>(one: One) => One,
+  change: <Fn extends AppFunction>(appFunction: Fn) => Fn,
 ): App {
-  const changeAll = <One extends AppFunction>(all: Readonly<Record<string, One>> = {}) =>
-    Object.fromEntries(Object.entries(all).map(([name, one]) => [name, change(one)]));
+  const changeAll = <Fn extends AppFunction>(functions: Readonly<Record<string, Fn>> = {}) =>
+    Object.fromEntries(
+      Object.entries(functions).map(([name, appFunction]) => [name, change(appFunction)]),
+    );
   const changed = changeComponents(app, ({ consumer, subscribers }) => ({
     consumer: change(consumer),
     subscribers: changeAll(subscribers),

@@ -4,8 +4,8 @@ import { SQSClient } from "@aws-sdk/client-sqs";
 import { withCachedMiddleware } from "@todoke/functions/cached-client";
 
 /**
- * The region of the engines, and of an app whose configuration names none. A client of any region
- * reaches them, but their ARNs always name this one.
+ * The region of the local engines (DynamoDB, SQS and SNS), and of an app whose configuration names
+ * none. A client of any region reaches the engines, but their ARNs always name this one.
  */
 export const localRegion = "ap-northeast-1";
 
@@ -20,8 +20,11 @@ export function clientConfig(endpoint: string, maxAttempts = 3) {
   return { endpoint, region: localRegion, credentials: localCredentials, maxAttempts };
 }
 
-/** The engines read the scope of a signature. None verifies it, so it is not computed. */
-function unsigned(service: string, endpoint: string, maxAttempts?: number) {
+/**
+ * The local engines read the scope of a signature, but none verifies the signature. So this signer
+ * does not compute it.
+ */
+function createUnsignedConfig(service: string, endpoint: string, maxAttempts?: number) {
   const sign = async <Request extends { headers: object }>(request: Request) => {
     const time = new Date().toISOString().replace(/[-:]|\.\d+/g, "");
     const scope = `local/${time.slice(0, 8)}/${localRegion}/${service}/aws4_request`;
@@ -33,10 +36,10 @@ function unsigned(service: string, endpoint: string, maxAttempts?: number) {
 }
 
 export function createClients(endpoint: string, maxAttempts?: number) {
-  const account = (service: string) => unsigned(service, endpoint, maxAttempts);
-  const dynamodb = new DynamoDBClient(account("dynamodb"));
-  const sqs = new SQSClient({ ...account("sqs"), useQueueUrlAsEndpoint: false });
-  const sns = new SNSClient(account("sns"));
+  const configFor = (service: string) => createUnsignedConfig(service, endpoint, maxAttempts);
+  const dynamodb = new DynamoDBClient(configFor("dynamodb"));
+  const sqs = new SQSClient({ ...configFor("sqs"), useQueueUrlAsEndpoint: false });
+  const sns = new SNSClient(configFor("sns"));
   const destroy = () => {
     for (const client of [dynamodb, sqs, sns]) client.destroy();
   };
@@ -45,12 +48,14 @@ export function createClients(endpoint: string, maxAttempts?: number) {
 
 /** Clients for Todoke's own code, set up like the deployed ones. A document client refuses them. */
 export function createFunctionClients(endpoint: string, maxAttempts?: number) {
-  const account = (service: string) => unsigned(service, endpoint, maxAttempts);
+  const configFor = (service: string) => createUnsignedConfig(service, endpoint, maxAttempts);
   const cacheMiddleware = true;
   return {
-    dynamodb: withCachedMiddleware(new DynamoDBClient({ ...account("dynamodb"), cacheMiddleware })),
-    sns: withCachedMiddleware(new SNSClient({ ...account("sns"), cacheMiddleware })),
-    sqs: new SQSClient({ ...account("sqs"), useQueueUrlAsEndpoint: false }),
+    dynamodb: withCachedMiddleware(
+      new DynamoDBClient({ ...configFor("dynamodb"), cacheMiddleware }),
+    ),
+    sns: withCachedMiddleware(new SNSClient({ ...configFor("sns"), cacheMiddleware })),
+    sqs: new SQSClient({ ...configFor("sqs"), useQueueUrlAsEndpoint: false }),
   };
 }
 

@@ -9,7 +9,8 @@ export type MovedClock = ReturnType<typeof createMovedClock>;
  */
 export function createMovedClock(file: string) {
   let aheadMilliseconds = existsSync(file) ? Number(readFileSync(file, "utf8")) : 0;
-  // A message can wait through a move and a restart.
+  // The moves are stored too, because a message can wait in its queue while the clock is moved and
+  // the system restarts.
   const movesFile = `${file}-moves.json`;
   /** Oldest first. `at` is the machine's time. */
   const moves: { at: number; aheadBefore: number }[] = existsSync(movesFile)
@@ -34,7 +35,7 @@ export function createMovedClock(file: string) {
     reset() {
       aheadMilliseconds = 0;
       moves.length = 0;
-      for (const one of [file, movesFile]) rmSync(one, { force: true });
+      for (const path of [file, movesFile]) rmSync(path, { force: true });
     },
   };
 }

@@ -1,5 +1,5 @@
-// Values that `sst.config.ts` cannot know without AWS. The local system has some of them when it runs,
-// such as the URL of its queue. It names the others.
+// Late values are values that `sst.config.ts` cannot know without AWS. The local system fills in
+// some of them when it runs, such as the URL of its queue. It lists the others for the user.
 
 import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
@@ -14,7 +14,7 @@ export type Source =
 
 export type Sources = Partial<Record<Source, string | number>>;
 
-/** A text that consists of these parts. One source alone keeps its type. */
+/** A text that is joined from these parts. If the only part is a source, its value keeps its type. */
 export type Template = readonly (string | { readonly source: Source })[];
 
 export interface LateValue {
@@ -32,9 +32,9 @@ export interface WithLateValues {
 }
 
 /** Sets each late value whose sources are all there, and keeps the others in `late`. */
-export function fillIn<Given extends WithLateValues>(given: Given, sources: Sources): Given {
-  const environment = { ...given.environment };
-  const late = (given.late ?? []).filter(({ variable, path, template = [] }) => {
+export function fillIn<Target extends WithLateValues>(target: Target, sources: Sources): Target {
+  const environment = { ...target.environment };
+  const late = (target.late ?? []).filter(({ variable, path, template = [] }) => {
     const parts = template.map((part) => (typeof part === "string" ? part : sources[part.source]));
     if (parts.length === 0 || parts.includes(undefined)) return true;
     const value = parts.length === 1 ? parts[0] : parts.join("");
@@ -44,7 +44,7 @@ export function fillIn<Given extends WithLateValues>(given: Given, sources: Sour
         : JSON.stringify(withValue(JSON.parse(environment[variable] ?? "{}"), path, value));
     return false;
   });
-  return { ...given, environment, late };
+  return { ...target, environment, late };
 }
 
 function withValue(json: unknown, [step, ...rest]: readonly string[], value: unknown): unknown {
@@ -54,8 +54,8 @@ function withValue(json: unknown, [step, ...rest]: readonly string[], value: unk
 }
 
 /** @returns one line that names each value that is still late, or undefined if there is none */
-export function describeLateValues(all: readonly WithLateValues[]): string | undefined {
-  const names = all
+export function describeLateValues(targets: readonly WithLateValues[]): string | undefined {
+  const names = targets
     .flatMap(({ late = [] }) => late)
     .map(({ variable, path }) => [variable.replace(LINK_PREFIX, "Resource."), ...path].join("."));
   if (names.length === 0) return undefined;

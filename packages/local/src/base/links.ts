@@ -4,7 +4,8 @@ import { LINK_PREFIX } from "@todoke/functions/variables";
  * Gives each link its own variable `SST_RESOURCE_NAME`. On Windows, which ignores the case of such
  * names, `sst shell` sets only `SST_RESOURCES_JSON`, with all links.
  *
- * @returns the variables without that one. Its links win, as they do in SST's `Resource`.
+ * @returns the variables without `SST_RESOURCES_JSON`. A link in it overrides a variable of the
+ * same name, as in SST's `Resource`.
  */
 export function withLinkVariables<Value extends string | undefined>({
   SST_RESOURCES_JSON,
@@ -18,8 +19,8 @@ export function withLinkVariables<Value extends string | undefined>({
 }
 
 /**
- * Also puts links into `SST_RESOURCES_JSON`, if their names are no names of shell variables. `sh`
- * drops the variable of a link such as `postgres-v2`, and npm runs each script with it.
+ * Also puts a link into `SST_RESOURCES_JSON` if its name is not valid for a shell variable. `sh`
+ * drops the variable of a link such as `postgres-v2`, and npm runs each script with `sh`.
  */
 export function withShellProofLinks<Value extends string | undefined>(
   variables: Readonly<Record<string, Value>>,

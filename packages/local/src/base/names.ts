@@ -14,8 +14,9 @@ export interface LocalNames {
 }
 
 /**
- * The components that have the plain names, which scripts and earlier state folders use. Each is the
- * first that needed them. Every other component has its own name in the names of its parts.
+ * The components that own the plain names: names without a component's name in them, which scripts
+ * and earlier state folders use. Each owner is the first component that needed them. Every other
+ * component has its own name in the names of its tables and queues.
  */
 export interface Owners {
   readonly tables?: string | undefined;
@@ -50,18 +51,18 @@ export function safeNameOf(component: string): string {
 }
 
 export function namesOf({ name, fifo }: NamedComponent, owners: Owners): LocalNames {
-  const own = safeNameOf(name);
-  const prefix = (fifo ? owners.fifo : owners.standard) === name ? PLAIN_PREFIX : own;
+  const safeName = safeNameOf(name);
+  const prefix = (fifo ? owners.fifo : owners.standard) === name ? PLAIN_PREFIX : safeName;
   if (owners.tables === name)
     return { prefix, tables: localTableNames, pausedFile: "consumer-paused" };
   return {
     prefix,
     tables: {
-      ProcessedEvents: `${own}-ProcessedEvents`,
-      Ops: `${own}-Ops`,
-      TodokeDeadLetters: `${own}-TodokeDeadLetters`,
+      ProcessedEvents: `${safeName}-ProcessedEvents`,
+      Ops: `${safeName}-Ops`,
+      TodokeDeadLetters: `${safeName}-TodokeDeadLetters`,
     },
-    pausedFile: `consumer-paused-${own}`,
+    pausedFile: `consumer-paused-${safeName}`,
   };
 }
 
@@ -77,7 +78,7 @@ export const messagingNames = (prefix: string, fifo: boolean) => ({
 
 const SUBSCRIBER_QUEUE = `${PLAIN_PREFIX}-notices-`;
 
-/** No two subscribers of an app have one name, so it needs no component. */
+/** Subscribers' names are unique in an app, so the queue's name does not need the component's. */
 export const subscriberQueueName = (subscriber: string, fifo: boolean): string =>
   withKind(SUBSCRIBER_QUEUE + subscriber, fifo);
 

@@ -3,7 +3,8 @@ import { readFileSync } from "node:fs";
 import { Socket } from "node:net";
 
 const children = new Set<ChildProcess>();
-// Faster than the watchdog: other exit handlers may delete the children's files.
+// Kill the children here, without waiting for the watchdog: other exit handlers may delete the
+// children's files.
 process.on("exit", () => {
   for (const child of children) killOwn(child);
 });
@@ -39,7 +40,7 @@ export function killOwn(child: ChildProcess): void {
     if (child.pid !== undefined && children.has(child)) process.kill(-child.pid, "SIGKILL");
     else child.kill("SIGKILL");
   } catch {
-    // It has just ended.
+    // The child has just ended.
   }
 }
 
@@ -81,7 +82,7 @@ export function findProcess(pid: number | undefined): ProcessFacts | undefined {
   try {
     process.kill(pid, 0);
     if (process.platform !== "linux") {
-      return { commandLine: ps(pid, "command"), started: ps(pid, "lstart") };
+      return { commandLine: readPsColumn(pid, "command"), started: readPsColumn(pid, "lstart") };
     }
     // After the name come the state and, 19 fields later, the start time: see proc_pid_stat(5).
     const stat = readFileSync(`/proc/${pid}/stat`, "utf8");
@@ -93,7 +94,7 @@ export function findProcess(pid: number | undefined): ProcessFacts | undefined {
   }
 }
 
-function ps(pid: number, column: string): string {
+function readPsColumn(pid: number, column: string): string {
   const env = { ...process.env, LC_ALL: "C", TZ: "UTC" };
   const { stdout } = spawnSync("ps", ["-o", `${column}=`, "-p", String(pid)], { env });
   return String(stdout ?? "").trim();

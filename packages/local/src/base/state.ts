@@ -54,7 +54,7 @@ export type StoredDatabase =
  */
 export async function openState(directory: string, fresh: boolean) {
   const path = (name: string) => join(directory, name);
-  const owner = lockOwner(directory);
+  const owner = readLockOwner(directory);
   if (owner !== undefined && owner !== process.pid) {
     throw new UsageError(
       `${directory} is in use by process ${owner}. Stop it (Ctrl-C in its terminal), choose another folder with --state DIR, or delete ${path(LOCK)} if that process is not Todoke.`,
@@ -92,15 +92,15 @@ export async function openState(directory: string, fresh: boolean) {
     /** @returns undefined in a new folder, and in one from a version that ran only one component */
     readComponents: (): StoredComponents | undefined => readJson(COMPONENTS) ?? undefined,
     rememberComponents(components: StoredComponents) {
-      // In one step: a component finds its tables only by this file.
+      // Write the file atomically, because a component finds its tables only by this file.
       writeFileSync(path(`${COMPONENTS}.new`), JSON.stringify(components, undefined, 2));
       renameSync(path(`${COMPONENTS}.new`), path(COMPONENTS));
     },
     /** Stores the DynamoDB engine's process id, so that the next run can make sure it has ended. */
     rememberEngine: (pid: number | undefined) => writeFileSync(path("engine"), String(pid)),
     /** Adds to the stored variables, for commands and scripts that connect to a running system. */
-    rememberEnvironment(more: Variables) {
-      Object.assign(variables, more);
+    rememberEnvironment(newVariables: Variables) {
+      Object.assign(variables, newVariables);
       writeFileSync(path(ENVIRONMENT), JSON.stringify(variables, undefined, 2));
       const lines = Object.entries(variables).map(([name, value]) => `${name}='${value}'\n`);
       writeFileSync(path(ENV_FILE), lines.join(""));
@@ -118,7 +118,7 @@ export async function openState(directory: string, fresh: boolean) {
 /** @returns the variables of the system that runs on this state folder, if one does */
 export function readEnvironment(directory: string): Variables | undefined {
   const file = join(directory, ENVIRONMENT);
-  if (lockOwner(directory) === undefined || !existsSync(file)) return undefined;
+  if (readLockOwner(directory) === undefined || !existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
@@ -131,20 +131,20 @@ export function readSources(directory: string): Readonly<Record<string, string>>
 /** @returns undefined if no system runs on this state folder, or it is still starting */
 export function readDatabase(directory: string): StoredDatabase | undefined {
   const file = join(directory, DATABASE);
-  if (lockOwner(directory) === undefined || !existsSync(file)) return undefined;
+  if (readLockOwner(directory) === undefined || !existsSync(file)) return undefined;
   return JSON.parse(readFileSync(file, "utf8"));
 }
 
 /** @returns undefined if the lock is stale: its process has ended, or the id has been reused */
-function lockOwner(directory: string): number | undefined {
+function readLockOwner(directory: string): number | undefined {
   const { pid, started } = readProcessFile(join(directory, LOCK));
-  const found = findProcess(pid);
-  if (found === undefined) return undefined;
+  const lockProcess = findProcess(pid);
+  if (lockProcess === undefined) return undefined;
   // A lock of version 0.1.0 holds no start time.
   const isOwner =
     started === undefined
-      ? /(todoke|cli\.js)[\0 ]start|commands\/start\.ts/.test(found.commandLine)
-      : started === found.started;
+      ? /(todoke|cli\.js)[\0 ]start|commands\/start\.ts/.test(lockProcess.commandLine)
+      : started === lockProcess.started;
   return isOwner ? pid : undefined;
 }
 
