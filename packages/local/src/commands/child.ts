@@ -22,7 +22,11 @@ export async function runChild(
   // On Windows, npm and the programs of node_modules/.bin are scripts that only a shell can start.
   const child =
     process.platform === "win32"
-      ? spawn([command, ...args].map(quoted).join(" "), { env, stdio: "inherit", shell: true })
+      ? spawn([command, ...args].map(quoteForWindows).join(" "), {
+          env,
+          stdio: "inherit",
+          shell: true,
+        })
       : spawn(command, args, { env, stdio: "inherit" });
   for (const signal of ["SIGTERM", "SIGHUP", "SIGQUIT", "SIGUSR2"] as const) {
     process.on(signal, () => child.kill(signal));
@@ -44,5 +48,5 @@ export async function runChild(
   return child.signalCode ? 128 + constants.signals[child.signalCode] : (child.exitCode ?? 1);
 }
 
-const quoted = (word: string): string =>
+const quoteForWindows = (word: string): string =>
   /^[\w./\\:=@-]+$/.test(word) ? word : `"${word.replaceAll('"', '""')}"`;

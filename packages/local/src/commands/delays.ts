@@ -1,11 +1,12 @@
-// `--once` moves the clock instead of waiting for `delaySeconds`. It does not drop the delays, because a
-// timeout would then overtake its payment.
+// `--once` moves the clock instead of waiting for an event's `delaySeconds`. It does not drop the
+// delays, because the events would change their order: a delayed timeout event would overtake the
+// payment that it waits for.
 import { waitingEvents } from "../system/ledger.ts";
 import type { System } from "../system/system.ts";
 import { print } from "./terminal.ts";
 
-/** A shorter delay ends before a move would have an effect. */
-const LEAST_SECONDS = 2;
+/** A shorter delay ends before moving the clock would have an effect. */
+const MIN_SKIP_SECONDS = 2;
 
 /** In whole seconds, rounded down. 0 without a delayed event. */
 export function secondsToNextDelayed(systems: readonly System[]): number {
@@ -18,12 +19,12 @@ export function secondsToNextDelayed(systems: readonly System[]): number {
 /** Moves the clock to the earliest delayed event, if no component has any other work. */
 export async function skipDelay({ components, moveClock }: System): Promise<void> {
   const canSkip = () =>
-    components.every(isIdle) && secondsToNextDelayed(components) >= LEAST_SECONDS;
+    components.every(isIdle) && secondsToNextDelayed(components) >= MIN_SKIP_SECONDS;
   if (!canSkip()) return;
   // The subscriber of a pending event may still send the event that must come first.
   const waiting = await Promise.all(components.map(waitingEvents));
   if (waiting.some((events) => [...events.values()].includes("pending"))) return;
-  // The sweeper may have published one during that read.
+  // The sweeper may have published a pending event during that read.
   if (!canSkip()) return;
   const seconds = secondsToNextDelayed(components);
   print(`Only delayed events remain, so the local clock moves ahead by ${seconds} s.`);

@@ -103,13 +103,13 @@ export function parseFlags(args: readonly string[], command: string) {
   if (!/^[\w-]+$/.test(values.stage)) {
     throw new UsageError(`--stage takes letters, digits and hyphens, not "${values.stage}"`);
   }
-  const numberOf = (name: keyof typeof values, from: number, to: number, whole = true) => {
+  const parseNumber = (name: keyof typeof values, min: number, max: number, whole = true) => {
     const text = values[name];
     if (text === undefined) return undefined;
     const value = String(text).trim() === "" ? Number.NaN : Number(text);
-    if (value >= from && value <= to && (!whole || Number.isInteger(value))) return value;
+    if (value >= min && value <= max && (!whole || Number.isInteger(value))) return value;
     const kind = whole ? "a whole number" : "a number";
-    throw new UsageError(`--${name} takes ${kind} from ${from} to ${to}, not "${text}"`);
+    throw new UsageError(`--${name} takes ${kind} from ${min} to ${max}, not "${text}"`);
   };
   const { once, input, encoding, stage, json, fifo, fresh, state, help } = values;
   return {
@@ -121,12 +121,12 @@ export function parseFlags(args: readonly string[], command: string) {
     skipSubscribers: (values["skip-subscribers"] ?? [])
       .flatMap((names) => names.split(/[\s,]+/))
       .filter(Boolean),
-    deliveries: numberOf("deliveries", 1, 100) ?? 1,
-    crash: numberOf("crash", 0, 1, false) ?? 0,
-    snsDownSeconds: numberOf("sns-down", 0, 600) ?? 0,
-    port: numberOf("port", 1, 65_535),
-    dashboardPort: numberOf("dashboard-port", 1, 65_535),
-    routePort: numberOf("route-port", 1, 65_535),
+    deliveries: parseNumber("deliveries", 1, 100) ?? 1,
+    crash: parseNumber("crash", 0, 1, false) ?? 0,
+    snsDownSeconds: parseNumber("sns-down", 0, 600) ?? 0,
+    port: parseNumber("port", 1, 65_535),
+    dashboardPort: parseNumber("dashboard-port", 1, 65_535),
+    routePort: parseNumber("route-port", 1, 65_535),
   };
 }
 

@@ -39,7 +39,7 @@ export function readInput(
     );
   }
   return entries.map((entry) => {
-    const message = withAttributes ? unwrap(entry, json) : toMessage(bodyAt(entry, json));
+    const message = withAttributes ? unwrap(entry, json) : toMessage(parseJsonBody(entry, json));
     if (messageBytes({ messageAttributes: {}, ...message }) <= limits.queueMessageBytes)
       return message;
     throw invalid(
@@ -56,7 +56,7 @@ const looksWrapped = ({ fields = [] }: Span): boolean =>
     .toSorted()
     .join() === "attributes,body";
 
-function bodyAt({ start, end }: Span, { text, invalid }: JsonFile): string {
+function parseJsonBody({ start, end }: Span, { text, invalid }: JsonFile): string {
   const body = text.slice(start, end);
   if (!/^[{[]/.test(body)) throw invalid(start, "not a JSON object. Fix or remove it.");
   const refused = body.search(/[\u{fffe}\u{ffff}]/u);
@@ -68,38 +68,40 @@ const SHAPE =
   'With --with-attributes, write each message as { "body": …, "attributes": { "NAME": "TEXT" } }.';
 
 function unwrap({ start, fields = [] }: Span, json: JsonFile): Message {
-  const found = new Map<string, Span>();
+  const spansByField = new Map<string, Span>();
   for (const { name, value } of fields) {
     // Skipping a field such as "headers" would test the message without its attributes.
-    if ((name !== "body" && name !== "attributes") || found.has(name)) {
+    if ((name !== "body" && name !== "attributes") || spansByField.has(name)) {
       throw json.invalid(
         value.start,
         `the field "${printable(name, 50)}" is not expected. ${SHAPE}`,
       );
     }
-    found.set(name, value);
+    spansByField.set(name, value);
   }
-  const body = found.get("body");
+  const body = spansByField.get("body");
   if (body === undefined) throw json.invalid(start, `there is no body. ${SHAPE}`);
-  const attributes = found.get("attributes");
+  const attributes = spansByField.get("attributes");
   return {
-    ...toMessage(json.text[body.start] === '"' ? textAt(body, json) : bodyAt(body, json)),
-    ...(attributes && { messageAttributes: attributesAt(attributes, json) }),
+    ...toMessage(
+      json.text[body.start] === '"' ? parseTextBody(body, json) : parseJsonBody(body, json),
+    ),
+    ...(attributes && { messageAttributes: parseAttributes(attributes, json) }),
   };
 }
 
 /** A body that is given as a string need not be JSON: `decode` may read it. */
-function textAt({ start, end }: Span, { text, invalid }: JsonFile): string {
+function parseTextBody({ start, end }: Span, { text, invalid }: JsonFile): string {
   const body: string = JSON.parse(text.slice(start, end));
   if (body !== "" && !textFault(body)) return body;
   throw invalid(start, "the body is empty, or has a character that SQS refuses. Fix or remove it.");
 }
 
-function attributesAt({ start, end }: Span, { text, invalid }: JsonFile) {
-  const given = parseJson(text.slice(start, end)) ?? {};
-  if (!isJsonObject(given)) throw invalid(start, `the attributes are not an object. ${SHAPE}`);
+function parseAttributes({ start, end }: Span, { text, invalid }: JsonFile) {
+  const attributes = parseJson(text.slice(start, end)) ?? {};
+  if (!isJsonObject(attributes)) throw invalid(start, `the attributes are not an object. ${SHAPE}`);
   try {
-    return toAttributes(given);
+    return toAttributes(attributes);
   } catch (error) {
     throw invalid(start, `${messageOf(error)}.`);
   }

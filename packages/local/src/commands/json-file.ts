@@ -30,8 +30,9 @@ export function parseJsonFile(
   const invalid = (offset: number, cause: string) => new UsageError(`${placeOf(offset)}: ${cause}`);
   const values = findJsonValues(text);
   if ("cause" in values) {
-    const first = lineAt(text, values.valueStart);
-    const within = first < lineAt(text, values.offset) ? `, in the value from line ${first}` : "";
+    const firstLine = lineAt(text, values.valueStart);
+    const within =
+      firstLine < lineAt(text, values.offset) ? `, in the value from line ${firstLine}` : "";
     throw invalid(values.offset, `not valid JSON: ${values.cause}${within}. Fix the file.`);
   }
   const entries = (values.length === 1 && values[0]?.elements) || values;

@@ -38,7 +38,10 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
     if (matches) offset = pattern.lastIndex;
     return matches;
   };
-  /** Stays in place without a match, so that a missing mark is reported in the line that lacks it. */
+  /**
+   * Consumes one punctuation mark. Without a match the offset stays, so that a missing mark is
+   * reported in the line that lacks it.
+   */
   const takeMark = (mark: string): boolean => {
     const before = offset;
     take(SPACE);
@@ -50,12 +53,12 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
     if (take(STRING) && parseJson(text.slice(before, offset)) === undefined) offset = before;
     return offset !== before;
   };
-  const fault = (expected: string): JsonFault => {
+  const createFault = (expected: string): JsonFault => {
     const next = /^.{0,20}/u.exec(text.slice(offset, offset + 40))?.[0].trim();
     const cause = `expected ${expected} but found ${next ? JSON.stringify(next) : "the end of the line"}`;
     return { cause, offset, valueStart: open[0]?.start ?? offset };
   };
-  const expectedOr = (other: string) =>
+  const describeExpected = (other: string) =>
     text[offset] === '"' ? "a string with a closing quote, valid escapes and no tabs" : other;
 
   for (;;) {
@@ -71,13 +74,13 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
         open.pop();
         continue;
       }
-      if (offset > parent.start + 1 && !takeMark(",")) return fault(`"," or "${closing}"`);
+      if (offset > parent.start + 1 && !takeMark(",")) return createFault(`"," or "${closing}"`);
       take(SPACE);
       if (!parent.elements) {
         const nameStart = offset;
-        if (!takeString()) return fault(expectedOr("a name in double quotes"));
+        if (!takeString()) return createFault(describeExpected("a name in double quotes"));
         if (parent.fields) name = JSON.parse(text.slice(nameStart, offset));
-        if (!takeMark(":")) return fault('":"');
+        if (!takeMark(":")) return createFault('":"');
         take(SPACE);
       }
     }
@@ -89,7 +92,7 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
     };
     if (take(/[{[]/y)) open.push(span);
     else if (takeString() || take(SCALAR)) span.end = offset;
-    else return fault(expectedOr("a value"));
+    else return createFault(describeExpected("a value"));
     (parent ? parent.elements : values)?.push(span);
     parent?.fields?.push({ name, value: span });
   }

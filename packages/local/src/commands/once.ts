@@ -1,3 +1,5 @@
+// `start --once`: sends messages to the local system, waits until they are processed, and counts
+// the results for the summary.
 import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
 import { printable } from "@todoke/core/base/text";
@@ -73,32 +75,39 @@ export async function runOnce(
   );
   for (const system of systems) addCrashes(system, crash);
   let sent = 0;
-  const all = withCopies(messages, deliveries);
-  await sendMessages(target.clients.sqs, target.messaging.events.url, all, (count) => {
-    sent += count;
-    progress(`${sent} of ${all.length} messages sent`);
-  });
+  const messagesWithCopies = withCopies(messages, deliveries);
+  await sendMessages(
+    target.clients.sqs,
+    target.messaging.events.url,
+    messagesWithCopies,
+    (count) => {
+      sent += count;
+      progress(`${sent} of ${messagesWithCopies.length} messages sent`);
+    },
+  );
   const recoversAt = started + snsDownSeconds * 1_000;
   while (performance.now() < recoversAt) {
     progress(`SNS refuses for another ${Math.ceil((recoversAt - performance.now()) / 1_000)} s`);
     await wait(50);
   }
   for (const outage of outages) outage.remove();
-  const watch = { parts, progress, stalled: stallTimer() };
-  // A component that gets its events from a subscriber has an empty queue until that one has run.
+  const watch = { parts, progress, stalled: createStallTimer() };
+  // A component that gets its events from a subscriber has an empty queue until that subscriber has
+  // run.
   for (const { system } of parts) {
     await waitForConsumer(system, watch, system === target ? [] : parts);
     system.faults.clear();
     await redriveEnded(system, progress);
   }
   await waitUntilQuiet(target, watch);
-  // SQS has only moved its message to a queue. The sweeper stores it as a dead letter.
+  // When Lambda stops a chain of events as a loop, SQS only moves the message to the dead-letter
+  // queue. The sweeper stores it as a dead letter.
   for (const { hasStoppedChain, sweeper } of systems) if (hasStoppedChain()) await sweeper.run();
   const seconds = Math.round((performance.now() - started) / 10) / 100;
   const accounts = await Promise.all(parts.map(({ ledger }) => ledger.close()));
   const { configurationError } = target.settings.app;
   return {
-    sent: all.length,
+    sent: messagesWithCopies.length,
     ...addAccounts(accounts),
     undelivered: sum(await Promise.all(systems.map(countUndelivered))) - sum(undeliveredBefore),
     crashes: sum(systems.map(({ killed }) => killed)),
@@ -108,7 +117,7 @@ export async function runOnce(
   };
 }
 
-/** One component. */
+/** One component's system, and the ledger that counts what happens to its events. */
 interface Part {
   readonly system: System;
   readonly ledger: Ledger;
@@ -117,7 +126,7 @@ interface Part {
 interface Watch {
   readonly parts: readonly Part[];
   readonly progress: Progress;
-  readonly stalled: ReturnType<typeof stallTimer>;
+  readonly stalled: ReturnType<typeof createStallTimer>;
 }
 
 const CONSUMER_STALL_SECONDS = 20;
@@ -162,9 +171,10 @@ function readQueues({ parts }: Pick<Watch, "parts">) {
 }
 
 /**
- * Also ends without progress: what the events wait for may be a dead letter that needs a redrive.
+ * Waits until the consumer has no messages left. It also returns if nothing makes progress, because
+ * the queued events may wait for a dead letter that needs a redrive.
  *
- * @param senders it also waits for their consumers and subscribers
+ * @param senders components whose consumers and subscribers must be idle too
  */
 async function waitForConsumer(
   system: System,
@@ -195,8 +205,8 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
     const before = readQueues(watch);
     const waiting = await Promise.all(parts.map(({ system }) => waitingEvents(system)));
     const pending = waiting
-      .flatMap((one) => [...one.values()])
-      .filter((one) => one === "pending").length;
+      .flatMap((events) => [...events.values()])
+      .filter((status) => status === "pending").length;
     const { subscribers, state, consuming } = readQueues(watch);
     const [first] = subscribers;
     // An event that was recorded during the scan may be pending although the scan missed it.
@@ -210,12 +220,12 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
       parts.some(({ ledger }) => performance.now() - ledger.claimSeenAt < CLAIM_RETRY_MILLISECONDS);
     const { seconds, idleSeconds } = watch.stalled(state + (pending || ""), isBusy);
     // The claim of a killed subscriber lasts for its timeout, and the next attempt as long again.
-    const isSlow = (one: Backlog) =>
-      !cannotStart(one) &&
+    const isSlow = (backlog: Backlog) =>
+      !cannotStart(backlog) &&
       idleSeconds < SUBSCRIBER_STALL_SECONDS &&
-      seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutOf(one);
-    const sweeps = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
-    if (seconds > CONSUMER_STALL_SECONDS && !sweeps && !subscribers.some(isSlow)) {
+      seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutSecondsOf(backlog);
+    const isSweepExpected = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
+    if (seconds > CONSUMER_STALL_SECONDS && !isSweepExpected && !subscribers.some(isSlow)) {
       const problems = [
         ...consuming.flatMap(explainRetries),
         ...subscribers.map(explainSubscriber),
@@ -226,7 +236,7 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
 
     if (first)
       progress(
-        `${counted(first.left, "notification")} left for the subscriber ${shownName(first)}`,
+        `${counted(first.left, "notification")} left for the subscriber ${displayNameOf(first)}`,
       );
     else if (pending > 0) {
       progress(
@@ -240,19 +250,19 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
 const cannotStart = ({ name, part }: Backlog): boolean =>
   part.system.failedStartsOf(name).length >= MAX_FAILED_STARTS;
 
-const shownName = ({ name, part }: Backlog): string =>
+const displayNameOf = ({ name, part }: Backlog): string =>
   part.system.component.subscribers[name]?.shownAs ?? name;
 
 function explainSubscriber(backlog: Backlog): string {
   const { left, part } = backlog;
-  const name = shownName(backlog);
+  const name = displayNameOf(backlog);
   const failure = part.system.failedStartsOf(backlog.name).at(-1);
   return failure === undefined
-    ? `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${lastError("subscriber", part)}`
+    ? `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${describeLastError("subscriber", part)}`
     : `The subscriber ${name} cannot start, so its queue keeps ${counted(left, "notification")}. ${messageOf(failure)}`;
 }
 
-const timeoutOf = ({ name, part }: Backlog): number =>
+const timeoutSecondsOf = ({ name, part }: Backlog): number =>
   deliveryOf(part.system.component.subscribers[name] ?? {}).timeoutSeconds;
 
 function describeQueues({ parts }: Watch): string {
@@ -275,12 +285,14 @@ function explainRetries(part: Part): readonly string[] {
   const { system, ledger } = part;
   const { retries } = ledger;
   const queued = messagesIn(system, system.messaging.events);
-  const whose = system.components.length > 1 ? ` of ${nameOf(system.component)}` : "";
+  const ofComponent = system.components.length > 1 ? ` of ${nameOf(system.component)}` : "";
   const explain = (why: string, heading: string, advice: string) => {
     const lines = new Set(
       retries
-        .filter((one) => one.why === why)
-        .map((one) => `  ${printable(`${one.event_type} ${one.event_id}: ${one.error}`, 500)}`),
+        .filter((retry) => retry.why === why)
+        .map(
+          (retry) => `  ${printable(`${retry.event_type} ${retry.event_id}: ${retry.error}`, 500)}`,
+        ),
     );
     if (lines.size === 0) return [];
     const more = lines.size > MAX_EXAMPLES ? [`  and ${lines.size - MAX_EXAMPLES} more`] : [];
@@ -297,11 +309,11 @@ function explainRetries(part: Part): readonly string[] {
   ];
   if (explained.length === 0) {
     return [
-      `The consumer${whose} keeps retrying ${counted(queued, "message")}. ${lastError("consumer", part)}`,
+      `The consumer${ofComponent} keeps retrying ${counted(queued, "message")}. ${describeLastError("consumer", part)}`,
     ];
   }
-  const kept = `The queue${whose} keeps ${counted(queued, "message")} for the next run; --fresh starts empty.`;
-  return [...explained, kept];
+  const queueNote = `The queue${ofComponent} keeps ${counted(queued, "message")} for the next run; --fresh starts empty.`;
+  return [...explained, queueNote];
 }
 
 export function messagesIn({ messaging }: System, queue: Queue): number {
@@ -309,16 +321,19 @@ export function messagesIn({ messaging }: System, queue: Queue): number {
   return ready + delayed + inflight;
 }
 
-const lastError = (who: "consumer" | "subscriber", { system, ledger }: Part): string =>
-  ledger.lastFailure[who]
-    ? `Last error: ${ledger.lastFailure[who]}`
+const describeLastError = (
+  functionKind: "consumer" | "subscriber",
+  { system, ledger }: Part,
+): string =>
+  ledger.lastFailure[functionKind]
+    ? `Last error: ${ledger.lastFailure[functionKind]}`
     : `See ${system.state.path("functions.log")}`;
 
 /**
  * @returns a function that says for how long `state` has been the same, and for how much of that
  *   time no subscriber was busy. A subscriber that fails at once is idle between its retries.
  */
-function stallTimer() {
+function createStallTimer() {
   let last = { state: "", at: 0, seconds: 0, idleSeconds: 0 };
   return (state: string, isBusy: boolean) => {
     const at = performance.now();
@@ -336,7 +351,11 @@ function stallTimer() {
   };
 }
 
-/** Kills the consumer before or after one of its three calls. */
+/**
+ * Kills the consumer before or after one of its three calls.
+ *
+ * @param share the share of batches that crash, from 0 to 1
+ */
 function addCrashes({ faults, kill }: System, share: number): void {
   for (const operation of ["TransactWriteItems", "PublishBatch", "BatchExecuteStatement"]) {
     for (const kind of ["refuse", "drop-response"] as const) {
@@ -354,11 +373,11 @@ function addCrashes({ faults, kill }: System, share: number): void {
   }
 }
 
-/** Uses the same job as the dashboard. */
+/** Redrives the dead letters with the reason `ended_process`, with the same job as the dashboard. */
 async function redriveEnded(system: System, progress: Progress): Promise<void> {
   const reason = "ended_process";
   const deadLetters = await readDeadLetters(system);
-  if (!deadLetters.some((one) => one.isOpen && one.reason === reason)) return;
+  if (!deadLetters.some((deadLetter) => deadLetter.isOpen && deadLetter.reason === reason)) return;
   const { createJob } = await import("@todoke/operations/jobs/jobs");
   const { getJob } = await import("@todoke/operations/jobs/view");
   const { createOperationsContext } = await import("../web/web.ts");

@@ -26,14 +26,14 @@ export function readRows(
     const bytes = readBytes("--rows", file);
     // An export of AWS is UTF-8, whatever the encoding of the messages is.
     const json = parseJsonFile(file, bytes, isUtf8(bytes) ? undefined : encoding, onNote);
-    const spans = json.entries.flatMap((entry) => rowsIn(entry, table));
+    const spans = json.entries.flatMap((entry) => findRowSpans(entry, table));
     if (spans.length === 0) {
       throw new UsageError(`${file} has no rows. Write one JSON object per line.`);
     }
     for (const { start, end } of spans) {
       try {
         const item = toRow(parseForCopy(json.text.slice(start, end)), table);
-        const key = JSON.stringify([name, keyOf(item, table)]);
+        const key = JSON.stringify([name, extractKey(item, table)]);
         const earlier = byKey.get(key);
         if (earlier) throw new Error(`the row at ${earlier.place()} has the same key. Remove one.`);
         byKey.set(key, { table: name, item, place: () => json.placeOf(start) });
@@ -55,10 +55,10 @@ function parseArgument(argument: string, tables: Tables) {
 }
 
 /** A scan has its rows in `Items`. An export to S3 and `get-item` have each in `Item`. */
-function rowsIn(entry: Span, { primaryIndex }: Table): readonly Span[] {
-  const field = (name: string) => entry.fields?.find((one) => one.name === name)?.value;
-  if (field(primaryIndex.hashKey)) return [entry];
-  return field("Items")?.elements ?? [field("Item") ?? entry];
+function findRowSpans(entry: Span, { primaryIndex }: Table): readonly Span[] {
+  const findField = (name: string) => entry.fields?.find((field) => field.name === name)?.value;
+  if (findField(primaryIndex.hashKey)) return [entry];
+  return findField("Items")?.elements ?? [findField("Item") ?? entry];
 }
 
 function toRow(row: Json | undefined, { primaryIndex }: Table): Item {
@@ -69,7 +69,7 @@ function toRow(row: Json | undefined, { primaryIndex }: Table): Item {
 
 const KEY_TYPES = { string: "S", number: "N", binary: "B" } as const;
 
-function keyOf(item: Item, { fields, primaryIndex: { hashKey, rangeKey } }: Table): unknown[] {
+function extractKey(item: Item, { fields, primaryIndex: { hashKey, rangeKey } }: Table): unknown[] {
   return [hashKey, ...(rangeKey ? [rangeKey] : [])].map((name) => {
     const type = fields[name] ?? "string";
     const value = item[name]?.[KEY_TYPES[type]];

@@ -1,3 +1,5 @@
+// The `start` command, behind `npm start` and `todoke start`. It runs the local system until
+// Ctrl-C, or with `--once` until the input is processed.
 import { resolve } from "node:path";
 import { setTimeout as wait } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
@@ -46,22 +48,22 @@ const ending = new AbortController();
 let system: System | undefined;
 
 /** Exits at once on a second signal or during the start. Child processes end with this one. */
-function end(status: number): void {
+function endRun(status: number): void {
   if (system === undefined || ending.signal.aborted) process.exit(status);
   ending.abort(status);
   setTimeout(() => process.exit(status), 5_000).unref();
 }
-process.on("SIGINT", () => end(130));
-process.on("SIGTERM", () => end(143));
-process.on("SIGHUP", () => end(129));
+process.on("SIGINT", () => endRun(130));
+process.on("SIGTERM", () => endRun(143));
+process.on("SIGHUP", () => endRun(129));
 // The reader of a pipe has gone. 141 is the status of SIGPIPE: an unfinished run has not succeeded.
-for (const stream of [process.stdout, process.stderr]) stream.on("error", () => end(141));
+for (const stream of [process.stdout, process.stderr]) stream.on("error", () => endRun(141));
 // `packages/tools/src/run.mjs` forwards signals, but cannot if it is killed itself.
 const parent = process.ppid;
 const watch = setInterval(() => {
   if (process.env.npm_lifecycle_event === undefined || process.ppid === parent) return;
   clearInterval(watch);
-  end(143);
+  endRun(143);
 }, 500);
 watch.unref();
 
@@ -78,7 +80,7 @@ export interface Program extends Pick<SystemSettings, "bundler"> {
   app(flags: Flags, leftOut: readonly string[]): Promise<App>;
   /** Resolves to the folder of the built page. */
   page(): Promise<string>;
-  /** Starts sending demo requests to the app's routes. `--once` does not. */
+  /** Starts sending demo requests to the app's routes. Not called with `--once`. */
   readonly requests?: (system: System, demo: Demo | undefined) => Promise<DemoRequests>;
 }
 
@@ -93,7 +95,7 @@ export interface DemoRequests {
  * for a problem that the user can fix.
  */
 export async function run(program: Program, args: readonly string[]): Promise<void> {
-  process.exitCode = await main(program, args).catch(explain);
+  process.exitCode = await main(program, args).catch(reportError);
   // In case an open handle keeps the process alive.
   setTimeout(() => process.exit(), 2_000).unref();
 }
@@ -105,14 +107,15 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
     return 0;
   }
   try {
-    if (flags.once) return await once(flags, program);
-    return await live(flags, await program.app(flags, []), program);
+    if (flags.once) return await runOnceMode(flags, program);
+    return await runLiveMode(flags, await program.app(flags, []), program);
   } catch (error) {
     const { code, port } = asObject(error);
     if (typeof port !== "number" || (code !== "EADDRINUSE" && code !== "EACCES")) throw error;
     const ports = { "--dashboard-port": flags.dashboardPort, "--port": flags.port ?? PORT };
     // The other routes have the ports after the first.
-    const [flag = "--route-port"] = Object.entries(ports).find(([, one]) => one === port) ?? [];
+    const [flag = "--route-port"] =
+      Object.entries(ports).find(([, flagPort]) => flagPort === port) ?? [];
     throw new UsageError(
       code === "EACCES"
         ? `This user may not open port ${port}. Choose another: ${flag} N`
@@ -123,7 +126,7 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
   }
 }
 
-const subscribersOf = (app: App): App["subscribers"] =>
+const collectSubscribers = (app: App): App["subscribers"] =>
   Object.assign({}, ...componentsOf(app).map(({ subscribers }) => subscribers));
 
 /**
@@ -132,53 +135,55 @@ const subscribersOf = (app: App): App["subscribers"] =>
  * @throws UsageError for an unknown name: a typing error must not let a subscriber send mail
  */
 function withChosenSubscribers(app: App, flags: Flags): App {
-  const subscribers = subscribersOf(app);
-  const all = Object.entries(subscribers);
+  const subscribers = collectSubscribers(app);
+  const subscriberEntries = Object.entries(subscribers);
   const skipped = flags.skipSubscribers.map(
-    (name) => all.find(([, { shownAs }]) => shownAs === name)?.[0] ?? name,
+    (name) => subscriberEntries.find(([, { shownAs }]) => shownAs === name)?.[0] ?? name,
   );
-  // Also those of a component that does not run, for example because its sender is skipped.
-  const known = Object.values(declaredOf(app)).flat();
-  const unknown = skipped.find((name) => !known.includes(name));
+  // Includes the subscribers of a component that does not run, for example because the subscriber
+  // that sends to it is skipped.
+  const declaredNames = Object.values(declaredOf(app)).flat();
+  const unknown = skipped.find((name) => !declaredNames.includes(name));
   if (unknown !== undefined) {
-    const names = known.map((name) => subscribers[name]?.shownAs ?? name).join(", ") || "none";
+    const names =
+      declaredNames.map((name) => subscribers[name]?.shownAs ?? name).join(", ") || "none";
     throw new UsageError(
       `--skip-subscribers: there is no subscriber "${unknown}". The app has: ${names}`,
     );
   }
-  const runs = ([name]: [string, unknown]) => !flags.noSubscribers && !skipped.includes(name);
-  const chosen = changeComponents(app, (one) => ({
-    subscribers: Object.fromEntries(Object.entries(one.subscribers).filter(runs)),
+  const shouldRun = ([name]: [string, unknown]) => !flags.noSubscribers && !skipped.includes(name);
+  const chosen = changeComponents(app, (component) => ({
+    subscribers: Object.fromEntries(Object.entries(component.subscribers).filter(shouldRun)),
   }));
   return { ...chosen, declared: declaredOf(app) };
 }
 
 /** Says which app runs, and which of its components and subscribers. */
-function appRows(app: App, { components }: System): readonly Row[] {
+function buildAppRows(app: App, { components }: System): readonly Row[] {
   const { identity = defaultIdentity, crons = [] } = app;
-  const subscribers = subscribersOf(app);
-  const running = components.flatMap((one) => Object.keys(one.subscribers));
+  const subscribers = collectSubscribers(app);
+  const running = components.flatMap((component) => Object.keys(component.subscribers));
   const skipped = Object.keys(subscribers).filter((name) => !running.includes(name));
-  const show = (names: string[]) =>
+  const formatNames = (names: string[]) =>
     names.map((name) => subscribers[name]?.shownAs ?? name).join(", ");
   const warning = "(real code with real effects; see --skip-subscribers and --no-subscribers)";
   const declared = Object.keys(declaredOf(app));
   const names = componentsOf(app).map(nameOf);
   const others = declared.filter((name) => !names.includes(name));
-  const ofOthers = others.length > 0 ? `  (not running: ${others.join(", ")})` : "";
+  const notRunningNote = others.length > 0 ? `  (not running: ${others.join(", ")})` : "";
   return [
     ["App", `${identity.name}, stage ${identity.stage}, region ${identity.region}`],
-    ...(declared.length > 1 ? [["Components", names.join(", ") + ofOthers] as const] : []),
-    ["Subscribers", running.length > 0 ? `${show(running)}  ${warning}` : "none"],
-    ...(skipped.length > 0 ? [["Not running", show(skipped)] as const] : []),
+    ...(declared.length > 1 ? [["Components", names.join(", ") + notRunningNote] as const] : []),
+    ["Subscribers", running.length > 0 ? `${formatNames(running)}  ${warning}` : "none"],
+    ...(skipped.length > 0 ? [["Not running", formatNames(skipped)] as const] : []),
     ...(crons.length > 0 ? [["Crons", `${crons.join(", ")}  (not run locally)`] as const] : []),
   ];
 }
 
 async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promise<System> {
   const logFile = resolve(flags.state, "functions.log");
-  const subscribers = subscribersOf(app);
-  const shownName = (from: string) => subscribers[appNameOf(from)]?.shownAs ?? appNameOf(from);
+  const subscribers = collectSubscribers(app);
+  const toDisplayName = (from: string) => subscribers[appNameOf(from)]?.shownAs ?? appNameOf(from);
   return startSystem({
     app: { ...withChosenSubscribers(app, flags), ...(flags.once && { routes: {} }) },
     stateDirectory: resolve(flags.state),
@@ -201,7 +206,7 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
       log.onOutcome(printFailures(logFile));
       log.onOutcome(printEqualNames());
       log.onWarning(printWarnings(logFile));
-      log.onOutput(printOutput(shownName));
+      log.onOutput(printOutput(toDisplayName));
     },
   });
 }
@@ -230,23 +235,23 @@ async function startForOnce(flags: Flags, program: Program) {
   }
 }
 
-async function once(flags: Flags, program: Program): Promise<number> {
+async function runOnceMode(flags: Flags, program: Program): Promise<number> {
   const { command } = program;
   const { app, messages, started } = await startForOnce(flags, program);
   system = started;
   if (system.components.some(({ lambdaApi }) => lambdaApi.isPaused)) {
     throw new UsageError(`Nothing was sent. Open the dashboard with ${command}, or add --fresh.`);
   }
-  print(formatRows(appRows(app, system)));
+  print(formatRows(buildAppRows(app, system)));
   const counting = runOnce(system, messages, flags, progressOn(process.stderr));
-  const summary = await Promise.race([counting, interrupted()]);
+  const summary = await Promise.race([counting, waitForInterrupt()]);
   if (summary === undefined) {
     process.stderr.write(
       `\nInterrupted. The state is kept in ${system.state.directory}. To continue, run the command again without --fresh.\n`,
     );
     return ending.signal.reason;
   }
-  await Promise.all(system.components.map((one) => one.checkHandlers()));
+  await Promise.all(system.components.map((component) => component.checkHandlers()));
   // A function may still print something, and the summary must be last.
   await system.stop();
   const log = system.state.path("functions.log");
@@ -257,7 +262,7 @@ async function once(flags: Flags, program: Program): Promise<number> {
   return brokenGuarantees(summary).length === 0 ? 0 : 1;
 }
 
-async function live(flags: Flags, app: App, program: Program): Promise<number> {
+async function runLiveMode(flags: Flags, app: App, program: Program): Promise<number> {
   const withAlerts = changeComponents(app, ({ alerts = {} }) => ({ alerts }));
   system = await start(withAlerts, flags, program.bundler);
   const { gateway, state, components } = system;
@@ -271,7 +276,7 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
   const unlinked = (app.unlinkedRoutes ?? []).map(
     (name): Row => ["Not served", `${name}  has a URL, but does not link ${names.join(" or ")}`],
   );
-  const rowsOf = (heading: string, values: readonly string[]) =>
+  const buildComponentRows = (heading: string, values: readonly string[]) =>
     values.map(
       (value, index): Row => [heading, names.length > 1 ? `${value}  ${names[index]}` : value],
     );
@@ -281,7 +286,7 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
       ? "to one of these queues, or at /sandbox of its dashboard"
       : `to that queue, or at ${urls[0]}/sandbox`;
   const rows: readonly Row[] = [
-    ...rowsOf("Dashboard", urls),
+    ...buildComponentRows("Dashboard", urls),
     ...Object.entries(dashboards[0]?.tokens ?? {}),
     ...routes,
     ...unlinked,
@@ -290,12 +295,12 @@ async function live(flags: Flags, app: App, program: Program): Promise<number> {
       "AWS endpoint",
       `http://127.0.0.1:${gateway.port}  for SQS, SNS and DynamoDB; any credentials`,
     ],
-    ...rowsOf(
+    ...buildComponentRows(
       "Event queue",
       components.map(({ messaging }) => messaging.events.name),
     ),
     ...(demo ? [] : [["Send events", howToSend] as const]),
-    ...appRows(app, system),
+    ...buildAppRows(app, system),
     ["State", `${state.directory}  functions.log has the outcome of each event`],
   ];
   print(
@@ -321,11 +326,11 @@ async function startDashboards(
   // Loaded late, because it doubles the load time and `--once` does not need it.
   const { startWeb } = await import("../web/web.ts");
   const dashboards: Web[] = [];
-  for (const [index, one] of first.components.entries()) {
+  for (const [index, component] of first.components.entries()) {
     const port = (dashboardPort ?? DASHBOARD_PORT) + index;
     const web = await startWeb({
-      system: one,
-      demo: one === first ? demo : undefined,
+      system: component,
+      demo: component === first ? demo : undefined,
       auth,
       tokensOf: dashboards[0],
       crashShare: crash,
@@ -333,9 +338,9 @@ async function startDashboards(
       page,
     });
     dashboards.push(web);
-    one.onAlert(printAlerts(web.url));
-    // Its last run may be long ago, and the overview would report it as late.
-    one.sweeper.run().catch(() => {});
+    component.onAlert(printAlerts(web.url));
+    // The sweeper's last run may be long ago, and the overview would report the sweeper as late.
+    component.sweeper.run().catch(() => {});
   }
   return dashboards;
 }
@@ -343,13 +348,13 @@ async function startDashboards(
 /** Shows the counts of all components together, until a signal ends the run. */
 async function showCounts(components: readonly System[]): Promise<void> {
   const counts: Record<string, number> = {};
-  for (const one of components) {
-    one.onOutcome(({ service, outcome }) => {
+  for (const component of components) {
+    component.onOutcome(({ service, outcome }) => {
       const name = service === "consumer" ? outcome : `subscriber ${outcome}`;
       counts[name] = (counts[name] ?? 0) + 1;
     });
   }
-  // Components on one topic have the same.
+  // Components that share a topic also share its collector of notifications.
   const collectors = [...new Set(components.map(({ notifications }) => notifications))];
   const progress = progressOn(process.stdout);
   while (!ending.signal.aborted) {
@@ -357,11 +362,13 @@ async function showCounts(components: readonly System[]): Promise<void> {
     const rolledBack = counts["rolled-back"] ? `   rolled back ${counts["rolled-back"]}` : "";
     // The index cannot be read during a reset or an injected outage.
     const waiting = await Promise.all(components.map(waitingEvents)).then(
-      (all) => sum(all.map(({ size }) => size)),
+      (eventsPerComponent) => sum(eventsPerComponent.map(({ size }) => size)),
       () => "?",
     );
     const published = sum(collectors.map(({ count }) => count));
-    const queued = sum(components.map((one) => messagesIn(one, one.messaging.events)));
+    const queued = sum(
+      components.map((component) => messagesIn(component, component.messaging.events)),
+    );
     progress(
       `  published ${published}   handled by subscribers ${handled}   duplicates ${skipped}   dead letters ${dead}${rolledBack}   in the queue ${queued}   not yet published ${waiting}`,
     );
@@ -370,13 +377,13 @@ async function showCounts(components: readonly System[]): Promise<void> {
 }
 
 /** Resolves when a signal ends the run. */
-const interrupted = (): Promise<undefined> =>
+const waitForInterrupt = (): Promise<undefined> =>
   new Promise((resolve) => {
     ending.signal.addEventListener("abort", () => resolve(undefined));
   });
 
 /** Prints one line for what the user can fix, and a stack trace otherwise. @returns the exit status */
-function explain(error: unknown): number {
+function reportError(error: unknown): number {
   if (error instanceof UsageError || error instanceof Stuck) {
     print(error.message);
     return error instanceof Stuck ? 1 : 2;

@@ -17,16 +17,17 @@ export interface Summary extends Account {
   readonly configurationError?: string;
 }
 
-export const sum = (counts: readonly number[]): number => counts.reduce((all, one) => all + one, 0);
+export const sum = (counts: readonly number[]): number =>
+  counts.reduce((total, count) => total + count, 0);
 
-/** The account of all components together. */
+/** Adds up the counts of all components. */
 export function addAccounts(accounts: readonly Account[]): Account {
   type Count = {
     [Name in keyof Account]: Account[Name] extends number ? Name : never;
   }[keyof Account];
-  const total = (name: Count) => sum(accounts.map((one) => one[name]));
+  const total = (name: Count) => sum(accounts.map((account) => account[name]));
   const byReason = new Map<string, number>();
-  for (const [reason, count] of accounts.flatMap((one) => Object.entries(one.deadLetters)))
+  for (const [reason, count] of accounts.flatMap((account) => Object.entries(account.deadLetters)))
     byReason.set(reason, (byReason.get(reason) ?? 0) + count);
   return {
     recorded: total("recorded"),
@@ -37,7 +38,7 @@ export function addAccounts(accounts: readonly Account[]): Account {
     sentBySubscribers: total("sentBySubscribers"),
     handled: total("handled"),
     handledTwice: total("handledTwice"),
-    subscribers: Object.assign({}, ...accounts.map((one) => one.subscribers)),
+    subscribers: Object.assign({}, ...accounts.map((account) => account.subscribers)),
     pending: total("pending"),
     parked: total("parked"),
     skipped: total("skipped"),
@@ -66,24 +67,24 @@ export function formatSummary(summary: Summary, logFile: string, command: string
   const { pending, parked, skipped, superseded, ignored, letters, redriven, crashes } = summary;
   const { withoutNotification, sentBySubscribers, undelivered, rolledBack } = summary;
   const subscribers = Object.entries(summary.subscribers);
-  const more = (count: number, what: string) => (count > 0 ? `; ${count} ${what}` : "");
-  const list = (counts: Readonly<Record<string, number>>) =>
+  const formatExtra = (count: number, label: string) => (count > 0 ? `; ${count} ${label}` : "");
+  const formatCounts = (counts: Readonly<Record<string, number>>) =>
     Object.entries(counts)
       .map(([name, count]) => `${name} ${count}`)
       .join(", ");
   const calls = sum(Object.values(summary.awsCalls));
   const table = formatRows([
-    ["sent", counted(sent, "message") + more(sentBySubscribers, "more by subscribers")],
+    ["sent", counted(sent, "message") + formatExtra(sentBySubscribers, "more by subscribers")],
     ["recorded", `${counted(recorded, "event")}, ${writtenTwice} of them written twice`],
     [
       "published",
-      `${counted(announced, "event")}, in ${counted(announcements, "notification")}${more(withoutNotification, "recorded without a notification")}`,
+      `${counted(announced, "event")}, in ${counted(announcements, "notification")}${formatExtra(withoutNotification, "recorded without a notification")}`,
     ],
     subscribers.length > 0 && [
       "subscribers",
       `handled ${counted(handled, "notification")}, ${handledTwice} of them twice`,
     ],
-    ...subscribers.map(subscriberRow),
+    ...subscribers.map(toSubscriberRow),
     undelivered > 0 && [
       "undelivered",
       `${counted(undelivered, "notification")}, after a subscriber's last attempt or GiveUp`,
@@ -93,20 +94,20 @@ export function formatSummary(summary: Summary, logFile: string, command: string
     superseded > 0 && ["superseded", `${counted(superseded, "event")}, by newer ones`],
     ignored > 0 && ["ignored", String(ignored)],
     rolledBack > 0 && ["rolled back", `${counted(rolledBack, "message")}, sent without a commit`],
-    ["dead letters", letters === 0 ? "0" : `${letters}: ${list(summary.deadLetters)}`],
+    ["dead letters", letters === 0 ? "0" : `${letters}: ${formatCounts(summary.deadLetters)}`],
     redriven > 0 && ["redriven", `${counted(redriven, "dead letter")}, after the crashes`],
     ["lost", String(summary.lost)],
     crashes > 0 && ["crashes", `${counted(crashes, "process", "processes")} killed`],
     calls > 0 && [
       "AWS calls",
-      `${list(summary.awsCalls)}; ${(calls / (sent + sentBySubscribers)).toFixed(2)} per message`,
+      `${formatCounts(summary.awsCalls)}; ${(calls / (sent + sentBySubscribers)).toFixed(2)} per message`,
     ],
     ["time", `${summary.seconds} s`],
   ]);
-  return `\n${table}\n\n${conclusion(summary, logFile, command)}\n`;
+  return `\n${table}\n\n${formatConclusion(summary, logFile, command)}\n`;
 }
 
-function subscriberRow([name, account]: [string, SubscriberAccount]): Row {
+function toSubscriberRow([name, account]: [string, SubscriberAccount]): Row {
   const { handled, skipped, withoutHandler } = account;
   const types = printable(withoutHandler.join(", "), 200);
   return [
@@ -115,17 +116,17 @@ function subscriberRow([name, account]: [string, SubscriberAccount]): Row {
   ];
 }
 
-export const counted = (count: number, one: string, several = `${one}s`): string =>
-  `${count} ${count === 1 ? one : several}`;
+export const counted = (count: number, singular: string, plural = `${singular}s`): string =>
+  `${count} ${count === 1 ? singular : plural}`;
 
-function resultOf({ recorded, announced, withoutNotification }: Summary): string {
+function describeResult({ recorded, announced, withoutNotification }: Summary): string {
   if (recorded === 0) return "No event was recorded.";
   if (withoutNotification === 0) return "Every recorded event was written once and published.";
   if (announced === 0) return "Every recorded event was written once. None has a notification.";
   return "Every recorded event was written once, and published if it has a notification.";
 }
 
-function conclusion(summary: Summary, logFile: string, command: string): string {
+function formatConclusion(summary: Summary, logFile: string, command: string): string {
   const broken = brokenGuarantees(summary);
   if (broken.length > 0) {
     const advice =
@@ -134,7 +135,7 @@ function conclusion(summary: Summary, logFile: string, command: string): string 
   }
   const { recorded, skipped, letters, undelivered } = summary;
   return [
-    resultOf(summary),
+    describeResult(summary),
     ...(summary.configurationError === undefined
       ? []
       : ["But sst.config.ts was not loaded, so nothing that you have added in infra/ has run."]),

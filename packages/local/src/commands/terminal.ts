@@ -1,3 +1,5 @@
+// What the `start` command prints while it runs: progress, and the failures, warnings and output of
+// the functions.
 import { stripVTControlCharacters } from "node:util";
 import type { AlertMessage } from "@todoke/sweeper/alerts/message";
 import type { EventOutcome, LoggedWarning, Output } from "../lambda/function-log.ts";
@@ -36,14 +38,17 @@ export function progressOn(stream: NodeJS.WriteStream): Progress {
 const MAX_FAILURES = 20;
 const WINDOW_MILLISECONDS = 30_000;
 
-/** Prints a problem of a function's start once in 30 seconds. Lambda tries that many times a minute. */
+/**
+ * Prints each problem of a function's start only once in 30 seconds, because Lambda retries the
+ * start many times a minute.
+ */
 export function printProblems(): (problem: string, error?: unknown) => void {
   const printedAt = new Map<string, number>();
   return (problem, error) => {
     // A deploy can bring the same error back, and the user must see that.
     if (!(error instanceof InitFailed)) printedAt.clear();
     else {
-      // Each attempt has a process with another number.
+      // Each attempt runs in a process with another number, so the key leaves the numbers out.
       const key = problem.replace(/-\d+/g, "");
       if (Date.now() - (printedAt.get(key) ?? 0) < WINDOW_MILLISECONDS) return;
       printedAt.set(key, Date.now());
@@ -64,12 +69,12 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
   let windowStart = 0;
   return (line) => {
     const { from, service, outcome, event_id, event_type, reason, detail, why, error } = line;
-    const who = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
+    const source = service === "consumer" ? "The consumer" : `Subscriber ${service}`;
     const headings = new Map([
       ["dead-lettered", "Dead letter"],
       ["rolled-back", "Rolled back"],
-      ["given-up", `${who} gave up`],
-      ["given-back", why === "not_yet" ? "Waiting" : `${who} will retry`],
+      ["given-up", `${source} gave up`],
+      ["given-back", why === "not_yet" ? "Waiting" : `${source} will retry`],
     ]);
     const heading = headings.get(outcome);
     const isRolledBack = outcome === "rolled-back";
@@ -93,7 +98,10 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
   };
 }
 
-/** A producer's text must not control the terminal. */
+/**
+ * Prints logged text without its control characters, because a producer's text must not control the
+ * terminal.
+ */
 export const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " "));
 
 /** Prints the app's own output with its function's name, and each thrown error once in 30 seconds. */
@@ -133,7 +141,7 @@ export const printAlerts =
 
 const MAX_WARNINGS = 100;
 
-/** Prints each warning once. Every function instance logs it. */
+/** Prints each warning only once, although every instance of a function logs it. */
 export function printWarnings(logFile: string): (warning: LoggedWarning) => void {
   const printed = new Set<string>();
   return ({ from, service, event_type, event_id, warning, warning_code }) => {
@@ -142,8 +150,8 @@ export function printWarnings(logFile: string): (warning: LoggedWarning) => void
     printed.add(key);
     if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);
     const other = from !== "consumer" && appNameOf(from);
-    const who = isSubscriber(from) ? `subscriber ${service}` : other;
-    const parts = ["Warning", who, event_id && `${event_type} ${event_id}`, warning];
+    const source = isSubscriber(from) ? `subscriber ${service}` : other;
+    const parts = ["Warning", source, event_id && `${event_type} ${event_id}`, warning];
     printLogged(parts.filter(Boolean).join(": ") + (warning_code ? ` [${warning_code}]` : ""));
   };
 }

@@ -4,25 +4,26 @@ export const lineAt = (text: string, offset: number): number =>
   text.slice(0, offset).split(/\r\n?|\n/).length;
 
 /**
- * Never replaces a character: an event or an id must arrive as it was written.
+ * Decodes a file that the user has named. It never replaces a character: an event or an id must
+ * arrive as it was written.
  *
- * @param given by default the encoding is detected
+ * @param chosenEncoding by default the encoding is detected
  * @param onNote is called if the encoding was inferred from the text
  * @throws UsageError
  */
 export function decodeFile(
   file: string,
   bytes: Buffer,
-  given: string | undefined,
+  chosenEncoding: string | undefined,
   onNote: (note: string) => void,
 ): string {
-  const encoding = given ?? unicodeEncodingOf(bytes);
+  const encoding = chosenEncoding ?? detectUnicodeEncoding(bytes);
   const text = decodeStrictly(bytes, encoding);
   if (text !== undefined) return text;
   const lossy = new TextDecoder(encoding).decode(bytes);
   // Many byte sequences are valid Shift_JIS. It is assumed only if the text has kana in Shift_JIS,
   // and none in UTF-8, which would mean a damaged UTF-8 file.
-  const japanese = given === undefined ? decodeStrictly(bytes, "shift_jis") : undefined;
+  const japanese = chosenEncoding === undefined ? decodeStrictly(bytes, "shift_jis") : undefined;
   if (japanese && KANA.test(japanese) && !KANA.test(lossy)) {
     onNote(`${file} is read as Shift_JIS. For another encoding, use --encoding NAME.`);
     return japanese;
@@ -35,7 +36,7 @@ export function decodeFile(
 const KANA = /[ぁ-ヶー]{2}/;
 
 /** By the byte order mark. Without one, by the zero byte of the first character, which is ASCII. */
-function unicodeEncodingOf([first, second]: Buffer): string {
+function detectUnicodeEncoding([first, second]: Buffer): string {
   if ((first === 0xff && second === 0xfe) || second === 0) return "UTF-16LE";
   if ((first === 0xfe && second === 0xff) || first === 0) return "UTF-16BE";
   return "UTF-8";
