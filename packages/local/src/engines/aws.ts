@@ -27,7 +27,7 @@ export async function startAws(options: AwsOptions) {
   const { directory, engineCacheDirectory, port, onEngine, onProblem = () => {} } = options;
   await using cleanup = new AsyncDisposableStack();
   const plan = await resolveDynamoDb({ cacheDirectory: engineCacheDirectory });
-  const partiql = await dialectOf(plan);
+  const partiql = await detectDialect(plan);
   const dynamodb = await startDynamoDb(plan, {
     directory,
     onStart: onEngine,
@@ -52,13 +52,13 @@ export async function startAws(options: AwsOptions) {
   const running = cleanup.move();
   // An SQS client sends to the host in a queue's URL. The engine's host name may not resolve, and
   // calls to it would bypass the gateway. The engine finds a queue by its name alone.
-  const throughGateway = <One extends Messaging>(one: One): One => {
-    const url = `http://127.0.0.1:${gateway.port}${new URL(one.events.url).pathname}`;
-    return { ...one, events: { ...one.events, url } };
+  const withGatewayUrl = <Queues extends Messaging>(queues: Queues): Queues => {
+    const url = `http://127.0.0.1:${gateway.port}${new URL(queues.events.url).pathname}`;
+    return { ...queues, events: { ...queues.events, url } };
   };
   return {
     dynamodb,
-    messaging: { ...throughGateway(messaging), others: messaging.others.map(throughGateway) },
+    messaging: { ...withGatewayUrl(messaging), others: messaging.others.map(withGatewayUrl) },
     gateway,
     faults,
     clients,
@@ -66,7 +66,7 @@ export async function startAws(options: AwsOptions) {
   };
 }
 
-async function dialectOf(plan: DynamoDbPlan): Promise<PartiqlDialect> {
+async function detectDialect(plan: DynamoDbPlan): Promise<PartiqlDialect> {
   if (plan.kind === "external") return checkEngine(plan.url);
   return plan.kind === "dynoxide" ? "commas" : "documented";
 }

@@ -26,7 +26,7 @@ const QUERY = /^SELECT SUM\("(\w+)"\) FROM "(\w+)" WHERE "(\w+)" = '([^']*)' GRO
 
 /**
  * Serves the metrics that Todoke reads: the age of a queue's oldest message, the number of its
- * delayed ones, and the requests of webhooks. They are not delayed.
+ * delayed ones, and the requests of webhooks. The metrics are available without delay.
  */
 export async function startCloudWatch(
   { messaging }: { readonly messaging: Pick<LocalAws["messaging"], "oldestIn" | "inspect"> },
@@ -41,7 +41,7 @@ export async function startCloudWatch(
     return { at, ageSeconds: (clock.now() - at) / 1_000 };
   }
   const metrics = createCustomMetrics(clock.now);
-  function datapoints({
+  function readDatapoints({
     Namespace,
     MetricName,
     Dimensions = [],
@@ -66,7 +66,7 @@ export async function startCloudWatch(
     if (isCrossSite(http.req.header())) return http.body(null, 403);
     const request = await http.req.json<MetricRequest>();
     const [query] = request.MetricDataQueries ?? [];
-    if (query === undefined) return http.json({ Datapoints: datapoints(request) });
+    if (query === undefined) return http.json({ Datapoints: readDatapoints(request) });
     const [, name, namespace, key = "", value, group] = QUERY.exec(query.Expression ?? "") ?? [];
     if (group === undefined) return http.json({ __type: "ValidationError" }, 400);
     const MetricDataResults = metrics

@@ -12,7 +12,7 @@ interface Series {
   readonly sums: Map<number, number>;
 }
 
-const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
+const asArray = (value: unknown): unknown[] => (Array.isArray(value) ? value : []);
 
 /**
  * Sums up lines in CloudWatch's embedded metric format, in memory. It sums by second, where AWS sums
@@ -21,17 +21,17 @@ const listOf = (value: unknown): unknown[] => (Array.isArray(value) ? value : []
  * @param now a line gets this time, because a route does not have the moved clock
  */
 export function createCustomMetrics(now: Clock) {
-  const all = new Map<string, Series>();
+  const seriesByKey = new Map<string, Series>();
   function addLine(line: Dimensions, second: number): void {
-    for (const metric of listOf(asObject(line._aws).CloudWatchMetrics).map(asObject)) {
-      const names = listOf(listOf(metric.Dimensions)[0]).map(String);
+    for (const metric of asArray(asObject(line._aws).CloudWatchMetrics).map(asObject)) {
+      const names = asArray(asArray(metric.Dimensions)[0]).map(String);
       const dimensions = Object.fromEntries(names.map((name) => [name, line[name]]));
-      for (const { Name: name } of listOf(metric.Metrics).map(asObject)) {
+      for (const { Name: name } of asArray(metric.Metrics).map(asObject)) {
         const identity = { namespace: metric.Namespace, name, dimensions };
         const key = JSON.stringify(identity);
-        const series: Series = all.get(key) ?? { ...identity, sums: new Map() };
+        const series: Series = seriesByKey.get(key) ?? { ...identity, sums: new Map() };
         series.sums.set(second, (series.sums.get(second) ?? 0) + Number(line[String(name)]));
-        all.set(key, series);
+        seriesByKey.set(key, series);
       }
     }
   }
@@ -42,12 +42,12 @@ export function createCustomMetrics(now: Clock) {
     },
     /** @returns each series of a metric with its points. Times are epoch seconds. */
     read: (namespace: unknown, name: unknown, from: number, to: number) =>
-      [...all.values()]
-        .filter((one) => one.namespace === namespace && one.name === name)
+      [...seriesByKey.values()]
+        .filter((series) => series.namespace === namespace && series.name === name)
         .map(({ dimensions, sums }) => ({
           dimensions,
           points: [...sums].filter(([at]) => from <= at && at < to),
         })),
-    forget: (): void => all.clear(),
+    forget: (): void => seriesByKey.clear(),
   };
 }

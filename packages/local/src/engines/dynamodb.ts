@@ -47,12 +47,12 @@ export async function resolveDynamoDb({
   const url = process.env.AWS_ENDPOINT_URL_DYNAMODB;
   if (engine === undefined && url) return { kind: "external", url };
   if (engine !== "dynamodb-local") {
-    const binary = packagedDynoxide() ?? (await dynoxideOnPath());
+    const binary = findPackagedDynoxide() ?? (await findDynoxideOnPath());
     if (binary !== undefined) return { kind: "dynoxide", binary };
   }
   if (engine !== "dynoxide") {
-    const found = await findDynamoDbLocal(cacheDirectory);
-    if (found) return { kind: "dynamodb-local", ...found };
+    const dynamoDbLocal = await findDynamoDbLocal(cacheDirectory);
+    if (dynamoDbLocal) return { kind: "dynamodb-local", ...dynamoDbLocal };
   }
   throw new NoEngineError(
     [
@@ -65,7 +65,7 @@ export async function resolveDynamoDb({
 
 const DYNOXIDE = `@dynoxide/${process.platform}-${process.arch}`;
 
-function packagedDynoxide(): string | undefined {
+function findPackagedDynoxide(): string | undefined {
   try {
     const suffix = process.platform === "win32" ? ".exe" : "";
     return createRequire(import.meta.url).resolve(`${DYNOXIDE}/dynoxide${suffix}`);
@@ -75,7 +75,7 @@ function packagedDynoxide(): string | undefined {
 }
 
 /** Runs the file, because it could be a binary for another platform. */
-const dynoxideOnPath = (): Promise<string | undefined> =>
+const findDynoxideOnPath = (): Promise<string | undefined> =>
   promisify(execFile)("dynoxide", ["--version"]).then(
     () => "dynoxide",
     () => undefined,
@@ -219,11 +219,11 @@ async function startEngine(
   { host, port }: Address,
   directory: string | undefined,
 ): Promise<Engine> {
-  const dynoxide = ["--host", host, "--port", String(port)];
-  if (directory !== undefined) dynoxide.push("--db-path", join(directory, "dynoxide.db"));
+  const dynoxideArgs = ["--host", host, "--port", String(port)];
+  if (directory !== undefined) dynoxideArgs.push("--db-path", join(directory, "dynoxide.db"));
   const [file, args] =
     plan.kind === "dynoxide"
-      ? [plan.binary, dynoxide]
+      ? [plan.binary, dynoxideArgs]
       : [plan.java, dynamoDbLocalArguments(plan, port, directory)];
   const child = spawnOwn(file, args, {
     stdio: ["ignore", "pipe", "pipe"],
@@ -232,11 +232,12 @@ async function startEngine(
   });
   // Both streams, because DynamoDB Local writes errors to standard output.
   let output = "";
-  const keep = (text: string) => {
+  const appendOutput = (text: string) => {
     output = `${output}${text}`.slice(-4_000);
   };
-  for (const stream of [child.stdout, child.stderr]) stream?.setEncoding("utf8").on("data", keep);
-  child.on("error", (error) => keep(error.message));
+  for (const stream of [child.stdout, child.stderr])
+    stream?.setEncoding("utf8").on("data", appendOutput);
+  child.on("error", (error) => appendOutput(error.message));
   const ended = new Promise<string>((resolve) => {
     // At "close", unlike at "exit", the output is complete.
     child.once("close", () => resolve(output.trim() || "no output"));
@@ -246,7 +247,7 @@ async function startEngine(
   const client = createUnmockedDynamoDb(`http://${host}:${port}`, 1);
   let lastError: unknown;
   const giveUp = new AbortController();
-  const answers = async () => {
+  const waitForResponse = async () => {
     for (let unanswered = 0; !giveUp.signal.aborted; ) {
       // dynoxide prints this when its port is open.
       const isListening = output.includes("listening on");
@@ -264,8 +265,8 @@ async function startEngine(
     }
     return "";
   };
-  const late = wait(START_MILLISECONDS, "", { signal: giveUp.signal }).catch(() => "");
-  const outcome = await Promise.race([answers(), ended, late]);
+  const timeout = wait(START_MILLISECONDS, "", { signal: giveUp.signal }).catch(() => "");
+  const outcome = await Promise.race([waitForResponse(), ended, timeout]);
   giveUp.abort();
   client.destroy();
   if (outcome === "answers") return { process: child, ended };

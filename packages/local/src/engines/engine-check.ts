@@ -23,16 +23,17 @@ const Item = { ...Key, shard: { S: "1" } };
  * @throws UsageError that names the first missing feature
  */
 export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
-  const refusal = (cause: string) =>
+  const createUsageError = (cause: string) =>
     new UsageError(
       `The DynamoDB at ${endpoint} ${cause}. Unset AWS_ENDPOINT_URL_DYNAMODB to use the built-in engine, or set it to a running dynoxide.`,
     );
-  if (URL.parse(endpoint)?.protocol !== "http:") throw refusal("is not an http:// address");
-  const need = async <T>(feature: string, attempt: Promise<T | false>): Promise<T> => {
+  if (URL.parse(endpoint)?.protocol !== "http:")
+    throw createUsageError("is not an http:// address");
+  const requireFeature = async <T>(feature: string, attempt: Promise<T | false>): Promise<T> => {
     const result = await attempt.catch((error: unknown) => {
-      throw refusal(`lacks ${feature} (${firstLine(error)})`);
+      throw createUsageError(`lacks ${feature} (${describeError(error)})`);
     });
-    if (result === false) throw refusal(`lacks ${feature}`);
+    if (result === false) throw createUsageError(`lacks ${feature}`);
     return result;
   };
 
@@ -43,11 +44,14 @@ export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
   });
   cleanup.defer(() => client.destroy());
   await client.listTables({ Limit: 1 }).catch((error: unknown) => {
-    throw refusal(`does not answer (${firstLine(error)})`);
+    throw createUsageError(`does not answer (${describeError(error)})`);
   });
   const TableName = `todoke-check-${randomUUID()}`;
   cleanup.defer(async () => void (await client.deleteTable({ TableName }).catch(() => {})));
-  await need("tables with a global index and TTL", createTables(client, { [TableName]: table }));
+  await requireFeature(
+    "tables with a global index and TTL",
+    createTables(client, { [TableName]: table }),
+  );
 
   const Put = {
     TableName,
@@ -56,18 +60,21 @@ export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
     ReturnValuesOnConditionCheckFailure: "ALL_OLD",
   } as const;
   const create = () => client.transactWriteItems({ TransactItems: [{ Put }] });
-  await need("TransactWriteItems, which records events", create());
-  await need(
+  await requireFeature("TransactWriteItems, which records events", create());
+  await requireFeature(
     "ReturnValuesOnConditionCheckFailure in transactions, which identifies duplicates",
     create().then(() => false, returnsStoredItem),
   );
-  await need(
+  await requireFeature(
     "BatchGetItem",
     client.batchGetItem({ RequestItems: { [TableName]: { Keys: [Key] } } }),
   );
   const puts = [{ PutRequest: { Item } }];
-  await need("BatchWriteItem", client.batchWriteItem({ RequestItems: { [TableName]: puts } }));
-  await need(
+  await requireFeature(
+    "BatchWriteItem",
+    client.batchWriteItem({ RequestItems: { [TableName]: puts } }),
+  );
+  await requireFeature(
     "Query on a global index, which finds pending events",
     client.query({
       TableName,
@@ -77,13 +84,13 @@ export async function checkEngine(endpoint: string): Promise<PartiqlDialect> {
       ExpressionAttributeValues: { ":shard": Item.shard },
     }),
   );
-  return await need(
+  return await requireFeature(
     "conditional PartiQL updates in BatchExecuteStatement, which mark events as sent",
     findDialect(client, TableName),
   );
 }
 
-const firstLine = (error: unknown): string =>
+const describeError = (error: unknown): string =>
   messageOf(error).split("\n")[0] || String(asObject(error).code);
 
 const returnsStoredItem = (error: unknown): boolean =>

@@ -12,9 +12,9 @@ import { isJsonObject, parseJson } from "@todoke/core/base/json";
 import { asObject } from "@todoke/core/base/object";
 import type { BuildAppOptions } from "fauxqs";
 
-// Corrects fauxqs where it differs from SQS and Todoke relies on SQS's behaviour. fauxqs takes its
-// stores as an option but does not export their classes. Its version is therefore pinned, and
-// messaging.test.ts tests each correction.
+// Corrects fauxqs, the local engine for SQS and SNS, where it differs from SQS and Todoke relies on
+// SQS's behaviour. fauxqs takes its stores as an option but does not export their classes. Its
+// version is therefore pinned, and messaging.test.ts tests each correction.
 
 type Stores = NonNullable<BuildAppOptions["stores"]>;
 type SqsStore = Stores["sqsStore"];
@@ -24,8 +24,8 @@ type PersistenceManager = NonNullable<SqsStore["persistence"]>;
 type Persistence = Pick<PersistenceManager, keyof PersistenceManager>;
 type Md5OfAttributes = (attributes: object) => string;
 
-const home = dirname(findPackageJSON("fauxqs", import.meta.url) ?? "");
-const load = (file: string) => import(pathToFileURL(join(home, "dist", file)).href);
+const fauxqsFolder = dirname(findPackageJSON("fauxqs", import.meta.url) ?? "");
+const load = (file: string) => import(pathToFileURL(join(fauxqsFolder, "dist", file)).href);
 
 /**
  * @param directory where messages are kept over restarts; without it, in memory
@@ -58,8 +58,8 @@ export async function openStores(
   if (directory === undefined) return { ...stores, close: () => {} };
   const persistence = await openFiles(directory);
   persistence.loadSqsAndSns(sqsStore, stores.snsStore);
-  for (const one of [sqsStore, stores.snsStore, ...sqsStore.allQueues()]) {
-    Object.assign(one, { persistence });
+  for (const store of [sqsStore, stores.snsStore, ...sqsStore.allQueues()]) {
+    Object.assign(store, { persistence });
   }
   return { ...stores, close: () => persistence.close() };
 }
@@ -73,13 +73,13 @@ async function openFiles(directory: string): Promise<Persistence> {
   // loses nothing; a power failure may lose the last writes.
   // https://www.sqlite.org/pragma.html#pragma_synchronous
   db.exec("PRAGMA synchronous = NORMAL");
-  const free = "UPDATE sqs_messages SET receipt_handle = NULL, visibility_deadline = NULL";
+  const releaseAllSql = "UPDATE sqs_messages SET receipt_handle = NULL, visibility_deadline = NULL";
   // Messages that a killed run had received become visible at once.
-  db.exec(free);
+  db.exec(releaseAllSql);
   // The original also clears the receive count, which fails because that column is NOT NULL.
-  const freeOne = db.prepare(`${free} WHERE message_id = ?`);
+  const releaseMessage = db.prepare(`${releaseAllSql} WHERE message_id = ?`);
   persistence.updateMessageReady = (messageId) => {
-    freeOne.run(messageId);
+    releaseMessage.run(messageId);
   };
   // To store tags, the original replaces the queue's row, and SQLite then deletes its stored messages.
   // They would stay in memory, and be missing after the next restart.
@@ -172,9 +172,9 @@ export function withSentMessages(request: unknown, handle: () => void): void {
 function keepGroups(queue: SqsQueue): void {
   const enqueue = queue.enqueue.bind(queue);
   queue.enqueue = (message) => {
-    const open = sending.getStore() ?? [];
-    const index = open.findIndex(({ MessageBody }) => MessageBody === message.body);
-    const [sent] = index === -1 ? [] : open.splice(index, 1);
+    const remaining = sending.getStore() ?? [];
+    const index = remaining.findIndex(({ MessageBody }) => MessageBody === message.body);
+    const [sent] = index === -1 ? [] : remaining.splice(index, 1);
     if (sent?.MessageGroupId) message.messageGroupId = sent.MessageGroupId;
     enqueue(message);
   };
@@ -183,7 +183,7 @@ function keepGroups(queue: SqsQueue): void {
 /** The header `X-Amzn-Trace-Id` of the running request. */
 export const requestTrace = new AsyncLocalStorage<string | undefined>();
 
-/** By message. They do not survive a restart. */
+/** The trace header of each message. The headers do not survive a restart. */
 const traceHeaders = new WeakMap<object, string>();
 
 /**
@@ -213,21 +213,22 @@ function countExpiredAsVisible(queue: SqsQueue): void {
 const changedVisibility = new WeakMap<object, number>();
 
 /** @returns the seconds of the latest ChangeMessageVisibility since this receive */
-export const changedVisibilityOf = (held: object): number | undefined =>
-  changedVisibility.get(held);
+export const changedVisibilityOf = (inflight: object): number | undefined =>
+  changedVisibility.get(inflight);
 
 function rememberChangedVisibility(queue: SqsQueue): void {
   const changeVisibility = queue.changeVisibility.bind(queue);
   queue.changeVisibility = (receiptHandle, seconds) => {
-    const held = queue.inflightMessages.get(receiptHandle);
-    if (held) changedVisibility.set(held, seconds);
+    const inflight = queue.inflightMessages.get(receiptHandle);
+    if (inflight) changedVisibility.set(inflight, seconds);
     changeVisibility(receiptHandle, seconds);
   };
 }
 
 /**
- * Adds two attributes to the messages of a ReceiveMessage answer: `AWSTraceHeader`, and
- * `DeadLetterQueueSourceArn`. Only that one shows that SQS has moved a message, and from which queue.
+ * Adds two attributes to the messages of a ReceiveMessage response: `AWSTraceHeader`, and
+ * `DeadLetterQueueSourceArn`. Only the second shows that SQS has moved a message, and from which
+ * queue.
  *
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_ReceiveMessage.html
  */
@@ -238,12 +239,13 @@ export function addSystemAttributes(
 ): void {
   const { QueueUrl = "", AttributeNames = [], MessageSystemAttributeNames = [] } = request;
   const names = [...AttributeNames, ...MessageSystemAttributeNames];
-  const isWanted = (name: string) => names.some((one) => one === "All" || one === name);
+  const isWanted = (name: string) =>
+    names.some((requested) => requested === "All" || requested === name);
   for (const message of Messages) {
-    const held = sqsStore.getQueue(QueueUrl)?.inflightMessages.get(message.ReceiptHandle ?? "");
+    const inflight = sqsStore.getQueue(QueueUrl)?.inflightMessages.get(message.ReceiptHandle ?? "");
     const added = Object.entries({
-      AWSTraceHeader: held && traceHeaders.get(held.message),
-      DeadLetterQueueSourceArn: held?.message.deadLetterSourceArn,
+      AWSTraceHeader: inflight && traceHeaders.get(inflight.message),
+      DeadLetterQueueSourceArn: inflight?.message.deadLetterSourceArn,
     }).filter(([name, value]) => value && isWanted(name));
     if (added.length > 0)
       message.Attributes = { ...message.Attributes, ...Object.fromEntries(added) };
@@ -285,13 +287,13 @@ function handOutWholeGroups(queue: SqsQueue): void {
     queue.processTimers = () => {};
     while (taken.length < max) {
       queue.fifoLockedGroups = new Map(before);
-      const more = dequeue(1, ...others);
+      const next = dequeue(1, ...others);
       for (const [group, count] of queue.fifoLockedGroups) {
         const added = count - (before.get(group) ?? 0);
         locks.set(group, (locks.get(group) ?? 0) + added);
       }
-      if (more.length === 0) break;
-      taken.push(...more);
+      if (next.length === 0) break;
+      taken.push(...next);
     }
     queue.processTimers = processAndSort;
     queue.fifoLockedGroups = locks;

@@ -1,4 +1,5 @@
-// What SQS's API cannot do, and the local system needs: to see and to shorten the waits of messages.
+// Reads and shortens the waits of messages: visibility timeouts and delays. The local system needs
+// this, and SQS's API cannot do it.
 import { changedVisibilityOf, type SqsQueue } from "./fauxqs.ts";
 
 /** A message that was received, and is neither deleted nor visible again. */
@@ -13,14 +14,14 @@ export interface HiddenMessage {
 }
 
 export function hiddenMessage(queue: SqsQueue, receiptHandle: string): HiddenMessage | undefined {
-  const held = queue.inflightMessages.get(receiptHandle);
-  if (held === undefined) return undefined;
-  const { message } = held;
+  const inflight = queue.inflightMessages.get(receiptHandle);
+  if (inflight === undefined) return undefined;
+  const { message } = inflight;
   return {
     receiptHandle,
-    changedSeconds: () => changedVisibilityOf(held),
+    changedSeconds: () => changedVisibilityOf(inflight),
     shorten(milliseconds) {
-      held.visibilityDeadline -= milliseconds;
+      inflight.visibilityDeadline -= milliseconds;
     },
     countReceives(receives) {
       message.approximateReceiveCount = Math.max(message.approximateReceiveCount, receives);
@@ -31,7 +32,10 @@ export function hiddenMessage(queue: SqsQueue, receiptHandle: string): HiddenMes
 export const hiddenMessages = (queue: SqsQueue): HiddenMessage[] =>
   [...queue.inflightMessages.keys()].flatMap((handle) => hiddenMessage(queue, handle) ?? []);
 
-/** Of messages that were sent with `DelaySeconds`. Only standard queues have them. */
+/**
+ * Shortens the delays of messages that were sent with `DelaySeconds`. Only standard queues have
+ * such messages.
+ */
 export function shortenDelays({ delayedMessages }: SqsQueue, milliseconds: number): void {
   for (const message of delayedMessages) {
     if (message.delayUntil !== undefined) message.delayUntil -= milliseconds;

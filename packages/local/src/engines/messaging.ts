@@ -29,20 +29,20 @@ export async function startMessaging(options: MessagingOptions) {
   app.addHook("preHandler", ({ headers, body }, _, done) =>
     requestTrace.run(headers["x-amzn-trace-id"]?.toString(), () => withSentMessages(body, done)),
   );
-  app.addHook("preSerialization", async ({ headers, body }, _, answer: ReceiveMessageResult) => {
+  app.addHook("preSerialization", async ({ headers, body }, _, response: ReceiveMessageResult) => {
     // The header says which request the body is.
     const isReceive = headers["x-amz-target"] === "AmazonSQS.ReceiveMessage";
-    if (isReceive) addSystemAttributes(stores, body as ReceiveMessageRequest, answer);
-    return answer;
+    if (isReceive) addSystemAttributes(stores, body as ReceiveMessageRequest, response);
+    return response;
   });
   app.addHook("onClose", async () => stores.close());
   const address = await app.listen({ port: 0, host: "127.0.0.1" });
-  const messagesIn = ({ name }: Pick<Queue, "name">) =>
+  const inspectMessages = ({ name }: Pick<Queue, "name">) =>
     stores.sqsStore.inspectQueue(name)?.messages ?? { ready: [], delayed: [], inflight: [] };
-  const engineQueue = ({ name }: Queue) => {
-    const found = stores.sqsStore.getQueueByName(name);
-    if (found === undefined) throw new Error(`The queue ${name} does not exist`);
-    return found;
+  const getEngineQueue = ({ name }: Queue) => {
+    const queue = stores.sqsStore.getQueueByName(name);
+    if (queue === undefined) throw new Error(`The queue ${name} does not exist`);
+    return queue;
   };
   const clients = createClients(address);
   const [messaging, ...others] = await createQueues(clients, [options, ...(options.others ?? [])])
@@ -55,7 +55,7 @@ export async function startMessaging(options: MessagingOptions) {
     ...messaging,
     /** In the order of the option `others`. */
     others,
-    /** Of all queues, also those that only earlier runs have used. */
+    /** The names of all queues, also of those that only earlier runs have used. */
     queueNames: (): string[] => [...stores.sqsStore.allQueues()].map(({ name }) => name),
     /** Where SQS and SNS listen, e.g. `http://127.0.0.1:4566`. */
     address,
@@ -69,28 +69,28 @@ export async function startMessaging(options: MessagingOptions) {
     },
     /** Counts the messages by state, without receiving any. */
     inspect(queue: Pick<Queue, "name">) {
-      const { ready, delayed, inflight } = messagesIn(queue);
+      const { ready, delayed, inflight } = inspectMessages(queue);
       // fauxqs moves messages between these lists only on a receive, so compare with the clock.
       const now = Date.now();
       const stillDelayed = delayed.filter(({ delayUntil = 0 }) => delayUntil > now).length;
       const stillInflight = inflight.filter((entry) => entry.visibilityDeadline > now).length;
-      const all = ready.length + delayed.length + inflight.length;
+      const total = ready.length + delayed.length + inflight.length;
       return {
-        ready: all - stillDelayed - stillInflight,
+        ready: total - stillDelayed - stillInflight,
         delayed: stillDelayed,
         inflight: stillInflight,
       };
     },
     /** A FIFO queue drops a message whose deduplication id it has seen, also after a purge. */
-    forgetSentIds: (queue: Queue) => engineQueue(queue).deduplicationCache.clear(),
-    hiddenIn: (queue: Queue) => hiddenMessages(engineQueue(queue)),
+    forgetSentIds: (queue: Queue) => getEngineQueue(queue).deduplicationCache.clear(),
+    hiddenIn: (queue: Queue) => hiddenMessages(getEngineQueue(queue)),
     findHidden: (queue: Queue, receiptHandle: string) =>
-      hiddenMessage(engineQueue(queue), receiptHandle),
+      hiddenMessage(getEngineQueue(queue), receiptHandle),
     shortenDelays: (queue: Queue, milliseconds: number) =>
-      shortenDelays(engineQueue(queue), milliseconds),
+      shortenDelays(getEngineQueue(queue), milliseconds),
     /** When the first delayed message becomes visible, in epoch milliseconds. Infinity without one. */
     firstDelayEnd: (queue: Queue): number =>
-      messagesIn(queue).delayed.reduce(
+      inspectMessages(queue).delayed.reduce(
         (first, { delayUntil = 0 }) => Math.min(first, delayUntil),
         Infinity,
       ),
@@ -100,13 +100,13 @@ export async function startMessaging(options: MessagingOptions) {
      * @param mostReceives messages that were received more often are left out
      */
     oldestIn(queue: Pick<Queue, "name">, mostReceives = Infinity): number | undefined {
-      const { ready, delayed, inflight } = messagesIn(queue);
-      const all = [...ready, ...delayed, ...inflight.map(({ message }) => message)].filter(
+      const { ready, delayed, inflight } = inspectMessages(queue);
+      const messages = [...ready, ...delayed, ...inflight.map(({ message }) => message)].filter(
         ({ approximateReceiveCount }) => approximateReceiveCount <= mostReceives,
       );
-      return all.length === 0
+      return messages.length === 0
         ? undefined
-        : all.reduce((oldest, one) => Math.min(oldest, one.sentTimestamp), Infinity);
+        : messages.reduce((oldest, message) => Math.min(oldest, message.sentTimestamp), Infinity);
     },
   };
 }

@@ -71,9 +71,9 @@ async function serve(
       // Terminate would end the session for all connections.
       if (typeOf(message) === "X") return;
       endTurn ??= await takeTurn();
-      const answer = Buffer.from(await pglite.execProtocolRaw(withPrefix(message, prefix)));
-      socket.write(answer);
-      if (answer.subarray(-READY_AND_IDLE.length).equals(READY_AND_IDLE)) {
+      const response = Buffer.from(await pglite.execProtocolRaw(withPrefix(message, prefix)));
+      socket.write(response);
+      if (response.subarray(-READY_AND_IDLE.length).equals(READY_AND_IDLE)) {
         endTurn();
         endTurn = undefined;
       }

@@ -55,18 +55,20 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
   }
 
   const functions = readersOf(app);
-  const named = functions.map(namedUrl).find(Boolean) ?? urlFromEnvironment();
-  const { url, stop } = named
-    ? { url: named, stop: async () => undefined }
+  const configuredUrl = functions.map(findConfiguredUrl).find(Boolean) ?? readUrlFromEnvironment();
+  const { url, stop } = configuredUrl
+    ? { url: configuredUrl, stop: async () => undefined }
     : await startPglite(directory, PGLITE_PORT).catch((error: unknown) => {
         throw new UsageError(
           `PGlite did not start: ${asObject(error).message}. If ${directory} is damaged, start with --fresh.`,
         );
       });
-  if (named) {
+  if (configuredUrl) {
     // Each component can have a database of its own.
-    const ofConsumers = componentsOf(app).flatMap(({ consumer }) => namedUrl(consumer) ?? []);
-    for (const address of new Set([url, ...ofConsumers].map(addressOf))) {
+    const consumerUrls = componentsOf(app).flatMap(
+      ({ consumer }) => findConfiguredUrl(consumer) ?? [],
+    );
+    for (const address of new Set([url, ...consumerUrls].map(toAddress))) {
       onProblem(
         `Postgres: using your database at ${address}. --fresh does not delete its rows or receipts.`,
       );
@@ -76,7 +78,7 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
     const links = { SST_RESOURCE_App: JSON.stringify(app.identity ?? defaultIdentity) };
     const environment = Object.assign(
       links,
-      ...functions.toReversed().map((one) => withDatabase(one, url).environment),
+      ...functions.toReversed().map((appFunction) => withDatabase(appFunction, url).environment),
     );
     const status = await runShell(migrate, environment);
     if (status !== 0) {
@@ -85,16 +87,18 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
         `--migrate: the command failed (${status}), so Todoke did not start. Its output is above.`,
       );
     }
-  } else if (!named)
+  } else if (!configuredUrl)
     onProblem('To create your tables there, add: --migrate "YOUR MIGRATION COMMAND"');
   return {
-    app: changeAppFunctions(app, (one) => withDatabase(one, url)),
-    database: named ? { kind: "named", address: addressOf(url) } : { kind: "embedded", url },
+    app: changeAppFunctions(app, (appFunction) => withDatabase(appFunction, url)),
+    database: configuredUrl
+      ? { kind: "named", address: toAddress(url) }
+      : { kind: "embedded", url },
     stop,
   };
 }
 
-function addressOf(url: string): string {
+function toAddress(url: string): string {
   const { host, pathname } = new URL(url);
   return host + pathname;
 }
@@ -109,10 +113,10 @@ function addressOf(url: string): string {
  */
 export function findDatabaseUrl(database: StoredDatabase, app: App): string | undefined {
   if (database.kind === "embedded") return database.url;
-  const ofShell = [process.env.DATABASE_URL].find(isPostgresUrl);
-  if (database.kind === "none") return ofShell;
-  const urls = [...readersOf(app).map(namedUrl), ofShell];
-  const url = urls.find((one) => one && addressOf(one) === database.address);
+  const shellUrl = [process.env.DATABASE_URL].find(isPostgresUrl);
+  if (database.kind === "none") return shellUrl;
+  const urls = [...readersOf(app).map(findConfiguredUrl), shellUrl];
+  const url = urls.find((candidate) => candidate && toAddress(candidate) === database.address);
   if (url) return url;
   throw new UsageError(
     `The local system uses the Postgres database at ${database.address}, but this terminal does not name it. Set DATABASE_URL, or the secret with its URL, as in the terminal of todoke start, or put it in .env.`,
@@ -122,7 +126,7 @@ export function findDatabaseUrl(database: StoredDatabase, app: App): string | un
 const isPostgresUrl = (value: unknown): value is string =>
   /^postgres(ql)?:\/\/./.test(String(value)) && URL.canParse(String(value));
 
-function urlFromEnvironment(): string | undefined {
+function readUrlFromEnvironment(): string | undefined {
   const url = process.env.DATABASE_URL;
   if (!url || isPostgresUrl(url)) return url;
   throw new UsageError(
@@ -133,7 +137,7 @@ function urlFromEnvironment(): string | undefined {
 type Link = Readonly<Record<string, string | number>>;
 
 /** By the name of their variable. */
-const linksOf = (environment: Variables = {}): (readonly [string, Link])[] =>
+const parseLinks = (environment: Variables = {}): (readonly [string, Link])[] =>
   Object.entries(environment)
     .filter(([name]) => name.startsWith("SST_RESOURCE_"))
     .map(([name, value]) => [name, JSON.parse(value)]);
@@ -141,13 +145,13 @@ const linksOf = (environment: Variables = {}): (readonly [string, Link])[] =>
 const isDatabase = ({ type }: Link) => type === "sst.aws.Postgres" || type === "sst.aws.Aurora";
 
 /** From a link with `dev`, or from a variable or secret that holds a Postgres URL. */
-function namedUrl(one: AppFunction): string | undefined {
-  const links = linksOf(one.environment).map(([, link]) => link);
+function findConfiguredUrl(appFunction: AppFunction): string | undefined {
+  const links = parseLinks(appFunction.environment).map(([, link]) => link);
   const dev = links.find((link) => isDatabase(link) && link.host);
   if (dev === undefined) {
     return [
-      one.environment?.DATABASE_URL,
-      ...[one.environment ?? {}, ...links].flatMap(Object.values),
+      appFunction.environment?.DATABASE_URL,
+      ...[appFunction.environment ?? {}, ...links].flatMap(Object.values),
     ].find(isPostgresUrl);
   }
   const [username, password, database] = [dev.username, dev.password, dev.database].map(
@@ -157,13 +161,13 @@ function namedUrl(one: AppFunction): string | undefined {
   return `postgres://${username}:${password}@${host}:${dev.port}/${database}`;
 }
 
-const withDatabase = <One extends AppFunction>(one: One, fallback: string): One =>
-  connectTo(namedUrl(one) ?? fallback, one);
+const withDatabase = <Fn extends AppFunction>(appFunction: Fn, fallback: string): Fn =>
+  connectTo(findConfiguredUrl(appFunction) ?? fallback, appFunction);
 
 /** Puts a database into `DATABASE_URL`, and into each value that stands for a database on AWS. */
-export function connectTo<Given extends WithLateValues>(url: string, given: Given): Given {
+export function connectTo<Target extends WithLateValues>(url: string, target: Target): Target {
   const { hostname, port, username, password, pathname } = new URL(url);
-  const { environment, late = [] } = fillIn(given, {
+  const { environment, late = [] } = fillIn(target, {
     "database.url": url,
     "database.host": hostname.replace(/^\[|\]$/g, ""),
     "database.port": Number(port || 5432),
@@ -172,7 +176,7 @@ export function connectTo<Given extends WithLateValues>(url: string, given: Give
     "database.database": unescapeUrlPart(pathname.slice(1)),
   });
   return {
-    ...given,
+    ...target,
     environment: { ...environment, DATABASE_URL: url },
     late: late.filter(({ variable }) => variable !== "DATABASE_URL"),
   };

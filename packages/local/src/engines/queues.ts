@@ -49,7 +49,10 @@ export interface QueueOptions {
 interface SharedTopic {
   /** Begins the topic's name. */
   readonly prefix: string;
-  /** This component's table. By it, a dashboard tells its own subscribers from the others. */
+  /**
+   * The name of this component's `Ops` table. A dashboard uses it to tell its own subscribers from
+   * those of other components.
+   */
   readonly ops: string;
 }
 
@@ -69,7 +72,7 @@ export interface Messaging {
   readonly notifications: Queue;
   /** The subscribers' queues, by name. */
   readonly subscriberQueues: Readonly<Record<string, Queue>>;
-  /** For what SNS could not deliver to a subscriber. */
+  /** Receives the notifications that a subscriber did not get. */
   readonly undelivered: Queue;
   readonly topicArn: string;
 }
@@ -82,22 +85,28 @@ export async function createQueues(
   clients: Clients,
   [first, ...others]: readonly [QueueOptions, ...QueueOptions[]],
 ): Promise<readonly [Messaging, ...Messaging[]]> {
-  const all: [Messaging, ...Messaging[]] = [await createForComponent(clients, first)];
-  for (const options of others) all.push(await createForComponent(clients, options));
-  for (const [topicArn, onTopic] of Map.groupBy(all, (one) => one.topicArn)) {
+  const components: [Messaging, ...Messaging[]] = [await createForComponent(clients, first)];
+  for (const options of others) components.push(await createForComponent(clients, options));
+  for (const [topicArn, onTopic] of Map.groupBy(components, (component) => component.topicArn)) {
     const wanted = onTopic
-      .flatMap((one) => [one.notifications, ...Object.values(one.subscriberQueues)])
+      .flatMap((component) => [
+        component.notifications,
+        ...Object.values(component.subscriberQueues),
+      ])
       .map(({ arn }) => arn);
     // Unsubscribe the subscribers that do not run now, so that their queues do not fill up.
-    for (const { Endpoint = "", SubscriptionArn } of await subscriptionsOf(clients.sns, topicArn)) {
+    for (const { Endpoint = "", SubscriptionArn } of await listSubscriptions(
+      clients.sns,
+      topicArn,
+    )) {
       if (!wanted.includes(Endpoint))
         await clients.sns.send(new UnsubscribeCommand({ SubscriptionArn }));
     }
   }
-  return all;
+  return components;
 }
 
-async function subscriptionsOf(sns: SNSClient, TopicArn: string) {
+async function listSubscriptions(sns: SNSClient, TopicArn: string) {
   const { Subscriptions = [] } = await sns.send(new ListSubscriptionsByTopicCommand({ TopicArn }));
   return Subscriptions;
 }
@@ -110,34 +119,34 @@ async function createForComponent(
   const { fifo, visibilitySeconds, maxReceives, subscribers = {} } = options;
   const { prefix = PLAIN_PREFIX, sharedTopic } = options;
   const names = messagingNames(prefix, fifo);
-  const ofTopic = messagingNames(sharedTopic?.prefix ?? prefix, fifo);
-  const retriesThen = ({ arn }: Queue, seconds: number, maxReceiveCount: number) => ({
+  const topicNames = messagingNames(sharedTopic?.prefix ?? prefix, fifo);
+  const buildRetryAttributes = ({ arn }: Queue, seconds: number, maxReceiveCount: number) => ({
     VisibilityTimeout: String(seconds),
     RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount }),
   });
   // CreateTopic is idempotent.
   const Attributes = { FifoTopic: "true", ContentBasedDeduplication: "false" };
-  const topic = { Name: ofTopic.topic, ...(fifo ? { Attributes } : {}) };
+  const topic = { Name: topicNames.topic, ...(fifo ? { Attributes } : {}) };
   const { TopicArn = "" } = await sns.send(new CreateTopicCommand(topic));
   const retention = { MessageRetentionPeriod: String(daysToSeconds(limits.queueRetentionDays)) };
   // As in a deploy. The engine does not enforce the policy, but `todoke check` reads it.
-  const fromTopic = { ...retention, Policy: allowTopic(TopicArn) };
+  const topicTargetAttributes = { ...retention, Policy: buildTopicPolicy(TopicArn) };
   const deadLetters = await ensureQueue(sqs, names.deadLetters, {
     MessageRetentionPeriod: String(daysToSeconds(limits.deadLetterRetentionDays)),
   });
   const events = await ensureQueue(sqs, names.events, {
-    ...retriesThen(deadLetters, visibilitySeconds, maxReceives),
+    ...buildRetryAttributes(deadLetters, visibilitySeconds, maxReceives),
     ...retention,
   });
-  const notifications = await ensureQueue(sqs, ofTopic.notifications, {
+  const notifications = await ensureQueue(sqs, topicNames.notifications, {
     VisibilityTimeout: String(NOTIFICATION_VISIBILITY_SECONDS),
   });
-  const undelivered = await ensureQueue(sqs, names.undelivered, fromTopic);
-  const subscriptions = await subscriptionsOf(sns, TopicArn);
+  const undelivered = await ensureQueue(sqs, names.undelivered, topicTargetAttributes);
+  const subscriptions = await listSubscriptions(sns, TopicArn);
   const subscribe = async ({ arn: Endpoint }: Queue, attributes: Record<string, string> = {}) => {
     // Subscribe fails for an existing subscription that has other attributes.
     const { SubscriptionArn } =
-      subscriptions.find((one) => one.Endpoint === Endpoint) ??
+      subscriptions.find((subscription) => subscription.Endpoint === Endpoint) ??
       (await sns.send(new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint })));
     for (const [AttributeName, AttributeValue] of Object.entries(attributes)) {
       const change = { SubscriptionArn, AttributeName, AttributeValue };
@@ -149,10 +158,14 @@ async function createForComponent(
   for (const [name, subscriber] of Object.entries(subscribers)) {
     const { types, shownAs } = subscriber;
     const delivery = deliveryOf(subscriber);
-    const retries = retriesThen(undelivered, delivery.visibilitySeconds, delivery.maxAttempts);
+    const retries = buildRetryAttributes(
+      undelivered,
+      delivery.visibilitySeconds,
+      delivery.maxAttempts,
+    );
     const queueName = subscriberQueueName(name, fifo);
-    const isNew = (await urlOf(sqs, queueName)) === undefined;
-    const queue = await ensureQueue(sqs, queueName, { ...retries, ...fromTopic });
+    const isNew = (await fetchQueueUrl(sqs, queueName)) === undefined;
+    const queue = await ensureQueue(sqs, queueName, { ...retries, ...topicTargetAttributes });
     const QueueUrl = queue.url;
     const Tags = {
       [SUBSCRIBER_TAG]: name,
@@ -175,7 +188,7 @@ async function createForComponent(
   return { events, deadLetters, notifications, subscriberQueues, undelivered, topicArn: TopicArn };
 }
 
-const allowTopic = (topicArn: string): string =>
+const buildTopicPolicy = (topicArn: string): string =>
   JSON.stringify({
     Statement: {
       Effect: "Allow",
@@ -192,7 +205,7 @@ async function ensureQueue(
   name: string,
   Attributes: Record<string, string>,
 ): Promise<Queue> {
-  const existing = await urlOf(sqs, name);
+  const existing = await fetchQueueUrl(sqs, name);
   if (existing === undefined) {
     // No content-based deduplication: the producer's ids decide, and they are always given.
     const fifo = name.endsWith(".fifo") ? { FifoQueue: "true" } : {};
@@ -201,12 +214,12 @@ async function ensureQueue(
   } else {
     await sqs.send(new SetQueueAttributesCommand({ QueueUrl: existing, Attributes }));
   }
-  const url = existing ?? (await urlOf(sqs, name)) ?? "";
-  const ask = new GetQueueAttributesCommand({ QueueUrl: url, AttributeNames: ["QueueArn"] });
-  return { name, url, arn: (await sqs.send(ask)).Attributes?.QueueArn ?? "" };
+  const url = existing ?? (await fetchQueueUrl(sqs, name)) ?? "";
+  const request = new GetQueueAttributesCommand({ QueueUrl: url, AttributeNames: ["QueueArn"] });
+  return { name, url, arn: (await sqs.send(request)).Attributes?.QueueArn ?? "" };
 }
 
-async function urlOf(sqs: SQSClient, name: string): Promise<string | undefined> {
+async function fetchQueueUrl(sqs: SQSClient, name: string): Promise<string | undefined> {
   try {
     return (await sqs.send(new GetQueueUrlCommand({ QueueName: name }))).QueueUrl;
   } catch (error) {

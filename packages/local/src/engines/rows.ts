@@ -32,7 +32,7 @@ export async function storeRows(
   onNote: (note: string) => void,
 ): Promise<void> {
   let stored = 0;
-  let kept = 0;
+  let existing = 0;
   const store = async ({ table, item, place }: GivenRow) => {
     const put = new PutItemCommand({
       TableName: table,
@@ -44,17 +44,18 @@ export async function storeRows(
       await client.send(put);
       stored += 1;
     } catch (error) {
-      if (error instanceof ConditionalCheckFailedException) kept += 1;
+      if (error instanceof ConditionalCheckFailedException) existing += 1;
       else if (!isRefusal(error)) throw error;
       else throw new UsageError(`${place()}: DynamoDB refuses this row: ${error.message}`);
     }
   };
   for (const batch of inBatches(rows, { maxEntries: 10 })) {
     await Promise.all(batch.map(store));
-    if ((stored + kept) % PROGRESS_ROWS === 0) onNote(`--rows: ${stored + kept} of ${rows.length}`);
+    if ((stored + existing) % PROGRESS_ROWS === 0)
+      onNote(`--rows: ${stored + existing} of ${rows.length}`);
   }
   if (rows.length === 0) return;
   const others =
-    kept > 0 ? `, ${kept} left as an earlier run stored them; --fresh starts empty` : "";
+    existing > 0 ? `, ${existing} left as an earlier run stored them; --fresh starts empty` : "";
   onNote(`--rows: ${stored} stored${others}.`);
 }

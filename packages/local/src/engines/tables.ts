@@ -52,11 +52,13 @@ export async function createTables(
     }
     try {
       const stored =
-        (await describe(client, TableName)) ?? (await create(client, TableName, table));
-      for (const index of missingIndexes(stored, table)) {
+        (await describeTable(client, TableName)) ?? (await createTable(client, TableName, table));
+      for (const index of findMissingIndexes(stored, table)) {
         const update = new UpdateTableCommand({
           TableName,
-          AttributeDefinitions: attributesOf(table).filter((one) => isKeyOf(index, one)),
+          AttributeDefinitions: toAttributeDefinitions(table).filter((attribute) =>
+            usesAsKey(index, attribute),
+          ),
           GlobalSecondaryIndexUpdates: [{ Create: index }],
         });
         await client.send(update).catch((error: unknown) => {
@@ -79,7 +81,7 @@ export async function createTables(
 export const isRefusal = (error: unknown): error is Error =>
   error instanceof DynamoDBServiceException && error.$fault === "client";
 
-async function describe(
+async function describeTable(
   client: DynamoDBClient,
   name: string,
 ): Promise<TableDescription | undefined> {
@@ -92,16 +94,18 @@ async function describe(
 }
 
 /** Leaves out indexes with composite keys. They are added afterwards, if the engine can. */
-async function create(client: DynamoDBClient, TableName: string, table: Table) {
-  const { primary, global, local } = indexesOf(table);
+async function createTable(client: DynamoDBClient, TableName: string, table: Table) {
+  const { primary, global, local } = buildIndexes(table);
   const simple = global.filter((index) => !isComposite(index));
   // A field that no index uses stays in, so that it is refused here as it is on AWS.
   const isNeededLater = (attribute: AttributeDefinition) =>
-    global.some((index) => isKeyOf(index, attribute)) &&
-    ![primary, ...simple, ...local].some((index) => isKeyOf(index, attribute));
+    global.some((index) => usesAsKey(index, attribute)) &&
+    ![primary, ...simple, ...local].some((index) => usesAsKey(index, attribute));
   const creation = {
     TableName,
-    AttributeDefinitions: attributesOf(table).filter((attribute) => !isNeededLater(attribute)),
+    AttributeDefinitions: toAttributeDefinitions(table).filter(
+      (attribute) => !isNeededLater(attribute),
+    ),
     ...primary,
     // An empty list is a validation error.
     ...(simple.length > 0 && { GlobalSecondaryIndexes: simple }),
@@ -113,18 +117,21 @@ async function create(client: DynamoDBClient, TableName: string, table: Table) {
 }
 
 /** @throws UsageError if the stored table differs in more than new global indexes */
-function missingIndexes(stored: TableDescription, table: Table) {
-  const { primary, global, local } = indexesOf(table);
+function findMissingIndexes(stored: TableDescription, table: Table) {
+  const { primary, global, local } = buildIndexes(table);
   const { GlobalSecondaryIndexes = [], LocalSecondaryIndexes = [] } = stored;
   const names = new Set(GlobalSecondaryIndexes.map(({ IndexName }) => IndexName));
-  const found = layoutOf(stored, [...GlobalSecondaryIndexes, ...LocalSecondaryIndexes]);
-  const declared = layoutOf(primary, [
-    ...global.filter((one) => names.has(one.IndexName)),
+  const storedLayout = formatKeyLayout(stored, [
+    ...GlobalSecondaryIndexes,
+    ...LocalSecondaryIndexes,
+  ]);
+  const declaredLayout = formatKeyLayout(primary, [
+    ...global.filter((index) => names.has(index.IndexName)),
     ...local,
   ]);
-  if (found !== declared) {
+  if (storedLayout !== declaredLayout) {
     throw new UsageError(
-      `The stored table ${stored.TableName} has other keys (${found}) than declared (${declared}). Start with --fresh to delete the local data, or delete the table if you run the engine yourself.`,
+      `The stored table ${stored.TableName} has other keys (${storedLayout}) than declared (${declaredLayout}). Start with --fresh to delete the local data, or delete the table if you run the engine yourself.`,
     );
   }
   return global.filter(({ IndexName }) => !names.has(IndexName));
@@ -136,35 +143,37 @@ interface Index {
 }
 
 /** For example `event_id; pending: pending_shard, due_at`. */
-function layoutOf(primary: Index, others: readonly Index[]): string {
-  const keys = ({ KeySchema = [] }: Index) => KeySchema.map((key) => key.AttributeName).join(", ");
-  return [keys(primary), ...others.map((one) => `${one.IndexName}: ${keys(one)}`).sort()].join(
-    "; ",
-  );
+function formatKeyLayout(primary: Index, others: readonly Index[]): string {
+  const formatKeys = ({ KeySchema = [] }: Index) =>
+    KeySchema.map((key) => key.AttributeName).join(", ");
+  return [
+    formatKeys(primary),
+    ...others.map((index) => `${index.IndexName}: ${formatKeys(index)}`).sort(),
+  ].join("; ");
 }
 
 /** Whether its hash key or its range key consists of several attributes. */
 const isComposite = ({ KeySchema = [] }: Index): boolean =>
   new Set(KeySchema.map(({ KeyType }) => KeyType)).size < KeySchema.length;
 
-const isKeyOf = ({ KeySchema = [] }: Index, { AttributeName }: AttributeDefinition): boolean =>
+const usesAsKey = ({ KeySchema = [] }: Index, { AttributeName }: AttributeDefinition): boolean =>
   KeySchema.some((key) => key.AttributeName === AttributeName);
 
-const attributesOf = ({ fields }: Table): AttributeDefinition[] =>
+const toAttributeDefinitions = ({ fields }: Table): AttributeDefinition[] =>
   Object.entries(fields).map(([AttributeName, type]) => ({
     AttributeName,
     AttributeType: ({ string: "S", number: "N", binary: "B" } as const)[type],
   }));
 
-function indexesOf({ primaryIndex, globalIndexes = {}, localIndexes = {} }: Table) {
+function buildIndexes({ primaryIndex, globalIndexes = {}, localIndexes = {} }: Table) {
   const toIndex = (IndexName: string, index: GlobalIndex) => ({
     IndexName,
-    KeySchema: keySchema(index.hashKey, index.rangeKey),
-    Projection: projectionOf(index.projection),
+    KeySchema: toKeySchema(index.hashKey, index.rangeKey),
+    Projection: toProjection(index.projection),
   });
   const { hashKey, rangeKey } = primaryIndex;
   return {
-    primary: { KeySchema: keySchema(hashKey, rangeKey) },
+    primary: { KeySchema: toKeySchema(hashKey, rangeKey) },
     global: Object.entries(globalIndexes).map(([name, index]) => toIndex(name, index)),
     local: Object.entries(localIndexes).map(([name, index]) =>
       toIndex(name, { hashKey, ...index }),
@@ -172,12 +181,12 @@ function indexesOf({ primaryIndex, globalIndexes = {}, localIndexes = {} }: Tabl
   };
 }
 
-const keySchema = (hashKey: Key, rangeKey: Key = []): KeySchemaElement[] => [
+const toKeySchema = (hashKey: Key, rangeKey: Key = []): KeySchemaElement[] => [
   ...[hashKey].flat().map((AttributeName) => ({ AttributeName, KeyType: "HASH" as const })),
   ...[rangeKey].flat().map((AttributeName) => ({ AttributeName, KeyType: "RANGE" as const })),
 ];
 
-function projectionOf(projection: "all" | "keys-only" | readonly string[] = "all"): Projection {
+function toProjection(projection: "all" | "keys-only" | readonly string[] = "all"): Projection {
   if (projection === "all") return { ProjectionType: "ALL" };
   if (projection === "keys-only") return { ProjectionType: "KEYS_ONLY" };
   return { ProjectionType: "INCLUDE", NonKeyAttributes: [...projection] };
