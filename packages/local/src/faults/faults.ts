@@ -53,7 +53,10 @@ export type Fault =
       readonly kind: "fail-entries";
       readonly entries: (entry: BatchEntry) => boolean;
     } & Partial<EntryFailure>)
-  | { readonly kind: "fail-statements"; readonly statements: (one: BatchStatement) => boolean };
+  | {
+      readonly kind: "fail-statements";
+      readonly statements: (statement: BatchStatement) => boolean;
+    };
 
 interface EntryFailure {
   readonly code: string;
@@ -86,10 +89,11 @@ export interface Rule {
 export type Faults = ReturnType<typeof createFaults>;
 
 /**
- * Faults to put between clients and engines.
+ * Injects faults into the calls that pass the gateway, which stands between the clients and the
+ * local engines.
  *
  * @param random numbers in [0, 1) for rules with a probability: seeded, so that a run can be
- *   repeated. It is called only for calls that match such a rule.
+ * repeated. It is called only for calls that match such a rule.
  */
 export function createFaults({ random }: { readonly random: () => number }) {
   const active = new Set<{ readonly rule: Rule; hits: number }>();
@@ -98,8 +102,8 @@ export function createFaults({ random }: { readonly random: () => number }) {
     listener: (call: Call): GatewayVerdict => {
       for (const entry of active) {
         const { rule } = entry;
-        if (entry.hits >= (rule.times ?? Infinity) || !concerns(rule, call)) continue;
-        const verdict = happen(rule.fault, call);
+        if (entry.hits >= (rule.times ?? Infinity) || !matchesRule(rule, call)) continue;
+        const verdict = toVerdict(rule.fault, call);
         // Checked last, so that a fault that cannot happen to this call uses no random number.
         if (verdict === undefined) continue;
         if (rule.probability !== undefined && random() >= rule.probability) continue;
@@ -126,14 +130,14 @@ export function createFaults({ random }: { readonly random: () => number }) {
   };
 }
 
-const concerns = (rule: Rule, call: Call): boolean =>
+const matchesRule = (rule: Rule, call: Call): boolean =>
   (rule.service ?? call.service) === call.service &&
   (rule.operation ?? call.operation) === call.operation &&
   includesCaller(rule.caller, call.caller) &&
   (rule.match?.(call) ?? true);
 
 /** @returns undefined when this fault cannot happen to this call, or not in this phase */
-function happen(fault: Fault, call: Call): GatewayVerdict | undefined {
+function toVerdict(fault: Fault, call: Call): GatewayVerdict | undefined {
   if (call.phase === "response") {
     return fault.kind === "drop-response" ? { kind: "dropConnection" } : undefined;
   }
@@ -148,10 +152,10 @@ function happen(fault: Fault, call: Call): GatewayVerdict | undefined {
       return fault;
     case "throttle":
       return call.operation === "TransactWriteItems"
-        ? cancel(call, "ThrottlingError", fault.items)
+        ? cancelTransaction(call, "ThrottlingError", fault.items)
         : { kind: "answer", answer: throttled(call.service) };
     case "transaction-conflict":
-      return cancel(call, "TransactionConflict", fault.items);
+      return cancelTransaction(call, "TransactionConflict", fault.items);
     case "fail-entries": {
       // The wording of SNS and SQS is not documented; the code is the usual one for a server's fault.
       const internal = { code: "InternalError", message: "An internal error occurred." };
@@ -165,7 +169,7 @@ function happen(fault: Fault, call: Call): GatewayVerdict | undefined {
   }
 }
 
-function cancel(
+function cancelTransaction(
   call: Call,
   code: CancellationCode,
   choose: ItemChoice = ({ index }) => index === 0,
@@ -187,7 +191,7 @@ function failQueueEntries(
   if (!["SendMessageBatch", "ChangeMessageVisibilityBatch"].includes(call.operation))
     return undefined;
   const entries = recordsIn(call.parsed.Entries);
-  const failed = entries.filter((entry) => fault.entries(queueEntry(entry)));
+  const failed = entries.filter((entry) => fault.entries(toBatchEntry(entry)));
   const Failed = failed.map(({ Id }) => ({
     Id,
     Code: fault.code,
@@ -195,20 +199,20 @@ function failQueueEntries(
     SenderFault: fault.senderFault,
   }));
   const others = entries.filter((entry) => !failed.includes(entry));
-  return withoutFailed(call, "Entries", others, failed.length, (answer) => ({
-    ...answer,
-    Successful: recordsIn(answer.Successful),
-    Failed: [...recordsIn(answer.Failed), ...Failed],
+  return forwardRemainingEntries(call, "Entries", others, failed.length, (response) => ({
+    ...response,
+    Successful: recordsIn(response.Successful),
+    Failed: [...recordsIn(response.Failed), ...Failed],
   }));
 }
 
-function queueEntry({
+function toBatchEntry({
   Id,
   MessageBody = "",
   MessageAttributes,
 }: Readonly<Record<string, unknown>>) {
-  const all = isJsonObject(MessageAttributes) ? Object.entries(MessageAttributes) : [];
-  const attributes = all.map(([name, value]) => [
+  const attributeEntries = isJsonObject(MessageAttributes) ? Object.entries(MessageAttributes) : [];
+  const attributes = attributeEntries.map(([name, value]) => [
     name,
     isJsonObject(value) ? String(value.StringValue ?? value.BinaryValue ?? "") : "",
   ]);
@@ -235,44 +239,47 @@ function failStatements(
   );
   const others = statements.filter((_, index) => !blamed[index]);
   const count = statements.length - others.length;
-  return withoutFailed(call, "Statements", others, count, (answer) => {
-    const responses = recordsIn(answer.Responses).values();
+  return forwardRemainingEntries(call, "Statements", others, count, (response) => {
+    const responses = recordsIn(response.Responses).values();
     const failed = { Error: { Code: "ThrottlingError", Message: "Rate exceeded" } };
     return {
-      ...answer,
+      ...response,
       Responses: blamed.map((isBlamed) => (isBlamed ? failed : responses.next().value)),
     };
   });
 }
 
-/** Asks the engine for the rest of a JSON batch. */
-function withoutFailed(
+/**
+ * Sends only the entries of a JSON batch that do not fail to the engine. `merge` adds the failures
+ * to its response.
+ */
+function forwardRemainingEntries(
   call: RequestCall,
-  list: string,
+  listField: string,
   others: readonly unknown[],
-  failed: number,
-  merge: (answer: Record<string, unknown>) => Record<string, unknown>,
+  failedCount: number,
+  merge: (response: Record<string, unknown>) => Record<string, unknown>,
 ): GatewayVerdict | undefined {
-  if (failed === 0) return undefined;
+  if (failedCount === 0) return undefined;
   if (others.length === 0) return { kind: "answer", answer: jsonAnswer(200, merge({})) };
   return {
     kind: "change",
-    body: Buffer.from(JSON.stringify({ ...call.parsed, [list]: others })),
-    mapAnswer: (answer) => {
+    body: Buffer.from(JSON.stringify({ ...call.parsed, [listField]: others })),
+    mapAnswer: (response) => {
       // The engine refused the whole request, as AWS would have.
-      if (answer.status !== 200) return answer;
-      return jsonAnswer(200, merge(parseBody(call.service, answer.body)));
+      if (response.status !== 200) return response;
+      return jsonAnswer(200, merge(parseBody(call.service, response.body)));
     },
   };
 }
 
-/** The same in SNS's form and XML. */
+/** Like `failQueueEntries`, but for SNS, whose request is a form and whose response is XML. */
 function failPublishEntries(
   call: RequestCall,
   { entries: choose, code, message, senderFault }: Chosen<"fail-entries"> & EntryFailure,
 ): GatewayVerdict | undefined {
-  const all = entryFields(call);
-  const failed = all.filter((fields) => choose(entryOf(fields)));
+  const allEntries = entryFields(call);
+  const failed = allEntries.filter((fields) => choose(entryOf(fields)));
   if (failed.length === 0) return undefined;
   const members = failed
     .map(
@@ -281,7 +288,7 @@ function failPublishEntries(
         `<Message>${escapeXml(message)}</Message><SenderFault>${senderFault}</SenderFault></member>`,
     )
     .join("");
-  const others = all.filter((fields) => !failed.includes(fields));
+  const others = allEntries.filter((fields) => !failed.includes(fields));
   if (others.length === 0) {
     const answer = xmlAnswer(
       200,
@@ -293,13 +300,13 @@ function failPublishEntries(
   }
   return {
     kind: "change",
-    body: formWith(call, others),
-    mapAnswer: (answer) => addFailed(answer, members),
+    body: buildFormWithEntries(call, others),
+    mapAnswer: (response) => addFailed(response, members),
   };
 }
 
 /** The same request with these entries only, renumbered. */
-function formWith(call: Call, entries: readonly EntryFields[]): Buffer {
+function buildFormWithEntries(call: Call, entries: readonly EntryFields[]): Buffer {
   const form = new URLSearchParams();
   for (const [name, value] of Object.entries(call.parsed)) {
     if (!ENTRY_FIELD.test(name)) form.append(name, String(value));
@@ -313,11 +320,11 @@ function formWith(call: Call, entries: readonly EntryFields[]): Buffer {
 }
 
 /** The engine's list of failures may be there, empty, or left out. */
-function addFailed(answer: Answer, members: string): Answer {
-  if (answer.status !== 200) return answer;
-  const xml = answer.body.toString("utf8").replace(/<Failed ?\/>/, "");
+function addFailed(response: Answer, members: string): Answer {
+  if (response.status !== 200) return response;
+  const xml = response.body.toString("utf8").replace(/<Failed ?\/>/, "");
   const body = xml.includes("</Failed>")
     ? xml.replace("</Failed>", () => `${members}</Failed>`)
     : xml.replace("</PublishBatchResult>", (end) => `<Failed>${members}</Failed>${end}`);
-  return { ...answer, body: Buffer.from(body) };
+  return { ...response, body: Buffer.from(body) };
 }

@@ -82,8 +82,8 @@ export async function startGateway(options: GatewayOptions) {
   const stopping = new AbortController();
   const byCaller = new Map<string, Map<string, number>>();
   const agent = new Agent({ keepAlive: true, timeout: IDLE_MILLISECONDS });
-  const ask = asStrictAsAws(
-    askEngines(options.engines, agent),
+  const sendRequest = asStrictAsAws(
+    createEngineSender(options.engines, agent),
     options.partiql ?? "documented",
     options.hasRegions,
   );
@@ -105,7 +105,7 @@ export async function startGateway(options: GatewayOptions) {
     headers: Answer["headers"],
   ): Promise<Answer | undefined> => {
     let call = original;
-    const mappers: ((answer: Answer) => Answer)[] = [];
+    const mappers: ((response: Answer) => Answer)[] = [];
     for (const listener of listeners) {
       const verdict = await consult(listener, { ...call, phase: "request" });
       if (verdict.kind === "dropConnection") return undefined;
@@ -115,29 +115,29 @@ export async function startGateway(options: GatewayOptions) {
       mappers.push(verdict.mapAnswer);
     }
     // Even if the client has disconnected: AWS also acts on a request that has arrived.
-    const engineAnswer = await ask({ ...call, headers });
-    const seen = {
+    const engineResponse = await sendRequest({ ...call, headers });
+    const responseCall = {
       ...call,
       phase: "response",
-      status: engineAnswer.status,
-      responseBody: engineAnswer.body,
+      status: engineResponse.status,
+      responseBody: engineResponse.body,
     } as const;
     let decision: GatewayVerdict | undefined;
     // Every listener runs, whatever the earlier ones decided, so that the ledger misses no write.
     for (const listener of listeners) {
-      const verdict = await consult(listener, seen);
+      const verdict = await consult(listener, responseCall);
       if (verdict.kind === "dropConnection" || verdict.kind === "answer") decision ??= verdict;
     }
     if (decision?.kind === "dropConnection") return undefined;
     if (decision?.kind === "answer") return decision.answer;
-    return mappers.reduceRight((answer, map) => map(answer), engineAnswer);
+    return mappers.reduceRight((response, map) => map(response), engineResponse);
   };
 
   let calls = 0;
   const handle = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
     if (isCrossSite(request.headers))
       return refuse(response, 403, "Requests from web pages are refused.");
-    const headers = plainHeaders(request);
+    const headers = toPlainHeaders(request);
     const body = await readBody(request);
     if (request.url === METRICS_PATH) {
       for (const listener of metricsListeners) listener(String(body));
@@ -153,17 +153,18 @@ export async function startGateway(options: GatewayOptions) {
     operations.set(subject.operation, (operations.get(subject.operation) ?? 0) + 1);
     calls += 1;
     const parsed = parseBody(subject.service, body);
-    const answer = await forward({ id: calls, caller, ...subject, body, parsed }, headers);
-    if (answer === undefined) {
+    const result = await forward({ id: calls, caller, ...subject, body, parsed }, headers);
+    if (result === undefined) {
       response.destroy();
     } else if (!response.destroyed) {
-      response.writeHead(answer.status, {
-        ...answer.headers,
-        // All engines answer with one clock. Tests can set that of this process.
+      response.writeHead(result.status, {
+        ...result.headers,
+        // The responses of all engines get their date from this process's clock, which tests can
+        // set.
         date: new Date().toUTCString(),
-        "content-length": answer.body.length,
+        "content-length": result.body.length,
       });
-      response.end(answer.body);
+      response.end(result.body);
     }
   };
   const server = createServer({ noDelay: true, keepAliveTimeout: 60_000 }, (request, response) => {
@@ -205,8 +206,8 @@ export async function startGateway(options: GatewayOptions) {
   };
 }
 
-function refuse(response: ServerResponse, status: number, why: string): void {
-  response.writeHead(status, { "content-type": "text/plain" }).end(`${why}\n`);
+function refuse(response: ServerResponse, status: number, reason: string): void {
+  response.writeHead(status, { "content-type": "text/plain" }).end(`${reason}\n`);
 }
 
 // The gateway closes idle sockets before the engine does. Otherwise a request could meet a closing
@@ -214,7 +215,7 @@ function refuse(response: ServerResponse, status: number, why: string): void {
 const IDLE_MILLISECONDS = 4_000;
 
 /** Keeps connections to the engines open, and passes whole messages through them unchanged. */
-const askEngines =
+const createEngineSender =
   (engines: GatewayOptions["engines"], agent: Agent): Ask =>
   async ({ service, headers, body }) => {
     const outgoing = httpRequest(engines[service], {
@@ -228,7 +229,7 @@ const askEngines =
     const incoming: IncomingMessage = (await once(outgoing, "response"))[0];
     return {
       status: incoming.statusCode ?? 502,
-      headers: plainHeaders(incoming),
+      headers: toPlainHeaders(incoming),
       body: await readBody(incoming),
     };
   };
@@ -254,7 +255,7 @@ const HOP_HEADERS = new Set([
 ]);
 
 /** Headers with one value each: repeated ones, which no AWS client sends, are joined. */
-const plainHeaders = ({ headers }: IncomingMessage): Record<string, string> =>
+const toPlainHeaders = ({ headers }: IncomingMessage): Record<string, string> =>
   Object.fromEntries(
     Object.entries(headers)
       .filter(([name]) => !HOP_HEADERS.has(name))

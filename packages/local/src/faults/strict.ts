@@ -27,11 +27,11 @@ export type Ask = (request: Request) => Promise<Answer>;
 /** See {@link commaClauses}. */
 export type PartiqlDialect = "documented" | "commas";
 
-export function asStrictAsAws(ask: Ask, partiql: PartiqlDialect, hasRegions = false): Ask {
-  const transact = conflicting(ask);
+export function asStrictAsAws(sendRequest: Ask, partiql: PartiqlDialect, hasRegions = false): Ask {
+  const transact = withTransactionConflicts(sendRequest);
   return async (original) => {
     if (hasRegions && isForOtherRegion(original)) return noSuchQueue;
-    const request = inLocalRegion(original);
+    const request = withLocalRegion(original);
     const { operation, service, parsed } = request;
     const message = service === "dynamodb" ? expressionFault(parsed) : undefined;
     if (message) return errorAnswer(service, { status: 400, code: "ValidationException", message });
@@ -39,13 +39,16 @@ export function asStrictAsAws(ask: Ask, partiql: PartiqlDialect, hasRegions = fa
     const refused = publishEntries(request).find(hasWideAttribute);
     if (refused) return wideAttribute;
     if (service !== "dynamodb" || partiql === "documented" || !("Statements" in parsed)) {
-      return ask(request);
+      return sendRequest(request);
     }
-    const Statements = recordsIn(parsed.Statements).map((one) => ({
-      ...one,
-      Statement: commaClauses(String(one.Statement)),
+    const Statements = recordsIn(parsed.Statements).map((statement) => ({
+      ...statement,
+      Statement: commaClauses(String(statement.Statement)),
     }));
-    return ask({ ...request, body: Buffer.from(JSON.stringify({ ...parsed, Statements })) });
+    return sendRequest({
+      ...request,
+      body: Buffer.from(JSON.stringify({ ...parsed, Statements })),
+    });
   };
 }
 
@@ -73,7 +76,7 @@ const noSuchQueue = errorAnswer("sqs", {
  * one place: clients of every region reach it, and its state survives a change of the app's region.
  * No engine verifies the signature.
  */
-function inLocalRegion(request: Request): Request {
+function withLocalRegion(request: Request): Request {
   const authorization = request.headers.authorization?.replace(SIGNED_REGION, localRegion);
   return authorization ? { ...request, headers: { ...request.headers, authorization } } : request;
 }
@@ -96,13 +99,16 @@ type Params = Readonly<Record<string, unknown>>;
 
 /** Why DynamoDB would refuse an expression that dynoxide accepts, if so. */
 export function expressionFault(parsed: Params): string | undefined {
-  const inTransaction = recordsIn(parsed.TransactItems).flatMap((one) =>
-    recordsIn(Object.values(one)),
+  const inTransaction = recordsIn(parsed.TransactItems).flatMap((item) =>
+    recordsIn(Object.values(item)),
   );
   const faults = [
-    ...[parsed, ...inTransaction].flatMap(limitFaults),
+    ...[parsed, ...inTransaction].flatMap(findLimitFaults),
     // dynoxide checks these only outside a transaction.
-    ...inTransaction.flatMap((one) => [...emptyMapFaults(one), ...updatePathFaults(one)]),
+    ...inTransaction.flatMap((action) => [
+      ...findEmptyMapFaults(action),
+      ...findUpdatePathFaults(action),
+    ]),
   ];
   return faults[0];
 }
@@ -110,13 +116,13 @@ export function expressionFault(parsed: Params): string | undefined {
 const IN_OPERANDS = 100;
 
 /**
- * An expression can have 300 operators, and an IN 100 operands. The guide states the first limit for
- * updates. The report shows it for the other expressions.
+ * An expression can have 300 operators, and an IN 100 operands. DynamoDB's guide states the first
+ * limit for updates. The linked bug report shows it for the other expressions.
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/Constraints.html
  * @see https://github.com/aws/aws-sdk-js/issues/3721
  */
-const limitFaults = (parameters: Params): string[] =>
+const findLimitFaults = (parameters: Params): string[] =>
   ["ConditionExpression", "FilterExpression", "UpdateExpression"].flatMap((name) => {
     const expression = String(parameters[name] ?? "");
     // The guide does not count the "=" of SET.
@@ -132,7 +138,7 @@ const limitFaults = (parameters: Params): string[] =>
   });
 
 /** @see https://github.com/getmoto/moto/issues/8405, which quotes DynamoDB's answer */
-const emptyMapFaults = (parameters: Params): string[] =>
+const findEmptyMapFaults = (parameters: Params): string[] =>
   ["ExpressionAttributeNames", "ExpressionAttributeValues"]
     .filter((name) => JSON.stringify(parameters[name]) === "{}")
     .map((name) => `${name} must not be empty`);
@@ -143,13 +149,13 @@ const emptyMapFaults = (parameters: Params): string[] =>
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_AttributeValueUpdate.html
  * @see https://github.com/getmoto/moto/issues/8582, which quotes DynamoDB's answer
  */
-function updatePathFaults({
+function findUpdatePathFaults({
   UpdateExpression = "",
   ExpressionAttributeNames,
   Key,
 }: Params): string[] {
   const names: Params = asObject(ExpressionAttributeNames);
-  const paths = changedPaths(String(UpdateExpression)).map((path) =>
+  const paths = parseChangedPaths(String(UpdateExpression)).map((path) =>
     path.map((part) => (part.startsWith("#") ? String(names[part]) : part)),
   );
   return paths.flatMap((path, index) => {
@@ -164,7 +170,7 @@ function updatePathFaults({
 }
 
 /** `SET a.b = f(c, :v) REMOVE d[0]` changes `["a", "b"]` and `["d", "[0]"]`. */
-function changedPaths(update: string): string[][] {
+function parseChangedPaths(update: string): string[][] {
   let actions = update;
   // The commas between a function's arguments do not end an action.
   while (/\([^()]*\)/.test(actions)) actions = actions.replace(/\([^()]*\)/g, "");
@@ -180,32 +186,32 @@ function changedPaths(update: string): string[][] {
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis.html#transaction-conflict-handling
  */
-function conflicting(ask: Ask): Ask {
+function withTransactionConflicts(sendRequest: Ask): Ask {
   /** The transaction's token by item. The SDK's retry of a request is not a conflict. */
   const inProgress = new Map<string, unknown>();
   const keyNames = new Map<string, Promise<readonly string[]>>();
 
   /** A Put has the whole item, so the key attributes must come from the table. */
-  const askKeyNames = async ({ headers }: Request, TableName: string) => {
+  const fetchKeyNames = async ({ headers }: Request, TableName: string) => {
     const operation = "DescribeTable";
     const body = Buffer.from(JSON.stringify({ TableName }));
     const target = headers["x-amz-target"] ?? "";
-    const answer = await ask({
+    const response = await sendRequest({
       service: "dynamodb",
       operation,
       parsed: { TableName },
       body,
       headers: { ...headers, "x-amz-target": target.replace(/\w+$/, operation) },
     });
-    const { Table } = parseBody("dynamodb", answer.body);
+    const { Table } = parseBody("dynamodb", response.body);
     const keys = recordsIn(isJsonObject(Table) ? Table.KeySchema : []);
     // The table may be created later.
     if (keys.length === 0) keyNames.delete(TableName);
     return keys.map(({ AttributeName }) => String(AttributeName));
   };
-  const nameOf = async (request: Request, { action, table, values }: TransactItem) => {
+  const identifyItem = async (request: Request, { action, table, values }: TransactItem) => {
     if (action !== "Put") return `${table} ${JSON.stringify(Object.entries(values).sort())}`;
-    const names = keyNames.get(table) ?? askKeyNames(request, table);
+    const names = keyNames.get(table) ?? fetchKeyNames(request, table);
     keyNames.set(table, names);
     const key = (await names).map((name) => [name, values[name]]);
     return `${table} ${JSON.stringify(key.sort())}`;
@@ -213,12 +219,14 @@ function conflicting(ask: Ask): Ask {
 
   return async (request) => {
     const token = request.parsed.ClientRequestToken ?? request;
-    const items = await Promise.all(transactItems(request).map((item) => nameOf(request, item)));
+    const items = await Promise.all(
+      transactItems(request).map((item) => identifyItem(request, item)),
+    );
     const taken = items.map((item) => (inProgress.get(item) ?? token) !== token);
     if (taken.includes(true)) return cancelled(taken, "TransactionConflict");
     for (const item of items) inProgress.set(item, token);
     try {
-      return await ask(request);
+      return await sendRequest(request);
     } finally {
       for (const item of items) inProgress.delete(item);
     }

@@ -1,7 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { isJsonObject } from "@todoke/core/base/json";
 
-// Reads the requests and writes the answers of AWS's protocols, for the gateway and its listeners.
+// Reads the requests and writes the responses of AWS's protocols, for the gateway and its
+// listeners.
 
 /** The services behind the gateway. */
 export type Service = "dynamodb" | "sqs" | "sns";
@@ -27,7 +28,7 @@ export interface RequestCall extends CallFacts {
 export interface ResponseCall extends CallFacts {
   readonly phase: "response";
   readonly status: number;
-  /** The engine's answer, before a fault changes it. */
+  /** The engine's response, before a fault changes it. */
   readonly responseBody: Buffer;
 }
 
@@ -83,13 +84,13 @@ export function transactItems(call: Pick<Call, "operation" | "parsed">): readonl
   if (call.operation !== "TransactWriteItems") return [];
   return recordsIn(call.parsed.TransactItems).flatMap((item, index) => {
     for (const action of ["Put", "Update", "Delete", "ConditionCheck"] as const) {
-      const what = item[action];
-      if (!isJsonObject(what)) continue;
-      const values = action === "Put" ? what.Item : what.Key;
+      const actionInput = item[action];
+      if (!isJsonObject(actionInput)) continue;
+      const values = action === "Put" ? actionInput.Item : actionInput.Key;
       return {
         index,
         action,
-        table: String(what.TableName),
+        table: String(actionInput.TableName),
         values: isJsonObject(values) ? values : {},
       };
     }
@@ -137,7 +138,7 @@ export function entryOf(fields: EntryFields): BatchEntry {
 export const publishEntries = (call: Pick<Call, "operation" | "parsed">): readonly BatchEntry[] =>
   call.operation === "PublishBatch" ? entryFields(call).map(entryOf) : [];
 
-// Error answers in each service's format, so that the SDK throws and retries as it does with AWS.
+// Error responses in each service's format, so that the SDK throws and retries as it does with AWS.
 
 interface ServiceError {
   readonly status: number;
@@ -203,7 +204,7 @@ const cancellations: Readonly<Record<CancellationCode, string>> = {
 };
 
 /**
- * The answer to a transaction that DynamoDB cancelled because of some of its items.
+ * The response to a transaction that DynamoDB cancelled because of some of its items.
  *
  * @param blamed one for every item, in their order
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html
@@ -212,9 +213,9 @@ export const cancelled = (blamed: readonly boolean[], code: CancellationCode): A
   jsonAnswer(400, {
     __type: "com.amazonaws.dynamodb.v20120810#TransactionCanceledException",
     // With a capital M, unlike DynamoDB's other errors.
-    Message: `Transaction cancelled, please refer cancellation reasons for specific reasons [${blamed.map((one) => (one ? code : "None")).join(", ")}]`,
-    CancellationReasons: blamed.map((one) =>
-      one ? { Code: code, Message: cancellations[code] } : { Code: "None" },
+    Message: `Transaction cancelled, please refer cancellation reasons for specific reasons [${blamed.map((isBlamed) => (isBlamed ? code : "None")).join(", ")}]`,
+    CancellationReasons: blamed.map((isBlamed) =>
+      isBlamed ? { Code: code, Message: cancellations[code] } : { Code: "None" },
     ),
   });
 
