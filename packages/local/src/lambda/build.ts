@@ -25,7 +25,8 @@ export function bundleFunctions(
   functions: Readonly<Record<string, FunctionCode>>,
   outDirectory: string,
 ): Promise<Bundles> {
-  // One at a time: each ends esbuild's process, which would break a build that still runs.
+  // Builds run one at a time: each stops esbuild's process when it ends, which would break a build
+  // that still runs.
   const built = lastBuild.then(() => build(functions, outDirectory).finally(stopBundler));
   lastBuild = built.catch(() => undefined);
   return built;
@@ -36,7 +37,7 @@ async function build(
   outDirectory: string,
 ): Promise<Bundles> {
   const bundles: Record<string, Bundle> = {};
-  const groups = Map.groupBy(Object.entries(functions), ([, one]) => JSON.stringify(one.nodejs));
+  const groups = Map.groupBy(Object.entries(functions), ([, code]) => JSON.stringify(code.nodejs));
   for (const group of groups.values()) {
     const entries = Object.fromEntries(group.map(([name, { module }]) => [name, module]));
     const nodejs = group[0]?.[1].nodejs;
@@ -65,13 +66,14 @@ function fillFolder(bundle: Bundle, copyFiles: NonNullable<FunctionCode["copyFil
   const folder = dirname(bundle.file);
   // A file that is no longer copied must be missing here, as it would be on AWS.
   const written = new Set(bundle.outputs.map((file) => basename(file)));
-  for (const name of readdirSync(folder).filter((one) => !written.has(one)))
+  for (const name of readdirSync(folder).filter((entry) => !written.has(entry)))
     rmSync(join(folder, name), { recursive: true });
 
   const present = copyFiles.filter(({ from }) => existsSync(from));
   for (const { from, to } of present)
     cpSync(from, join(folder, to), { recursive: true, dereference: true });
-  // After the copies, which must not be written through a link into the app's own packages.
+  // Link the packages after the copies. Otherwise a copy could be written through a link into the
+  // app's own packages.
   for (const [name, installed] of Object.entries(bundle.externals)) {
     const link = join(folder, "node_modules", name);
     mkdirSync(dirname(link), { recursive: true });

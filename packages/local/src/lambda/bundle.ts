@@ -67,7 +67,7 @@ export async function bundleHandlers<Name extends string>(
 ): Promise<Readonly<Record<Name, Bundle>>> {
   const names = Object.keys(entries) as Name[]; // The keys of `entries`.
   const root = process.cwd();
-  const { extension, ...settings } = await settingsOf(nodejs);
+  const { extension, ...settings } = await loadBuildSettings(nodejs);
   const { metafile } = await build({
     ...settings,
     absWorkingDir: root,
@@ -89,9 +89,11 @@ export async function bundleHandlers<Name extends string>(
     const file = resolve(outDirectory, name, `bundle${extension}`);
     const output = metafile.outputs[relative(root, file).replaceAll("\\", "/")];
     const { bytes = 0, inputs = {}, entryPoint = "", exports = [] } = output ?? {};
-    const read = filesReadFor(entryPoint, metafile);
+    const importedFiles = listImportedFiles(entryPoint, metafile);
     const totals: Record<string, number> = {};
-    const sources = read.filter((path) => !path.includes("node_modules/") && existsSync(path));
+    const sources = importedFiles.filter(
+      (path) => !path.includes("node_modules/") && existsSync(path),
+    );
     for (const [path, { bytesInOutput }] of Object.entries(inputs)) {
       // The last `node_modules` counts: pnpm's store nests one inside the other.
       const installed = /.*node_modules\/((?:@[^/]+\/)?[^/]+)/.exec(path)?.[1];
@@ -104,9 +106,9 @@ export async function bundleHandlers<Name extends string>(
       bytes,
       inputs: Object.fromEntries(sorted),
       sources: sources.map((path) => resolve(root, path)),
-      // A CommonJS module has only this one.
+      // A CommonJS module shows only the export `default`.
       exports: exports.includes("default") ? [] : exports,
-      externals: externalsOf(read, metafile),
+      externals: findExternalPackages(importedFiles, metafile),
       outputs: Object.keys(metafile.outputs).map((path) => resolve(root, path)),
     };
     return [name, bundle] as const;
@@ -115,8 +117,13 @@ export async function bundleHandlers<Name extends string>(
   return Object.fromEntries(bundles) as Record<Name, Bundle>;
 }
 
-/** Minifying, source maps, splitting and the target change no result, so they are not taken over. */
-async function settingsOf(nodejs: NodeSettings): Promise<BuildOptions & { extension: string }> {
+/**
+ * Ignores the app's settings for minifying, source maps, splitting and the target, because they
+ * change no result.
+ */
+async function loadBuildSettings(
+  nodejs: NodeSettings,
+): Promise<BuildOptions & { extension: string }> {
   const { loader = {}, install = [], banner, format = "esm", plugins, esbuild = {} } = nodejs;
   const isEsm = format !== "cjs";
   // Lambda's runtime has the AWS SDK. Here it is bundled, which also starts faster.
@@ -137,16 +144,22 @@ async function settingsOf(nodejs: NodeSettings): Promise<BuildOptions & { extens
 }
 
 /** An output does not list a file whose constants were all inlined, so this follows the imports. */
-function filesReadFor(entryPoint: string, { inputs }: Metafile): string[] {
-  const found = new Set([entryPoint]);
-  for (const file of found) {
-    for (const { path, external } of inputs[file]?.imports ?? []) if (!external) found.add(path);
+function listImportedFiles(entryPoint: string, { inputs }: Metafile): string[] {
+  const files = new Set([entryPoint]);
+  for (const file of files) {
+    for (const { path, external } of inputs[file]?.imports ?? []) if (!external) files.add(path);
   }
-  return [...found];
+  return [...files];
 }
 
-/** Looks each package up from the file that imports it, as Node does. With pnpm it is only there. */
-function externalsOf(files: readonly string[], { inputs }: Metafile): Record<string, string> {
+/**
+ * Looks each package up from the file that imports it, as Node does. With pnpm, a package can be
+ * found only from there.
+ */
+function findExternalPackages(
+  files: readonly string[],
+  { inputs }: Metafile,
+): Record<string, string> {
   const externals: Record<string, string> = {};
   for (const file of files) {
     for (const { path, external } of inputs[file]?.imports ?? []) {

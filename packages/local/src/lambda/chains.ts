@@ -4,7 +4,7 @@
 // https://docs.aws.amazon.com/lambda/latest/dg/invocation-recursion.html
 import { randomBytes } from "node:crypto";
 
-/** Of one function in one chain. AWS says "approximately". */
+/** How often one chain may invoke one function. AWS says "approximately". */
 export const MAX_INVOCATIONS = 16;
 
 interface Traced {
@@ -12,20 +12,20 @@ interface Traced {
 }
 
 /** Such as `consumer:2|subscriber-Mail:1`. Empty for a message that no invocation has sent. */
-const lineageOf = ({ attributes }: Traced): string =>
+const parseLineage = ({ attributes }: Traced): string =>
   /Lineage=([^;]*)/.exec(attributes.AWSTraceHeader ?? "")?.[1] ?? "";
 
 /** How often the chain that led to a batch has invoked each function, by the function's name. */
 export type Chain = ReadonlyMap<string, number>;
 
 /**
- * An invocation has one header, so the messages of a batch share their counts. AWS does not say which
- * a batch gets. The highest is the worst case.
+ * An invocation has one header, so the messages of a batch share their counts. AWS does not say
+ * which message's counts a batch gets, so this takes the highest, which is the worst case.
  */
 export function chainOf(batch: readonly Traced[]): Chain {
   const chain = new Map<string, number>();
   for (const record of batch) {
-    for (const [, name = "", count] of lineageOf(record).matchAll(/([^|:]+):(\d+)/g))
+    for (const [, name = "", count] of parseLineage(record).matchAll(/([^|:]+):(\d+)/g))
       chain.set(name, Math.max(Number(count), chain.get(name) ?? 0));
   }
   return chain;
@@ -38,6 +38,6 @@ export const isTooLong = (chain: Chain, functionName: string): boolean =>
 export function traceHeaderOf(chain: Chain, functionName: string): string {
   const next = new Map(chain).set(functionName, (chain.get(functionName) ?? 0) + 1);
   const lineage = [...next].map(([name, count]) => `${name}:${count}`).join("|");
-  const hex = (bytes: number) => randomBytes(bytes).toString("hex");
-  return `Root=1-${hex(4)}-${hex(12)};Parent=${hex(8)};Sampled=0;Lineage=${lineage}`;
+  const randomHex = (bytes: number) => randomBytes(bytes).toString("hex");
+  return `Root=1-${randomHex(4)}-${randomHex(12)};Parent=${randomHex(8)};Sampled=0;Lineage=${lineage}`;
 }

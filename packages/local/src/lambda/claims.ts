@@ -1,6 +1,7 @@
-// On AWS a message returns after six timeouts, when every claim that stopped it has ended. Locally
-// it returns after a second. So that it does not use up its attempts, the local system ends the
-// claims of dead processes itself.
+// A subscriber claims a notification in its inbox while it handles it, and a killed process leaves
+// its claim behind. On AWS, SQS redelivers the message after six timeouts, when every such claim
+// has expired. Locally it does so after a second, and the message would use up its attempts against
+// the claim. So the local system ends the claims of dead processes itself.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
@@ -28,7 +29,7 @@ export async function releaseOrphanedClaims(
     ExpressionAttributeValues: expired,
   };
   const pages = await Array.fromAsync(paginateScan({ client: dynamodb }, scan));
-  // A claim does not name its process. One that is still there after this wait has no owner.
+  // A claim does not name its process. A claim that is still there after this wait has no owner.
   await runningHaveEnded();
   for (const { event_id, claim } of pages.flatMap(({ Items = [] }) => Items)) {
     if (event_id === undefined || claim === undefined) continue;

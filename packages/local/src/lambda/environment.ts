@@ -1,3 +1,4 @@
+// Builds the environment variables and SST links that the local functions get, as a deploy would.
 import {
   localTableNames,
   ownTables,
@@ -65,14 +66,14 @@ export const awsVariables = (
 
 /** The links and keys of a function's `tables`. */
 export function tableVariables(tables: Tables): Variables {
-  const all = Object.entries(tables);
+  const tableEntries = Object.entries(tables);
   const keys: TableKeys = Object.fromEntries(
-    all.map(([name, { primaryIndex }]) => [
+    tableEntries.map(([name, { primaryIndex }]) => [
       name,
       [primaryIndex.hashKey, primaryIndex.rangeKey ?? []].flat(),
     ]),
   );
-  const links = Object.fromEntries(all.map(([name]) => [name, { name }]));
+  const links = Object.fromEntries(tableEntries.map(([name]) => [name, { name }]));
   return { ...linkVariables(links), ...tableKeysVariable(keys) };
 }
 
@@ -96,7 +97,8 @@ export const handlerEnvironment = (
 /**
  * What `link: [component]` gives a function. There is no API function.
  *
- * @param forCommands functions do not get these: the dashboard starts after them
+ * @param forCommands fields of the link that only commands get. The functions start before the
+ * dashboard, so they cannot have them
  */
 export function componentLink(
   messaging: Messaging,

@@ -96,15 +96,15 @@ export function startEventSource(options: EventSourceOptions) {
   /** The running batches, and their messages. */
   const batches = new Map<Promise<void>, readonly LambdaRecord[]>();
   /** Messages that did not fit the last batch. They start the next one. */
-  let held: LambdaRecord[] = [];
+  let carriedOver: LambdaRecord[] = [];
   let paused = options.startPaused ? Promise.withResolvers<void>() : undefined;
   let delivering: Promise<void> | undefined;
   const isEnding = () => stopping.signal.aborted || paused !== undefined;
 
-  const receive = async (most: number, WaitTimeSeconds: number): Promise<LambdaRecord[]> => {
+  const receive = async (maxMessages: number, WaitTimeSeconds: number): Promise<LambdaRecord[]> => {
     const command = new ReceiveMessageCommand({
       QueueUrl: queueUrl,
-      MaxNumberOfMessages: Math.min(10, most),
+      MaxNumberOfMessages: Math.min(10, maxMessages),
       WaitTimeSeconds,
       MessageSystemAttributeNames: ["All"],
       MessageAttributeNames: ["All"],
@@ -121,12 +121,12 @@ export function startEventSource(options: EventSourceOptions) {
   };
 
   /** A batch closes when it is full, too large, or its window is over. */
-  const gather = async (): Promise<readonly LambdaRecord[]> => {
+  const gatherBatch = async (): Promise<readonly LambdaRecord[]> => {
     const batch: LambdaRecord[] = [];
     let bytes = 0;
     let closesAt = Number.POSITIVE_INFINITY;
-    let received = held;
-    held = [];
+    let received = carriedOver;
+    carriedOver = [];
     while (!isEnding() && batch.length < batchSize && Date.now() < closesAt) {
       if (received.length === 0) {
         const left = Math.floor((closesAt - Date.now()) / 1_000);
@@ -140,7 +140,7 @@ export function startEventSource(options: EventSourceOptions) {
       for (const [index, record] of received.entries()) {
         bytes += Buffer.byteLength(JSON.stringify(record)) + 1;
         if (batch.length > 0 && bytes > PAYLOAD_BYTES) {
-          held = received.slice(index);
+          carriedOver = received.slice(index);
           return batch;
         }
         batch.push(record);
@@ -181,7 +181,7 @@ export function startEventSource(options: EventSourceOptions) {
   const deliver = async (): Promise<void> => {
     while (batches.size >= pool.size && !isEnding())
       await Promise.race([...batches.keys(), stopped]);
-    const records = await gather();
+    const records = await gatherBatch();
     if (records.length === 0) return;
     const batch = run(records)
       .catch((error: unknown) => {
@@ -215,13 +215,15 @@ export function startEventSource(options: EventSourceOptions) {
     },
     /** @returns the end of the running batch that has this message, if there is one */
     batchOf: (handle: string): Promise<void> | undefined =>
-      [...batches].find(([, records]) => records.some((one) => one.receiptHandle === handle))?.[0],
+      [...batches].find(([, records]) =>
+        records.some((record) => record.receiptHandle === handle),
+      )?.[0],
     /** Resolves when nothing more is received, and no batch is running. */
     async pause() {
       paused ??= Promise.withResolvers();
       await delivering?.catch(() => {});
-      // SQS redelivers them after the visibility timeout.
-      held = [];
+      // SQS redelivers the messages that are dropped here after the visibility timeout.
+      carriedOver = [];
       while (batches.size > 0) await Promise.all(batches.keys());
     },
     resume() {
@@ -270,7 +272,7 @@ async function redeliver(left: readonly LambdaRecord[], options: Settings): Prom
   const others = left.filter((record) => !options.hasOwnPause?.(record));
   for (const slice of inBatches(others, { maxEntries: 10 })) {
     const Entries = toEntries(slice).map((entry) => ({ ...entry, VisibilityTimeout }));
-    // If this fails, they are only redelivered later.
+    // If this call fails, the messages are still redelivered, only later.
     await sqs
       .send(new ChangeMessageVisibilityBatchCommand({ QueueUrl, Entries }))
       .catch(() => undefined);
@@ -286,7 +288,7 @@ const toEntries = (records: readonly LambdaRecord[]) =>
  *
  * - success: an empty or null `batchItemFailures`, an empty or null response. A response without
  *   that key counts as empty: misspell `batchItemFailures`, and failed messages are lost.
- * - failure of the whole batch: a throw, a timeout, a crash; an answer that is not an object, or
+ * - failure of the whole batch: a throw, a timeout, a crash; a response that is not an object, or
  *   whose list is not an array; in any entry an `itemIdentifier` that is missing, or not in this batch.
  *
  * @returns the messages that succeeded; SQS redelivers the others
@@ -297,11 +299,11 @@ export function readOutcome(
   messageIds: readonly string[],
 ): readonly string[] {
   if (outcome.kind !== "returned") return [];
-  const answer = outcome.value ?? {};
-  if (typeof answer !== "object" || Array.isArray(answer)) return [];
-  const failures: unknown = Reflect.get(answer, "batchItemFailures") ?? [];
+  const response = outcome.value ?? {};
+  if (typeof response !== "object" || Array.isArray(response)) return [];
+  const failures: unknown = Reflect.get(response, "batchItemFailures") ?? [];
   if (!Array.isArray(failures)) return [];
-  const failed = failures.map((one: unknown) => asObject(one).itemIdentifier);
+  const failed = failures.map((failure: unknown) => asObject(failure).itemIdentifier);
   if (!failed.every((id) => typeof id === "string" && messageIds.includes(id))) return [];
   return messageIds.filter((id) => !failed.includes(id));
 }
@@ -318,14 +320,14 @@ async function deleteMessages(
     let Entries = toEntries(slice);
     for (let attempt = 1; Entries.length > 0; attempt += 1) {
       const command = new DeleteMessageBatchCommand({ QueueUrl: queueUrl, Entries });
-      const answer = await sqs.send(command).catch((error: unknown) => String(error));
-      const failed = typeof answer === "string" ? [] : (answer.Failed ?? []);
-      const again = failed.filter(({ SenderFault }) => !SenderFault).map(({ Id }) => Id);
-      if (typeof answer !== "string") Entries = Entries.filter(({ Id }) => again.includes(Id));
+      const response = await sqs.send(command).catch((error: unknown) => String(error));
+      const failed = typeof response === "string" ? [] : (response.Failed ?? []);
+      const retryIds = failed.filter(({ SenderFault }) => !SenderFault).map(({ Id }) => Id);
+      if (typeof response !== "string") Entries = Entries.filter(({ Id }) => retryIds.includes(Id));
       if (Entries.length > 0 && attempt === 3) {
-        const why = typeof answer === "string" ? answer : failed.at(-1)?.Message;
+        const reason = typeof response === "string" ? response : failed.at(-1)?.Message;
         onProblem(
-          `${Entries.length} messages could not be deleted and will be redelivered: ${why}`,
+          `${Entries.length} messages could not be deleted and will be redelivered: ${reason}`,
         );
         break;
       }

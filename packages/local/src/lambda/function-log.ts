@@ -98,7 +98,7 @@ export function openFunctionLog(path: string) {
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
       if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert, from);
       if (isStart(parsed)) for (const listener of startListeners) listener(parsed);
-      const text = from === "" ? undefined : outputOf(line, json);
+      const text = from === "" ? undefined : extractOutput(line, json);
       if (text !== undefined) show({ from, text });
     },
     /** Lambda logs such a line too. */
@@ -121,7 +121,7 @@ export function openFunctionLog(path: string) {
 }
 
 /** @returns the app's own line, why a webhook was not accepted, or undefined for Todoke's other lines */
-function outputOf(line: string, json: unknown): string | undefined {
+function extractOutput(line: string, json: unknown): string | undefined {
   if (!isJsonObject(json)) return line;
   if ("_aws" in json) return undefined;
   if (json.version !== version || typeof json.service !== "string") return line;

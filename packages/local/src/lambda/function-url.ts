@@ -1,4 +1,5 @@
-// An HTTP request as the event of a Lambda function URL, and the function's result as the answer.
+// Converts an HTTP request to the event of a Lambda function URL, and the function's result to an
+// HTTP response.
 // https://docs.aws.amazon.com/lambda/latest/dg/urls-invocation.html
 import { randomUUID } from "node:crypto";
 import type { IncomingMessage } from "node:http";
@@ -13,14 +14,14 @@ export interface Answer {
 
 type Request = Pick<IncomingMessage, "method" | "url" | "headers" | "rawHeaders">;
 
-/** Any other body is base64, also a form. */
+/** The content types that are passed as text. Any other body is base64, also a form. */
 const TEXT = /^(text\/|application\/([\w.-]+\+)?(json|xml|javascript)\s*(;|$))/i;
 
 /** Joins the values of a repeated name with commas. */
-function joined(pairs: Iterable<readonly [string, string]>): Record<string, string> {
+function joinByName(pairs: Iterable<readonly [string, string]>): Record<string, string> {
   const byName = Map.groupBy(pairs, ([name]) => name);
   return Object.fromEntries(
-    [...byName].map(([name, all]) => [name, all.map(([, value]) => value).join(",")]),
+    [...byName].map(([name, sameName]) => [name, sameName.map(([, value]) => value).join(",")]),
   );
 }
 
@@ -29,7 +30,7 @@ export function toEvent(request: Request, body: Buffer, now: number): object {
   const { method, url = "/", rawHeaders } = request;
   const [, rawPath = "/", rawQueryString = ""] = /^([^?]*)\??(.*)$/s.exec(url) ?? [];
   const { host = "", cookie } = request.headers;
-  const headers = joined(
+  const headers = joinByName(
     rawHeaders.flatMap((name, index) =>
       index % 2 === 0 ? [[name.toLowerCase(), rawHeaders[index + 1] ?? ""] as const] : [],
     ),
@@ -43,7 +44,9 @@ export function toEvent(request: Request, body: Buffer, now: number): object {
     rawQueryString,
     ...(cookie && { cookies: cookie.split(/;\s*/) }),
     headers: { "x-forwarded-for": "127.0.0.1", "x-forwarded-proto": "http", ...headers },
-    ...(rawQueryString && { queryStringParameters: joined(new URLSearchParams(rawQueryString)) }),
+    ...(rawQueryString && {
+      queryStringParameters: joinByName(new URLSearchParams(rawQueryString)),
+    }),
     requestContext: {
       accountId: "anonymous",
       apiId: "local",
@@ -77,21 +80,21 @@ export function toAnswer(result: unknown): Answer {
   if (!isJsonObject(result) || result.statusCode === undefined)
     return { status: 200, headers: json, body: toText(result) };
   const { statusCode, headers, cookies, body, isBase64Encoded } = result;
-  const given = Object.entries(isJsonObject(headers) ? headers : {})
+  const resultHeaders = Object.entries(isJsonObject(headers) ? headers : {})
     .map(([name, value]) => [name.toLowerCase(), String(value)] as const)
     .filter(([name]) => !FRAMING.includes(name));
   return {
     status: Number(statusCode),
     headers: {
       ...json,
-      ...Object.fromEntries(given),
+      ...Object.fromEntries(resultHeaders),
       ...(Array.isArray(cookies) && cookies.length > 0 && { "set-cookie": cookies.map(String) }),
     },
     body: Buffer.from(toText(body ?? ""), isBase64Encoded ? "base64" : "utf8"),
   };
 }
 
-/** Lambda answers it without the function, if the URL has `cors`. */
+/** Lambda answers a preflight request without invoking the function, if the URL has `cors`. */
 export const isPreflight = ({ method, headers }: Request): boolean =>
   method === "OPTIONS" && headers["access-control-request-method"] !== undefined;
 
@@ -99,17 +102,21 @@ export const isPreflight = ({ method, headers }: Request): boolean =>
 export function corsHeaders(request: Request, cors: Cors): Record<string, string> {
   const { allowOrigins = ["*"], allowMethods = ["*"], allowHeaders = ["*"] } = cors;
   const { origin } = request.headers;
-  if (origin === undefined || !allowOrigins.some((one) => one === "*" || one === origin)) return {};
-  const allowed = (list: readonly string[], asked: string) =>
-    list.includes("*") ? String(request.headers[asked] ?? "*") : list.join(",");
+  if (
+    origin === undefined ||
+    !allowOrigins.some((allowedOrigin) => allowedOrigin === "*" || allowedOrigin === origin)
+  )
+    return {};
+  const formatAllowed = (list: readonly string[], requestHeader: string) =>
+    list.includes("*") ? String(request.headers[requestHeader] ?? "*") : list.join(",");
   return {
     "access-control-allow-origin": origin,
     vary: "Origin",
     ...(cors.allowCredentials && { "access-control-allow-credentials": "true" }),
     ...(cors.exposeHeaders && { "access-control-expose-headers": cors.exposeHeaders.join(",") }),
     ...(isPreflight(request) && {
-      "access-control-allow-methods": allowed(allowMethods, "access-control-request-method"),
-      "access-control-allow-headers": allowed(allowHeaders, "access-control-request-headers"),
+      "access-control-allow-methods": formatAllowed(allowMethods, "access-control-request-method"),
+      "access-control-allow-headers": formatAllowed(allowHeaders, "access-control-request-headers"),
     }),
   };
 }

@@ -1,3 +1,5 @@
+// Names the local system's Lambda functions, creates their processes, and restarts them when their
+// code changes.
 import { resolve } from "node:path";
 import { type App, type AppFunction, type Component, componentsOf, nameOf } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
@@ -74,17 +76,17 @@ export function createFunctions(options: FunctionsOptions) {
       `Warning: the ${name} has returned while an HTTP request was still open (${request}). Lambda freezes a function when it returns, so on AWS that request may never finish. Await each call, or abort it. Use for…of or Promise.all instead of forEach.`,
     );
   };
-  const workerOf = (
+  const createFunctionWorker = (
     functionName: string,
     definition: AppFunction,
-    { environment, ...given }: Omit<WorkerOptions, "handler" | "runtime">,
+    { environment, ...workerOptions }: Omit<WorkerOptions, "handler" | "runtime">,
   ) =>
     createWorker({
-      ...given,
+      ...workerOptions,
       handler: definition.export,
       runtime: definition.runtime,
       environment: {
-        ...awsVariables(aws.gateway.endpointFor(given.name), app),
+        ...awsVariables(aws.gateway.endpointFor(workerOptions.name), app),
         ...environment,
         ...Object.assign({}, ...(definition.linkedComponents ?? []).map((name) => links[name])),
         // Saves a third of the time of each later start.
@@ -110,7 +112,7 @@ export function createFunctions(options: FunctionsOptions) {
       const definition = definitions[functionName];
       const bundle = bundles[functionName];
       if (!definition || !bundle) throw new Error(`The app has no function ${functionName}`);
-      const worker = workerOf(functionName, definition, {
+      const worker = createFunctionWorker(functionName, definition, {
         name,
         bundle: bundle.file,
         environment,
@@ -130,7 +132,7 @@ export function createFunctions(options: FunctionsOptions) {
       const route = app.routes?.[name];
       if (!route) throw new Error(`The app has no route ${name}`);
       routeProcesses += 1;
-      return workerOf(routeFunction(name), route, {
+      return createFunctionWorker(routeFunction(name), route, {
         name: `${routeFunction(name)}-${routeProcesses}`,
         bundle: file,
         environment: {},
@@ -162,14 +164,14 @@ export function createFunctions(options: FunctionsOptions) {
 
 /** The functions that start with the system, by function name. */
 export function functionsOf(app: App): Readonly<Record<string, AppFunction>> {
-  const all = componentsOf(app).flatMap((component) => {
+  const entries = componentsOf(app).flatMap((component) => {
     const { consumer, sweeper } = ownFunctionsOf(component, app);
     const subscribers = Object.entries(component.subscribers);
     return [
       [consumer, component.consumer],
       [sweeper, component.sweeper],
-      ...subscribers.map(([name, one]) => [subscriberFunction(name), one]),
+      ...subscribers.map(([name, subscriber]) => [subscriberFunction(name), subscriber]),
     ];
   });
-  return Object.fromEntries(all);
+  return Object.fromEntries(entries);
 }

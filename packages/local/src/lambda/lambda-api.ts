@@ -23,7 +23,7 @@ export interface LocalFunction {
 }
 
 export interface LambdaApiOptions {
-  /** The consumer's. It starts after this API. */
+  /** The consumer's event source. It is a promise because the consumer starts after this API. */
   readonly eventSource: Promise<EventSource>;
   readonly functions: () => readonly LocalFunction[];
   /** Exists while the event source mapping is disabled, so that a pause survives a restart. */
@@ -39,7 +39,7 @@ export async function startLambdaApi(options: LambdaApiOptions) {
   let code = { CodeSha256: "", LastModified: "" };
   let state = existsSync(pausedFile) ? "Disabled" : "Enabled";
   let changedAt = clock();
-  const mapping = () => ({
+  const describeConsumerMapping = () => ({
     UUID: consumerLink.mapping,
     State: state,
     LastModified: changedAt / 1_000,
@@ -59,13 +59,13 @@ export async function startLambdaApi(options: LambdaApiOptions) {
   }
 
   let startedAt = Date.now();
-  const configurationOf = ({ name, timeoutSeconds }: LocalFunction) => ({
+  const toConfiguration = ({ name, timeoutSeconds }: LocalFunction) => ({
     FunctionName: name,
     Timeout: timeoutSeconds,
-    ...(name === consumerLink.name ? code : { LastModified: lambdaTime(startedAt) }),
+    ...(name === consumerLink.name ? code : { LastModified: formatLambdaTime(startedAt) }),
   });
-  const mappingOf = ({ name, queueArn, pool }: LocalFunction) => ({
-    ...(name === consumerLink.name ? mapping() : { State: "Enabled" }),
+  const toMapping = ({ name, queueArn, pool }: LocalFunction) => ({
+    ...(name === consumerLink.name ? describeConsumerMapping() : { State: "Enabled" }),
     EventSourceArn: queueArn,
     FunctionArn: `arn:aws:lambda:${localRegion}:000000000000:function:${name}`,
     FunctionResponseTypes: ["ReportBatchItemFailures"],
@@ -73,11 +73,11 @@ export async function startLambdaApi(options: LambdaApiOptions) {
   });
   /** A function is named by its name or its ARN. */
   const onFunction =
-    (answer: (found: LocalFunction, http: Context) => Response | Promise<Response>) =>
+    (respond: (localFunction: LocalFunction, http: Context) => Response | Promise<Response>) =>
     (http: Context) => {
       const wanted = http.req.param("name")?.split(":").at(-1);
-      const found = functions().find(({ name }) => name === wanted);
-      return found ? answer(found, http) : http.notFound();
+      const localFunction = functions().find(({ name }) => name === wanted);
+      return localFunction ? respond(localFunction, http) : http.notFound();
     };
 
   const mappingPath = `/2015-03-31/event-source-mappings/${consumerLink.mapping}`;
@@ -90,7 +90,7 @@ export async function startLambdaApi(options: LambdaApiOptions) {
     .post("/2015-03-31/functions/:name/invocations", onFunction(invoke))
     .get(
       "/2015-03-31/functions/:name/configuration",
-      onFunction((found, http) => http.json(configurationOf(found))),
+      onFunction((localFunction, http) => http.json(toConfiguration(localFunction))),
     )
     .get(
       "/2019-09-30/functions/:name/concurrency",
@@ -101,9 +101,9 @@ export async function startLambdaApi(options: LambdaApiOptions) {
       const readers = functions().filter(
         ({ queueArn }) => queueArn && queueArn === (arn ?? queueArn),
       );
-      return http.json({ EventSourceMappings: readers.map(mappingOf) });
+      return http.json({ EventSourceMappings: readers.map(toMapping) });
     })
-    .get(mappingPath, (http) => http.json(mapping()))
+    .get(mappingPath, (http) => http.json(describeConsumerMapping()))
     .put(mappingPath, async (http) => {
       const { Enabled } = await http.req.json<{ Enabled?: boolean }>();
       if (state === "Disabling") {
@@ -112,7 +112,7 @@ export async function startLambdaApi(options: LambdaApiOptions) {
       changedAt = clock();
       if (Enabled === true) enable();
       if (Enabled === false) void disable();
-      return http.json(mapping(), 202);
+      return http.json(describeConsumerMapping(), 202);
     })
     .notFound((http) =>
       refuse(http, 404, "ResourceNotFoundException", "The local system has no such resource."),
@@ -129,42 +129,49 @@ export async function startLambdaApi(options: LambdaApiOptions) {
     deployed(bundleFile: string) {
       const CodeSha256 = createHash("sha256").update(readFileSync(bundleFile)).digest("base64");
       if (CodeSha256 === code.CodeSha256) return;
-      code = { CodeSha256, LastModified: lambdaTime(clock()) };
+      code = { CodeSha256, LastModified: formatLambdaTime(clock()) };
     },
     /** As after a first deploy: the event source mapping is enabled, and the functions are new. */
     reset() {
       startedAt = Date.now();
       // The clock has moved back, so the times of the last deploy and pause can be in its future.
       changedAt = clock();
-      code = { ...code, LastModified: lambdaTime(changedAt) };
+      code = { ...code, LastModified: formatLambdaTime(changedAt) };
       enable();
     },
     stop: () => close(server),
   };
 }
 
-const lambdaTime = (time: number): string => isoTime(time).replace("Z", "+0000");
+const formatLambdaTime = (time: number): string => isoTime(time).replace("Z", "+0000");
 
 const refuse = (http: Context, status: 400 | 403 | 404, type: string, message: string) =>
   http.json({ message }, status, { "x-amzn-errortype": type });
 
 /** Lambda answers 200 also when the function failed, and says so in a header. */
 async function invoke({ pool }: LocalFunction, http: Context): Promise<Response> {
-  const failed = (error: object) => http.json(error, 200, { "x-amz-function-error": "Unhandled" });
+  const respondWithFailure = (error: object) =>
+    http.json(error, 200, { "x-amz-function-error": "Unhandled" });
   try {
     const outcome = await pool.invoke(await http.req.json());
     switch (outcome.kind) {
       case "returned":
         return Response.json(outcome.value);
       case "threw":
-        return failed(outcome.error);
+        return respondWithFailure(outcome.error);
       case "timed-out":
-        return failed({ errorType: "Sandbox.Timedout", errorMessage: "Task timed out" });
+        return respondWithFailure({
+          errorType: "Sandbox.Timedout",
+          errorMessage: "Task timed out",
+        });
       case "crashed":
-        return failed({ errorType: "Runtime.ExitError", errorMessage: "The process was killed" });
+        return respondWithFailure({
+          errorType: "Runtime.ExitError",
+          errorMessage: "The process was killed",
+        });
     }
   } catch (error) {
-    if (error instanceof InitFailed) return failed(asObject(error.cause));
+    if (error instanceof InitFailed) return respondWithFailure(asObject(error.cause));
     return http.json({ message: String(error) }, 500, { "x-amzn-errortype": "ServiceException" });
   }
 }

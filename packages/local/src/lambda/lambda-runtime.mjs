@@ -31,8 +31,8 @@ let aheadMilliseconds = 0;
 const machineNow = Date.now.bind(Date);
 const now = () => machineNow() + aheadMilliseconds;
 globalThis.Date = new Proxy(Date, {
-  construct: (date, args, made) =>
-    Reflect.construct(date, args.length === 0 ? [now()] : args, made),
+  construct: (date, args, newTarget) =>
+    Reflect.construct(date, args.length === 0 ? [now()] : args, newTarget),
   apply: (date) => new date(now()).toString(),
   get: (date, name) => (name === "now" ? now : Reflect.get(date, name)),
 });
@@ -77,34 +77,34 @@ if (modes.includes("watch")) watchRequests();
 /** The contexts of the invocations that have answered through their callback. */
 const calledBack = new WeakSet();
 
-const handler = await load();
+const handler = await loadHandler();
 // Node writes to NODE_COMPILE_CACHE at exit, which a killed process never reaches.
 flushCompileCache();
 process.on("message", invoke);
 await report({ kind: "ready" });
 
-async function load() {
+async function loadHandler() {
   const [, name = ""] = process.env._HANDLER.split(".");
   try {
     const loaded = await import(pathToFileURL(bundleFile).href);
     const { [name]: handler } = bundleFile.endsWith(".cjs") ? loaded.default : loaded;
     if (typeof handler !== "function") {
-      throw runtimeError("HandlerNotFound", `${name} is undefined or not exported`);
+      throw createRuntimeError("HandlerNotFound", `${name} is undefined or not exported`);
     }
     if (handler.length >= 3 && refusesCallbacks()) {
-      throw runtimeError(
+      throw createRuntimeError(
         "CallbackHandlerDeprecated",
         `${name} has ${handler.length} parameters, and Lambda refuses that from Node 24 on. Remove the callback: async (event, context) => …`,
       );
     }
     return handler;
   } catch (error) {
-    await report({ kind: "init-failed", error: describe(error) });
+    await report({ kind: "init-failed", error: toHandlerError(error) });
     process.exit(1);
   }
 }
 
-function runtimeError(type, message) {
+function createRuntimeError(type, message) {
   return Object.assign(new Error(message), { name: `Runtime.${type}` });
 }
 
@@ -117,16 +117,18 @@ function refusesCallbacks() {
 /** `deadline`: when the parent will kill this process, by the machine's clock. */
 async function invoke({ requestId, event, traceHeader, deadline, aheadMilliseconds: ahead }) {
   aheadMilliseconds = ahead;
-  // The consumer tells a moved clock from a pause, which does not count as time of a wait.
+  // With this variable, the consumer can tell a moved clock from a gap between deliveries. A move
+  // counts towards the time that an event has waited, and a gap does not.
   process.env.TODOKE_CLOCK_AHEAD_MS = String(ahead);
   if (traceHeader === undefined) delete process.env._X_AMZN_TRACE_ID;
   else process.env._X_AMZN_TRACE_ID = traceHeader;
   const before = process.cpuUsage();
-  const context = contextOf(requestId, deadline);
-  const { result: outcome, findOpen } = await trackRequests(() => attempt(event, context));
+  const context = createContext(requestId, deadline);
+  const { result: outcome, findOpen } = await trackRequests(() => tryHandler(event, context));
   const used = process.cpuUsage(before);
   const lambdaWaits = calledBack.has(context) && context.callbackWaitsForEmptyEventLoop;
-  // Not at once: a library takes a few promises to start a request, or to pass an abort on.
+  // Do not look for open requests at once: a library takes a few promises to start a request, or to
+  // pass an abort on.
   setImmediate(() => {
     const request = findOpen();
     if (request && !lambdaWaits && !hasFailed(outcome))
@@ -138,20 +140,20 @@ async function invoke({ requestId, event, traceHeader, deadline, aheadMillisecon
 /** If one call in `Promise.all` fails, correct code leaves the others open. The retry repeats them. */
 function hasFailed(outcome) {
   if (outcome.kind === "threw") return true;
-  const answer = JSON.parse(outcome.json);
-  return answer?.batchItemFailures?.length > 0 || answer?.statusCode >= 400;
+  const response = JSON.parse(outcome.json);
+  return response?.batchItemFailures?.length > 0 || response?.statusCode >= 400;
 }
 
-async function attempt(event, context) {
+async function tryHandler(event, context) {
   try {
-    return { kind: "returned", json: serialise(await call(event, context)) };
+    return { kind: "returned", json: serialise(await callHandler(event, context)) };
   } catch (error) {
-    return { kind: "threw", error: describe(error) };
+    return { kind: "threw", error: toHandlerError(error) };
   }
 }
 
 /** Before Node 24, a handler with three parameters may answer through its callback. */
-function call(event, context) {
+function callHandler(event, context) {
   if (handler.length < 3) return handler(event, context);
   return new Promise((resolve, reject) => {
     const result = handler(event, context, (error, value) => {
@@ -173,7 +175,7 @@ function serialise(result) {
   throw new Error("Unable to stringify response body");
 }
 
-function contextOf(awsRequestId, deadline) {
+function createContext(awsRequestId, deadline) {
   const { AWS_REGION, AWS_LAMBDA_FUNCTION_NAME } = process.env;
   return {
     callbackWaitsForEmptyEventLoop: true,
@@ -188,7 +190,7 @@ function contextOf(awsRequestId, deadline) {
   };
 }
 
-function describe(thrown) {
+function toHandlerError(thrown) {
   if (!(thrown instanceof Error)) {
     return { errorType: typeof thrown, errorMessage: String(thrown), stackTrace: [] };
   }

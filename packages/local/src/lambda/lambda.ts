@@ -1,3 +1,5 @@
+// Runs Lambda functions on this machine. A `Worker` is one execution environment, as a child
+// process. A `Pool` starts and stops the workers of one function with demand.
 import type { ChildProcess } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { dirname, join } from "node:path";
@@ -19,7 +21,10 @@ export interface WorkerOptions {
   readonly handler?: string | undefined;
   /** Decides only which handlers are refused. This Node runs them all. @default "nodejs24.x" */
   readonly runtime?: string | undefined;
-  /** It may stream its answer, which is then returned as that of a function URL. @default false */
+  /**
+   * Whether the handler may stream its response. The stream is collected, and returned as the
+   * response of a function URL. @default false
+   */
   readonly isStreaming?: boolean | undefined;
   /** `SST_RESOURCE_*`, `AWS_ENDPOINT_URL`, `POWERTOOLS_*`, and whatever else is deployed. */
   readonly environment: Readonly<Record<string, string>>;
@@ -131,18 +136,22 @@ export function createWorker(options: WorkerOptions): Worker {
   let child: ChildProcess | undefined;
   let ending: "killed" | "timed-out" | "stopped" | undefined;
   let current: PromiseWithResolvers<InvocationOutcome> | undefined;
-  /** Of the latest invocation. */
+  /** The log lines of the latest invocation. */
   let lines: string[] = [];
 
-  const end = (why: NonNullable<typeof ending>) => {
-    ending ??= why;
+  const end = (reason: NonNullable<typeof ending>) => {
+    ending ??= reason;
     if (child) child.kill("SIGKILL");
     else ended.resolve();
   };
   const fail = (errorType: string, errorMessage: string) => {
     ready.reject(new InitFailed(name, { errorType, errorMessage, stackTrace: [] }));
   };
-  /** After `GiveUp`, only the log shows the failure. It comes through another pipe, so wait for one turn. */
+  /**
+   * An invocation that failed may leave requests open. After `GiveUp`, only the log shows the
+   * failure. The log arrives through another pipe than the report, so call this one turn of the
+   * event loop later.
+   */
   const reportOpenRequest = (request: string, logged: readonly string[]) => {
     if (!logged.some(isGiveUp)) options.onOpenRequest?.(request);
   };
@@ -238,7 +247,7 @@ function spawnRuntime(
   if (options.onOpenRequest) args.push("watch");
   const child = spawnOwn(process.execPath, args, {
     cwd: dirname(options.bundle),
-    env: lambdaEnvironment(options),
+    env: buildLambdaEnvironment(options),
     stdio: ["ignore", "pipe", "pipe", "ipc"],
   });
   for (const input of [child.stdout, child.stderr]) {
@@ -262,7 +271,7 @@ function spawnRuntime(
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html#configuration-envvars-runtime
  */
-const lambdaEnvironment = ({
+const buildLambdaEnvironment = ({
   name,
   bundle,
   handler = "handler",

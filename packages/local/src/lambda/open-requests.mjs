@@ -6,17 +6,18 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
 
 /**
- * Has no path and no query, because a URL such as Slack's is a secret.
+ * The description has no path and no query, because a URL such as Slack's is a secret.
  *
  * @typedef {{ description: string, isOpen: () => boolean }} Request
  */
 
 /**
- * A request that a module starts when it loads belongs to no invocation. A later one may await it.
+ * A request that a module starts when it loads belongs to no invocation. A later invocation may
+ * await it.
  *
  * @type {AsyncLocalStorage<Request[] | undefined>}
  */
-const ofInvocation = new AsyncLocalStorage();
+const invocationRequests = new AsyncLocalStorage();
 
 /** Call it before the handler is loaded, because a library may keep a reference to `fetch`. */
 export function watchRequests() {
@@ -33,26 +34,30 @@ export function watchRequests() {
  */
 export async function trackRequests(invoke) {
   const requests = [];
-  const result = await ofInvocation.run(requests, invoke);
+  const result = await invocationRequests.run(requests, invoke);
   return { result, findOpen: () => requests.find(({ isOpen }) => isOpen())?.description };
 }
 
-const add = (description, isOpen) => ofInvocation.getStore()?.push({ description, isOpen });
+const addRequest = (description, isOpen) =>
+  invocationRequests.getStore()?.push({ description, isOpen });
 
 /** @returns {WeakSet<object>} the requests that these channels have named so far */
-function collect(field, ...channels) {
+function collectFromChannels(field, ...channels) {
   const seen = new WeakSet();
   for (const channel of channels) subscribe(channel, (message) => seen.add(message[field]));
   return seen;
 }
 
-/** Not by its channels: they show no abort of a request that is still connecting. */
+/**
+ * Wraps `fetch` instead of subscribing to its diagnostics channels, because they show no abort of a
+ * request that is still connecting.
+ */
 function watchFetch() {
   const original = globalThis.fetch;
   globalThis.fetch = function fetch(input, options) {
     let isOpen = true;
     const { host = "" } = URL.parse(input?.url ?? input) ?? {};
-    add(`${options?.method ?? input?.method ?? "GET"} to ${host}`, () => isOpen);
+    addRequest(`${options?.method ?? input?.method ?? "GET"} to ${host}`, () => isOpen);
     // The app gets the new promise, so a rejection that it does not handle stays unhandled.
     return original(input, options).finally(() => {
       isOpen = false;
@@ -61,31 +66,35 @@ function watchFetch() {
 }
 
 function watchHttp() {
-  const ended = collect("request", "http.client.response.finish", "http.client.request.error");
+  const ended = collectFromChannels(
+    "request",
+    "http.client.response.finish",
+    "http.client.request.error",
+  );
   subscribe("http.client.request.created", ({ request }) => {
     // All AWS services have one host here. This header is such as `AmazonSQS.SendMessageBatch`.
     const action = request.getHeader("x-amz-target") ?? request.method;
     const host = request.getHeader("host") ?? request.host;
-    add(`${action} to ${host}`, () => !ended.has(request) && !request.destroyed);
+    addRequest(`${action} to ${host}`, () => !ended.has(request) && !request.destroyed);
   });
 }
 
 function watchHttp2() {
-  const ended = collect("stream", "http2.client.stream.finish");
+  const ended = collectFromChannels("stream", "http2.client.stream.finish");
   subscribe("http2.client.stream.created", ({ stream, headers }) => {
     const isOpen = () => !ended.has(stream) && !stream.closed && !stream.destroyed;
-    add(`${headers[":method"]} to ${headers[":authority"]}`, isOpen);
+    addRequest(`${headers[":method"]} to ${headers[":authority"]}`, isOpen);
   });
 }
 
 /** For the package `undici`. Its request counts when it is sent, because an earlier abort cannot be seen. */
 function watchUndici() {
-  const sent = collect("request", "undici:client:sendHeaders");
-  const ended = collect("request", "undici:request:headers", "undici:request:error");
+  const sent = collectFromChannels("request", "undici:client:sendHeaders");
+  const ended = collectFromChannels("request", "undici:request:headers", "undici:request:error");
   subscribe("undici:request:create", ({ request }) => {
-    // No channel shows the answer to a WebSocket's handshake, or to a proxy's CONNECT.
+    // No channel shows the response to a WebSocket's handshake, or to a proxy's CONNECT.
     if (request.upgrade || request.method === "CONNECT") return;
     const { host = "" } = URL.parse(request.origin) ?? {};
-    add(`${request.method} to ${host}`, () => sent.has(request) && !ended.has(request));
+    addRequest(`${request.method} to ${host}`, () => sent.has(request) && !ended.has(request));
   });
 }

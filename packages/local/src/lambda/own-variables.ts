@@ -23,14 +23,19 @@ interface ComponentFacts {
   readonly cloudWatchUrl: string;
 }
 
-/** The variables that a component gives its functions. `retries` is that of the queue that one reads. */
+/**
+ * The environment variables that a component gives its functions. `retries` is the retry policy of
+ * the queue that the function reads.
+ */
 export function ownVariables(facts: ComponentFacts) {
   const { component, messaging } = facts;
   const { retentionDays, topicUse } = component;
   const links = resourceLinks(messaging, facts.names);
-  const ofTables = (wanted: readonly string[] | undefined) => {
-    const all = Object.entries(facts.businessTables);
-    return tableVariables(Object.fromEntries(all.filter(([one]) => wanted?.includes(one) ?? true)));
+  const selectTableVariables = (wanted: readonly string[] | undefined) => {
+    const tableEntries = Object.entries(facts.businessTables);
+    return tableVariables(
+      Object.fromEntries(tableEntries.filter(([name]) => wanted?.includes(name) ?? true)),
+    );
   };
   return {
     consumer: (retries: RetryPolicy): Variables => ({
@@ -41,7 +46,7 @@ export function ownVariables(facts: ComponentFacts) {
         retentionDays,
         topicUse,
       }),
-      ...ofTables(component.consumer.tables),
+      ...selectTableVariables(component.consumer.tables),
     }),
     subscriber: (name: string, retries: RetryPolicy): Variables => ({
       ...subscriberVariables({
@@ -53,13 +58,13 @@ export function ownVariables(facts: ComponentFacts) {
         queueUrl: messaging.events.url,
         types: component.subscribers[name]?.types,
       }),
-      ...ofTables(component.subscribers[name]?.tables),
+      ...selectTableVariables(component.subscribers[name]?.tables),
     }),
     sweeper: (): Variables => ({
       ...sweeperVariables({
         links: { ...links, TodokeConsumer: consumerLink },
         retentionDays,
-        alerts: component.alerts && alertSettings(component),
+        alerts: component.alerts && toAlertSettings(component),
       }),
       AWS_ENDPOINT_URL_LAMBDA: facts.lambdaUrl,
       AWS_ENDPOINT_URL_CLOUDWATCH: facts.cloudWatchUrl,
@@ -67,7 +72,7 @@ export function ownVariables(facts: ComponentFacts) {
   };
 }
 
-function alertSettings({ identity = defaultIdentity, alerts }: Component): AlertSettings {
+function toAlertSettings({ identity = defaultIdentity, alerts }: Component): AlertSettings {
   const name = `${identity.name} ${identity.stage} ${identity.component}`;
   return { name, language: alerts?.language, timeZone: alerts?.timeZone };
 }

@@ -45,9 +45,10 @@ const ALL_QUICK_SECONDS = QUICK_PAUSES_SECONDS.reduce((sum, seconds) => sum + se
 export function passTime(message: HiddenMessage, seconds: number, policy: RetryPolicy): void {
   const { isQuick, pauseSeconds, maxAttempts } = policy;
   message.shorten(seconds * 1_000);
-  const changed = message.changedSeconds() ?? pauseSeconds;
-  // A longer one is from `RetryAfter`, and no quick retry would have come during it.
-  const isInQuickPause = isQuick && changed !== pauseSeconds && changed < ALL_QUICK_SECONDS;
+  const currentPauseSeconds = message.changedSeconds() ?? pauseSeconds;
+  // A longer pause is from `RetryAfter`, and no quick retry would have come during it.
+  const isInQuickPause =
+    isQuick && currentPauseSeconds !== pauseSeconds && currentPauseSeconds < ALL_QUICK_SECONDS;
   if (!isInQuickPause || seconds < ALL_QUICK_SECONDS) return;
   // The function still gets the last attempt.
   message.countReceives(Math.min(QUICK_PAUSES_SECONDS.length, maxAttempts - 1));

@@ -11,7 +11,7 @@ import type { Bundle } from "./bundle.ts";
 import { type Answer, corsHeaders, isPreflight, toAnswer, toEvent } from "./function-url.ts";
 import { createPool, describeError, type Pool, type Worker } from "./lambda.ts";
 
-/** Of the first route. Each further one has the next port. */
+/** The port of the first route. Each further route has the next port. */
 const FIRST_PORT = 4_690;
 /** Lambda's limit for an event, and for a result. */
 const MAX_PAYLOAD_BYTES = 6 * 1024 * 1024;
@@ -41,13 +41,13 @@ export async function openRoutes(
   const urls: Record<string, string> = {};
   const stops: (() => Promise<unknown>)[] = [];
   const stop = async () => {
-    for (const one of stops.splice(0)) await one();
+    for (const stopPart of stops.splice(0)) await stopPart();
   };
   for (const [index, [name, route]] of Object.entries(routes).entries()) {
-    const code = createCode(name);
+    const runner = createRouteRunner(name);
     const server = createServer(async (request, response) => {
       const system = await host.promise;
-      await respond(name, route, request, response, system, code);
+      await respond(name, route, request, response, system, runner);
     });
     const wanted = (firstPort ?? FIRST_PORT) + index;
     const ports = firstPort === undefined ? [wanted, 0] : [wanted];
@@ -61,7 +61,7 @@ export async function openRoutes(
       );
     }
     urls[name] = `http://127.0.0.1:${port}/`;
-    stops.push(() => close(server), code.stop);
+    stops.push(() => close(server), runner.stop);
   }
   return {
     /** By name. Each ends with a slash, as on AWS. */
@@ -72,7 +72,7 @@ export async function openRoutes(
   };
 }
 
-type Code = ReturnType<typeof createCode>;
+type RouteRunner = ReturnType<typeof createRouteRunner>;
 
 interface Version {
   readonly pool: Pool;
@@ -81,7 +81,7 @@ interface Version {
 }
 
 /** The processes of a route. A request after a save gets new ones, and running requests finish. */
-function createCode(name: string) {
+function createRouteRunner(name: string) {
   let latest: Promise<Version | undefined> = Promise.resolve(undefined);
   const pools = new Set<Pool>();
   let isStopped = false;
@@ -95,15 +95,15 @@ function createCode(name: string) {
     const started = Date.now();
     const bundle = await host.bundle(name);
     if (isStopped) throw new Error("The local system is stopping");
-    const changeTimes = () =>
+    const readChangeTimes = () =>
       bundle.sources.map((file) => statSync(file, { throwIfNoEntry: false })?.ctimeMs ?? 0);
-    const times = changeTimes();
-    // The bundler may have read such a file before it was saved.
-    const isTorn = times.some((time) => time >= started && time <= Date.now() + 1);
+    const times = readChangeTimes();
+    // If a file was saved during the build, the bundler may have read its old content.
+    const isSavedDuringBuild = times.some((time) => time >= started && time <= Date.now() + 1);
     const create = () => host.createProcess(name, bundle);
     const pool = createPool({ size: host.concurrency, create });
     pools.add(pool);
-    const isCurrent = () => !isTorn && changeTimes().join() === times.join();
+    const isCurrent = () => !isSavedDuringBuild && readChangeTimes().join() === times.join();
     return { pool, isCurrent, running: new Set() };
   };
   return {
@@ -123,7 +123,7 @@ function createCode(name: string) {
   };
 }
 
-const refusal = (status: number, text: string): Answer => ({
+const createRefusal = (status: number, text: string): Answer => ({
   status,
   headers: { "content-type": "text/plain" },
   body: `${text}\n`,
@@ -135,7 +135,7 @@ async function respond(
   request: IncomingMessage,
   response: ServerResponse,
   host: RouteHost,
-  code: Code,
+  runner: RouteRunner,
 ): Promise<void> {
   let cors = {};
   const send = ({ status, headers, body }: Answer, cause = "") => {
@@ -146,10 +146,10 @@ async function respond(
   };
   try {
     if (route.cors && !isFromOtherSite(request)) cors = corsHeaders(request, route.cors);
-    send(await answer(route, request, host, code));
+    send(await handleRequest(route, request, host, runner));
   } catch (error) {
     // As on AWS, the caller does not learn the cause.
-    send(refusal(502, "Internal Server Error"), `. ${messageOf(error)}`);
+    send(createRefusal(502, "Internal Server Error"), `. ${messageOf(error)}`);
   }
 }
 
@@ -164,20 +164,20 @@ function isFromOtherSite({ headers }: IncomingMessage): boolean {
   return headers["sec-fetch-site"] === "cross-site" && headers["sec-fetch-dest"] !== "document";
 }
 
-async function answer(
+async function handleRequest(
   route: Route,
   request: IncomingMessage,
   host: RouteHost,
-  code: Code,
+  runner: RouteRunner,
 ): Promise<Answer> {
-  if (isFromOtherSite(request)) return refusal(403, "Requests from other sites are refused.");
+  if (isFromOtherSite(request)) return createRefusal(403, "Requests from other sites are refused.");
   if (route.cors && isPreflight(request)) return { status: 200, headers: {}, body: "" };
   const event = toEvent(request, await buffer(request), Date.now());
   const isTooLarge = (value: unknown) =>
     Buffer.byteLength(JSON.stringify(value)) > MAX_PAYLOAD_BYTES;
-  if (isTooLarge(event)) return refusal(413, "Lambda accepts requests of up to 6 MiB.");
+  if (isTooLarge(event)) return createRefusal(413, "Lambda accepts requests of up to 6 MiB.");
 
-  const outcome = await code.invoke(event, host);
+  const outcome = await runner.invoke(event, host);
   if (outcome.kind === "threw") throw new Error(describeError(outcome.error));
   if (outcome.kind === "timed-out") throw new Error("The function has timed out");
   if (outcome.kind === "crashed") throw new Error("The function's process has ended");

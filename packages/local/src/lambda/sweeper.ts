@@ -5,7 +5,8 @@ export type LocalSweeper = ReturnType<typeof startSweeper>;
 
 /** The first run starts after one interval, as on AWS. */
 export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOptions, "size">) {
-  // As on Lambda. While DynamoDB refuses writes, only this process remembers its samples and alerts.
+  // The process stays warm, as on Lambda. While DynamoDB refuses writes, only this process
+  // remembers the sweeper's samples and alerts.
   const pool = createPool({ ...options, size: 1, staysWarm: true });
   let current: Promise<unknown> = Promise.resolve();
   let runs = 0;
@@ -19,7 +20,7 @@ export function startSweeper(sweepIntervalSeconds: number, options: Omit<PoolOpt
     );
     return next;
   };
-  // Skipped during a run: on a busy machine runs would pile up and block a reset.
+  // A tick is skipped during a run: on a busy machine, runs would pile up and block a reset.
   let isTicking = false;
   const tick = async () => {
     if (isTicking) return;

@@ -7,7 +7,7 @@ const QUIET_MILLISECONDS = 100;
 /**
  * Calls `onChange` when one of the files changes, or a file in one of the folders. One call at a time.
  *
- * @param listFiles asked again after each change, which may have added an import
+ * @param listFiles called again after each change, which may have added an import
  */
 export function watchFiles(
   listFiles: () => ReadonlySet<string>,
