@@ -55,7 +55,10 @@ export interface Shared {
   readonly cloudWatchUrl: string;
   readonly businessTables: Tables;
   readonly hasSeveral: boolean;
-  /** Stops it with the system, in reverse order of starting. */
+  /**
+   * Registers something that has started, so that it stops with the system, in reverse order of
+   * starting.
+   */
   own<T extends { stop(): Promise<void> }>(started: T): T;
 }
 
@@ -109,8 +112,8 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
     }),
   );
   if (lambdaApi.isPaused) {
-    const whose = shared.hasSeveral ? ` of ${nameOf(component)}` : "";
-    settings.onProblem(`The consumer${whose} is paused. Resume it on the dashboard.`);
+    const ofComponent = shared.hasSeveral ? ` of ${nameOf(component)}` : "";
+    settings.onProblem(`The consumer${ofComponent} is paused. Resume it on the dashboard.`);
   }
   /** Gives its link to the commands that connect to the running system. @param url of its dashboard */
   const rememberLink = (url?: string) =>
@@ -127,7 +130,7 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
       consumer.resolve(started.consumer);
       return {
         ...parts,
-        ...watchOwn(parts, shared, functions),
+        ...watchComponent(parts, shared, functions),
         ...started,
         lambdaApi,
         rememberLink,
@@ -212,8 +215,10 @@ async function startFunctions(
             stoppedChains.stop(messages, retries.maxAttempts, name, chain);
           },
         },
-        // A move of the clock must not count as latency. But in a subscriber's standard queue, only this
-        // time shows the age of a retrying notification. If it moved too, that would look missed.
+        // A move of the clock must not count as latency, so a message's sent time moves with the
+        // clock. The exception is a subscriber's standard queue, where only the sent time shows the
+        // age of a retrying notification. If that time moved too, the notification would look
+        // missed.
         toFunctionTime: (sentAt) =>
           isConsumer || component.fifo ? sentAt + clock.aheadMilliseconds : clock.timeOf(sentAt),
         startPaused: isConsumer && lambdaApi.isPaused,
@@ -236,7 +241,8 @@ async function startFunctions(
       { ...deliveryOf(subscriber ?? {}), maximumConcurrency: subscriber?.maximumConcurrency },
       retries,
       variables.subscriber(name, retries),
-      // A copy must not return, and use up an attempt, while the same claim still stops it.
+      // SQS must not redeliver a copy of a notification while the same claim still blocks it,
+      // because that would use up an attempt.
       ({ kind }, runningHaveEnded) =>
         kind === "returned"
           ? runningHaveEnded()
@@ -264,7 +270,8 @@ async function startFunctions(
     }),
   );
   deployed.push({ name: "sweeper", timeoutSeconds, pool: sweeper.pool });
-  // The sweeper turns these messages into rows. Until then the dashboard would not show them.
+  // The sweeper turns the messages of these two queues into rows. Until then the dashboard would
+  // not show them.
   if ([messaging.deadLetters, messaging.undelivered].some((queue) => messaging.oldestIn(queue))) {
     await sweeper.run();
   }
@@ -290,7 +297,7 @@ async function startFunctions(
     async checkHandlers(wanted: readonly string[] = Object.keys(subscribers)): Promise<void> {
       if (wanted.length === 0) return;
       const idle = [functionNames.consumer, ...wanted.map(subscriberFunction)]
-        .flatMap((one) => pools.get(one) ?? [])
+        .flatMap((functionName) => pools.get(functionName) ?? [])
         .filter((pool) => pool.workers.every(({ hasEnded }) => hasEnded));
       // A failed start is reported with the first message.
       await Promise.allSettled(idle.map((pool) => pool.warm()));
@@ -299,18 +306,20 @@ async function startFunctions(
 }
 
 /** The log lines, the calls and the processes of this component, apart from those of the others. */
-function watchOwn(
+function watchComponent(
   { component, aws, functionNames }: ComponentParts,
   { log, hasSeveral }: Shared,
   functions: Functions,
 ) {
-  const all = [
+  const ownFunctionNames = [
     ...Object.values(functionNames),
     ...Object.keys(component.subscribers).map(subscriberFunction),
   ];
   /** @param name of a function or a process */
   const owns = (name: string): boolean =>
-    !hasSeveral || all.includes(name) || all.includes(name.replace(/-\d+$/, ""));
+    !hasSeveral ||
+    ownFunctionNames.includes(name) ||
+    ownFunctionNames.includes(name.replace(/-\d+$/, ""));
   const faults = hasSeveral ? createFaults({ random: Math.random }) : aws.faults;
   if (hasSeveral) aws.gateway.onCall((call) => (owns(call.caller) ? faults.listener(call) : pass));
   const listeners: Pick<FunctionLog, "onOutcome" | "onWarning" | "onAlert"> = {
@@ -339,8 +348,8 @@ function shortenWaits(
 ): void {
   messaging.shortenDelays(queue, seconds * 1_000);
   for (const message of messaging.hiddenIn(queue)) {
-    // A running function keeps its message. It still has the old time, so the move also covers the
-    // pause that it will set.
+    // A running function keeps its message. That function still has the clock's old time, so the
+    // move also covers the pause that it will set.
     const running = source.batchOf(message.receiptHandle);
     if (running) void running.then(() => passTime(message, seconds, retries));
     else passTime(message, seconds, retries);

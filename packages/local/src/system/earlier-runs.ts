@@ -24,9 +24,10 @@ export function readEarlierRuns(state: State, running: readonly NamedComponent[]
   const { stored, remember } = readComponents(state, app);
   // Without its configuration, nothing shows that a part of the app has vanished.
   const declared = (app.configurationError !== undefined && stored?.declared) || declaredOf(app);
-  // Earlier versions ran one component at a time, and gave each the plain names.
+  // A state folder without `components.json` is from a version that ran one component at a time,
+  // and gave each the plain names. So all its components shared one inbox.
   const hasOneInbox = stored === undefined && state.hasRun;
-  const last = hasOneInbox ? lastComponentOf(state) : undefined;
+  const last = hasOneInbox ? readLastComponent(state) : undefined;
   const isStillThere = last !== undefined && Object.hasOwn(declared, last.name);
   const owners = withOwners(stored?.owners ?? {}, isStillThere ? [last, ...running] : running);
   return {
@@ -40,7 +41,8 @@ export function readEarlierRuns(state: State, running: readonly NamedComponent[]
         : Object.values(before).flat();
       const changes = describeChanges(before, new Set(subscribers), declared, owners, aws);
       if (last && !isStillThere) {
-        // Its data must stay visible, and the plain names are the only place for it.
+        // The vanished component's data must stay visible, and the plain names are the only place
+        // for it.
         const text = describeVanishedComponent(last.name, () => PLAIN_PREFIX, aws);
         onProblem(`Warning: ${text} Here, ${owners.tables} has taken over its data.`);
       }
@@ -61,19 +63,20 @@ function readComponents(state: State, app: App) {
   if (Object.hasOwn(declaredOf(app), storedAs) || Object.hasOwn(stored?.declared ?? {}, name))
     return { stored, remember: state.rememberComponents };
   return {
-    stored: stored && rename(stored, storedAs, name),
-    remember: (next: StoredComponents) => state.rememberComponents(rename(next, name, storedAs)),
+    stored: stored && renameComponent(stored, storedAs, name),
+    remember: (next: StoredComponents) =>
+      state.rememberComponents(renameComponent(next, name, storedAs)),
   };
 }
 
-function rename(stored: StoredComponents, from: string, to: string): StoredComponents {
-  const renamed = (name: string) => (name === from ? to : name);
-  const owners = Object.entries(stored.owners).map(([part, name]) => [part, renamed(name)]);
-  const declared = Object.entries(stored.declared).map(([name, list]) => [renamed(name), list]);
+function renameComponent(stored: StoredComponents, from: string, to: string): StoredComponents {
+  const mapName = (name: string) => (name === from ? to : name);
+  const owners = Object.entries(stored.owners).map(([part, name]) => [part, mapName(name)]);
+  const declared = Object.entries(stored.declared).map(([name, list]) => [mapName(name), list]);
   return { owners: Object.fromEntries(owners), declared: Object.fromEntries(declared) };
 }
 
-function lastComponentOf(state: State): NamedComponent | undefined {
+function readLastComponent(state: State): NamedComponent | undefined {
   const { TODOKE_COMPONENT, SST_RESOURCE_EventQueue = "" } = state.lastEnvironment();
   const name = TODOKE_COMPONENT?.split("/").at(-1);
   return name === undefined ? undefined : { name, fifo: SST_RESOURCE_EventQueue.includes(".fifo") };
@@ -95,8 +98,8 @@ async function shareReceipts(
     (name) => namesOf({ name, fifo: false }, owners).tables.ProcessedEvents,
   );
   const tableName = localTableNames.ProcessedEvents;
-  const all = [tableName, ...inboxes].map((name) => [name, ownTables.ProcessedEvents]);
-  await createTables(dynamodb, Object.fromEntries(all));
+  const inboxTables = [tableName, ...inboxes].map((name) => [name, ownTables.ProcessedEvents]);
+  await createTables(dynamodb, Object.fromEntries(inboxTables));
   const count = await copyReceipts({ dynamodb, tableName }, inboxes);
   if (count === 0) return;
   onProblem(
@@ -107,9 +110,9 @@ async function shareReceipts(
 const KEPT = "Here, its data stays until you start with --fresh.";
 
 /** Counts in queues of both kinds, because a queue can be FIFO in one run and not in the next. */
-const waitingIn = (queuesOf: (fifo: boolean) => readonly string[], aws: LocalAws): number =>
+const countWaiting = (listQueues: (fifo: boolean) => readonly string[], aws: LocalAws): number =>
   [false, true]
-    .flatMap(queuesOf)
+    .flatMap(listQueues)
     .flatMap((name) => Object.values(aws.messaging.inspect({ name })))
     .reduce((sum, count) => sum + count, 0);
 
@@ -121,7 +124,7 @@ function describeStandardQueues(
 ): string[] {
   return running.flatMap(({ name, fifo }) => {
     const { events } = messagingNames(namesOf({ name, fifo: false }, owners).prefix, false);
-    const waiting = waitingIn((isFifo) => (isFifo ? [] : [events]), aws);
+    const waiting = countWaiting((isFifo) => (isFifo ? [] : [events]), aws);
     if (!fifo || waiting === 0) return [];
     return `${name} uses FIFO, and its standard queue still has messages (${waiting}). To process them, start once without fifo.`;
   });
@@ -129,11 +132,11 @@ function describeStandardQueues(
 
 function describeVanishedComponent(
   name: string,
-  prefixOf: (fifo: boolean) => string,
+  getPrefix: (fifo: boolean) => string,
   aws: LocalAws,
 ): string {
-  const waiting = waitingIn((fifo) => {
-    const names = messagingNames(prefixOf(fifo), fifo);
+  const waiting = countWaiting((fifo) => {
+    const names = messagingNames(getPrefix(fifo), fifo);
     return [names.events, names.deadLetters, names.undelivered];
   }, aws);
   return `the component ${name} is no longer in the app. A deploy would delete its queues, with all waiting messages (here: ${waiting}). Its receipts, pending events and dead letters would be deleted too, or stay in tables that nothing reads. If you have renamed it, it would apply an old event again that a producer resends.`;
@@ -143,26 +146,26 @@ function describeVanishedComponent(
 function describeChanges(
   before: Declared,
   subscribers: ReadonlySet<string>,
-  now: Declared,
+  current: Declared,
   owners: Owners,
   aws: LocalAws,
 ): string[] {
-  const componentWith = (subscriber: string, declared: Declared) =>
+  const findComponent = (subscriber: string, declared: Declared) =>
     Object.keys(declared).find((name) => declared[name]?.includes(subscriber));
   const components = Object.keys(before)
-    .filter((name) => !Object.hasOwn(now, name))
+    .filter((name) => !Object.hasOwn(current, name))
     .map((name) => {
-      const prefixOf = (fifo: boolean) => namesOf({ name, fifo }, owners).prefix;
-      return `${describeVanishedComponent(name, prefixOf, aws)} ${KEPT}`;
+      const getPrefix = (fifo: boolean) => namesOf({ name, fifo }, owners).prefix;
+      return `${describeVanishedComponent(name, getPrefix, aws)} ${KEPT}`;
     });
-  const ofSubscribers = [...subscribers].flatMap((name) => {
-    const [from, to] = [componentWith(name, before), componentWith(name, now)];
-    const waiting = waitingIn((fifo) => [subscriberQueueName(name, fifo)], aws);
+  const subscriberChanges = [...subscribers].flatMap((name) => {
+    const [from, to] = [findComponent(name, before), findComponent(name, current)];
+    const waiting = countWaiting((fifo) => [subscriberQueueName(name, fifo)], aws);
     if (to === undefined) {
       return `the subscriber ${name} is no longer in the app. A deploy would delete its queue, with all waiting notifications (here: ${waiting}). Its receipts would be deleted too, or stay in a table that nothing reads. If you have renamed it, it would handle an old notification again that is sent again. ${KEPT}`;
     }
     if (from === undefined || from === to) return [];
     return `the subscriber ${name} belonged to ${from}, and now belongs to ${to}. A deploy would replace its queue, and delete all waiting notifications (here: ${waiting}). Its receipts would stay. The local system keeps both.`;
   });
-  return [...components, ...ofSubscribers];
+  return [...components, ...subscriberChanges];
 }

@@ -19,8 +19,9 @@ export function watchHandlers(
   let hasTwoConsumers = false;
   return {
     onStart(line: Started): void {
-      // One file can create the consumers of two components. Its process then logs both, and no line
-      // says which is the handler. A deploy does not reset this, or its first line would be compared.
+      // One file can create the consumers of two components. Its process then logs a start line for
+      // each, and no line says which consumer is the handler. So nothing is compared. A deploy does
+      // not reset this flag, because the first of the two lines would then be compared.
       const earlier = line.from === consumer ? started.get(consumer) : undefined;
       hasTwoConsumers ||=
         earlier?.definitions !== undefined &&
@@ -41,7 +42,7 @@ export function watchHandlers(
             .map(({ message, remedy }) => `Warning: subscriber ${shownAs}: ${message} ${remedy}`),
           ...notes.map((note) => `Note: subscriber ${shownAs}: ${describeNote(note)}`),
         ];
-        for (const one of lines) if (!printed.get(name)?.includes(one)) print(one);
+        for (const finding of lines) if (!printed.get(name)?.includes(finding)) print(finding);
         printed.set(name, lines);
       }
     },

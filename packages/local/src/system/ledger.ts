@@ -1,3 +1,5 @@
+// The ledger counts what happens to the messages of a local run: recorded, written twice,
+// published, lost. `--once` prints these counts as its summary.
 import { paginateScan, type ScanCommandInput } from "@aws-sdk/client-dynamodb";
 import { isJsonObject } from "@todoke/core/base/json";
 import { sleep } from "@todoke/core/base/time";
@@ -96,35 +98,41 @@ export function keepLedger(system: System) {
     async close(): Promise<Account> {
       const { messages } = deliveries;
       const outcomes = [...messages.values()].flat();
-      const having = (...kinds: string[]) => outcomes.filter((one) => kinds.includes(one.outcome));
-      const idsHaving = (...kinds: string[]) =>
-        new Set(having(...kinds).map(({ event_id = "" }) => event_id));
+      const withOutcome = (...kinds: string[]) =>
+        outcomes.filter((line) => kinds.includes(line.outcome));
+      const idsWithOutcome = (...kinds: string[]) =>
+        new Set(withOutcome(...kinds).map(({ event_id = "" }) => event_id));
       const topic = system.messaging.topicArn;
       const published = await system.notifications.byEvent(topic, writes.types);
       const waiting = await waitingEvents(system);
       const deadLetters = await readDeadLetters(system);
 
       const recorded = [...writes.recorded];
-      const known = writes.recorded.union(
-        idsHaving("sent", "published-only", "left-pending", "recorded"),
+      const recordedIds = writes.recorded.union(
+        idsWithOutcome("sent", "published-only", "left-pending", "recorded"),
       );
       // An external engine may know events from a run whose notifications this state folder lacks.
       const events = [
-        ...(system.dynamodb.kind === "external" ? known : known.union(idsHaving("skipped"))),
+        ...(system.dynamodb.kind === "external"
+          ? recordedIds
+          : recordedIds.union(idsWithOutcome("skipped"))),
       ];
       const missing = events.filter((id) => !published.has(id) && !waiting.has(id));
       // An earlier run may have published a duplicate on another topic, for example with --fifo.
-      const ofAllTopics = missing.length > 0 ? await system.notifications.byEvent() : published;
-      const unpublished = missing.filter((id) => known.has(id) || !ofAllTopics.has(id));
+      const publishedOnAnyTopic =
+        missing.length > 0 ? await system.notifications.byEvent() : published;
+      const unpublished = missing.filter(
+        (id) => recordedIds.has(id) || !publishedOnAnyTopic.has(id),
+      );
       const stored = await readInbox(system, unpublished);
       const hasNoNotification = (id: string) =>
         [id, receiptKey(id)].some((key) => stored.get(key)?.no_notification?.BOOL);
       const lostEvents = unpublished.filter((id) => !hasNoNotification(id));
       const open = deadLetters.filter(
-        (one) => one.isOpen && one.messageIds.some((id) => messages.has(id)),
+        (deadLetter) => deadLetter.isOpen && deadLetter.messageIds.some((id) => messages.has(id)),
       );
       const reasons = [...Map.groupBy(open, ({ reason }) => reason)]
-        .map(([reason, all]) => [reason, all.length] as const)
+        .map(([reason, sameReason]) => [reason, sameReason.length] as const)
         .toSorted(([, a], [, b]) => b - a);
       return {
         recorded: recorded.length,
@@ -138,10 +146,10 @@ export function keepLedger(system: System) {
         subscribers: countSubscribers(),
         pending: events.filter((id) => waiting.get(id) === "pending").length,
         parked: events.filter((id) => waiting.get(id) === "parked").length,
-        skipped: having("skipped").length,
-        superseded: idsHaving("superseded").difference(writes.recorded).size,
-        ignored: having("ignored").length,
-        rolledBack: having("rolled-back").length,
+        skipped: withOutcome("skipped").length,
+        superseded: idsWithOutcome("superseded").difference(writes.recorded).size,
+        ignored: withOutcome("ignored").length,
+        rolledBack: withOutcome("rolled-back").length,
         deadLetters: Object.fromEntries(reasons),
         letters: open.length,
         redriven: deliveries.redriven,
@@ -167,7 +175,7 @@ export const writesDeadLetters = (call: Call): boolean =>
 function watchWrites(system: System) {
   const inboxes = new Set(Object.keys(system.subscribers).map(inboxOf));
   const recorded = new Set<string>();
-  /** Of the recorded events, by id. */
+  /** The types of the recorded events, by event id. */
   const types = new Map<string, unknown>();
   const writtenTwice = new Set<string>();
   const handledTwice = new Set<string>();
@@ -224,8 +232,8 @@ function watchDeliveries(system: System) {
   onAccepted(system, ({ operation, parsed, responseBody, caller }) => {
     if (!operation.startsWith("SendMessage") || parsed.QueueUrl !== system.messaging.events.url)
       return;
-    const answer = parseBody("sqs", responseBody);
-    const sent = operation === "SendMessage" ? [answer] : recordsIn(answer.Successful);
+    const response = parseBody("sqs", responseBody);
+    const sent = operation === "SendMessage" ? [response] : recordsIn(response.Successful);
     for (const { MessageId } of sent) messages.set(String(MessageId), []);
     if (isSubscriber(caller)) seen.sentBySubscribers += sent.length;
     // A consumer can send too, for example in `load`.
@@ -233,14 +241,15 @@ function watchDeliveries(system: System) {
   });
   system.onOutcome((line) => {
     const { service, outcome, why, error, message_id } = line;
-    const who = service === "consumer" ? "consumer" : "subscriber";
-    if (isRetry(line)) seen.lastFailure[who] = [why, error].filter(Boolean).join(": ");
-    if (who === "subscriber" && (outcome === "done" || outcome === "skipped")) {
+    const functionKind = service === "consumer" ? "consumer" : "subscriber";
+    if (isRetry(line)) seen.lastFailure[functionKind] = [why, error].filter(Boolean).join(": ");
+    if (functionKind === "subscriber" && (outcome === "done" || outcome === "skipped")) {
       seen.handled.add(`${line.from} ${line.event_type} ${line.event_id}`);
     }
     if (line.claimed) seen.claimSeenAt = performance.now();
     if (messages.has(message_id)) addOutcome(messages, line);
-    if (who === "consumer" && (isRetry(line) || retries.has(message_id))) addOutcome(retries, line);
+    if (functionKind === "consumer" && (isRetry(line) || retries.has(message_id)))
+      addOutcome(retries, line);
   });
   return seen;
 }
@@ -248,19 +257,21 @@ function watchDeliveries(system: System) {
 function watchSubscribers(system: System): () => Account["subscribers"] {
   const lines: EventOutcome[] = [];
   system.onOutcome((line) => isSubscriber(line.from) && lines.push(line));
-  const accountOf = (name: string): SubscriberAccount => {
-    const having = (kind: string) =>
+  const buildAccount = (name: string): SubscriberAccount => {
+    const withOutcome = (kind: string) =>
       lines.filter(({ from, outcome }) => from === subscriberFunction(name) && outcome === kind);
-    const unhandled = having("no-handler");
+    const unhandled = withOutcome("no-handler");
     return {
-      handled: having("done").length,
-      skipped: having("skipped").length + unhandled.length,
+      handled: withOutcome("done").length,
+      skipped: withOutcome("skipped").length + unhandled.length,
       withoutHandler: [...new Set(unhandled.map(({ event_type = "" }) => event_type))].sort(),
     };
   };
-  const all = Object.entries(system.component.subscribers);
+  const subscribers = Object.entries(system.component.subscribers);
   return () =>
-    Object.fromEntries(all.map(([name, { shownAs = name }]) => [shownAs, accountOf(name)]));
+    Object.fromEntries(
+      subscribers.map(([name, { shownAs = name }]) => [shownAs, buildAccount(name)]),
+    );
 }
 
 const isRetry = ({ outcome }: EventOutcome): boolean => outcome === "given-back";
@@ -332,7 +343,7 @@ export async function readDeadLetters(
 
 /** The open undelivered notifications of all runs of this state folder. */
 export async function countUndelivered(system: System): Promise<number> {
-  // SQS has only moved them to a queue. The sweeper stores them as rows.
+  // SQS has only moved the undelivered notifications to a queue. The sweeper stores them as rows.
   if (system.messaging.oldestIn(system.messaging.undelivered)) await system.sweeper.run();
   return (await readDeadLetters(system, "undelivered")).filter(({ isOpen }) => isOpen).length;
 }

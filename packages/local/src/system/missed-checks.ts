@@ -1,5 +1,5 @@
-// A subscriber that a run leaves out gets none of its notifications. That is meant, so the sweeper
-// must not report them as missed in a later run.
+// A subscriber that a run leaves out gets none of that run's notifications. That is intended, so
+// the sweeper's check for missed notifications must not report them in a later run.
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import type { Clock } from "@todoke/core/base/time";
 import { saveMissedCheck } from "@todoke/core/ops/missed-checks";
@@ -13,7 +13,8 @@ import { inboxOf } from "../lambda/environment.ts";
 
 /**
  * Starts a new check for each subscriber that the last run did not have. Deleting the old one is not
- * enough: the sweeper would look back to its previous run, and `--once` can end without one.
+ * enough: the sweeper would look back to its previous run, and `--once` can end without a run of
+ * the sweeper.
  *
  * Call it before this run's inboxes are registered.
  */

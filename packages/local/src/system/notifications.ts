@@ -7,7 +7,10 @@ import {
   type SQSClient,
 } from "@aws-sdk/client-sqs";
 
-/** Every notification that the topic delivered, as a subscriber of the local system's own saw it. */
+/**
+ * Every notification that the topic delivered. The local system subscribes a queue of its own to
+ * the topic to see them.
+ */
 export type Notifications = ReturnType<typeof collectNotifications>;
 
 /**
@@ -27,7 +30,7 @@ export function collectNotifications(sqs: SQSClient, QueueUrl: string, file: str
         MaxNumberOfMessages: 10,
         WaitTimeSeconds: 1,
         MessageSystemAttributeNames: ["SentTimestamp"],
-        // Short, so that the next run gets them soon if this one is killed.
+        // Short, so that the next run gets the messages soon if this run is killed.
         VisibilityTimeout: 5,
       });
       const { Messages = [] } = await sqs.send(command);

@@ -53,7 +53,7 @@ export function withCopies<T>(items: readonly T[], deliveries: number): T[] {
   return placed.toSorted((a, b) => a.place - b.place).map(({ item }) => item);
 }
 
-function shuffled<T>(items: readonly T[]): T[] {
+function shuffle<T>(items: readonly T[]): T[] {
   const placed = items.map((item) => ({ item, place: Math.random() }));
   return placed.toSorted((a, b) => a.place - b.place).map(({ item }) => item);
 }
@@ -85,19 +85,21 @@ export function startDemo({
   const demo: Demo = {
     on: true,
     async send({ count, duplicate_share, malformed_share }) {
-      const all = Array.from({ length: count }, () => {
+      const generated = Array.from({ length: count }, () => {
         number += 1;
         return source.message(number, clock.now(), Math.random);
       });
-      const bad = Math.round(count * malformed_share);
-      const duplicates = Math.min(Math.round(count * duplicate_share), count - bad);
+      const malformedCount = Math.round(count * malformed_share);
+      const duplicates = Math.min(Math.round(count * duplicate_share), count - malformedCount);
       const messages = [
-        ...all.slice(0, bad).map((one) => source.malformed(one, Math.random)),
-        ...all.slice(bad),
-        ...all.slice(bad, bad + duplicates),
+        ...generated
+          .slice(0, malformedCount)
+          .map((message) => source.malformed(message, Math.random)),
+        ...generated.slice(malformedCount),
+        ...generated.slice(malformedCount, malformedCount + duplicates),
       ];
-      await sendMessages(clients.sqs, messaging.events.url, shuffled(messages));
-      return { messages: messages.length, duplicates, malformed: bad };
+      await sendMessages(clients.sqs, messaging.events.url, shuffle(messages));
+      return { messages: messages.length, duplicates, malformed: malformedCount };
     },
     async stop() {
       stopping.abort();
@@ -109,7 +111,8 @@ export function startDemo({
     for (;;) {
       const pause = PACE.pauseMilliseconds * (0.5 + Math.random());
       await wait(pause, undefined, { signal: stopping.signal }).catch(() => {});
-      // A subscriber's rate can be compared with the topic's only if a run has seen its earlier total.
+      // Wait for the sweeper before the first message. A subscriber's rate can be compared with the
+      // topic's only if a run of the sweeper has seen its earlier total.
       if (number === 0) await Promise.race([sweeper.idle(), stopped]);
       if (stopping.signal.aborted) return;
       const duplicate_share = Math.random() < PACE.duplicate_share ? 1 : 0;

@@ -11,7 +11,7 @@ import type { CloudWatch } from "../engines/cloudwatch.ts";
 import { createTables, deleteExpired } from "../engines/tables.ts";
 import { type RunningComponent, registerSubscriberInboxes } from "./component.ts";
 
-interface Whole {
+interface SystemParts {
   readonly aws: LocalAws;
   readonly components: readonly RunningComponent[];
   readonly tables: Tables;
@@ -21,7 +21,7 @@ interface Whole {
 }
 
 /** Deletes expired rows, as DynamoDB's TTL does. @returns the number of rows */
-export async function expire({ aws, components, tables, clock }: Whole): Promise<number> {
+export async function expire({ aws, components, tables, clock }: SystemParts): Promise<number> {
   const { dynamodb } = aws.clients;
   // On AWS the migration has weeks before a row expires. A moved clock must not overtake it.
   for (const { names } of components) {
@@ -43,23 +43,26 @@ export async function expire({ aws, components, tables, clock }: Whole): Promise
 }
 
 /** Deletes every row and message, and resets the clock. */
-export async function reset(whole: Whole): Promise<void> {
-  const { components, tables } = whole;
-  const { clients, messaging } = whole.aws;
-  const sources = components.flatMap((one) => [one.consumer, ...Object.values(one.subscribers)]);
+export async function reset(system: SystemParts): Promise<void> {
+  const { components, tables } = system;
+  const { clients, messaging } = system.aws;
+  const sources = components.flatMap((component) => [
+    component.consumer,
+    ...Object.values(component.subscribers),
+  ]);
   for (const source of sources) await messaging.withShortPolls(source.pause());
   for (const { sweeper } of components) await sweeper.idle();
   const queues = components.flatMap(({ aws }) => {
     const { events, deadLetters, undelivered, notifications, subscriberQueues } = aws.messaging;
     return [events, deadLetters, undelivered, notifications, ...Object.values(subscriberQueues)];
   });
-  for (const queue of new Map(queues.map((one) => [one.name, one])).values()) {
+  for (const queue of new Map(queues.map((queue) => [queue.name, queue])).values()) {
     await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: queue.url }));
     messaging.forgetSentIds(queue);
   }
   for (const { notifications } of components) notifications.forget();
-  whole.cloudWatch.metrics.forget();
-  whole.clock.reset();
+  system.cloudWatch.metrics.forget();
+  system.clock.reset();
   // Recreating a table is much faster than deleting its rows.
   for (const TableName of Object.keys(tables)) {
     await clients.dynamodb.send(new DeleteTableCommand({ TableName }));
@@ -67,7 +70,7 @@ export async function reset(whole: Whole): Promise<void> {
   await createTables(clients.dynamodb, tables);
   for (const component of components) await registerSubscriberInboxes(component);
   // The processes hold counters of the deleted events in memory.
-  whole.killAll();
+  system.killAll();
   for (const { lambdaApi } of components) lambdaApi.reset();
   for (const source of sources) source.resume();
 }

@@ -4,7 +4,10 @@ import { isConsumer } from "../lambda/functions.ts";
 
 const REPEAT_MILLISECONDS = 30_000;
 
-/** What happens to the messages at which a chain of events was stopped. */
+/**
+ * Handles the messages at which Lambda's loop detection has stopped a chain of events (see
+ * `chains.ts`), and tells the user.
+ */
 export function watchStoppedChains(onProblem: (problem: string) => void) {
   const reportedAt = new Map<string, number>();
   return {
@@ -23,7 +26,7 @@ export function watchStoppedChains(onProblem: (problem: string) => void) {
       chain: Chain,
     ) {
       for (const message of messages) message.countReceives(maxAttempts);
-      const problem = explain(functionName, chain);
+      const problem = describeStoppedChain(functionName, chain);
       if (Date.now() - (reportedAt.get(problem) ?? 0) < REPEAT_MILLISECONDS) return;
       reportedAt.set(problem, Date.now());
       onProblem(problem);
@@ -31,10 +34,11 @@ export function watchStoppedChains(onProblem: (problem: string) => void) {
   };
 }
 
-function explain(functionName: string, chain: Chain): string {
-  const inWords = (name: string) => `the ${name.replace("-", " ")}`;
+function describeStoppedChain(functionName: string, chain: Chain): string {
+  const formatFunctionName = (name: string) => `the ${name.replace("-", " ")}`;
   const others = [...chain.keys()].filter((name) => name !== functionName).toSorted();
-  const through = others.length > 0 ? `, through ${others.map(inWords).join(" and ")}` : "";
+  const through =
+    others.length > 0 ? `, through ${others.map(formatFunctionName).join(" and ")}` : "";
   const result = isConsumer(functionName) ? "a dead letter (too_many_receives)" : "undelivered";
-  return `Stopped a chain of events that has invoked ${inWords(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Each message of that batch becomes ${result}. A batch shares one count, so steady traffic can cause this too. See "Chains that Todoke cannot count" in docs/subscribers.md.`;
+  return `Stopped a chain of events that has invoked ${formatFunctionName(functionName)} ${MAX_INVOCATIONS} times${through}. Lambda stops it too, because it looks like a loop. Each message of that batch becomes ${result}. A batch shares one count, so steady traffic can cause this too. See "Chains that Todoke cannot count" in docs/subscribers.md.`;
 }

@@ -109,7 +109,7 @@ export interface System extends LocalAws, RunningComponent {
 /**
  * Starts the whole system. If a step fails, everything started before it is stopped.
  *
- * @returns it as the app's first component sees it
+ * @returns the system as the app's first component sees it
  * @throws UsageError for what the user can fix, or EADDRINUSE for a port
  */
 export async function startSystem(settings: SystemSettings): Promise<System> {
@@ -123,7 +123,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   cleanup.defer(() => state.release());
   const starting: Starting = { app, settings, state, own };
   const bundleDirectory = state.path("bundles");
-  const bundle = (some: App = app) => bundler(functionsOf(some), bundleDirectory);
+  const bundle = (appToBundle: App = app) => bundler(functionsOf(appToBundle), bundleDirectory);
   const bundling = bundle();
   // Runs while the engines start. Its failure is thrown where it is awaited below.
   bundling.catch(() => {});
@@ -161,7 +161,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   warnOfMissingExports(app, bundles, onProblem);
 
   const routes = own(await openRoutes(app.routes ?? {}, onProblem, settings.routePort));
-  const postgres = await startDatabase(starting, sourcesOf(routes.urls, prepared), bundles);
+  const postgres = await startDatabase(starting, collectSources(routes.urls, prepared), bundles);
   const functions = createFunctions({
     bundles,
     aws,
@@ -169,11 +169,11 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     bundleDirectory,
     onProblem,
     app: postgres.app,
-    links: linksOf(prepared),
+    links: buildComponentLinks(prepared),
     async bundleAgain() {
       const built = await bundle();
       warnOfTableNames(built);
-      for (const one of prepared) one.onBundled();
+      for (const component of prepared) component.onBundled();
       return built;
     },
     onDeployed(built) {
@@ -205,8 +205,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   own(routes);
 
   const started = cleanup.move();
-  const whole = { aws, components: running, tables, clock, cloudWatch, killAll: functions.killAll };
-  return viewOfFirst(running, {
+  const parts = { aws, components: running, tables, clock, cloudWatch, killAll: functions.killAll };
+  return createComponentViews(running, {
     settings,
     state,
     tables,
@@ -219,8 +219,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     cloudWatch,
     deploy: functions.deploy,
     log: log.write,
-    expire: () => expire(whole),
-    reset: () => reset(whole),
+    expire: () => expire(parts),
+    reset: () => reset(parts),
     stop: () => aws.messaging.withShortPolls(started.disposeAsync()),
   });
 }
@@ -238,12 +238,13 @@ async function startEngines(
   { app, settings, state, own }: Starting,
   owners: Owners,
 ): Promise<LocalAws> {
-  const queuesOf = (one: Component) => queueOptions(one, componentsOf(app), owners);
+  const toQueueOptions = (component: Component) =>
+    buildQueueOptions(component, componentsOf(app), owners);
   const aws = own(
     await startAws({
       ...settings,
-      ...queuesOf(app),
-      others: app.otherComponents?.map(queuesOf),
+      ...toQueueOptions(app),
+      others: app.otherComponents?.map(toQueueOptions),
       directory: state.directory,
       onEngine: state.rememberEngine,
     }),
@@ -261,12 +262,12 @@ async function prepareTables(
 ): Promise<{ tables: Tables; linked: Tables }> {
   const { onProblem } = settings;
   const { clients } = aws;
-  const ofComponents = componentTables(app, earlierRuns.owners);
-  const needed = { ...app.tables, ...subscriberInboxes(app) };
-  await createTables(clients.dynamodb, { ...ofComponents, ...needed }, onProblem);
+  const todokeTables = listComponentTables(app, earlierRuns.owners);
+  const needed = { ...app.tables, ...listSubscriberInboxes(app) };
+  await createTables(clients.dynamodb, { ...todokeTables, ...needed }, onProblem);
   /** These have their link's name. */
   const linked = { ...(await createOtherTables(aws, app, onProblem)), ...needed };
-  const tables = { ...ofComponents, ...linked };
+  const tables = { ...todokeTables, ...linked };
   await earlierRuns.catchUp(aws, onProblem);
   await storeRows(clients.dynamodb, tables, settings.rows ?? [], onProblem);
   if (settings.fresh && aws.dynamodb.kind === "external") {
@@ -297,8 +298,8 @@ async function prepareComponents(
       names: namesOf(toNamed(component), owners),
       functionNames: ownFunctionsOf(component, app),
     };
-    const one = await prepareComponent(parts, shared);
-    prepared.push(one);
+    const preparedComponent = await prepareComponent(parts, shared);
+    prepared.push(preparedComponent);
     if (index === 0) {
       state.rememberEnvironment({
         ...handlerEnvironment(
@@ -306,29 +307,34 @@ async function prepareComponents(
           gateway.endpointFor("operator"),
           linked,
           app,
-          one.names.tables,
+          preparedComponent.names.tables,
         ),
-        AWS_ENDPOINT_URL_LAMBDA: one.lambdaApi.url,
+        AWS_ENDPOINT_URL_LAMBDA: preparedComponent.lambdaApi.url,
       });
     }
-    one.rememberLink();
+    preparedComponent.rememberLink();
   }
   return prepared;
 }
 
-/** The error of one build for all does not say whose function has failed. So each is built alone. */
+/**
+ * The error of one build for all components does not say whose function has failed. So each
+ * component is built alone.
+ */
 async function throwIfOtherFails(app: App, bundle: (app: App) => Promise<Bundles>): Promise<void> {
-  for (const one of app.otherComponents ?? []) {
-    await bundle({ ...app, ...one, otherComponents: [] }).catch((cause: unknown) => {
-      throw new OtherComponentFailed(nameOf(one), cause);
+  for (const component of app.otherComponents ?? []) {
+    await bundle({ ...app, ...component, otherComponents: [] }).catch((cause: unknown) => {
+      throw new OtherComponentFailed(nameOf(component), cause);
     });
   }
 }
 
-const sourcesOf = (urls: System["routes"], prepared: readonly PreparedComponent[]): Sources =>
+const collectSources = (urls: System["routes"], prepared: readonly PreparedComponent[]): Sources =>
   Object.assign(
     Object.fromEntries(Object.entries(urls).map(([name, url]) => [`route.${name}`, url])),
-    ...prepared.map((one) => messagingSources(nameOf(one.component), one.aws.messaging)),
+    ...prepared.map((component) =>
+      messagingSources(nameOf(component.component), component.aws.messaging),
+    ),
   );
 
 /** Provides Postgres, if the app needs it. The `app` of the result has the values of `sources` too. */
@@ -345,16 +351,16 @@ async function startDatabase(
       directory: state.path("pglite"),
     }),
   );
-  const unknown = describeLateValues(
+  const lateValuesNote = describeLateValues(
     [functionsOf(postgres.app), postgres.app.routes ?? {}].flatMap(Object.values),
   );
-  if (unknown) settings.onProblem(unknown);
+  if (lateValuesNote) settings.onProblem(lateValuesNote);
   state.rememberSources(sources);
   state.rememberDatabase(postgres.database);
   return postgres;
 }
 
-function linksOf(
+function buildComponentLinks(
   prepared: readonly PreparedComponent[],
 ): Record<string, ReturnType<typeof componentLink>> {
   const links = prepared.map(({ component, aws, names }) => [
@@ -370,12 +376,12 @@ async function startComponents(
   functions: Functions,
 ): Promise<RunningComponent[]> {
   const running: RunningComponent[] = [];
-  for (const one of prepared) {
+  for (const component of prepared) {
     try {
-      running.push(await one.start(functions));
+      running.push(await component.start(functions));
     } catch (error) {
-      if (one.component === app || !(error instanceof UsageError)) throw error;
-      throw new OtherComponentFailed(nameOf(one.component), error);
+      if (component.component === app || !(error instanceof UsageError)) throw error;
+      throw new OtherComponentFailed(nameOf(component.component), error);
     }
   }
   return running;
@@ -391,9 +397,9 @@ function checkAndWatch(
   // already running could log the first event before the consumer does.
   const checkAtStart = () => {
     for (const { component, checkHandlers } of running) {
-      const all = Object.keys(component.subscribers);
-      const filtered = all.filter((name) => component.subscribers[name]?.types);
-      void checkHandlers(settings.watch && settings.onMismatch ? all : filtered);
+      const names = Object.keys(component.subscribers);
+      const filtered = names.filter((name) => component.subscribers[name]?.types);
+      void checkHandlers(settings.watch && settings.onMismatch ? names : filtered);
     }
   };
   checkAtStart();
@@ -409,19 +415,20 @@ function checkAndWatch(
 type Common = Omit<System, keyof LocalAws | keyof RunningComponent | "components" | "killed"> &
   Pick<System, "stop">;
 
-function viewOfFirst(running: readonly RunningComponent[], common: Common): System {
-  const views: System[] = running.map((one) => ({
-    ...one.aws,
-    ...one,
+/** Creates one `System` for each component. @returns that of the first component */
+function createComponentViews(running: readonly RunningComponent[], common: Common): System {
+  const views: System[] = running.map((component) => ({
+    ...component.aws,
+    ...component,
     ...common,
     get components() {
       return views;
     },
     get killed() {
-      return one.countKilled();
+      return component.countKilled();
     },
     reset() {
-      one.faults.clear();
+      component.faults.clear();
       return common.reset();
     },
   }));
@@ -434,12 +441,17 @@ const toNamed = (component: Component) => ({
   fifo: component.fifo === true,
 });
 
-function queueOptions(one: Component, all: readonly Component[], owners: Owners): QueueOptions {
-  const topicOf = (component: Component) => component.sharesTopicWith ?? nameOf(component);
-  const named = toNamed(one);
+function buildQueueOptions(
+  component: Component,
+  components: readonly Component[],
+  owners: Owners,
+): QueueOptions {
+  const topicOwnerOf = (other: Component) => other.sharesTopicWith ?? nameOf(other);
+  const named = toNamed(component);
   const { prefix, tables } = namesOf(named, owners);
-  const onTopic = all.filter(
-    (other) => topicOf(other) === topicOf(one) && toNamed(other).fifo === named.fifo,
+  const onTopic = components.filter(
+    (other) =>
+      topicOwnerOf(other) === topicOwnerOf(component) && toNamed(other).fifo === named.fifo,
   );
   const [first, second] = onTopic.map(toNamed);
   return {
@@ -447,13 +459,13 @@ function queueOptions(one: Component, all: readonly Component[], owners: Owners)
     fifo: named.fifo,
     visibilitySeconds: limits.visibilitySeconds,
     maxReceives: limits.maxReceives,
-    subscribers: one.subscribers,
+    subscribers: component.subscribers,
     sharedTopic: first && second && { prefix: namesOf(first, owners).prefix, ops: tables.Ops },
   };
 }
 
-function componentTables(app: App, owners: Owners): Tables {
-  const all = componentsOf(app).flatMap((component) => {
+function listComponentTables(app: App, owners: Owners): Tables {
+  const entries = componentsOf(app).flatMap((component) => {
     const { tables } = namesOf(toNamed(component), owners);
     return [
       [tables.ProcessedEvents, ownTables.ProcessedEvents],
@@ -461,15 +473,15 @@ function componentTables(app: App, owners: Owners): Tables {
       [tables.TodokeDeadLetters, ownTables.TodokeDeadLetters],
     ];
   });
-  return Object.fromEntries(all);
+  return Object.fromEntries(entries);
 }
 
-function subscriberInboxes(app: App): Tables {
+function listSubscriberInboxes(app: App): Tables {
   const names = componentsOf(app).flatMap(({ subscribers }) => Object.keys(subscribers));
   return Object.fromEntries(names.map((name) => [inboxOf(name), subscriberInbox]));
 }
 
-/** @returns those that exist now */
+/** @returns the app's `otherTables` that exist now */
 async function createOtherTables(
   { clients }: LocalAws,
   { otherTables = {} }: App,
@@ -499,9 +511,14 @@ function watchTableNames({ generatedNames = [] }: App, onProblem: (problem: stri
   };
 }
 
-/** A failed start of a subscriber is reported only with its first notification. */
+/**
+ * Warns at the start, because a subscriber's failed start is otherwise reported only with its first
+ * notification.
+ */
 function warnOfMissingExports(app: App, bundles: Bundles, onProblem: (problem: string) => void) {
-  const subscribers = componentsOf(app).flatMap((one) => Object.entries(one.subscribers));
+  const subscribers = componentsOf(app).flatMap((component) =>
+    Object.entries(component.subscribers),
+  );
   for (const [name, { module, export: handler = "handler" }] of subscribers) {
     const { exports = [] } = bundles[subscriberFunction(name)] ?? {};
     if (exports.length === 0 || exports.includes(handler)) continue;
@@ -513,6 +530,6 @@ function warnOfMissingExports(app: App, bundles: Bundles, onProblem: (problem: s
 
 const withSources = (app: App, sources: Sources): App =>
   changeComponents(
-    changeAppFunctions(app, (one) => fillIn(one, sources)),
+    changeAppFunctions(app, (appFunction) => fillIn(appFunction, sources)),
     ({ sweeper }) => ({ sweeper: fillIn(sweeper, sources) }),
   );
