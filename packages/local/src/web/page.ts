@@ -6,7 +6,8 @@ import { messageOf } from "../base/usage-error.ts";
 import { escapeXml } from "../faults/wire.ts";
 
 /**
- * Serves the page as the deployed function does, or a placeholder while there is no build.
+ * Serves the dashboard's page as the deployed function does, or a placeholder while there is no
+ * build.
  *
  * @param building resolves to the folder of the built page
  */
@@ -14,20 +15,20 @@ export function servePage(
   building: Promise<string>,
   log: ApiContext["log"],
 ): (request: Request) => Response | Promise<Response> {
-  let answer: (request: Request) => Response | Promise<Response> = () =>
-    placeholder(503, RELOAD, STARTING);
+  let respond: (request: Request) => Response | Promise<Response> = () =>
+    createPlaceholder(503, RELOAD, STARTING);
   building.then(
     (folder) => {
-      answer = createHost(log).route("/", createPage(folder)).fetch;
+      respond = createHost(log).route("/", createPage(folder)).fetch;
     },
     (error: unknown) => {
-      answer = createHost(log).all("*", (http) => {
+      respond = createHost(log).all("*", (http) => {
         http.error = new Error(`The page could not be built: ${messageOf(error)}`);
-        return placeholder(500, "", `${FAILED}<pre>${escapeXml(messageOf(error))}</pre>`);
+        return createPlaceholder(500, "", `${FAILED}<pre>${escapeXml(messageOf(error))}</pre>`);
       }).fetch;
     },
   );
-  return (request) => answer(request);
+  return (request) => respond(request);
 }
 
 /** The dashboard's colours. Its own styles are not built yet. */
@@ -41,7 +42,7 @@ pre { white-space: pre-wrap; overflow-wrap: anywhere }`;
 
 const POLICY = `default-src 'none'; style-src 'sha256-${createHash("sha256").update(STYLE).digest("base64")}'; frame-ancestors 'none'`;
 
-const placeholder = (status: number, head: string, body: string): Response =>
+const createPlaceholder = (status: number, head: string, body: string): Response =>
   new Response(
     `<!doctype html><html lang="en"><meta charset="utf-8"><meta name="viewport" content="width=device-width, initial-scale=1">${head}<title>Todoke</title><style>${STYLE}</style><main><h1>Todoke</h1>${body}</main>`,
     {

@@ -22,7 +22,7 @@ const QUEUE_MILLISECONDS = 15_000;
 const SWEEP_MILLISECONDS = 20_000;
 
 const timeLeft = () => WAIT_MILLISECONDS;
-const after = (milliseconds: number) =>
+const resolveAfter = (milliseconds: number) =>
   new Promise<undefined>((resolve) => setTimeout(() => resolve(undefined), milliseconds).unref());
 
 /** The attribute has `%` and characters such as 𠮷 percent-encoded. */
@@ -63,7 +63,8 @@ export async function refuseDemoEvent(
     caller: isConsumer,
     fault: { kind: "fail-entries", entries: (entry) => isChosen(eventIdOf(entry)) },
   });
-  const isRefused = (one: EventOutcome) => one.outcome === "left-pending" && isChosen(one.event_id);
+  const isRefused = (line: EventOutcome) =>
+    line.outcome === "left-pending" && isChosen(line.event_id);
   return sendUntil(isRefused, demo, system).finally(rule.remove);
 }
 
@@ -74,17 +75,19 @@ async function sendUntil(
   system: System,
 ): Promise<string | undefined> {
   const end = Date.now() + QUEUE_MILLISECONDS;
-  const found = Promise.withResolvers<string | undefined>();
-  const forget = system.onOutcome((one) => isWanted(one) && found.resolve(one.event_id));
+  const eventIdFound = Promise.withResolvers<string | undefined>();
+  const removeListener = system.onOutcome(
+    (line) => isWanted(line) && eventIdFound.resolve(line.event_id),
+  );
   try {
     await demo.send({ count: 1, duplicate_share: 0, malformed_share: 0 });
-    const eventId = await Promise.race([found.promise, after(WAIT_MILLISECONDS)]);
-    // It can be an event of the continuous traffic, which sends some twice. A copy that is still in
-    // the queue would publish the pending event before the sweeper does.
+    const eventId = await Promise.race([eventIdFound.promise, resolveAfter(WAIT_MILLISECONDS)]);
+    // The event can be one of the continuous demo traffic, which sends some events twice. A copy
+    // that is still in the queue would publish the pending event before the sweeper does.
     if (eventId !== undefined) await waitForEmptyQueue(system, end);
     return eventId;
   } finally {
-    forget();
+    removeListener();
   }
 }
 
@@ -133,8 +136,8 @@ export async function findSentEvent(context: OperationsContext): Promise<string 
 }
 
 /**
- * After a longer move, an event that the consumer is publishing would be due too, and the overview
- * would report the sweeper as late.
+ * The longest move of the clock in one step. After a longer move, an event that the consumer is
+ * publishing would be due too, and the overview would report the sweeper as late.
  */
 const STEP_SECONDS = limits.sweepGraceSeconds - 5;
 
@@ -152,21 +155,21 @@ export async function sweepWhenDue(
 ): Promise<"busy" | undefined> {
   if (due_at === undefined || parked_at !== undefined) return undefined;
   const secondsLeft = () => Math.ceil((Date.parse(due_at) - system.clock.now()) / 1_000);
-  const sources = system.components.flatMap((one) => [
-    one.consumer,
-    ...Object.values(one.subscribers),
+  const sources = system.components.flatMap((component) => [
+    component.consumer,
+    ...Object.values(component.subscribers),
   ]);
-  const others = system.components.filter((one) => one !== system);
-  const end = after(SWEEP_MILLISECONDS).then(() => "late" as const);
+  const others = system.components.filter((component) => component !== system);
+  const end = resolveAfter(SWEEP_MILLISECONDS).then(() => "late" as const);
   for (;;) {
     while (secondsLeft() > 0 && sources.some(({ underWay }) => underWay > 0)) {
-      if ((await Promise.race([after(20), end])) === "late") return "busy";
+      if ((await Promise.race([resolveAfter(20), end])) === "late") return "busy";
     }
     if (secondsLeft() > 0) system.moveClock(Math.min(secondsLeft(), STEP_SECONDS));
     const isDue = secondsLeft() <= 0;
-    // The clock is theirs too, so without a run their sweepers would look late.
+    // The other components share the clock, so without a run their sweepers would look late.
     for (const { sweeper } of others) sweeper.run().catch(() => {});
-    // A failed run leaves the row pending, and the answer shows that.
+    // A failed run leaves the row pending, and the API's response shows that.
     const run = await Promise.race([system.sweeper.run().catch(() => undefined), end]);
     if (isDue || run === "late" || run?.kind !== "returned") return undefined;
   }

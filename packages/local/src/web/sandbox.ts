@@ -38,26 +38,27 @@ export function createSandbox(
 ): Sandbox {
   const { clock, faults } = system;
   let settings = { ...healthy, crash_share: crashShare };
-  for (const rule of rulesOf(settings, system)) faults.add(rule);
-  const made = () => {
+  for (const rule of buildFaultRules(settings, system)) faults.add(rule);
+  const requireDemo = () => {
     if (demo) return demo;
     const detail = "This app has no demo events. Send your own with POST /sandbox/messages.";
     throw new ApiProblem("not_found", { detail });
   };
-  const view = async (eventId: string) => toEvent(await readEvent(eventId, context), clock.now());
+  const readEventView = async (eventId: string) =>
+    toEvent(await readEvent(eventId, context), clock.now());
   /** What would keep the sweeper from sending, or SNS from refusing only one notification. */
   const findObstacle = async () => {
-    if (rulesOf(settings, system).length > 0) return "faults";
+    if (buildFaultRules(settings, system).length > 0) return "faults";
     const { paused } = await context.runs.readFlags(() => 10_000, clock.now());
     return paused ? "sweeper_paused" : undefined;
   };
-  const clockAhead = () => Math.round(clock.aheadMilliseconds / 1_000);
+  const clockAheadSeconds = () => Math.round(clock.aheadMilliseconds / 1_000);
   const read = () => ({
     ...settings,
     has_demo: demo !== undefined,
     refuse_republishes: demo === undefined || system.component.fifo === true,
     demo_events: demo?.on ?? false,
-    clock_ahead_seconds: clockAhead(),
+    clock_ahead_seconds: clockAheadSeconds(),
     processes_killed: system.killed,
   });
   return {
@@ -65,13 +66,13 @@ export function createSandbox(
     async change({ demo_events, ...change }) {
       if (demo && demo_events !== undefined) demo.on = demo_events;
       // Settings that are left out keep their value.
-      const given = Object.entries(change).filter(([, value]) => value !== undefined);
-      settings = { ...settings, ...Object.fromEntries(given) };
+      const changedEntries = Object.entries(change).filter(([, value]) => value !== undefined);
+      settings = { ...settings, ...Object.fromEntries(changedEntries) };
       faults.clear();
-      for (const rule of rulesOf(settings, system)) faults.add(rule);
+      for (const rule of buildFaultRules(settings, system)) faults.add(rule);
       return read();
     },
-    send: (body) => made().send(body),
+    send: (body) => requireDemo().send(body),
     async sendMessages(bodies) {
       const { clients, messaging } = system;
       await sendMessages(clients.sqs, messaging.events.url, bodies.map(toMessage));
@@ -82,11 +83,11 @@ export function createSandbox(
       const runs = system.components.map(({ sweeper }) => sweeper.run());
       await Promise.race([Promise.allSettled(runs), wait(5_000)]);
       const rows_deleted = await system.expire();
-      return { clock_ahead_seconds: clockAhead(), rows_deleted };
+      return { clock_ahead_seconds: clockAheadSeconds(), rows_deleted };
     },
     async stopEvent(name) {
       const by = { name, reason: "Create a stopped event in the sandbox" };
-      const eventId = await refuseDemoEvent(made(), by, system, context);
+      const eventId = await refuseDemoEvent(requireDemo(), by, system, context);
       if (eventId === undefined) throw new Error("No event was recorded within 10 s");
       await context.backlog.stop(
         [await readEvent(eventId, context)],
@@ -102,18 +103,18 @@ export function createSandbox(
       if (demo) {
         if (system.lambdaApi.isPaused) return { obstacle: "consumer_paused" };
         const eventId = await refuseDemoEvent(demo, by, system, context);
-        return eventId ? { event: await view(eventId) } : { obstacle: "not_recorded" };
+        return eventId ? { event: await readEventView(eventId) } : { obstacle: "not_recorded" };
       }
       const eventId = await findSentEvent(context);
       if (eventId === undefined) return { obstacle: "no_event" };
       await refuseSentEvent(eventId, by, system, context);
-      return { event: await view(eventId) };
+      return { event: await readEventView(eventId) };
     },
     async recover(eventId) {
       const row = await readEvent(eventId, context);
-      const known = row.status === "pending" ? await findObstacle() : undefined;
-      const obstacle = known ?? (await sweepWhenDue(row, system));
-      return { event: await view(eventId), obstacle };
+      const settingsObstacle = row.status === "pending" ? await findObstacle() : undefined;
+      const obstacle = settingsObstacle ?? (await sweepWhenDue(row, system));
+      return { event: await readEventView(eventId), obstacle };
     },
     async reset() {
       settings = healthy;
@@ -124,7 +125,7 @@ export function createSandbox(
 }
 
 /** The faults to inject. The first rule that applies decides, so a refusal is not delayed. */
-function rulesOf(settings: typeof healthy, { kill }: System): readonly Rule[] {
+function buildFaultRules(settings: typeof healthy, { kill }: System): readonly Rule[] {
   const { slow_publish_ms: milliseconds, conflict_share, crash_share } = settings;
   const publish = { operation: "PublishBatch" };
   const transact = { operation: "TransactWriteItems", caller: isConsumer };

@@ -25,7 +25,7 @@ type Token = ReturnType<typeof createToken>;
 /** The address of each component's dashboard. They start one after the other, on any free port. */
 const urls = new WeakMap<Component, string>();
 
-const dashboardsBeside = (system: System): NonNullable<Me["other_dashboards"]> =>
+const listOtherDashboards = (system: System): NonNullable<Me["other_dashboards"]> =>
   system.components.flatMap(({ component }) => {
     const url = urls.get(component);
     return url && component !== system.component ? { component: nameOf(component), url } : [];
@@ -38,7 +38,10 @@ export interface WebOptions {
   readonly auth: "none" | "token";
   /** Another dashboard of this system, whose tokens this one accepts. */
   readonly tokensOf?: { readonly made: readonly Token[] } | undefined;
-  /** The first share of the consumer's batches in which the sandbox kills it. @default 0 */
+  /**
+   * The initial share of the consumer's batches in which the sandbox kills the consumer, from 0 to
+   * 1. @default 0
+   */
   readonly crashShare?: number;
   /** The first of these that is free; 0 is any. */
   readonly ports: readonly number[];
@@ -75,10 +78,10 @@ export async function startWeb(options: WebOptions) {
     },
     oldestMessage: async (url) => system.cloudWatch.oldestMessage(url.split("/").at(-1) ?? ""),
     sandbox: createSandbox(system, demo, context, crashShare),
-    otherDashboards: () => dashboardsBeside(system),
+    otherDashboards: () => listOtherDashboards(system),
     log,
   });
-  const show = servePage(page, log);
+  const respondWithPage = servePage(page, log);
   const app = createHost(log)
     // As CloudFront does.
     .use(compress())
@@ -86,7 +89,7 @@ export async function startWeb(options: WebOptions) {
       const { pathname } = new URL(req.url);
       if (isCrossSite(req.header()))
         return new Response("Requests from other sites are refused.\n", { status: 403 });
-      return /^\/api(\/|$)/.test(pathname) ? api.fetch(req.raw, env) : show(req.raw);
+      return /^\/api(\/|$)/.test(pathname) ? api.fetch(req.raw, env) : respondWithPage(req.raw);
     });
   const server = createAdaptorServer({ fetch: app.fetch }) as Server; // Without options it speaks HTTP/1.
   const port = await listen(server, ports);
