@@ -10,33 +10,35 @@ export interface AcknowledgedEntry extends BatchEntry {
 
 /** Collects the entries that SNS accepted, in order, even if its response was lost. */
 export function watchAcknowledged() {
-  const all: AcknowledgedEntry[] = [];
+  const entries: AcknowledgedEntry[] = [];
   return {
-    all,
+    all: entries,
     get ids() {
-      return all.map(({ eventId }) => eventId);
+      return entries.map(({ eventId }) => eventId);
     },
     /** How often each event was published. */
     counts: () => {
       const counts: Record<string, number> = {};
-      for (const { eventId } of all) counts[eventId] = (counts[eventId] ?? 0) + 1;
+      for (const { eventId } of entries) counts[eventId] = (counts[eventId] ?? 0) + 1;
       return counts;
     },
     clear: () => {
-      all.length = 0;
+      entries.length = 0;
     },
     listener: (call: Call) => {
-      all.push(...acknowledgedIn(call));
+      entries.push(...parseAcknowledged(call));
       return pass;
     },
   };
 }
 
-function acknowledgedIn(call: Call): AcknowledgedEntry[] {
+function parseAcknowledged(call: Call): AcknowledgedEntry[] {
   if (call.operation !== "PublishBatch" || call.phase !== "response") return [];
-  const answer = call.responseBody.toString("utf8");
+  const responseXml = call.responseBody.toString("utf8");
   const pattern = /<Id>([^<]*)<\/Id><MessageId>([^<]*)<\/MessageId>/g;
-  const messageIds = new Map([...answer.matchAll(pattern)].map(([, id, message]) => [id, message]));
+  const messageIds = new Map(
+    [...responseXml.matchAll(pattern)].map(([, id, message]) => [id, message]),
+  );
   return publishEntries(call).flatMap((entry, index) => {
     const messageId = messageIds.get(entry.id);
     if (messageId === undefined) return [];

@@ -23,9 +23,9 @@ export interface ApiWorldOptions {
 }
 
 /**
- * Starts the API and a consumer on real engines behind the gateway, with a token for each role. Time
- * passes only if the test raises `time.ahead`, or if the code sleeps. Each request, send and batch
- * takes one millisecond.
+ * Starts a test world (the fixture that a test file shares) with the API and a consumer on real
+ * engines behind the gateway, with a token for each role. Time passes only if the test raises
+ * `time.ahead`, or if the code sleeps. Each request, send and batch takes one millisecond.
  */
 export async function startApiWorld({ fifo = false, database, tables }: ApiWorldOptions = {}) {
   const world = await startWorld({ fifo, checksConsumer: true, ...(tables && { tables }) });
@@ -38,7 +38,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
     time.ahead += milliseconds;
     await time.meanwhile();
   };
-  const contextOf = (caller: string) => {
+  const createContext = (caller: string) => {
     const { dynamodb, sns, sqs } = createFunctionClients(gateway.endpointFor(caller), 1);
     sqs.middlewareStack.add(
       (next) => async (args) => {
@@ -55,7 +55,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
   const log: LogLine[] = [];
   const fallbacks: string[] = [];
   const context: ApiContext = {
-    ...contextOf("api"),
+    ...createContext("api"),
     access: createAccess(
       { mode: "token", stage: "test", tokens: JSON.stringify(tokens.map(({ hashed }) => hashed)) },
       clock,
@@ -93,19 +93,19 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
       },
       body: JSON.stringify(body),
     };
-    const answer = await api.request(`http://todoke.example/api/v1${path}`, init, {
+    const response = await api.request(`http://todoke.example/api/v1${path}`, init, {
       lambdaContext,
     });
     return {
-      status: answer.status,
-      headers: answer.headers,
-      body: JSON.parse(await answer.text()),
+      status: response.status,
+      headers: response.headers,
+      body: JSON.parse(await response.text()),
     };
   }
 
   /** May do everything. The clients of `context` have only the API's permissions. */
-  const owner = contextOf("test");
-  const consumer = contextOf("consumer");
+  const owner = createContext("test");
+  const consumer = createContext("consumer");
   const { process: processRecords } = wireConsumer({ ...consumer, database });
 
   return {
@@ -121,7 +121,7 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
     app,
     ask,
     get: async (path: string, as: Role = "operator") => (await ask(`GET ${path}`, { as })).body,
-    /** Follows `next_cursor`, and returns the body of every answer. */
+    /** Follows `next_cursor`, and returns the body of every response. */
     async allPages(path: string, as: Role = "operator") {
       const pages = [];
       for (let next = path; ; ) {
@@ -150,7 +150,9 @@ export async function startApiWorld({ fifo = false, database, tables }: ApiWorld
         );
         if (Messages.length === 0) return results;
         tick();
-        const records = Messages.map((one) => toRecord(one, messaging.events.arn) as QueueRecord);
+        const records = Messages.map(
+          (message) => toRecord(message, messaging.events.arn) as QueueRecord,
+        );
         const { events, failedMessageIds } = await processRecords(records, () => 60_000);
         results.push(...events);
         for (const { MessageId = "", ReceiptHandle } of Messages) {

@@ -1,4 +1,5 @@
-// What takes seconds to create, and is the same for many tests.
+// A cache on disk for things that take seconds to create and are the same for many tests, such as
+// bundles.
 import { hash, randomUUID } from "node:crypto";
 import {
   existsSync,

@@ -3,20 +3,21 @@ import { vi } from "vitest";
 import { now } from "./domain.ts";
 import { shiftDate } from "./shift-date.ts";
 
-let frozenFor = 0;
+let freezeCount = 0;
 
 /**
  * Stops `Date` in this process at `now`. SQS's engine runs here too, so its times are fixed as well, and
  * no visibility timeout ends by itself.
  *
- * @returns the function that restores the real clock, when all who have frozen it are done
+ * @returns the function that restores the real clock, once every caller of `freezeDate` has called
+ * it
  */
 export function freezeDate(): () => void {
-  if (frozenFor === 0) vi.setSystemTime(now);
-  frozenFor += 1;
+  if (freezeCount === 0) vi.setSystemTime(now);
+  freezeCount += 1;
   return () => {
-    frozenFor -= 1;
-    if (frozenFor === 0) vi.useRealTimers();
+    freezeCount -= 1;
+    if (freezeCount === 0) vi.useRealTimers();
   };
 }
 

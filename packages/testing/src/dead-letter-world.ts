@@ -62,19 +62,19 @@ export async function startDeadLetterWorld(options: ApiWorldOptions = {}) {
   /** Posts as an admin while the consumer is running. */
   async function post(path: string, body: object) {
     time.meanwhile = world.process;
-    const answer = await world.ask(`POST ${path}`, {
+    const response = await world.ask(`POST ${path}`, {
       as: "admin",
       body: { reason: "a test", ...body },
     });
     time.meanwhile = async () => undefined;
-    return answer.body;
+    return response.body;
   }
 
   /** Answers an invocation as the consumer's handler answers a dry run. */
   const lambda = Object.assign(new LambdaClient(), {
     async send({ input }: InvokeCommand) {
-      const answer = await dryRun(JSON.parse(String(input.Payload)), () => 30_000, world.processor);
-      return { Payload: { transformToString: () => JSON.stringify(answer) } };
+      const result = await dryRun(JSON.parse(String(input.Payload)), () => 30_000, world.processor);
+      return { Payload: { transformToString: () => JSON.stringify(result) } };
     },
   });
 

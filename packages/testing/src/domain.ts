@@ -55,7 +55,7 @@ const orderPlaced = defineEvent({
     OrderRow.create({
       order_id: order.orderId,
       event_id: eventId,
-      total: totalOf(order),
+      total: computeTotal(order),
       freight: order.freight,
       ship_to: order.shipTo,
     }),
@@ -65,14 +65,14 @@ const orderPlaced = defineEvent({
     body: {
       order_id: order.orderId,
       customer_id: order.customerId,
-      total: totalOf(order),
+      total: computeTotal(order),
       currency: order.currency,
     },
     attributes: { currency: order.currency },
   }),
 });
 
-const totalOf = ({ lines, freight }: z.infer<typeof Order>) =>
+const computeTotal = ({ lines, freight }: z.infer<typeof Order>) =>
   lines.reduce((sum, line) => sum + line.quantity * line.unitPrice, freight);
 
 /** An order of one line: 2 × 1,800 and 550 freight, 4,150 yen in all. */
@@ -154,8 +154,8 @@ const probe = defineEvent({
   },
   write: (payload, { eventId }) => {
     breakAt(payload, "write");
-    const one = { params: () => paramsOf(payload, eventId) };
-    return payload.twice ? [one, one] : [one];
+    const write = { params: () => buildPutParams(payload, eventId) };
+    return payload.twice ? [write, write] : [write];
   },
   notify: (payload) => {
     breakAt(payload, "notify");
@@ -167,7 +167,7 @@ const probe = defineEvent({
   },
 });
 
-function paramsOf(payload: Probe, eventId: string) {
+function buildPutParams(payload: Probe, eventId: string) {
   breakAt(payload, "params");
   return {
     TableName: "Orders",
@@ -191,8 +191,8 @@ export const events = [orderPlaced, uploaded, counted, moved, probe, probeAgain]
 export const typeOf = () => "order.placed";
 export const registry = createRegistry(events, { typeOf });
 
-let messages = 0;
+let messageCount = 0;
 
 /** A message with an id of its own. */
 export const message = (body: string | object, options: RecordOptions = {}) =>
-  queueRecord(body, { messageId: `message-${++messages}`, ...options });
+  queueRecord(body, { messageId: `message-${++messageCount}`, ...options });

@@ -11,7 +11,10 @@ import type { ContentHit, EraseItem } from "@todoke/operations/contract";
 import { expect } from "vitest";
 import { startDeadLetterWorld } from "./dead-letter-world.ts";
 
-/** The world of dead letters with the subscriber Mailer, and the steps that tests of erasing share. */
+/**
+ * Starts the test world of dead letters with the subscriber Mailer, and adds the steps that tests
+ * of erasing personal data share.
+ */
 export async function startErasingWorld({ fifo = false } = {}) {
   const world = await startDeadLetterWorld({ fifo });
   const { sqs, sns, topicArn: TopicArn } = world.owner;
@@ -27,27 +30,30 @@ export async function startErasingWorld({ fifo = false } = {}) {
     const hits: ContentHit[] = [];
     let cursor: string | undefined;
     do {
-      const answer = await world.ask("POST /erase/search", {
+      const response = await world.ask("POST /erase/search", {
         as: "admin",
         body: { value, cursor },
       });
-      expect(answer.status).toBe(200);
-      hits.push(...answer.body.items);
-      cursor = answer.body.next_cursor;
+      expect(response.status).toBe(200);
+      hits.push(...response.body.items);
+      cursor = response.body.next_cursor;
     } while (cursor !== undefined);
     return hits;
   }
 
-  const requestErase = (items: readonly Partial<EraseItem>[], more: object = {}) =>
-    world.ask("POST /erase", { as: "admin", body: { items, reason: "Request 1042", ...more } });
+  const requestErase = (items: readonly Partial<EraseItem>[], extraFields: object = {}) =>
+    world.ask("POST /erase", {
+      as: "admin",
+      body: { items, reason: "Request 1042", ...extraFields },
+    });
 
   return {
     ...world,
     search,
     requestErase,
     /** @returns the outcome of each item */
-    async erase(items: readonly Partial<EraseItem>[], more: object = {}): Promise<string[]> {
-      const { status, body } = await requestErase(items, more);
+    async erase(items: readonly Partial<EraseItem>[], extraFields: object = {}): Promise<string[]> {
+      const { status, body } = await requestErase(items, extraFields);
       expect(status).toBe(200);
       return body.items.map(({ outcome }: { outcome: string }) => outcome);
     },

@@ -1,4 +1,5 @@
-// Facts for `judge`, and what the page and the alerts make of them.
+// Test inputs for `judge`, which decides the overview's problems from facts about the system.
+// `createAlerts` gives the alerts for such an overview.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
@@ -53,7 +54,7 @@ export interface QueueState extends Partial<QueueContent> {
   readonly rows?: readonly RetryRow[];
 }
 
-/** By default it is empty, and its function has just finished something. */
+/** By default the queue is empty, and its function has just finished something. */
 export const queueAt = (
   now: number,
   { rows = [], ...content }: QueueState = {},
@@ -123,20 +124,20 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
 
 /** @returns a function for each run of the sweeper, which returns the alerts of that run */
 export function createAlerts(stored: KnownCauses = {}) {
-  let known = stored;
+  let knownCauses = stored;
   let time = 0;
   const format = formatOf({ name: "" }, () => time);
   return (
-    whole: c.Overview,
+    fullOverview: c.Overview,
     now: number,
     closedGroups: Seen["closedGroups"] = new Map(),
     unread = { dead_letter: false, undelivered: false },
   ) => {
     time = now;
-    const overview = forRole(c.Overview, whole, "viewer");
+    const overview = forRole(c.Overview, fullOverview, "viewer");
     const openGroups = new Map(overview.groups.map((group) => [group.id, group]));
     const cards = cardsOf(overview, format);
-    const plan = planAlerts(known, {
+    const plan = planAlerts(knownCauses, {
       overview,
       cards,
       openGroups,
@@ -146,7 +147,7 @@ export function createAlerts(stored: KnownCauses = {}) {
       unread,
       now,
     });
-    known = plan.alerts.reduce(withSent, plan.problems);
+    knownCauses = plan.alerts.reduce(withSent, plan.problems);
     return plan.alerts;
   };
 }

@@ -19,7 +19,8 @@ import {
 import { createCounters } from "@todoke/core/telemetry/counters";
 import { order } from "./domain.ts";
 
-// Writes many rows directly, which is much faster than sending their messages.
+// Fills tables for tests. It writes many rows directly, which is much faster than sending their
+// messages.
 
 /** The inbox row of a sent order. */
 export function sentRow(event_id: string, customer_id = "C-42", at = Date.now()) {
@@ -126,7 +127,7 @@ export function retry(
   return { row: retryRow(reader, columns.message_id), columns };
 }
 
-/** Writes them as the consumer and the subscribers do. */
+/** Writes retry rows as the consumer and the subscribers do. */
 export async function putRetries(dynamodb: DynamoDBClient, retries: readonly RetryUpdate[]) {
   // One instance writes only so many rows in a minute.
   for (const batch of inBatches(retries, { maxEntries: 1_000 })) {
@@ -137,7 +138,7 @@ export async function putRetries(dynamodb: DynamoDBClient, retries: readonly Ret
   }
 }
 
-/** The same rows after a first attempt, written in batches. */
+/** Writes retry rows as they are after a first attempt, in batches. */
 export const putManyRetries = (dynamodb: DynamoDBClient, retries: readonly RetryUpdate[]) =>
   putRows(
     dynamodb,

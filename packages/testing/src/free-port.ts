@@ -3,10 +3,13 @@ import { createServer } from "node:http";
 import { close, listen } from "@todoke/local/base/server";
 
 const PORTS_PER_WORKER = 1_000;
-/** 20,000 to 31,999. For port 0, Linux chooses from 32,768 up, and macOS and Windows from 49,152. */
-const first = 20_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 12) * PORTS_PER_WORKER;
+/**
+ * Each test worker has its own range within 20,000 to 31,999. For port 0, Linux chooses from 32,768
+ * up, and macOS and Windows from 49,152.
+ */
+const firstPort = 20_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 12) * PORTS_PER_WORKER;
 /** Random, because another test run on this machine has workers with the same numbers. */
-let next = randomInt(PORTS_PER_WORKER);
+let nextOffset = randomInt(PORTS_PER_WORKER);
 
 /**
  * A port on 127.0.0.1 for a process that listens later. Each call returns another one.
@@ -15,7 +18,10 @@ let next = randomInt(PORTS_PER_WORKER);
  * of the tests, and `todoke start` needs seconds before it listens.
  */
 export async function freePort(): Promise<number> {
-  const candidates = Array.from({ length: 10 }, () => first + (next++ % PORTS_PER_WORKER));
+  const candidates = Array.from(
+    { length: 10 },
+    () => firstPort + (nextOffset++ % PORTS_PER_WORKER),
+  );
   const probe = createServer();
   const port = await listen(probe, candidates);
   await close(probe);

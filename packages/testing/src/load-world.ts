@@ -11,7 +11,10 @@ const tables = {
   Rows: { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } },
 } as const;
 
-/** A world whose tests bring their own definitions. */
+/**
+ * Starts a test world (core on local engines, see `world.ts`) for tests that bring their own event
+ * definitions. The definitions write to the table `Rows`.
+ */
 export async function startLoadWorld(options: WorldOptions = {}) {
   const world = await startWorld({ ...options, tables });
   const time = { now };
@@ -63,4 +66,6 @@ export async function startLoadWorld(options: WorldOptions = {}) {
 
 /** The reason of each dead letter or retry, and otherwise the outcome. */
 export const summary = (outcomes: readonly Outcome[]): string[] =>
-  outcomes.map((one) => ("reason" in one ? one.reason : "why" in one ? one.why : one.kind));
+  outcomes.map((outcome) =>
+    "reason" in outcome ? outcome.reason : "why" in outcome ? outcome.why : outcome.kind,
+  );

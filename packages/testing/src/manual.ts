@@ -11,9 +11,9 @@ export function block(name: string, start: string): string {
     // A block in a list is indented.
     ([, indent, code = ""]) => code.replace(new RegExp(`^${indent}`, "gm"), ""),
   );
-  const found = blocks.find((code) => code.startsWith(start));
-  if (found === undefined) throw new Error(`docs/${name} has no block that starts with ${start}`);
-  return found;
+  const match = blocks.find((code) => code.startsWith(start));
+  if (match === undefined) throw new Error(`docs/${name} has no block that starts with ${start}`);
+  return match;
 }
 
 export function writeInto(app: string, file: string, text: string): void {

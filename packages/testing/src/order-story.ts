@@ -1,4 +1,5 @@
-// Events of every kind that concern the order O-1001. Only the first has that id.
+// Test data: events of every kind that concern the order O-1001. Only the first event has O-1001 as
+// its event id.
 import { defineEvent, unlessSuperseded } from "@todoke/core";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import { createRegistry } from "@todoke/core/definition/event";
@@ -14,7 +15,7 @@ const schema = z.object({ customerId: z.string(), id: z.string(), orderId: z.str
 type Write = (payload: z.infer<typeof schema>) => WriteInput[];
 
 /** An event type without a notification. */
-const quiet = (type: string, write: Write) =>
+const defineQuietEvent = (type: string, write: Write) =>
   defineEvent({ type, schema, eventId: ({ id }) => id, write });
 
 const table = {
@@ -24,12 +25,14 @@ const table = {
 export const storyTables = { ...tables, Parcels: table, Labels: table };
 
 const TableName = "Parcels";
-const keyOf = (orderId: string, sk: string) => ({ pk: `ORDER#${orderId}`, sk });
+const buildKey = (orderId: string, sk: string) => ({ pk: `ORDER#${orderId}`, sk });
 
-const eventsOf = (pool: Pool) => [
+const defineStoryEvents = (pool: Pool) => [
   ...usual,
-  quiet("parcel.packed", ({ orderId }) => [{ Put: { TableName, Item: keyOf(orderId, "PARCEL") } }]),
-  quiet("stock.reserved", ({ orderId }) => [
+  defineQuietEvent("parcel.packed", ({ orderId }) => [
+    { Put: { TableName, Item: buildKey(orderId, "PARCEL") } },
+  ]),
+  defineQuietEvent("stock.reserved", ({ orderId }) => [
     {
       Update: {
         TableName,
@@ -39,19 +42,21 @@ const eventsOf = (pool: Pool) => [
       },
     },
   ]),
-  quiet("cart.emptied", ({ orderId }) => [{ Delete: { TableName, Key: keyOf(orderId, "CART") } }]),
-  quiet("parcel.repacked", ({ orderId }) => [
+  defineQuietEvent("cart.emptied", ({ orderId }) => [
+    { Delete: { TableName, Key: buildKey(orderId, "CART") } },
+  ]),
+  defineQuietEvent("parcel.repacked", ({ orderId }) => [
     unlessSuperseded({
       Put: {
         TableName,
-        Item: keyOf(orderId, "PARCEL"),
+        Item: buildKey(orderId, "PARCEL"),
         ConditionExpression: "attribute_not_exists(pk)",
       },
     }),
   ]),
   // The consumer does not know the key of this table.
-  quiet("label.printed", ({ orderId }) => [
-    { Put: { TableName: "Labels", Item: keyOf(orderId, "LABEL") } },
+  defineQuietEvent("label.printed", ({ orderId }) => [
+    { Put: { TableName: "Labels", Item: buildKey(orderId, "LABEL") } },
   ]),
   defineEvent({
     type: "points.granted",
@@ -68,7 +73,7 @@ const eventsOf = (pool: Pool) => [
   }),
 ];
 
-const about = (type: string, id: string) => ({
+const createBody = (type: string, id: string) => ({
   type,
   data: { customerId: "C-42", id, orderId: "O-1001" },
 });
@@ -84,19 +89,20 @@ export async function tellOrderStory(host: Omit<ConsumerHost, "registry">): Prom
 
   const consumer = wireConsumer({
     ...host,
-    registry: createRegistry(eventsOf(pool)),
+    registry: createRegistry(defineStoryEvents(pool)),
     tableKeys: { Orders: ["order_id"], Parcels: ["pk", "sk"] },
   });
   const bodies = [
     { type: "order.placed", data: order("O-1001") },
-    about("parcel.packed", "packed-1"),
-    about("stock.reserved", "reserved-1"),
-    about("cart.emptied", "emptied-1"),
-    about("parcel.repacked", "superseded-1"),
-    about("label.printed", "label-1"),
-    about("points.granted", "points-1"),
-    about("points.granted", "points-for-O-1001-again"),
-    // Two dead letters, whose customer comes first. Only the first has a definition.
+    createBody("parcel.packed", "packed-1"),
+    createBody("stock.reserved", "reserved-1"),
+    createBody("cart.emptied", "emptied-1"),
+    createBody("parcel.repacked", "superseded-1"),
+    createBody("label.printed", "label-1"),
+    createBody("points.granted", "points-1"),
+    createBody("points.granted", "points-for-O-1001-again"),
+    // Two dead letters. In both, the customer's id comes before the order's. Only `order.refunded`
+    // has a definition.
     { type: "order.refunded", data: { customerId: "C-42", orderId: "O-1001", yen: "all" } },
     { type: "order.rated", data: { customerId: "C-42", orderId: "O-1001" } },
   ];

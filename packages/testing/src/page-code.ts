@@ -1,3 +1,4 @@
+// Joins the code blocks of the manual's pages into one module, so that tests can run the recipes.
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { BusinessWrite, EventType, RegistryOptions } from "@todoke/core/definition/event";
@@ -51,7 +52,10 @@ export async function loadRecipes(): Promise<Recipes> {
   try {
     await writeFile(join(folder, "page.ts"), code);
     const recipes = await import(join(folder, "page.ts"));
-    return { ...recipes, events: Object.values<EventType>(recipes).filter((one) => "read" in one) };
+    return {
+      ...recipes,
+      events: Object.values<EventType>(recipes).filter((exported) => "read" in exported),
+    };
   } finally {
     await rm(folder, { recursive: true });
   }

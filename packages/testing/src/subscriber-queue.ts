@@ -13,15 +13,23 @@ import type { startDeadLetterWorld } from "./dead-letter-world.ts";
 
 export type World = Awaited<ReturnType<typeof startDeadLetterWorld>>;
 
-let queues = 0;
+let queueCount = 0;
 
-/** Subscribes a queue as `subscribe` does, for this test. */
-export async function subscribe(world: World, name: string, more = {}, Attributes = {}) {
+/**
+ * Creates a subscriber's queue and inbox as the SST component's `subscribe` does, and subscribes
+ * the queue until the current test ends.
+ */
+export async function subscribe(world: World, name: string, extraTags = {}, Attributes = {}) {
   const { sqs, sns, topicArn: TopicArn, fifo, dynamodb } = world.owner;
-  queues += 1;
-  const inbox = `${name}${queues}Inbox`;
-  const QueueName = `${name}${queues}${fifo ? ".fifo" : ""}`;
-  const tags = { "todoke:subscriber": name, "todoke:inbox": inbox, "todoke:ops": "Ops", ...more };
+  queueCount += 1;
+  const inbox = `${name}${queueCount}Inbox`;
+  const QueueName = `${name}${queueCount}${fifo ? ".fifo" : ""}`;
+  const tags = {
+    "todoke:subscriber": name,
+    "todoke:inbox": inbox,
+    "todoke:ops": "Ops",
+    ...extraTags,
+  };
   const { QueueUrl = "" } = await sqs.send(
     new CreateQueueCommand({
       QueueName,
@@ -49,7 +57,7 @@ export async function subscribe(world: World, name: string, more = {}, Attribute
     },
     take,
     unsubscribe,
-    /** As its function does before its first batch. */
+    /** Stores the subscriber's name in `Ops`, as its function does before its first batch. */
     storeName: (report = {}) =>
       world.rows.put("Ops", {
         kind: kinds.subscriberProgress.kind,

@@ -56,7 +56,10 @@ export interface WorldOptions {
   readonly checksConsumer?: boolean;
 }
 
-/** Core on real local engines, behind the gateway, with a fixed clock and without real sleeps. */
+/**
+ * Starts a "world" for tests: core on real local engines, with a fixed clock and without real
+ * sleeps. Calls go through the gateway, a proxy that counts them and injects faults.
+ */
 export async function startWorld(options: WorldOptions = {}) {
   const { fifo = false, registry = testDomain.registry, tables = testDomain.tables } = options;
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
@@ -147,7 +150,10 @@ export async function startWorld(options: WorldOptions = {}) {
   };
 }
 
-/** Clients that refuse a call without a timeout: if it hangs, the whole batch is delivered again. */
+/**
+ * Creates clients that refuse a call without a timeout. If such a call hung, SQS would deliver the
+ * whole batch again.
+ */
 export function strictClients(endpoint: string, maxAttempts?: number) {
   const clients = createFunctionClients(endpoint, maxAttempts);
   for (const [name, client] of Object.entries(clients)) {
@@ -172,14 +178,14 @@ export function rowsBehind(client: DynamoDBClient) {
     (await documents.send(new GetCommand({ TableName, Key, ConsistentRead: true }))).Item;
   const remove = (TableName: string, Key: Row) =>
     documents.send(new DeleteCommand({ TableName, Key }));
-  const itemsOf = async (pages: AsyncIterable<{ Items?: Row[] | undefined }>) =>
+  const collectItems = async (pages: AsyncIterable<{ Items?: Row[] | undefined }>) =>
     (await Array.fromAsync(pages)).flatMap(({ Items = [] }) => Items);
   return {
     documents,
     get,
     delete: remove,
     put: (TableName: string, Item: Row) => documents.send(new PutCommand({ TableName, Item })),
-    all: (TableName: string) => itemsOf(paginateScan({ client: documents }, { TableName })),
+    all: (TableName: string) => collectItems(paginateScan({ client: documents }, { TableName })),
     async clear(...names: (keyof typeof ownTables)[]) {
       for (const name of names) await clearTable(client, name);
     },
@@ -187,12 +193,12 @@ export function rowsBehind(client: DynamoDBClient) {
     order: (order_id: string) => get("Orders", { order_id }),
     putInbox: (Item: Row) => documents.send(new PutCommand({ TableName: "ProcessedEvents", Item })),
     putOrder: (Item: Row) => documents.send(new PutCommand({ TableName: "Orders", Item })),
-    /** As DynamoDB does some time after a row's ttl. */
+    /** Deletes an inbox row, as DynamoDB does some time after the row's ttl. */
     expire: (event_id: string) => remove("ProcessedEvents", { event_id }),
     /** All that an index lists in one of its partitions. */
     async listed(index: "pending" | "timeline", partition: string): Promise<readonly Row[]> {
       const { hashKey } = ownTables.ProcessedEvents.globalIndexes[index];
-      return itemsOf(
+      return collectItems(
         paginateQuery(
           { client: documents },
           {
