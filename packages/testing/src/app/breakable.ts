@@ -4,18 +4,19 @@ import { createSubscriber } from "@todoke/functions/create-subscriber";
 import { handler } from "./consumer.ts";
 import { firstRecord } from "./first-record.ts";
 
-// The file `FAULT_FILE` names what is wrong with these functions.
+// A consumer and a subscriber that tests can break. The file `FAULT_FILE` names what is wrong with
+// these functions.
 
-const has = (fault: string) => readFileSync(process.env.FAULT_FILE ?? "", "utf8") === fault;
+const hasFault = (fault: string) => readFileSync(process.env.FAULT_FILE ?? "", "utf8") === fault;
 
-if (has("throws at its start")) throw new ReferenceError("Stripe is not defined");
+if (hasFault("throws at its start")) throw new ReferenceError("Stripe is not defined");
 
 /** Its wrapper reads `Records[0]`. */
 export const consumer: typeof handler = async (event, ...rest) => {
   const body = JSON.parse(firstRecord(event).body);
-  if (has("needs a real message")) JSON.parse(body.Message);
+  if (hasFault("needs a real message")) JSON.parse(body.Message);
   const result = await handler(event, ...rest);
-  return has("drops the result") ? undefined : result;
+  return hasFault("drops the result") ? undefined : result;
 };
 
 const subscriber = createSubscriber({
@@ -25,13 +26,13 @@ const subscriber = createSubscriber({
 });
 
 export async function mailer(...[event, context]: Parameters<typeof subscriber>) {
-  if (has("returns nothing")) return undefined;
-  if (has("drops the result")) return void (await subscriber(event, context));
-  if (!has("writes a row for Records[0]")) return subscriber(event, context);
+  if (hasFault("returns nothing")) return undefined;
+  if (hasFault("drops the result")) return void (await subscriber(event, context));
+  if (!hasFault("writes a row for Records[0]")) return subscriber(event, context);
   // The subscriber reads a queue, so its records are those of SQS.
   const record = firstRecord<object>(event) as { messageId: string };
   const Item = { event_id: { S: record.messageId } };
   return new DynamoDBClient().send(new PutItemCommand({ TableName: "MailerInbox", Item }));
 }
 
-if (has("has three parameters")) Object.defineProperty(mailer, "length", { value: 3 });
+if (hasFault("has three parameters")) Object.defineProperty(mailer, "length", { value: 3 });

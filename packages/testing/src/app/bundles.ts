@@ -15,13 +15,13 @@ import { root } from "../root.ts";
  */
 export const cachedBundler: typeof bundleFunctions = async (functions, outDirectory) => {
   await shareCompileCache(outDirectory);
-  const shared: Record<string, Bundle> = {};
-  const own: Record<string, FunctionCode> = {};
+  const sharedBundles: Record<string, Bundle> = {};
+  const unshared: Record<string, FunctionCode> = {};
   for (const [name, code] of Object.entries(functions)) {
-    if (isShared(code)) shared[name] = await bundleOnce(code.module);
-    else own[name] = { ...code, nodejs: code.nodejs ?? { plugins } };
+    if (isShared(code)) sharedBundles[name] = await bundleOnce(code.module);
+    else unshared[name] = { ...code, nodejs: code.nodejs ?? { plugins } };
   }
-  return { ...shared, ...(await bundleFunctions(own, outDirectory)) };
+  return { ...sharedBundles, ...(await bundleFunctions(unshared, outDirectory)) };
 };
 
 const plugins = join(import.meta.dirname, "shared-libraries.ts");
@@ -50,16 +50,16 @@ const getSourceHash = (): string => (firstHash ??= hashSources());
 async function bundleOnce(module: string): Promise<Bundle> {
   const name = join("bundles", relative(root, module));
   // The source map names its files from the current folder.
-  const folder = await createOnce(name, [process.cwd(), getSourceHash()], async (empty) => {
-    const { code } = await bundleFunctions({ code: { module } }, empty);
+  const folder = await createOnce(name, [process.cwd(), getSourceHash()], async (emptyFolder) => {
+    const { code } = await bundleFunctions({ code: { module } }, emptyFolder);
     // Otherwise the changed code would be kept, and used again after the change is undone.
     if (hashSources() !== getSourceHash())
       throw new Error("A source file has changed since the tests began. Run them again.");
-    writeFileSync(join(empty, "bundle.json"), JSON.stringify(code));
+    writeFileSync(join(emptyFolder, "bundle.json"), JSON.stringify(code));
   });
   const bundle: Bundle = JSON.parse(readFileSync(join(folder, "bundle.json"), "utf8"));
-  const inCache = (file: string) => join(folder, "code", basename(file));
-  return { ...bundle, file: inCache(bundle.file), outputs: bundle.outputs.map(inCache) };
+  const toCachePath = (file: string) => join(folder, "code", basename(file));
+  return { ...bundle, file: toCachePath(bundle.file), outputs: bundle.outputs.map(toCachePath) };
 }
 
 /** A system keeps Node's compile cache beside its bundles. With this link, its first start is fast too. */

@@ -35,7 +35,7 @@ export interface Code {
   readonly modules?: Readonly<Record<string, string>>;
 }
 
-const fromSources = (code: string): string =>
+const rewriteImports = (code: string): string =>
   code
     .replace(
       '{ createConsumer } from "todoke"',
@@ -45,19 +45,19 @@ const fromSources = (code: string): string =>
     .replace('"todoke"', '"@todoke/core/definition/event"');
 
 /** `counts(NAME)` is a handler that adds one to `times` in the row `NAME EVENT_ID` of Orders. */
-export function createChangingApp(first: Code) {
+export function createChangingApp(initialCode: Code) {
   const folder = mkdtempSync(join(import.meta.dirname, ".changing-"));
-  const moduleOf = (name: string) => ({ module: join(folder, `${name}.ts`) });
+  const toFunctionCode = (name: string) => ({ module: join(folder, `${name}.ts`) });
   function write({ events, modules = {}, ...subscribers }: Code): void {
     for (const [name, code] of Object.entries(modules))
-      writeFileSync(moduleOf(name).module, fromSources(code));
+      writeFileSync(toFunctionCode(name).module, rewriteImports(code));
     const save = (name: string, call: string) =>
-      writeFileSync(moduleOf(name).module, `${START}export const handler = ${call};`);
+      writeFileSync(toFunctionCode(name).module, `${START}export const handler = ${call};`);
     if (events) save("consumer", `createConsumer({ events: [${events}] })`);
     for (const [name, options] of Object.entries(subscribers))
       save(name, `createSubscriber({ ${options} })`);
   }
-  write(first);
+  write(initialCode);
   return {
     write,
     /** @param subscribers their settings in `subscribe` */
@@ -68,9 +68,12 @@ export function createChangingApp(first: Code) {
         ...app.tables,
         Billing: { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } },
       },
-      consumer: moduleOf("consumer"),
+      consumer: toFunctionCode("consumer"),
       subscribers: Object.fromEntries(
-        Object.entries(subscribers).map(([name, more]) => [name, { ...moduleOf(name), ...more }]),
+        Object.entries(subscribers).map(([name, settings]) => [
+          name,
+          { ...toFunctionCode(name), ...settings },
+        ]),
       ),
     }),
     remove: () => rmSync(folder, { recursive: true }),

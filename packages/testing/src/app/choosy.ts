@@ -1,3 +1,4 @@
+// The subscribers of `choosyApp` in app.ts. Each handles only some event types.
 import type { NotificationHandler } from "@todoke/core/subscriber/subscriber";
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 

@@ -1,3 +1,4 @@
+// The consumer of the tests' own app, `app` in app.ts.
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { events, typeOf } from "../domain.ts";
 

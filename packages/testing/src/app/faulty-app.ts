@@ -11,7 +11,7 @@ import { app } from "./app.ts";
 export function useFaultyApp() {
   const directory = mkdtempSync(join(tmpdir(), "todoke-faults-"));
   afterAll(() => rmSync(directory, { recursive: true }));
-  const faulty = (name: string) => ({
+  const toFaultyFunction = (name: string) => ({
     module: join(import.meta.dirname, "faulty.ts"),
     export: name,
     environment: { FAULT_FILE: join(directory, name) },
@@ -20,8 +20,8 @@ export function useFaultyApp() {
   return {
     app: {
       ...app,
-      consumer: faulty("consumer"),
-      subscribers: { Mailer: faulty("mailer") },
+      consumer: toFaultyFunction("consumer"),
+      subscribers: { Mailer: toFaultyFunction("mailer") },
     } satisfies App,
     /** @param fault "" for none */
     async setFault(system: System, name: "consumer" | "mailer", fault: string): Promise<void> {

@@ -4,14 +4,15 @@ import { createConsumer } from "@todoke/functions/create-consumer";
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import * as z from "zod";
 
-// Each function reads its fault from the file `FAULT_FILE` when it starts.
+// A consumer and a subscriber that fail as a test asks, through `useFaultyApp`. Each function reads
+// its fault from the file `FAULT_FILE` when it starts.
 
 const file = process.env.FAULT_FILE ?? "";
 const fault = existsSync(file) ? readFileSync(file, "utf8") : "";
 
 if (fault === "throws at its start") throw new ReferenceError("Stripe is not defined");
 
-function work(): void {
+function injectFault(): void {
   if (fault === "exits") process.exit(1);
   if (fault === "throws") throw new RangeError("The mailbox of Yamada is full");
   // Without the wait, the loop would take the machine's CPU from the test.
@@ -26,7 +27,7 @@ export const consumer = createConsumer({
       schema: z.object({ number: z.number() }),
       eventId: ({ number }) => `order-${number}`,
       notify(body) {
-        work();
+        injectFault();
         return { body };
       },
     }),
@@ -38,7 +39,7 @@ export const mailer = createSubscriber({
   inbox: "MailerInbox",
   on: async ({ eventId }, { once }) => {
     if (fault === `throws on ${eventId}`) throw new RangeError("The address is invalid");
-    work();
+    injectFault();
     if (fault === "writes")
       await once([{ Put: { TableName: "Orders", Item: { order_id: eventId } } }]);
   },

@@ -1,6 +1,9 @@
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 
-/** Its `name` differs from the subscription's, "Mailer", as it may in any app. */
+/**
+ * A subscriber for tests, which fails on event ids that begin with "bounces". Its `name` differs
+ * from the subscription's, "Mailer", as it may in any app.
+ */
 export const handler = createSubscriber({
   name: "order-mail",
   inbox: "MailerInbox",

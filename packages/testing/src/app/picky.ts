@@ -5,12 +5,13 @@ import { createConsumer } from "@todoke/functions/create-consumer";
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import * as z from "zod";
 
-// An event's id says which function fails on it and how, until the file `fixed` exists in `FOLDER`.
+// A consumer and a subscriber for tests of `GiveUp` and `onError`. An event's id says which
+// function fails on it and how, until the file `fixed` exists in `FOLDER`.
 
 const folder = process.env.FOLDER ?? "";
 const attempts = new Map<string, number>();
 
-function work(name: string, eventId: string): void {
+function failAsIdSays(name: string, eventId: string): void {
   const attempt = (attempts.get(eventId) ?? 0) + 1;
   attempts.set(eventId, attempt);
   if (existsSync(join(folder, "fixed"))) return;
@@ -19,7 +20,7 @@ function work(name: string, eventId: string): void {
   if (eventId === `${name} fails once` && attempt === 1) throw new RangeError("503 for Yamada");
 }
 
-/** It writes a line to `errors`, and then fails in each way that it can. */
+/** Writes a line to the file `errors`, and then fails in each way that a hook can. */
 const onError: OnError = (error, { eventId, eventType, willRetry }) => {
   appendFileSync(join(folder, "errors"), `${eventId}, ${eventType}, ${error}, ${willRetry}\n`);
   void Promise.reject(error);
@@ -34,9 +35,9 @@ export const consumer = createConsumer({
       type: "asked",
       schema: z.object({ id: z.string(), name: z.string() }),
       eventId: ({ id }) => id,
-      load: async ({ id }) => work("load", id),
+      load: async ({ id }) => failAsIdSays("load", id),
       notify({ id, name }) {
-        work("notify", id);
+        failAsIdSays("notify", id);
         return { body: { name } };
       },
     }),
@@ -49,7 +50,7 @@ export const mailer = createSubscriber({
   onError,
   on: async ({ eventId }, { once, remember }) => {
     if (eventId.endsWith("after a paid call")) await remember(() => "label");
-    work("mailer", eventId);
+    failAsIdSays("mailer", eventId);
     const Key = { order_id: eventId };
     const count = { UpdateExpression: "ADD mails :one", ExpressionAttributeValues: { ":one": 1 } };
     await once([{ Update: { TableName: "Orders", Key, ...count } }]);

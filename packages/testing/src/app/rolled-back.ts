@@ -8,7 +8,10 @@ const count: NotificationHandler = async ({ eventId }, { once }) => {
   await once([{ Update: { TableName: "Orders", Key, ...add } }]);
 };
 
-/** If the file `ROLLED_BACK` exists when its process starts, it lacks the handler for "counted". */
+/**
+ * A subscriber for tests of a deploy that is rolled back. If the file `ROLLED_BACK` exists when its
+ * process starts, it lacks the handler for "counted".
+ */
 export const audit = createSubscriber({
   name: "audit",
   inbox: "AuditInbox",

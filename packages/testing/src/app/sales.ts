@@ -39,16 +39,16 @@ const Order = z.object({
   lines: z.array(z.object({ quantity: z.int(), unitPrice: z.number(), discount: z.number() })),
 });
 
-const hundredths = (number: number) => Math.round(number * 100);
+const toHundredths = (number: number) => Math.round(number * 100);
 
 /** Goods and freight. It calculates with whole numbers, so that half a cent is always rounded up. */
-function dollarsOf({ lines, freight }: z.infer<typeof Order>): number {
+function computeDollars({ lines, freight }: z.infer<typeof Order>): number {
   const goods = lines.reduce(
     (sum, { quantity, unitPrice, discount }) =>
-      sum + quantity * hundredths(unitPrice) * (100 - hundredths(discount)),
+      sum + quantity * toHundredths(unitPrice) * (100 - toHundredths(discount)),
     0,
   );
-  return (Math.round(goods / 100) + hundredths(freight)) / 100;
+  return (Math.round(goods / 100) + toHundredths(freight)) / 100;
 }
 
 const orderPlaced = defineEvent({
@@ -56,10 +56,12 @@ const orderPlaced = defineEvent({
   schema: Order,
   eventId: ({ orderId }) => orderId,
   write: (order) => [
-    Sale.create({ order_id: order.orderId, dollars: dollarsOf(order) }),
-    mergeable(Total.update({ order_id: "total" }).add({ dollars: dollarsOf(order), orders: 1 })),
+    Sale.create({ order_id: order.orderId, dollars: computeDollars(order) }),
+    mergeable(
+      Total.update({ order_id: "total" }).add({ dollars: computeDollars(order), orders: 1 }),
+    ),
   ],
-  notify: (order) => ({ body: { dollars: dollarsOf(order) } }),
+  notify: (order) => ({ body: { dollars: computeDollars(order) } }),
 });
 
 export const handler = createConsumer({ events: [orderPlaced], typeOf: () => orderPlaced.type });

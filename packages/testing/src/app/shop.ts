@@ -12,7 +12,7 @@ export type ShopFault =
   "orders exit" | "the price API fails" | "the mailer fails" | "time is up" | "none";
 
 const file = process.env.FAULT_FILE ?? "";
-const has = (fault: ShopFault) => existsSync(file) && readFileSync(file, "utf8") === fault;
+const hasFault = (fault: ShopFault) => existsSync(file) && readFileSync(file, "utf8") === fault;
 
 const Row = new Entity(
   {
@@ -31,7 +31,7 @@ const orderPlaced = defineEvent({
   eventId: ({ number }) => `order-${number}`,
   write: ({ number }) => [Row.create({ id: `order-${number}` })],
   notify(body) {
-    if (has("orders exit")) process.exit(1);
+    if (hasFault("orders exit")) process.exit(1);
     return { body };
   },
 });
@@ -51,7 +51,7 @@ const priceChanged = defineEvent({
   schema,
   eventId: ({ number }) => `price-${number}`,
   load: async () => {
-    if (has("the price API fails")) throw new Error("The price API answered 503");
+    if (hasFault("the price API fails")) throw new Error("The price API answered 503");
   },
   write: () => [],
 });
@@ -77,18 +77,18 @@ const good = versions.good();
 /** Conflicts are retried until the invocation's time is up. With that fault, a test need not wait. */
 export const consumer: typeof good = async (event, context) => {
   const getRemainingTimeInMillis = () =>
-    has("time is up")
+    hasFault("time is up")
       ? limits.stopStartingMilliseconds + limits.publishReserveMilliseconds - 1
       : context.getRemainingTimeInMillis();
-  const answer = await good(event, { ...context, getRemainingTimeInMillis });
-  if (has("time is up")) rmSync(file);
-  return answer;
+  const result = await good(event, { ...context, getRemainingTimeInMillis });
+  if (hasFault("time is up")) rmSync(file);
+  return result;
 };
 
 export const mailer = createSubscriber({
   name: "mailer",
   inbox: "MailerInbox",
   on: async () => {
-    if (has("the mailer fails")) throw new RangeError("The mailbox is full");
+    if (hasFault("the mailer fails")) throw new RangeError("The mailbox is full");
   },
 });

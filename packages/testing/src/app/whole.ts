@@ -57,9 +57,12 @@ export async function startWhole({
   return { system, web, stop: () => running.disposeAsync() };
 }
 
-/** The sweeper waits a second for more messages. Unlike SQS, the engine misses none without that. */
+/**
+ * The sweeper waits a second for more messages, because SQS can miss messages without a wait. The
+ * local engine misses none, so tests skip that wait.
+ */
 const skipSweepersWait: CallListener = ({ caller, operation, parsed }) => {
   if (caller !== "sweeper" || operation !== "ReceiveMessage") return pass;
   const body = Buffer.from(JSON.stringify({ ...parsed, WaitTimeSeconds: 0 }));
-  return { kind: "change", body, mapAnswer: (answer) => answer };
+  return { kind: "change", body, mapAnswer: (response) => response };
 };

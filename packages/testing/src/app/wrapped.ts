@@ -8,20 +8,20 @@ type Batch = Parameters<Handler>[0];
 
 /** Logs the size of each batch as a warning, which tests can listen to. */
 const wrap =
-  (look: (event: Batch) => unknown, pass = (event: Batch) => event): Handler =>
+  (inspect: (event: Batch) => unknown, pass = (event: Batch) => event): Handler =>
   (event, ...rest) => {
     const line = { service: "wrapper", warning: String(event.Records.length) };
     process.stdout.write(`${JSON.stringify(line)}\n`);
-    look(event);
+    inspect(event);
     return handler(pass(event), ...rest);
   };
 
 /** Throws for an empty batch. */
-const firstBody = (event: Batch) => JSON.parse(firstRecord(event).body);
+const parseFirstBody = (event: Batch) => JSON.parse(firstRecord(event).body);
 
-export const readsFirst = wrap(firstBody);
-export const passesRecords = wrap(firstBody, ({ Records }) => ({ Records }));
-export const needsCity = wrap((event) => firstBody(event).shipTo.city);
+export const readsFirst = wrap(parseFirstBody);
+export const passesRecords = wrap(parseFirstBody, ({ Records }) => ({ Records }));
+export const needsCity = wrap((event) => parseFirstBody(event).shipTo.city);
 export const readsAll = wrap(({ Records }) =>
   Records.map(({ body }) => JSON.parse(body).shipTo.city),
 );
