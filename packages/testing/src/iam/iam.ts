@@ -1,3 +1,5 @@
+// Simulates IAM for the tests. Each call to the local engines is checked against the policies of
+// the function that makes it, so a missing permission fails a test.
 import { runSimulation } from "@cloud-copilot/iam-simulate";
 import { asObject } from "@todoke/core/base/object";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
@@ -13,69 +15,77 @@ export interface Iam {
   allows(caller: string, action: string, resource: string): Promise<boolean>;
   /** All calls so far, as `CALLER: ACTION on ARN`. */
   readonly asked: ReadonlySet<string>;
-  /** The denied ones. */
+  /** The calls that were denied, in the same format. */
   readonly refused: ReadonlySet<string>;
-  /** For a test that expects denials. @returns them, and forgets them */
+  /** For a test that expects denials. Returns the denied calls, and clears the list. */
   takeRefused(): string[];
   assertNoDenials(): void;
 }
 
 export type Described = Pick<Resource, "type" | "name" | "inputs" | "outputs">;
 
-/** The function of an event source mapping, which has its name, its ARN or that of a version. */
-export const functionOf = <One extends Described>(resources: readonly One[], mapping: Described) =>
+/**
+ * Finds the function of an event source mapping. The mapping refers to the function by its name,
+ * its ARN or the ARN of a version.
+ */
+export const functionOf = <Candidate extends Described>(
+  resources: readonly Candidate[],
+  mapping: Described,
+) =>
   resources.find(
     ({ type, outputs: { id, arn, qualifiedArn } }) =>
       type === "aws:lambda/function:Function" &&
       [id, arn, qualifiedArn].includes(mapping.inputs.functionName),
   );
 
-/** As a caller, it delivers notifications. */
+/** The caller's name when SNS delivers a notification to a queue. */
 const SNS = "sns.amazonaws.com";
 
 /**
- * Also decides at once what AWS does without a call from a function: the event source mappings read
- * their queues, and SNS delivers to the subscribers' queues and their dead-letter queues.
+ * Creates the simulator. It also checks at once the calls that AWS makes by itself: the event
+ * source mappings read their queues, and SNS delivers to the subscribers' queues and their
+ * dead-letter queues.
  */
 export async function createIam(resources: readonly Described[]): Promise<Iam> {
   const asked = new Set<string>();
   const refused = new Set<string>();
-  const ofType = (type: string) => resources.filter((one) => one.type === `aws:${type}`);
-  const ofArn = (arn: string) =>
+  const filterByType = (type: string) =>
+    resources.filter((resource) => resource.type === `aws:${type}`);
+  const findByArn = (arn: string) =>
     resources.find(({ outputs }) => outputs.arn === arn.replace(/\/index\/.*/, ""));
 
-  function principalOf(caller: string): Pick<Question, "principal" | "policies"> {
+  function findPrincipal(caller: string): Pick<Question, "principal" | "policies"> {
     if (caller === SNS) return { principal: SNS, policies: [] };
-    const given = ofType("lambda/function:Function").find(
+    const lambda = filterByType("lambda/function:Function").find(
       ({ name }) => name === `${caller}Function`,
     );
-    const role = ofType("iam/role:Role").find(({ name, outputs }) =>
-      given ? outputs.arn === given.inputs.role : name === `${caller}Role`,
+    const role = filterByType("iam/role:Role").find(({ name, outputs }) =>
+      lambda ? outputs.arn === lambda.inputs.role : name === `${caller}Role`,
     );
     if (role === undefined) throw new Error(`The deploy has made no role for ${caller}`);
     const policies: readonly Resource["inputs"][] = [
       ...(role.inputs.inlinePolicies ?? []),
-      ...ofType("iam/rolePolicy:RolePolicy")
+      ...filterByType("iam/rolePolicy:RolePolicy")
         .map(({ inputs }) => inputs)
         .filter((inputs) => inputs.role === role.outputs.id),
     ];
     return { principal: String(role.outputs.arn), policies: policies.map(({ policy }) => policy) };
   }
 
-  function policyOf({ outputs }: Described): string | undefined {
+  function findResourcePolicy({ outputs }: Described): string | undefined {
     return [
-      ...ofType("sqs/queuePolicy:QueuePolicy").filter(
+      ...filterByType("sqs/queuePolicy:QueuePolicy").filter(
         ({ inputs }) => inputs.queueUrl === outputs.url,
       ),
-      ...ofType("dynamodb/resourcePolicy:ResourcePolicy").filter(
+      ...filterByType("dynamodb/resourcePolicy:ResourcePolicy").filter(
         ({ inputs }) => inputs.resourceArn === outputs.arn,
       ),
     ].at(-1)?.inputs.policy;
   }
 
   /** A message that SQS has moved to a dead-letter queue keeps the key of its first queue. */
-  function keysOf(target: Described, action: string): readonly string[] {
-    const sources = ofType("sqs/queue:Queue").filter(
+  function listKmsKeys(target: Described, action: string): readonly string[] {
+    const sources = filterByType("sqs/queue:Queue").filter(
       ({ inputs }) =>
         action === "sqs:ReceiveMessage" &&
         JSON.parse(inputs.redrivePolicy ?? "{}").deadLetterTargetArn === target.outputs.arn,
@@ -86,63 +96,69 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
   }
 
   /** @returns what is denied, if anything */
-  async function denial(caller: string, need: Need, source: Context = {}) {
+  async function findDenial(caller: string, need: Need, source: Context = {}) {
     const { action, resource, items = [] } = need;
-    const target = ofArn(resource);
-    const who = principalOf(caller);
-    const context = { ...source, ...(target && contextOf(target, items)) };
+    const target = findByArn(resource);
+    const identity = findPrincipal(caller);
+    const context = { ...source, ...(target && buildContext(target, items)) };
     const questions: Question[] = [
-      { ...who, action, resource, context, resourcePolicy: target && policyOf(target) },
+      {
+        ...identity,
+        action,
+        resource,
+        context,
+        resourcePolicy: target && findResourcePolicy(target),
+      },
     ];
     const via = { "kms:ViaService": `${action.replace(/:.*/, "")}.${region}.amazonaws.com` };
-    for (const key of target ? keysOf(target, action) : []) {
+    for (const key of target ? listKmsKeys(target, action) : []) {
       for (const action of keyActionsOf(need.action)) {
-        questions.push({ ...who, action, context: via, ...keyOf(key) });
+        questions.push({ ...identity, action, context: via, ...toKeyResource(key) });
       }
     }
     for (const question of questions) {
-      const words = `${caller}: ${question.action} on ${question.resource}`;
-      asked.add(words);
+      const description = `${caller}: ${question.action} on ${question.resource}`;
+      asked.add(description);
       if (await decide(question)) continue;
-      refused.add(words);
+      refused.add(description);
       return question;
     }
     return undefined;
   }
 
-  for (const mapping of ofType("lambda/eventSourceMapping:EventSourceMapping")) {
+  for (const mapping of filterByType("lambda/eventSourceMapping:EventSourceMapping")) {
     const { inputs } = mapping;
     const caller =
       functionOf(resources, mapping)?.name.replace(/Function$/, "") ?? inputs.functionName;
     // https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
     for (const action of ["sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"]) {
-      await denial(caller, { action, resource: inputs.eventSourceArn });
+      await findDenial(caller, { action, resource: inputs.eventSourceArn });
     }
   }
-  for (const { inputs } of ofType("sns/topicSubscription:TopicSubscription")) {
+  for (const { inputs } of filterByType("sns/topicSubscription:TopicSubscription")) {
     const { deadLetterTargetArn = [] } = JSON.parse(inputs.redrivePolicy ?? "{}");
     const source = { "aws:SourceArn": inputs.topic, "aws:SourceAccount": account };
     const queues = [inputs.protocol === "sqs" ? inputs.endpoint : [], deadLetterTargetArn].flat();
     for (const resource of queues)
-      await denial(SNS, { action: "sqs:SendMessage", resource }, source);
+      await findDenial(SNS, { action: "sqs:SendMessage", resource }, source);
   }
 
   return {
     asked,
     refused,
-    allows: async (caller, action, resource) => !(await denial(caller, { action, resource })),
+    allows: async (caller, action, resource) => !(await findDenial(caller, { action, resource })),
     async onCall(call) {
       if (call.phase !== "request" || call.caller === "test") return pass;
       for (const need of neededBy(call)) {
-        const denied = await denial(call.caller, need);
-        if (denied) return { kind: "answer", answer: accessDenied(call.service, denied) };
+        const denied = await findDenial(call.caller, need);
+        if (denied) return { kind: "answer", answer: createDeniedResponse(call.service, denied) };
       }
       return pass;
     },
     takeRefused() {
-      const all = [...refused];
+      const denials = [...refused];
       refused.clear();
-      return all;
+      return denials;
     },
     assertNoDenials() {
       if (refused.size > 0) throw new Error(`IAM denied these calls:\n${[...refused].join("\n")}`);
@@ -164,9 +180,12 @@ interface Question {
 /** @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-abac.html */
 const IGNORES_TAGS = /^arn:aws:sqs:(ap-south-2|ap-southeast-4|eu-south-2|eu-central-2):/;
 
-function contextOf({ inputs, outputs }: Described, items: readonly unknown[]): Context {
-  const known = IGNORES_TAGS.test(String(outputs.arn)) ? undefined : inputs.tags;
-  const tags = Object.entries(known ?? {}).map(([key, value]) => [`aws:ResourceTag/${key}`, value]);
+function buildContext({ inputs, outputs }: Described, items: readonly unknown[]): Context {
+  const effectiveTags = IGNORES_TAGS.test(String(outputs.arn)) ? undefined : inputs.tags;
+  const tags = Object.entries(effectiveTags ?? {}).map(([key, value]) => [
+    `aws:ResourceTag/${key}`,
+    value,
+  ]);
   const keys = items.flatMap((item) => Object.values(asObject(item)[inputs.hashKey] ?? {}));
   return { ...Object.fromEntries(tags), ...(keys.length > 0 && { "dynamodb:LeadingKeys": keys }) };
 }
@@ -175,7 +194,7 @@ function contextOf({ inputs, outputs }: Described, items: readonly unknown[]): C
  * A customer's key has the default policy, which leaves the decision to the roles, and allows SNS as
  * the manual asks. An AWS-managed key allows the account's roles, and no service.
  */
-function keyOf(key: string): Pick<Question, "resource" | "resourcePolicy"> {
+function toKeyResource(key: string): Pick<Question, "resource" | "resourcePolicy"> {
   const arn = key.startsWith("arn:") ? key : `arn:aws:kms:${region}:${account}:key/${key}`;
   const Principal = key.includes("alias/aws/")
     ? { AWS: "*" }
@@ -194,26 +213,27 @@ function keyOf(key: string): Pick<Question, "resource" | "resourcePolicy"> {
 
 const decisions = new Map<string, Promise<boolean>>();
 
-/** Each call of a test asks a question, so a policy's long text is not read again for each. */
+/** Each call of a test is checked. This cache avoids processing a policy's long text for each call. */
 const knownPolicies = new Map<string, { readonly id: number; readonly lowerCase: string }>();
 
 function lookUpPolicy(text: string) {
-  const known = knownPolicies.get(text) ?? {
+  const policy = knownPolicies.get(text) ?? {
     id: knownPolicies.size,
     lowerCase: text.toLowerCase(),
   };
-  knownPolicies.set(text, known);
-  return known;
+  knownPolicies.set(text, policy);
+  return policy;
 }
 
 function decide(question: Question): Promise<boolean> {
   const { policies, resourcePolicy = "", context, ...request } = question;
-  const known = [...policies, resourcePolicy].map(lookUpPolicy);
-  // Without this, each event id would be a new question.
-  const read = Object.entries(context).filter(([key]) =>
-    known.some(({ lowerCase }) => lowerCase.includes(key.toLowerCase())),
+  const allPolicies = [...policies, resourcePolicy].map(lookUpPolicy);
+  // The cache key has only the context keys that a policy mentions. Otherwise each event id would
+  // cause a new simulation.
+  const usedContext = Object.entries(context).filter(([key]) =>
+    allPolicies.some(({ lowerCase }) => lowerCase.includes(key.toLowerCase())),
   );
-  const key = JSON.stringify([request, known.map(({ id }) => id), read]);
+  const key = JSON.stringify([request, allPolicies.map(({ id }) => id), usedContext]);
   const decision = decisions.get(key) ?? simulate(question);
   decisions.set(key, decision);
   return decision;
@@ -256,7 +276,10 @@ interface StatementArgs {
   readonly conditions?: readonly { test: string; variable: string; values: readonly string[] }[];
 }
 
-/** The engine answers `getPolicyDocument` with its statements. This does the provider's work. */
+/**
+ * Converts a policy's text to a policy document. In a simulated deploy, `getPolicyDocument` returns
+ * only its statements, so this function builds the document as the AWS provider would.
+ */
 export function toDocument(text: string): object {
   const parsed: readonly StatementArgs[] | object = JSON.parse(text);
   if (!Array.isArray(parsed)) return parsed;
@@ -286,7 +309,7 @@ const DENIALS = {
   sns: { own: [403, "AuthorizationError"], kms: [400, "KMSAccessDenied"] },
 } as const;
 
-function accessDenied(service: Service, { principal, action, resource }: Question) {
+function createDeniedResponse(service: Service, { principal, action, resource }: Question) {
   const [status, code] = DENIALS[service][action.startsWith("kms:") ? "kms" : "own"];
   const message = `User: ${principal} is not authorized to perform: ${action} on resource: ${resource}`;
   return errorAnswer(service, { status, code, message });

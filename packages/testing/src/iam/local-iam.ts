@@ -1,4 +1,5 @@
-// Checks the tests that deploy nothing against the statements that a deploy would use.
+// IAM for the tests that deploy nothing. Their calls are checked against the policy statements that
+// a deploy would use.
 import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
 import type { Messaging } from "@todoke/local/engines/queues";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
@@ -14,25 +15,27 @@ import {
 import { createIam, type Described } from "./iam.ts";
 import { account, region } from "./resource.ts";
 
-/** The callers that are functions. The name of the function comes first. */
+/** The callers that are functions. Such a caller's name starts with the name of the function. */
 const FUNCTION = /^(consumer|sweeper|api|subscriber)\b/;
 
 /**
  * Gives each function of a local system the role that it would have on AWS.
  *
- * @param tables the app's. Any table named `…Inbox` belongs to a subscriber
+ * @param tables the app's tables. Any table named `…Inbox` belongs to a subscriber
  */
 export async function createLocalIam(messaging: Messaging, tables: Tables) {
-  const all = { ...tables, ...ownTables };
-  const table = (name: string) => ({ arn: `arn:aws:dynamodb:${region}:${account}:table/${name}` });
-  const role = (name: string) => `arn:aws:iam::${account}:role/${name}`;
+  const allTables = { ...tables, ...ownTables };
+  const toTable = (name: string) => ({
+    arn: `arn:aws:dynamodb:${region}:${account}:table/${name}`,
+  });
+  const toRoleArn = (name: string) => `arn:aws:iam::${account}:role/${name}`;
   const names = Object.keys(tables).filter((name) => !(name in ownTables));
-  const inboxes = table("*Inbox");
-  const business = names.filter((name) => !name.endsWith("Inbox")).map(table);
-  const own = {
-    inbox: table("ProcessedEvents"),
-    ops: table("Ops"),
-    deadLetters: table("TodokeDeadLetters"),
+  const inboxes = toTable("*Inbox");
+  const business = names.filter((name) => !name.endsWith("Inbox")).map(toTable);
+  const ownResources = {
+    inbox: toTable("ProcessedEvents"),
+    ops: toTable("Ops"),
+    deadLetters: toTable("TodokeDeadLetters"),
     queue: messaging.events,
     deadLetterQueue: messaging.deadLetters,
     undelivered: messaging.undelivered,
@@ -42,20 +45,23 @@ export async function createLocalIam(messaging: Messaging, tables: Tables) {
   const lambda = { arn: `arn:aws:lambda:${region}:${account}:function:consumer` };
   const operated = { consumer: lambda, mapping: lambda, subscribers: [] };
   const subscriberQueues = Object.values(messaging.subscriberQueues);
-  const onInboxes = (name: keyof typeof subscriberInboxActions): Statement => ({
+  const createInboxStatement = (name: keyof typeof subscriberInboxActions): Statement => ({
     actions: subscriberInboxActions[name],
     resources: [inboxes.arn],
   });
   const roles: Readonly<Record<string, readonly Statement[]>> = {
-    consumer: [...consumerStatements(own), ...readerStatements(own.queue, business)],
-    sweeper: [...sweeperStatements(own, operated), onInboxes("sweeper")],
-    api: [...apiStatements(own, operated, business), onInboxes("api")],
+    consumer: [
+      ...consumerStatements(ownResources),
+      ...readerStatements(ownResources.queue, business),
+    ],
+    sweeper: [...sweeperStatements(ownResources, operated), createInboxStatement("sweeper")],
+    api: [...apiStatements(ownResources, operated, business), createInboxStatement("api")],
     subscriber: [
-      ...subscriberStatements({ ...own, inbox: inboxes }),
+      ...subscriberStatements({ ...ownResources, inbox: inboxes }),
       ...subscriberQueues.flatMap((queue) => readerStatements(queue, business)),
     ],
   };
-  const resource = (type: string, name: string, inputs: object, arn?: string): Described => ({
+  const createResource = (type: string, name: string, inputs: object, arn?: string): Described => ({
     type: `aws:${type}`,
     name,
     inputs,
@@ -64,16 +70,19 @@ export async function createLocalIam(messaging: Messaging, tables: Tables) {
   const resources = [
     ...Object.entries(roles).map(([name, statements]) => {
       const inlinePolicies = [{ policy: JSON.stringify(statements) }];
-      return resource("iam/role:Role", `${name}Role`, { inlinePolicies }, role(name));
+      return createResource("iam/role:Role", `${name}Role`, { inlinePolicies }, toRoleArn(name));
     }),
-    ...Object.entries(all).map(([name, { primaryIndex }]) =>
-      resource("dynamodb/table:Table", name, primaryIndex, table(name).arn),
+    ...Object.entries(allTables).map(([name, { primaryIndex }]) =>
+      createResource("dynamodb/table:Table", name, primaryIndex, toTable(name).arn),
     ),
-    ...[own.queue, own.deadLetterQueue, own.undelivered, messaging.notifications].map(
-      ({ name, arn }) => resource("sqs/queue:Queue", name, {}, arn),
-    ),
+    ...[
+      ownResources.queue,
+      ownResources.deadLetterQueue,
+      ownResources.undelivered,
+      messaging.notifications,
+    ].map(({ name, arn }) => createResource("sqs/queue:Queue", name, {}, arn)),
     ...subscriberQueues.map(({ name, arn }) =>
-      resource("sqs/queue:Queue", name, { tags: { "todoke:ops": "Ops" } }, arn),
+      createResource("sqs/queue:Queue", name, { tags: { "todoke:ops": "Ops" } }, arn),
     ),
   ];
   const iam = await createIam(resources);
@@ -81,10 +90,10 @@ export async function createLocalIam(messaging: Messaging, tables: Tables) {
     // Tests create more queues, and a tag can allow a call.
     if (call.operation === "CreateQueue" && call.phase === "request") {
       const name = String(call.parsed.QueueName);
-      const arn = own.queue.arn.replace(/[^:]+$/, name);
-      resources.push(resource("sqs/queue:Queue", name, { tags: call.parsed.tags }, arn));
+      const arn = ownResources.queue.arn.replace(/[^:]+$/, name);
+      resources.push(createResource("sqs/queue:Queue", name, { tags: call.parsed.tags }, arn));
     }
-    // SQS answers that a missing queue does not exist.
+    // A call to an unknown queue passes, so that SQS answers that the queue does not exist.
     const queue = String(call.parsed.QueueUrl).replace(/.*\//, "");
     if (call.service === "sqs" && !resources.some(({ name }) => name === queue)) return pass;
     const caller = FUNCTION.exec(call.caller)?.[0];

@@ -18,10 +18,14 @@ export interface Need {
  */
 export function neededBy(call: Call): readonly Need[] {
   const { service, operation, parsed } = call;
-  const arn = (resource: string) => `arn:aws:${service}:${region}:${account}:${resource}`;
-  const onTable = (action: string, table: unknown, items: readonly unknown[] = []): Need => ({
+  const toArn = (resource: string) => `arn:aws:${service}:${region}:${account}:${resource}`;
+  const createTableNeed = (
+    action: string,
+    table: unknown,
+    items: readonly unknown[] = [],
+  ): Need => ({
     action: `dynamodb:${action}`,
-    resource: arn(`table/${table}`),
+    resource: toArn(`table/${table}`),
     items,
   });
   if (service === "sns") {
@@ -32,24 +36,24 @@ export function neededBy(call: Call): readonly Need[] {
   }
   if (service === "sqs") {
     const queue = String(parsed.QueueUrl ?? parsed.QueueName).replace(/.*\//, "");
-    return [{ action: `sqs:${operation.replace(/Batch$/, "")}`, resource: arn(queue) }];
+    return [{ action: `sqs:${operation.replace(/Batch$/, "")}`, resource: toArn(queue) }];
   }
   if (operation === "TransactWriteItems") {
     return transactItems(call).map(({ action, table, values }) =>
-      onTable(action === "ConditionCheck" ? "ConditionCheckItem" : `${action}Item`, table, [
+      createTableNeed(action === "ConditionCheck" ? "ConditionCheckItem" : `${action}Item`, table, [
         values,
       ]),
     );
   }
   if (operation === "TransactGetItems") {
     return recordsIn(parsed.TransactItems).map(({ Get }) =>
-      onTable("GetItem", asObject(Get).TableName, [asObject(Get).Key]),
+      createTableNeed("GetItem", asObject(Get).TableName, [asObject(Get).Key]),
     );
   }
   if (operation === "BatchExecuteStatement") {
     return recordsIn(parsed.Statements).map(({ Statement }) => {
       const [, verb = "", table] = /^(\w+) "([^"]+)"/.exec(String(Statement)) ?? [];
-      return onTable(`PartiQL${verb[0]}${verb.slice(1).toLowerCase()}`, table);
+      return createTableNeed(`PartiQL${verb[0]}${verb.slice(1).toLowerCase()}`, table);
     });
   }
   if (operation === "BatchGetItem" || operation === "BatchWriteItem") {
@@ -58,12 +62,12 @@ export function neededBy(call: Call): readonly Need[] {
         ({ PutRequest, DeleteRequest }) => asObject(PutRequest).Item ?? asObject(DeleteRequest).Key,
       );
       const { Keys } = asObject(request);
-      return onTable(operation, table, Array.isArray(Keys) ? Keys : written);
+      return createTableNeed(operation, table, Array.isArray(Keys) ? Keys : written);
     });
   }
   if (parsed.TableName === undefined) return [{ action: `dynamodb:${operation}`, resource: "*" }];
   const index = parsed.IndexName ? `/index/${parsed.IndexName}` : "";
-  return [onTable(operation, `${parsed.TableName}${index}`, [parsed.Key ?? parsed.Item])];
+  return [createTableNeed(operation, `${parsed.TableName}${index}`, [parsed.Key ?? parsed.Item])];
 }
 
 /**

@@ -15,9 +15,9 @@ export interface Resource {
   readonly outputs: { readonly [name: string]: unknown; readonly id?: string };
   /** The URN and id of its provider, as in Pulumi's state. A component has none. */
   readonly provider?: string;
-  /** Pulumi neither deletes nor replaces it. */
+  /** Pulumi neither deletes nor replaces the resource. */
   readonly protect: boolean;
-  /** It is kept when the app removes it. */
+  /** The resource stays in the account when the app removes it. */
   readonly retain: boolean;
   /** Inputs that a later deploy does not change. */
   readonly ignoreChanges: readonly string[];
@@ -25,6 +25,6 @@ export interface Resource {
   readonly dependsOn: readonly string[];
   /** The time of the deploy that created it. A replacement has a later one. */
   readonly created: string;
-  /** The app only refers to it, with `get`. */
+  /** The app only refers to the resource, with `get`. */
   readonly external?: true;
 }
