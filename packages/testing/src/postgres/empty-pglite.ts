@@ -10,16 +10,19 @@ async function saveEmptyDatabase(): Promise<string> {
   const folder = await createOnce(
     "pglite",
     [readFileSync(import.meta.filename, "utf8")],
-    async (empty) => {
+    async (emptyFolder) => {
       const { PGlite } = await import("@electric-sql/pglite");
       await using pglite = await PGlite.create();
-      writeFileSync(join(empty, "data.tar"), await (await pglite.dumpDataDir("none")).bytes());
+      writeFileSync(
+        join(emptyFolder, "data.tar"),
+        await (await pglite.dumpDataDir("none")).bytes(),
+      );
     },
   );
   return join(folder, "data.tar");
 }
 
-/** Its data is in memory. */
+/** Starts a copy of the empty database, with its data in memory. */
 export async function startEmptyPglite(): Promise<EmbeddedPostgres> {
   const { PGlite } = await import("@electric-sql/pglite");
   const loadDataDir = await openAsBlob(await saveEmptyDatabase());

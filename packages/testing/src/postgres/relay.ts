@@ -12,7 +12,10 @@ type Fault =
   /** Like "hang", but the server gets the statement shortly after the client has given up. */
   | "late";
 
-/** A network with faults between a client and the test's database. */
+/**
+ * Starts a TCP proxy between a client and the test's database. Tests use it to inject network
+ * faults.
+ */
 export async function startRelay(target: string) {
   const sockets = new Set<Socket>();
   let planned: { readonly at: RegExp; readonly fault: Fault } | undefined;
@@ -27,7 +30,7 @@ export async function startRelay(target: string) {
       noDelay: true,
     });
     let fault: Fault | undefined;
-    let held: Buffer | undefined;
+    let lateChunk: Buffer | undefined;
     sockets.add(client);
     for (const socket of [client, upstream]) socket.on("error", () => undefined);
     client.on("data", (chunk: Buffer) => {
@@ -35,12 +38,12 @@ export async function startRelay(target: string) {
       relay.sent.push(String(chunk));
       if (planned?.at.test(String(chunk))) [fault, planned] = [planned.fault, undefined];
       if (fault === "disconnect") client.destroy();
-      else if (fault === "late") held = chunk;
+      else if (fault === "late") lateChunk = chunk;
       else if (fault !== "hang") afterDelay(() => upstream.write(chunk));
     });
     client.on("close", () => {
       sockets.delete(client);
-      setTimeout(() => upstream.end(held ?? ""), held ? 200 : relay.delayMilliseconds);
+      setTimeout(() => upstream.end(lateChunk ?? ""), lateChunk ? 200 : relay.delayMilliseconds);
     });
     upstream.on("data", (chunk) => {
       if (fault === "lose-answer") client.destroy();

@@ -25,16 +25,16 @@ export interface TestPostgres extends EmbeddedPostgres {
 function findBinaries(): string | undefined {
   const choice = process.env.TODOKE_TEST_POSTGRES;
   if (choice === "pglite") return undefined;
-  const found = [
+  const binFolder = [
     ...(process.env.PATH ?? "").split(delimiter),
     ...globSync("/usr/lib/postgresql/*/bin"),
   ].find((folder) => ["initdb", "postgres"].every((name) => existsSync(join(folder, name))));
-  if (found === undefined && choice === "real") {
+  if (binFolder === undefined && choice === "real") {
     throw new Error(
       "TODOKE_TEST_POSTGRES is real, but initdb is not on the PATH. Install Postgres.",
     );
   }
-  return found;
+  return binFolder;
 }
 
 const binaries = findBinaries();
@@ -75,7 +75,7 @@ export async function startPostgres(): Promise<TestPostgres> {
 const NOBODY = 65_534;
 const isRoot = process.getuid?.() === 0;
 /** Postgres and PgBouncer refuse to run as root. */
-const optionsIn = (cwd: string) => ({
+const buildSpawnOptions = (cwd: string) => ({
   cwd,
   env: { LC_ALL: "C" },
   ...(isRoot && { uid: NOBODY, gid: NOBODY }),
@@ -87,7 +87,7 @@ async function startReal(folder: string): Promise<Server> {
   await promisify(execFile)(
     join(folder, "initdb"),
     ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--no-sync", directory],
-    optionsIn(directory),
+    buildSpawnOptions(directory),
   );
   const port = await freePort();
   const args = ["-D", directory, "-h", "127.0.0.1", "-p", String(port), "-k", "", "-F"];
@@ -100,17 +100,17 @@ async function startReal(folder: string): Promise<Server> {
 }
 
 interface ServerOptions {
-  /** It is deleted when the server stops. */
+  /** This directory is deleted when the server stops. */
   readonly directory: string;
   readonly port: number;
   /** What the server logs when it has started. */
   readonly ready: string;
-  /** Stops it without waiting for clients. */
+  /** The signal that stops the server without waiting for clients. */
   readonly signal: NodeJS.Signals;
 }
 
 interface Server extends EmbeddedPostgres {
-  /** Ends it with this signal, and starts it again with the same files and port. */
+  /** Ends the server with this signal, and starts it again with the same files and port. */
   restart(signal: NodeJS.Signals): Promise<void>;
 }
 
@@ -133,10 +133,10 @@ export async function startServer(
   };
 }
 
-/** @returns the function that ends it */
+/** @returns the function that ends the process */
 async function startProcess(file: string, args: string[], { directory, ready }: ServerOptions) {
   const child = spawnOwn(file, args, {
-    ...optionsIn(directory),
+    ...buildSpawnOptions(directory),
     stdio: ["ignore", "ignore", "pipe"],
   });
   const exited = once(child, "exit");
