@@ -1,3 +1,4 @@
+// The command `npm run bench`.
 import type { ResultTable } from "./bench/measure.ts";
 import { benchmarks, choices, runParts } from "./bench/parts.ts";
 import { columns, enter, intoFolder, oneOf, readFlags, whole } from "./cli.ts";

@@ -12,8 +12,11 @@ export async function bundleProcesses(
   outDirectory: string,
 ): Promise<Bundles> {
   const sweeper = createRequire(import.meta.url).resolve("@todoke/functions/sweeper");
-  const contestant = (name: string) => join(import.meta.dirname, "contestants", `${name}.ts`);
-  const entries = [...names].map((name) => [name, name === "sweeper" ? sweeper : contestant(name)]);
+  const toContestantPath = (name: string) => join(import.meta.dirname, "contestants", `${name}.ts`);
+  const entries = [...names].map((name) => [
+    name,
+    name === "sweeper" ? sweeper : toContestantPath(name),
+  ]);
   try {
     const bundles = await bundleHandlers(Object.fromEntries(entries), { outDirectory });
     return new Map(Object.entries(bundles).map(([name, { file }]) => [name, file]));

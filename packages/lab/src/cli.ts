@@ -1,3 +1,4 @@
+// What the lab's commands share: flags, exit status, the working folder and text output.
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join, resolve } from "node:path";
@@ -9,11 +10,11 @@ export type Command = (args: readonly string[]) => Promise<number>;
 
 /** Runs a command and exits with its status. Child processes end with this process. */
 export async function enter(command: Command): Promise<never> {
-  process.exit(await command(process.argv.slice(2)).catch(explain));
+  process.exit(await command(process.argv.slice(2)).catch(reportError));
 }
 
 /** An error that the user can fix gets one line and status 2. Any other error gets its stack. */
-function explain(error: unknown): number {
+function reportError(error: unknown): number {
   const text = messageOf(error);
   // The messages of Node, SQLite and dynoxide for a full disk.
   const isFull = /\bENOSPC\b|no space left on device|disk is full/i.test(text);
@@ -26,7 +27,7 @@ function explain(error: unknown): number {
 /**
  * Reads the flags of one command. With `--help`, it prints `usage` and exits.
  *
- * @param name as it is typed, `lab -- matrix`
+ * @param name the command as it is typed, such as `lab -- matrix`
  * @throws UsageError with one line that names the flag
  */
 export function readFlags<Options extends ParseArgsOptionsConfig>(
@@ -54,12 +55,12 @@ export function oneOf<Value extends string>(
   value: string,
   values: readonly Value[],
 ): Value {
-  const found = values.find((one) => one === value);
-  if (found !== undefined) return found;
+  const match = values.find((choice) => choice === value);
+  if (match !== undefined) return match;
   throw new UsageError(`${flag} takes ${values.join(" or ")}, not "${value}"`);
 }
 
-/** @throws UsageError when it is not a whole number, or has more than nine digits */
+/** @throws UsageError if `text` is not a whole number, or has more than nine digits */
 export function whole(flag: string, text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
   throw new UsageError(`${flag} takes a whole number, not "${text}"`);
@@ -72,32 +73,37 @@ export function whole(flag: string, text: string): number {
  * @throws UsageError if the folder exists or cannot be created
  */
 export async function intoFolder(
-  given: string | undefined,
+  requestedPath: string | undefined,
   experiment: (folder: string) => Promise<number>,
 ): Promise<number> {
   const folder =
-    given === undefined ? mkdtempSync(join(tmpdir(), "todoke-lab-")) : createFolder(given);
+    requestedPath === undefined
+      ? mkdtempSync(join(tmpdir(), "todoke-lab-"))
+      : createFolder(requestedPath);
   let isKept = false;
   process.once("exit", () => isKept || rmSync(folder, { recursive: true, force: true }));
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"] as const) {
     process.once(signal, () => process.exit(130));
   }
   const status = await experiment(folder);
-  isKept = given !== undefined;
+  isKept = requestedPath !== undefined;
   return status;
 }
 
 /** Fails if the folder exists, so that the user's files are never overwritten or deleted. */
-function createFolder(given: string): string {
-  const folder = resolve(given);
+function createFolder(requestedPath: string): string {
+  const folder = resolve(requestedPath);
   try {
     mkdirSync(dirname(folder), { recursive: true });
     mkdirSync(folder);
     return folder;
   } catch (error) {
     const code = error instanceof Error && "code" in error ? error.code : undefined;
-    if (code === "EEXIST") throw new UsageError(`${given} already exists. Choose a new folder.`);
-    throw new UsageError(`${given} cannot be created (${code ?? error}). Choose another folder.`);
+    if (code === "EEXIST")
+      throw new UsageError(`${requestedPath} already exists. Choose a new folder.`);
+    throw new UsageError(
+      `${requestedPath} cannot be created (${code ?? error}). Choose another folder.`,
+    );
   }
 }
 
@@ -108,9 +114,9 @@ export function columns(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
   );
-  const line = (row: readonly string[]) =>
+  const formatRow = (row: readonly string[]) =>
     row.map((cell, column) => cell.padEnd(widths[column] ?? 0)).join("  ");
-  return rows.map((row) => `${line(row).trimEnd()}\n`).join("");
+  return rows.map((row) => `${formatRow(row).trimEnd()}\n`).join("");
 }
 
 /** A text of the report, in English and Japanese. */

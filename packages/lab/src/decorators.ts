@@ -11,9 +11,10 @@ import type { PreparedEvent } from "@todoke/core/recording/prepared-event";
 import type { Recorder } from "@todoke/core/recording/record";
 import type { Decorators, System } from "./wiring.ts";
 
-// Building blocks for planted bugs, and for the explorer's model of version 0.1.
+// Building blocks for decorators, which wrap a part of Todoke to change its behaviour. The planted
+// bugs use them, and so does the explorer's model of a process of version 0.1.
 
-/** Handles one call to AWS. It can change the input or the answer, or not call `send` at all. */
+/** Handles one call to AWS. It can change the input or the response, or not call `send` at all. */
 type Interceptor<Input> = (
   input: Input,
   send: (input: Input) => Promise<object>,
@@ -70,14 +71,17 @@ export const mapNewRows = (change: (row: NewRow) => Partial<NewRow>): Decorators
 
 /** Changes the outcomes that DynamoDB and Postgres give. */
 export function mapOutcomes(change: (outcome: SlotOutcome) => SlotOutcome): Decorators {
-  const changing =
+  const withChangedOutcomes =
     (step: Recorder["record"]): Recorder["record"] =>
     async (groups, timeLeft) => {
       await step(groups, timeLeft);
       for (const slot of groups.flat()) slot.outcome &&= change(slot.outcome);
     };
   return {
-    recorder: (real) => ({ record: changing(real.record), commitSql: changing(real.commitSql) }),
+    recorder: (real) => ({
+      record: withChangedOutcomes(real.record),
+      commitSql: withChangedOutcomes(real.commitSql),
+    }),
   };
 }
 
@@ -88,9 +92,9 @@ export const withoutReceipts = mapEvents(({ receipt: _, ...event }) => ({
 
 /** Gives a subscriber's row a TTL of 400 days when the subscriber has handled the notification. */
 export const withSubscriberTtl = onTransaction(async (input, send, system) => {
-  const answer = await send(input);
+  const response = await send(input);
   const { TableName, Key } = input.TransactItems?.[0]?.Update ?? {};
-  if (TableName !== "SubscriberInbox") return answer;
+  if (TableName !== "SubscriberInbox") return response;
   return system.dynamodb.send(
     new UpdateItemCommand({
       TableName,

@@ -52,14 +52,14 @@ type Type = keyof typeof schemas;
 /** What a producer sends. */
 export type Payload = { [T in Type]: { readonly type: T } & z.input<(typeof schemas)[T]> }[Type];
 
-const identified = <T extends Type>(type: T) => ({
+const buildIdentityOptions = <T extends Type>(type: T) => ({
   type,
   schema: schemas[type],
   eventId: ({ id }: Pick<Payload, "id">) => id,
 });
 
-const basics = <T extends Type>(type: T) => ({
-  ...identified(type),
+const buildBasicOptions = <T extends Type>(type: T) => ({
+  ...buildIdentityOptions(type),
   notify: ({ note }: { readonly note: string }) => ({ body: { note } }),
 });
 
@@ -70,20 +70,21 @@ const WITH_EMPTY_KEY: BusinessWrite = {
   params: () => ({ TableName: "Things", Key: { id: "" }, UpdateExpression: "REMOVE note" }),
 };
 
-const raise = (counter: string, by: number | bigint): BusinessWrite =>
+const buildIncrement = (counter: string, by: number | bigint): BusinessWrite =>
   counter === EMPTY_KEY ? WITH_EMPTY_KEY : Thing.update({ id: counter }).add({ total: by });
 
 /** How long an event waits for what it `needs`. It is between one and two visibility timeouts. */
 export const WAIT_SECONDS = 300;
 
-const notYet = (needs: string) => new NotYet(`${needs} is missing`, { waitSeconds: WAIT_SECONDS });
+const createNotYet = (needs: string) =>
+  new NotYet(`${needs} is missing`, { waitSeconds: WAIT_SECONDS });
 
 /** The explorer's subscriber also sends this type. */
 export const thingCreated = defineEvent({
-  ...basics("thing.created"),
+  ...buildBasicOptions("thing.created"),
   write: ({ note, counter }, { eventId }) => [
     Thing.create({ id: eventId, event_id: eventId, note }),
-    ...(counter === undefined ? [] : [raise(counter, 1)]),
+    ...(counter === undefined ? [] : [buildIncrement(counter, 1)]),
   ],
 });
 
@@ -91,7 +92,7 @@ export const thingCreated = defineEvent({
 export const events = [
   thingCreated,
   defineEvent({
-    ...basics("thing.renamed"),
+    ...buildBasicOptions("thing.renamed"),
     write: ({ note, thing, at }) => [
       unlessSuperseded(
         Thing.patch({ id: thing })
@@ -101,7 +102,7 @@ export const events = [
     ],
   }),
   defineEvent({
-    ...basics("things.replaced"),
+    ...buildBasicOptions("things.replaced"),
     // The condition looks like that of create(), but it does not prevent a second write.
     write: ({ note, things }, { eventId }) =>
       things.map((id) =>
@@ -111,14 +112,14 @@ export const events = [
       ),
   }),
   defineEvent({
-    ...basics("counter.raised"),
-    write: ({ counter, by }) => [raise(counter, by)],
+    ...buildBasicOptions("counter.raised"),
+    write: ({ counter, by }) => [buildIncrement(counter, by)],
     notify: ({ note, by }) => ({ body: { note, by } }),
   }),
   // A sum is the same in any order, so the counter also names its first and its last sale. Only
   // sales whose ids have one length are merged. A slip is a row of the sale's own.
   defineEvent({
-    ...basics("sale.made"),
+    ...buildBasicOptions("sale.made"),
     write({ counter, by, slip, note }, { eventId }) {
       const addition = mergeable(
         Thing.update({ id: counter })
@@ -132,11 +133,11 @@ export const events = [
     },
   }),
   defineEvent({
-    ...basics("seats.booked"),
+    ...buildBasicOptions("seats.booked"),
     write: ({ seats }) => seats.map((Key) => ({ params: () => ({ TableName: "FreeSeats", Key }) })),
   }),
   defineEvent({
-    ...basics("document.added"),
+    ...buildBasicOptions("document.added"),
     keepForever: true,
     notify: ({ note, subject = "Document", textBytes }) => ({
       subject,
@@ -144,22 +145,29 @@ export const events = [
     }),
   }),
   defineEvent({
-    ...basics("issue.changed"),
+    ...buildBasicOptions("issue.changed"),
     notify: (_, { message }) => ({ body: { note: message.body.action } }),
   }),
-  defineEvent({ ...basics("chat.received"), identity: (_, { body }) => body.note ?? null }),
-  defineEvent(basics("parcel.packed")),
-  defineEvent({ ...identified("visit.counted"), write: ({ counter }) => [raise(counter, 1)] }),
-  // It takes the counter's next number, and copies the name of the row that it needs. After the
-  // last number it writes and publishes nothing. Only guards keep two events from one number.
   defineEvent({
-    ...identified("ticket.drawn"),
+    ...buildBasicOptions("chat.received"),
+    identity: (_, { body }) => body.note ?? null,
+  }),
+  defineEvent(buildBasicOptions("parcel.packed")),
+  defineEvent({
+    ...buildIdentityOptions("visit.counted"),
+    write: ({ counter }) => [buildIncrement(counter, 1)],
+  }),
+  // A ticket takes the counter's next number, and copies the name of the row that it needs. After
+  // the last number it writes and publishes nothing. Only the guards (the conditions on the rows
+  // that `get` has read) keep two events from getting the same number.
+  defineEvent({
+    ...buildIdentityOptions("ticket.drawn"),
     async load({ counter, last, needs }, { get }) {
       const [drawn, needed] = await Promise.all([
         get(Thing, { id: counter }),
         needs === undefined ? undefined : get(Thing, { id: needs }),
       ]);
-      if (needs !== undefined && !needed) throw notYet(needs);
+      if (needs !== undefined && !needed) throw createNotYet(needs);
       const number = Number(drawn?.total ?? 0) + 1;
       return number > last ? null : { number, name: needed?.name ?? "" };
     },
@@ -174,7 +182,10 @@ export const events = [
   }),
 ];
 
-/** A stamp that is the same each time a history is played. */
+/**
+ * Derives a stamp's key from a text, so that it is the same each time a history is played. The
+ * stamp names the row that `send` with `tx` inserts in the producer's transaction.
+ */
 export const stampOf = (text: string): string =>
   sha256Hex(text).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
 
@@ -199,21 +210,21 @@ type Transact = (writeRows: (tx: Tx) => Promise<number>) => SqlTransaction<numbe
 /** All event types. @param fetchPrice gives each delivery another answer */
 export function createLabRegistry(transaction: Transact, fetchPrice: () => number): Registry {
   const payment = defineEvent({
-    ...basics("payment.received"),
+    ...buildBasicOptions("payment.received"),
     write: ({ note, account }, { eventId }) =>
       transaction((tx) => tx.insert({ eventId, note, account })),
   });
   const order = defineEvent({
-    ...identified("order.placed"),
+    ...buildIdentityOptions("order.placed"),
     write: ({ note, needs }, { eventId }) =>
       transaction(async (tx) => {
-        if (needs !== undefined && !(await tx.hasPayment(needs))) throw notYet(needs);
+        if (needs !== undefined && !(await tx.hasPayment(needs))) throw createNotYet(needs);
         return tx.insert({ eventId, note, account: "orders" });
       }),
     notifyAfter: (number, { note, isSilent }) => (isSilent ? null : { body: { note, number } }),
   });
   const quote = defineEvent({
-    ...identified("price.quoted"),
+    ...buildIdentityOptions("price.quoted"),
     load: fetchPrice,
     write: ({ note }, { eventId, loaded: number }) =>
       transaction((tx) => tx.insert({ eventId, note, account: "quotes", number })),

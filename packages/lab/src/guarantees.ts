@@ -37,6 +37,6 @@ export const describeViolation = ({ guarantee, text }: Violation): string =>
 export const violationsOf = (
   counts: readonly (readonly [Guarantee, count: number, what: string])[],
 ): readonly Violation[] =>
-  counts.flatMap(([guarantee, count, what]) =>
-    count > 0 ? { guarantee, text: `${count} ${what}` } : [],
+  counts.flatMap(([guarantee, count, description]) =>
+    count > 0 ? { guarantee, text: `${count} ${description}` } : [],
   );

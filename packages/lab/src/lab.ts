@@ -1,3 +1,4 @@
+// The command `npm run lab`.
 import { UsageError } from "@todoke/local/base/usage-error";
 import { type Command, enter } from "./cli.ts";
 

@@ -1,6 +1,9 @@
 import { guarantees } from "./guarantees.ts";
 
-/** A result as JSON. It also has the fields that scripts written for version 0.1 read. */
+/**
+ * Formats the result of a lab command as JSON. It adds the fields that scripts written for version
+ * 0.1 read: `announcedTwice`, and the guarantees as numbers in `promise` and `breaks`.
+ */
 export const resultJson = (result: unknown): string =>
   JSON.stringify(result, (_, value) => {
     if (value?.publishedTwice !== undefined)

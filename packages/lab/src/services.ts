@@ -76,12 +76,12 @@ export async function startServices(fifo = false, visibilitySeconds = 300): Prom
 /**
  * The ids of the events that a call publishes.
  *
- * @param answer if given, only the entries that it lists as successful count
+ * @param responseBody if given, only the entries that it lists as successful count
  */
-export function publishedBy(call: Call, answer?: string): readonly string[] {
+export function publishedBy(call: Call, responseBody?: string): readonly string[] {
   if (call.operation === "Publish") return [String(call.parsed.Message)];
-  const successful = answer && /<Successful>(.*?)<\/Successful>/s.exec(answer)?.[1];
+  const successful = responseBody && /<Successful>(.*?)<\/Successful>/s.exec(responseBody)?.[1];
   return publishEntries(call)
-    .filter(({ id }) => answer === undefined || successful?.includes(`<Id>${id}</Id>`))
+    .filter(({ id }) => responseBody === undefined || successful?.includes(`<Id>${id}</Id>`))
     .map(({ attributes }) => attributes.event_id ?? "");
 }

@@ -39,7 +39,7 @@ export async function soakCommand(args: readonly string[]): Promise<number> {
     const bundles = await bundleProcesses(["todoke-soak", "sweeper"], folder);
     const broken = await Promise.all(
       [false, true].map((fifo) =>
-        soak(fifo, seconds, seededRandom(digest(`${seed} ${fifo}`)), bundles),
+        runSoak(fifo, seconds, seededRandom(digest(`${seed} ${fifo}`)), bundles),
       ),
     );
     return broken.flat().length > 0 ? 1 : 0;
@@ -56,7 +56,7 @@ const MAX_WAITING = 100;
  * keeps five seconds of the grace period: it reads the shards one after another, and could
  * otherwise miss an earlier event of a group that is being recorded.
  */
-const sweeperAheadMilliseconds = (fifo: boolean) =>
+const computeSweeperAheadMilliseconds = (fifo: boolean) =>
   fifo ? (limits.sweepGraceSeconds - 5) * 1_000 : 90_000;
 const ROUNDS = 20;
 /**
@@ -66,7 +66,7 @@ const ROUNDS = 20;
 const RETRIES = { ...DEFAULT_RETRY_POLICY, isQuick: true, pauseSeconds: 1 };
 
 /** Runs one system with faults, lets it recover, and checks the guarantees. */
-async function soak(
+async function runSoak(
   fifo: boolean,
   seconds: number,
   random: Random,
@@ -75,8 +75,8 @@ async function soak(
   await using services = await startServices(fifo);
   const { gateway, messaging, clients } = services;
   const processes = new Map<string, Worker>();
-  let aheadMilliseconds = sweeperAheadMilliseconds(fifo);
-  const poolOf = (kind: "consumer" | "sweeper", size: number): Pool => {
+  let aheadMilliseconds = computeSweeperAheadMilliseconds(fifo);
+  const createWorkerPool = (kind: "consumer" | "sweeper", size: number): Pool => {
     let count = 0;
     const create = () => {
       count += 1;
@@ -96,8 +96,8 @@ async function soak(
     };
     return createPool({ size, create });
   };
-  const consumers = poolOf("consumer", 3);
-  const sweepers = poolOf("sweeper", 1);
+  const consumers = createWorkerPool("consumer", 3);
+  const sweepers = createWorkerPool("sweeper", 1);
   const source = startEventSource({
     sqs: clients.sqs,
     queueUrl: messaging.events.url,
@@ -108,13 +108,13 @@ async function soak(
     pool: consumers,
     onProblem: () => {},
   });
-  const waiting = () => {
+  const countWaiting = () => {
     const { ready, delayed, inflight } = messaging.inspect(messaging.events);
     return ready + delayed + inflight;
   };
 
   const faults = createFaults({ random });
-  for (const rule of everyFault(random)) faults.add({ ...rule, caller: isWorker });
+  for (const rule of createFaultRules(random)) faults.add({ ...rule, caller: isWorker });
   gateway.onCall(faults.listener);
   let killed = 0;
   const endKills = gateway.onCall(({ caller }) => {
@@ -125,7 +125,7 @@ async function soak(
   });
   const end = performance.now() + seconds * 1_000;
   const isOver = () => performance.now() > end;
-  const every = async (milliseconds: number, act: () => Promise<unknown>) => {
+  const repeatEvery = async (milliseconds: number, act: () => Promise<unknown>) => {
     while (!isOver()) {
       await act();
       await sleep(milliseconds * (0.5 + random()));
@@ -133,17 +133,18 @@ async function soak(
   };
   const producer = createProducer(services, fifo, random);
   await Promise.all([
-    every(50, async () => (waiting() < MAX_WAITING ? producer.send() : undefined)),
-    every(2_000, () => sweepers.invoke({})),
-    // Only their receipts then recognise the events that the producer sends again.
-    every(2_000, () =>
+    repeatEvery(50, async () => (countWaiting() < MAX_WAITING ? producer.send() : undefined)),
+    repeatEvery(2_000, () => sweepers.invoke({})),
+    // Inbox rows expire. After that, only the receipts can identify the events that the producer
+    // sends again.
+    repeatEvery(2_000, () =>
       deleteExpired(
         clients.dynamodb,
         { ProcessedEvents: ownTables.ProcessedEvents },
         Math.floor(Date.now() / 1_000) + daysToSeconds(31),
       ),
     ),
-    every(6_000, async () => {
+    repeatEvery(6_000, async () => {
       const service = random() < 0.5 ? "sns" : "dynamodb";
       const outage = faults.add({ service, caller: isWorker, fault: { kind: "refuse" } });
       await sleep(200 + random() * 1_300);
@@ -156,12 +157,12 @@ async function soak(
   endKills();
   for (let round = 0; round < ROUNDS; round++) {
     const deadline = performance.now() + 60_000;
-    while (waiting() + source.underWay > 0 && performance.now() < deadline) await sleep(50);
+    while (countWaiting() + source.underWay > 0 && performance.now() < deadline) await sleep(50);
     aheadMilliseconds += 15 * 60_000;
     await sweepers.invoke({});
-    if (waiting() === 0 && (await pendingIn(services)) === 0) break;
+    if (countWaiting() === 0 && (await countPending(services)) === 0) break;
   }
-  const broken = await producer.judge(waiting());
+  const broken = await producer.judge(countWaiting());
   const { published } = services;
   const name = fifo ? "fifo" : "standard";
   process.stdout.write(
@@ -172,20 +173,20 @@ async function soak(
   return broken;
 }
 
-function everyFault(random: Random): readonly Rule[] {
-  const some = () => random() < 0.3;
+function createFaultRules(random: Random): readonly Rule[] {
+  const isChosen = () => random() < 0.3;
   return [
     { probability: 0.004, fault: { kind: "refuse" } },
     { probability: 0.004, fault: { kind: "unavailable" } },
     { probability: 0.008, fault: { kind: "drop-response" } },
     { probability: 0.004, fault: { kind: "throttle" } },
-    { probability: 0.03, fault: { kind: "transaction-conflict", items: some } },
-    { probability: 0.05, fault: { kind: "fail-entries", entries: some } },
-    { probability: 0.03, fault: { kind: "fail-statements", statements: some } },
+    { probability: 0.03, fault: { kind: "transaction-conflict", items: isChosen } },
+    { probability: 0.05, fault: { kind: "fail-entries", entries: isChosen } },
+    { probability: 0.03, fault: { kind: "fail-statements", statements: isChosen } },
   ];
 }
 
-const pendingIn = async (services: Services): Promise<number> =>
+const countPending = async (services: Services): Promise<number> =>
   (await services.scan("ProcessedEvents")).filter(({ status }) => status?.S === "pending").length;
 
 /** Sends new events, duplicates and invalid messages, and compares the results with what it sent. */
@@ -193,7 +194,7 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
   const { clients, messaging, published } = services;
   const sent: { readonly payload: Payload; readonly group: string }[] = [];
   let [messages, invalid] = [0, 0];
-  const next = (): Payload => {
+  const createPayload = (): Payload => {
     const id = `e${sent.length + 1}`;
     const counter = `counter-${Math.floor(random() * 4)}`;
     const draw = random();
@@ -205,15 +206,15 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
   return {
     async send(): Promise<void> {
       const fresh = Array.from({ length: 7 }, () => {
-        const one = { payload: next(), group: `g${Math.floor(random() * 8)}` };
-        sent.push(one);
-        return one;
+        const event = { payload: createPayload(), group: `g${Math.floor(random() * 8)}` };
+        sent.push(event);
+        return event;
       });
       // Up to two duplicates: one of this batch, and one of any earlier event.
-      const again = [fresh, sent].flatMap(
-        (some) => some[Math.floor(random() * some.length * 2)] ?? [],
+      const duplicates = [fresh, sent].flatMap(
+        (events) => events[Math.floor(random() * events.length * 2)] ?? [],
       );
-      const bodies = [...fresh, ...again].map(({ payload, group }) => {
+      const bodies = [...fresh, ...duplicates].map(({ payload, group }) => {
         return { body: JSON.stringify(payload), group };
       });
       if (random() < 0.1) {
@@ -241,20 +242,25 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
         const by = payload.type === "counter.raised" ? Number(payload.by) : 1;
         if (counter) totals.set(counter, (totals.get(counter) ?? 0) + by);
       }
-      const firsts = new Map([...new Set(published)].map((eventId, place) => [eventId, place]));
+      const firstPositions = new Map(
+        [...new Set(published)].map((eventId, place) => [eventId, place]),
+      );
       const idOf = ({ payload }: (typeof sent)[number]) => String(payload.id);
       const groups = fifo ? [...Map.groupBy(sent, ({ group }) => group).values()] : [];
       const overtaken = groups.flatMap((group) =>
-        group.filter((one, index) => {
+        group.filter((event, index) => {
           const before = group[index - 1];
-          return before && (firsts.get(idOf(one)) ?? 0) < (firsts.get(idOf(before)) ?? 0);
+          return (
+            before &&
+            (firstPositions.get(idOf(event)) ?? 0) < (firstPositions.get(idOf(before)) ?? 0)
+          );
         }),
       );
       const deadLetters = await services.deadLetterRows();
       const notJson = deadLetters.filter(({ reason }) => reason?.S === "not_json").length;
       const created = sent.filter(({ payload }) => payload.type === "thing.created");
-      const missingRows = created.filter((one) => !things.has(idOf(one)));
-      const unpublished = sent.filter((one) => !firsts.has(idOf(one)));
+      const missingRows = created.filter((event) => !things.has(idOf(event)));
+      const unpublished = sent.filter((event) => !firstPositions.has(idOf(event)));
       const wrongTotals = [...totals].filter(([id, total]) => things.get(id) !== total);
       const validRefused = deadLetters.length - notJson;
       return violationsOf([
@@ -265,7 +271,7 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
           "events were published before an earlier one of their group",
         ],
         ["no loss", unpublished.length, "events were never published"],
-        ["no loss", await pendingIn(services), "events are still pending"],
+        ["no loss", await countPending(services), "events are still pending"],
         ["no loss", invalid - notJson, "invalid messages have no dead letter"],
         ["atomic", missingRows.length, "rows were never created"],
         ["one effect", wrongTotals.length, "counters are wrong"],

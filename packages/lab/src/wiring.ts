@@ -1,3 +1,5 @@
+// Builds Todoke from its components for the explorer and the crash matrix, so that planted bugs can
+// wrap each component.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";
@@ -72,7 +74,7 @@ export type Decorators = {
 };
 
 /** Todoke's own wiring, with decorators around its components. */
-export function wire(given: Ports, registry: Registry, decorators: Decorators): System {
+export function wire(ports: Ports, registry: Registry, decorators: Decorators): System {
   const components: Partial<Components> = {};
   function decorate<Real extends object>(name: string, real: Real): Real {
     // The wiring passes each component under its own name.
@@ -82,10 +84,10 @@ export function wire(given: Ports, registry: Registry, decorators: Decorators): 
     return component;
   }
   const host = {
-    ...given,
-    dynamodb: decorate("dynamodb", given.dynamodb),
-    sqs: decorate("sqs", given.sqs),
-    ...(given.database && { database: decorate("database", given.database) }),
+    ...ports,
+    dynamodb: decorate("dynamodb", ports.dynamodb),
+    sqs: decorate("sqs", ports.sqs),
+    ...(ports.database && { database: decorate("database", ports.database) }),
     registry,
     tables: localTableNames,
     component: "lab",
@@ -93,7 +95,7 @@ export function wire(given: Ports, registry: Registry, decorators: Decorators): 
   const publishing = wirePublishing(host, decorate);
   const consumer = wireConsumer(publishing, decorate);
   decorate("handler", {
-    process: (records: readonly QueueRecord[]) => consumer.handle(records, given.timeLeft),
+    process: (records: readonly QueueRecord[]) => consumer.handle(records, ports.timeLeft),
   });
   decorate("producer", { send: sendInTransaction });
   const system: System = {
