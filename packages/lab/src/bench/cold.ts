@@ -33,33 +33,37 @@ export async function* coldStarts(settings: BenchSettings): AsyncIterable<Result
   const bundles = await bundleProcesses(contestants.keys(), folder);
   await using services = await startServices();
   // Not counted: the first contestant would also pay for the first calls to the local engines.
-  for (const [name, bundle] of bundles) await coldStart(services, name, bundle);
+  for (const [name, bundle] of bundles) await measureColdStart(services, name, bundle);
   services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   const samples: Sample[] = [];
   for (const [name, bundle] of interleaved([...bundles], rounds * Math.ceil(batches / 4))) {
-    samples.push(await coldStart(services, name, bundle));
+    samples.push(await measureColdStart(services, name, bundle));
   }
   yield {
     title: "cold start, one event",
     headings: ["ms to ready", "ms to sent", "ms to answer", "CPU ms", "peak MB", "bundle KB"],
     figures: [...bundles].map(([key, bundle]) => {
-      const own = samples.filter(({ contestant }) => contestant === key);
-      const medianOf = (figure: Exclude<keyof Sample, "contestant">) =>
-        Math.round(median(own.map((sample) => sample[figure])));
+      const ownSamples = samples.filter(({ contestant }) => contestant === key);
+      const computeMedian = (figure: Exclude<keyof Sample, "contestant">) =>
+        Math.round(median(ownSamples.map((sample) => sample[figure])));
       return {
         name: contestants.get(key) ?? key,
-        readyMilliseconds: medianOf("readyMilliseconds"),
-        sentMilliseconds: medianOf("sentMilliseconds"),
-        answeredMilliseconds: medianOf("answeredMilliseconds"),
-        cpuMilliseconds: medianOf("cpuMilliseconds"),
-        peakMemoryMegabytes: medianOf("peakMemoryMegabytes"),
+        readyMilliseconds: computeMedian("readyMilliseconds"),
+        sentMilliseconds: computeMedian("sentMilliseconds"),
+        answeredMilliseconds: computeMedian("answeredMilliseconds"),
+        cpuMilliseconds: computeMedian("cpuMilliseconds"),
+        peakMemoryMegabytes: computeMedian("peakMemoryMegabytes"),
         bundleKilobytes: Math.round(statSync(bundle).size / 1_024),
       };
     }),
   };
 }
 
-async function coldStart(services: Services, contestant: string, bundle: string): Promise<Sample> {
+async function measureColdStart(
+  services: Services,
+  contestant: string,
+  bundle: string,
+): Promise<Sample> {
   await using cleanup = new AsyncDisposableStack();
   const worker = createWorker({
     name: contestant,

@@ -27,7 +27,7 @@ const MINUTES_A_MONTH = 730 * 60;
  */
 const EMPTY_RECEIVES_A_MINUTE = 15;
 
-/** Of a component with a dashboard. The runbook has a section for each. */
+/** The number of alarms of a component with a dashboard. The runbook has a section for each. */
 export const ALARMS = 16;
 
 /** Counts calls and capacity units on the local system, and multiplies them by AWS's prices. */
@@ -58,7 +58,7 @@ export async function* costs({
     const outcome = await system.consumer.pool.invoke({ Records });
     if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
   };
-  const perMillion = (name: string, counted: Counted, size: number, seconds: number) =>
+  const buildPerMillionRow = (name: string, counted: Counted, size: number, seconds: number) =>
     rowOf(name, counted, 1e6 / size, {
       ...invoked(1, seconds, size + 1),
       // The producer sends, and Lambda receives and deletes. Later the sweeper reads each receipt.
@@ -68,24 +68,25 @@ export async function* costs({
   await consume(1);
   const single = await count(system, () => consume(1));
   const batch = await count(system, () => consume(limits.batchSize));
-  // It starts with its share of the counters' writes, of one unit each.
+  // The case "one event, every second" starts with one event's share of the counters' writes. Each
+  // of these writes takes one unit.
   const share = await counterWritesPerEvent();
   const steady = { ...nothing(), calls: share, writeUnits: share };
   await count(system, () => consume(1), 1, steady, isOnOps);
   yield tableOf("one invocation", "dollars per million events", [
-    perMillion("ten events", batch, limits.batchSize, SECONDS.batch),
-    perMillion("one event", single, 1, SECONDS.single),
-    perMillion("one event, every second", steady, 1, SECONDS.single),
+    buildPerMillionRow("ten events", batch, limits.batchSize, SECONDS.batch),
+    buildPerMillionRow("one event", single, 1, SECONDS.single),
+    buildPerMillionRow("one event, every second", steady, 1, SECONDS.single),
   ]);
 
   yield await notificationCosts(folder);
 
   yield await outageCosts(folder);
 
-  // A list reads more until its page is full.
+  // The query of a list reads on until its page is full, so store enough events to fill a page.
   await consume(100);
   const recent = new Date(system.clock.now() + 1).toISOString();
-  const poll = async (name: string, polls: Readonly<Record<string, number>>) => {
+  const measurePolls = async (name: string, polls: Readonly<Record<string, number>>) => {
     const total = nothing();
     for (const [path, times] of Object.entries(polls)) {
       const request = async () => {
@@ -102,11 +103,11 @@ export async function* costs({
   };
   yield tableOf("one minute", "dollars a month", [
     rowOf("an idle stage", sweep, MINUTES_A_MONTH, idle),
-    await poll("the overview, visible", POLLS.overview),
-    await poll("the Events page, visible", POLLS.events),
+    await measurePolls("the overview, visible", POLLS.overview),
+    await measurePolls("the Events page, visible", POLLS.events),
   ]);
 
-  const monthly = (name: string, number: number, price: number) => ({
+  const buildMonthlyRow = (name: string, number: number, price: number) => ({
     name,
     number,
     dollars: (number * price).toFixed(2),
@@ -115,19 +116,23 @@ export async function* costs({
     title: "CloudWatch",
     headings: ["number", "dollars a month"],
     figures: [
-      monthly(
+      buildMonthlyRow(
         "the sweeper's metrics",
         // Without the five that are written only during a problem, such as LostWork.
         Object.keys(metrics.sweeper).length - 5,
         monthlyPrices.customMetric,
       ),
       // Each run asks for refused webhooks.
-      monthly("the sweeper's calls of `GetMetricStatistics`", MINUTES_A_MONTH, prices.metricReads),
+      buildMonthlyRow(
+        "the sweeper's calls of `GetMetricStatistics`",
+        MINUTES_A_MONTH,
+        prices.metricReads,
+      ),
       // Recorded and MostReceives. The others are written only when their case occurs.
-      monthly("the consumer's usual metrics", 2, monthlyPrices.customMetric),
+      buildMonthlyRow("the consumer's usual metrics", 2, monthlyPrices.customMetric),
       // An alarm is billed for each of its metrics, and QueueAge has two.
-      monthly("the alarms' metrics, with `onCall`", ALARMS + 1, monthlyPrices.alarm),
-      monthly("their CloudWatch dashboard, with `onCall`", 1, monthlyPrices.dashboard),
+      buildMonthlyRow("the alarms' metrics, with `onCall`", ALARMS + 1, monthlyPrices.alarm),
+      buildMonthlyRow("their CloudWatch dashboard, with `onCall`", 1, monthlyPrices.dashboard),
     ],
   };
 }

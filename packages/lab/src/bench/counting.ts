@@ -91,13 +91,13 @@ export async function count(
   return total;
 }
 
-const rounded = (average: number): number => Number(average.toFixed(2));
+const round = (average: number): number => Number(average.toFixed(2));
 
 /** @param others what the gateway cannot see */
 export function rowOf(name: string, counted: Counted, times: number, others: Usage) {
   const { calls, readUnits, writeUnits } = counted;
   const dollars = (times * (dollarsOf(counted) + dollarsOf(others))).toFixed(2);
-  return { name, calls: rounded(calls), readUnits, writeUnits: rounded(writeUnits), dollars };
+  return { name, calls: round(calls), readUnits, writeUnits: round(writeUnits), dollars };
 }
 
 export const tableOf = (

@@ -69,13 +69,13 @@ export async function* growth({
     const pairs: (readonly [Cost, Cost])[] = [];
     for (let round = 0; round < rounds; round++)
       pairs.push(await measurePair(workload, events, bundle));
-    const columns = (key: keyof Cost) => ({
+    const buildColumns = (key: keyof Cost) => ({
       [`${key}OfSmall`]: Math.round(median(pairs.map(([small]) => small[key]))),
       [`${key}OfLarge`]: Math.round(median(pairs.map(([, large]) => large[key]))),
       [`${key}Ratio`]: median(pairs.map(([small, large]) => large[key] / small[key])),
     });
     const { name } = workload;
-    figures.push({ name, events, ...columns("cpuMilliseconds"), ...columns("calls") });
+    figures.push({ name, events, ...buildColumns("cpuMilliseconds"), ...buildColumns("calls") });
   }
   yield {
     title: "ten times the events",
@@ -101,21 +101,22 @@ async function measurePair(workload: Workload, events: number, bundle: string) {
   });
   cleanup.defer(() => worker.stop());
   await worker.start();
-  const cost = (count: number) => costOf(workload, count, worker, services);
-  // The time of the compiler would make the small message look expensive.
-  await cost(events);
-  await cost(events);
-  return [await cost(events), await cost(10 * events)] as const;
+  const measure = (count: number) => measureCost(workload, count, worker, services);
+  // Two runs to warm up. Otherwise the time of the JIT compiler would make the small message look
+  // expensive.
+  await measure(events);
+  await measure(events);
+  return [await measure(events), await measure(10 * events)] as const;
 }
 
-async function costOf(
+async function measureCost(
   workload: Workload,
   events: number,
   worker: Worker,
   { gateway }: Services,
 ): Promise<Cost> {
   const messageId = randomUUID();
-  const body = bodyOf(workload, events, messageId);
+  const body = buildBody(workload, events, messageId);
   let [calls, cpuMilliseconds] = [0, 0];
   const stopCounting = gateway.onCall(({ phase }) => {
     if (phase === "request") calls += 1;
@@ -134,7 +135,7 @@ async function costOf(
   throw new Error(`${workload.name}: the message is still not finished`);
 }
 
-function bodyOf({ type, fails, isOneRow, isRecords }: Workload, events: number, run: string) {
+function buildBody({ type, fails, isOneRow, isRecords }: Workload, events: number, run: string) {
   const payloads = Array.from({ length: events }, (_, position) => ({
     id: `${run}-${position}`,
     row: isOneRow ? run : `${run}-${position}`,

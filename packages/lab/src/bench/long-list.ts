@@ -1,4 +1,5 @@
-// What one request reads while 10,000 events are retried.
+// Measures how much a run of the sweeper, or one request to the API, reads while 10,000 events are
+// retrying.
 import { join } from "node:path";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { pass } from "@todoke/local/faults/gateway";

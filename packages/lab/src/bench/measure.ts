@@ -1,3 +1,4 @@
+// What all benchmarks share. A "contestant" is one of the handlers that they compare.
 import type { QueueRecord } from "@todoke/core/messages/message";
 import type { Worker } from "@todoke/local/lambda/lambda";
 
@@ -39,10 +40,10 @@ export const contestants: ReadonlyMap<string, string> = new Map([
  * The order of measurement. Contestants take turns, and each round starts with the next one, so
  * that other load on the machine affects all of them equally.
  */
-export const interleaved = <T>(all: readonly T[], rounds: number): readonly T[] =>
-  Array.from({ length: rounds }, (_, round) => round % all.length).flatMap((first) => [
-    ...all.slice(first),
-    ...all.slice(0, first),
+export const interleaved = <T>(entrants: readonly T[], rounds: number): readonly T[] =>
+  Array.from({ length: rounds }, (_, round) => round % entrants.length).flatMap((first) => [
+    ...entrants.slice(first),
+    ...entrants.slice(0, first),
   ]);
 
 /** The median, rounded to two decimals. */
@@ -58,7 +59,10 @@ export const counterMessage = (id: string, counter = id): QueueRecord => ({
   messageAttributes: {},
 });
 
-/** Invokes a consumer once. @throws Error if a message failed, because the time would be too short */
+/**
+ * Invokes a consumer once. @throws Error if a message failed, because the measured time would then
+ * be too short
+ */
 export async function timeBatch(
   worker: Worker,
   Records: readonly QueueRecord[],

@@ -32,10 +32,10 @@ export async function outageCosts(folder: string): Promise<ResultTable> {
       (_, index) => counterMessage(`${size}-${index}`).body,
     );
     await sendMessages(clients.sqs, messaging.events.url, bodies.map(toMessage));
-    const phase = async (title: string, attempts: number) => {
+    const measurePhase = async (title: string, attempts: number) => {
       const total = nothing();
-      for (let made = 0; made < attempts; made += 1) {
-        await count(system, () => attempt(system), 1, total, isOfProcess);
+      for (let attemptIndex = 0; attemptIndex < attempts; attemptIndex += 1) {
+        await count(system, () => runAttempt(system), 1, total, isPerProcessCall);
       }
       // Each attempt is also one receive.
       const others = { ...invoked(attempts, seconds, size + 1), sqsCalls: attempts };
@@ -43,15 +43,15 @@ export async function outageCosts(folder: string): Promise<ResultTable> {
     };
     const quick = QUICK_PAUSES_SECONDS.length;
     const anHour = 3_600 / limits.visibilitySeconds;
-    rows.push(await phase(`the first ${quick} attempts`, quick));
-    rows.push(await phase(`${anHour} attempts in each hour`, anHour));
+    rows.push(await measurePhase(`the first ${quick} attempts`, quick));
+    rows.push(await measurePhase(`${anHour} attempts in each hour`, anHour));
     await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: messaging.events.url }));
   }
   return tableOf("an outage", "dollars for 10,000 events", rows);
 }
 
 /** Ends the pauses, and delivers all messages as one batch. */
-async function attempt({ clients, messaging, consumer }: System): Promise<void> {
+async function runAttempt({ clients, messaging, consumer }: System): Promise<void> {
   const { events } = messaging;
   for (const message of messaging.hiddenIn(events))
     message.shorten(limits.visibilitySeconds * 1_000);
@@ -67,10 +67,13 @@ async function attempt({ clients, messaging, consumer }: System): Promise<void> 
   if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
 }
 
-const OF_ONE_EVENT = [kinds.crash, ...retryKinds("consumer")].map(({ kind }) => kind);
+const PER_EVENT_KINDS = [kinds.crash, ...retryKinds("consumer")].map(({ kind }) => kind);
 
 /** The dashboard's counters and signals. A process writes them by time, not for each event. */
-const isOfProcess = ({ parsed }: Call): boolean => {
+const isPerProcessCall = ({ parsed }: Call): boolean => {
   const { kind } = asObject(parsed.Key ?? parsed.Item);
-  return parsed.TableName === "Ops" && !OF_ONE_EVENT.some((one) => one === asObject(kind).S);
+  return (
+    parsed.TableName === "Ops" &&
+    !PER_EVENT_KINDS.some((perEventKind) => perEventKind === asObject(kind).S)
+  );
 };

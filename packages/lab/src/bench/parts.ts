@@ -42,7 +42,10 @@ export const choices: Readonly<Record<string, Benchmark>> = {
   },
 };
 
-/** Each part gets a folder of its own: one's bundle can have the name of another's state folder. */
+/**
+ * Runs the benchmarks in order. Each gets its own folder, because the bundle of one benchmark can
+ * have the same name as the state folder of another.
+ */
 export async function* runParts(
   parts: readonly (readonly [name: string, benchmark: Benchmark])[],
   settings: BenchSettings,

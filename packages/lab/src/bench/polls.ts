@@ -1,6 +1,7 @@
 /**
- * What the open page requests in a minute. `RECENT` stands for a time some seconds ago. The
- * dashboard's tests compare it with the real page.
+ * The requests that an open page of the dashboard makes in one minute, as counts by path. `RECENT`
+ * stands for a time some seconds ago. The dashboard's tests compare these counts with the real
+ * page.
  */
 export const POLLS = {
   overview: {

@@ -44,12 +44,12 @@ const TABLES = `
 export async function* postgresBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
   const { rounds, batches, latencyMilliseconds, folder } = settings;
   await using cleanup = new AsyncDisposableStack();
-  const own = <T extends { stop(): Promise<void> | void }>(one: T) =>
-    cleanup.adopt(one, () => one.stop());
+  const stopAtEnd = <T extends { stop(): Promise<void> | void }>(resource: T) =>
+    cleanup.adopt(resource, () => resource.stop());
   const services = cleanup.use(await startServices());
-  const postgres = own(await startPostgres());
+  const postgres = stopAtEnd(await startPostgres());
   await postgres.query(TABLES);
-  const relay = own(await startRelay(postgres.url));
+  const relay = stopAtEnd(await startRelay(postgres.url));
   let awsCalls = 0;
   let published = 0;
   services.gateway.onCall((call) => {
@@ -63,7 +63,7 @@ export async function* postgresBatches(settings: BenchSettings): AsyncIterable<R
   for (const [name, bundle] of await bundleProcesses(contestants.keys(), folder)) {
     const environment = { ...services.environmentFor(name), DATABASE_URL: relay.url };
     const workers = Array.from({ length: 4 }, () =>
-      own(createWorker({ name, bundle, environment, timeoutMilliseconds: 60_000 })),
+      stopAtEnd(createWorker({ name, bundle, environment, timeoutMilliseconds: 60_000 })),
     );
     for (const worker of workers) {
       await worker.start();
@@ -90,11 +90,11 @@ export async function* postgresBatches(settings: BenchSettings): AsyncIterable<R
       title: `${postgres.isReal ? "Postgres" : "PGlite (install Postgres for real figures)"}, ${workload.title}`,
       headings: ["round trips per batch", "ms per event"],
       figures: [...contestants].map(([key, name]) => {
-        const its = samples.filter((sample) => sample.key === key);
+        const ownSamples = samples.filter((sample) => sample.key === key);
         return {
           name,
-          callsPerBatch: median(its.map(({ trips }) => trips)),
-          millisecondsPerEvent: median(its.map(({ milliseconds }) => milliseconds)),
+          callsPerBatch: median(ownSamples.map(({ trips }) => trips)),
+          millisecondsPerEvent: median(ownSamples.map(({ milliseconds }) => milliseconds)),
         };
       }),
     };
@@ -111,11 +111,12 @@ async function runRound(
   batches: number,
 ): Promise<number> {
   const startedAt = performance.now();
-  const message = () => counterMessage(randomUUID(), String(Math.floor(Math.random() * rows)));
+  const createMessage = () =>
+    counterMessage(randomUUID(), String(Math.floor(Math.random() * rows)));
   await Promise.all(
     workers.slice(0, consumers).map(async (worker) => {
       for (let batch = 0; batch < batches; batch++)
-        await timeBatch(worker, Array.from({ length: batchSize }, message));
+        await timeBatch(worker, Array.from({ length: batchSize }, createMessage));
     }),
   );
   return (performance.now() - startedAt) / (batches * batchSize * consumers);

@@ -29,7 +29,11 @@ export async function* recovery(
 ): AsyncIterable<ResultTable> {
   const bundles = await bundleProcesses(names, folder);
   const rows = names.map(async (name) => {
-    const seconds = await secondsAfterFault(name, bundles.get(name) ?? "", latencyMilliseconds);
+    const seconds = await measureSecondsAfterFault(
+      name,
+      bundles.get(name) ?? "",
+      latencyMilliseconds,
+    );
     return {
       name: contestants.get(name) ?? name,
       events: seconds.length,
@@ -45,7 +49,7 @@ export async function* recovery(
 }
 
 /** @returns for each event, the time from the end of the fault until SNS has its notification */
-async function secondsAfterFault(
+async function measureSecondsAfterFault(
   name: string,
   bundle: string,
   latencyMilliseconds: number,

@@ -23,12 +23,12 @@ export async function* sendWithTx({
   folder,
 }: Pick<BenchSettings, "folder">): AsyncIterable<ResultTable> {
   await using cleanup = new AsyncDisposableStack();
-  const own = <T extends { stop(): Promise<void> | void }>(one: T) =>
-    cleanup.adopt(one, () => one.stop());
+  const stopAtEnd = <T extends { stop(): Promise<void> | void }>(resource: T) =>
+    cleanup.adopt(resource, () => resource.stop());
   const services = cleanup.use(await startServices());
-  const postgres = own(await startPostgres());
+  const postgres = stopAtEnd(await startPostgres());
   await postgres.query("create table entries (id text primary key)");
-  const relay = own(await startRelay(postgres.url));
+  const relay = stopAtEnd(await startRelay(postgres.url));
   const bundles = await bundleProcesses(["bench-send-producer", "bench-send-consumer"], folder);
   async function startWorker(name: string) {
     const environment = {
@@ -37,7 +37,9 @@ export async function* sendWithTx({
       DATABASE_URL: relay.url,
     };
     const bundle = bundles.get(name) ?? "";
-    const worker = own(createWorker({ name, bundle, environment, timeoutMilliseconds: 60_000 }));
+    const worker = stopAtEnd(
+      createWorker({ name, bundle, environment, timeoutMilliseconds: 60_000 }),
+    );
     await worker.start();
     return worker;
   }
@@ -55,7 +57,7 @@ export async function* sendWithTx({
     return { sql: relay.sent.length, calls };
   }
 
-  /** One transaction, and the batch with its events. */
+  /** Measures one transaction of the producer, and then the consumer's batch with its events. */
   async function measure(order: Order) {
     const sent = await count(async () => {
       const outcome = await producer.invoke(order);
@@ -78,10 +80,10 @@ export async function* sendWithTx({
   let commitWrites = 0;
   services.gateway.onCall(({ phase, parsed }) => {
     // A batch with only rollbacks updates the same row, and adds its stamps.
-    const isOfCommit =
+    const isCommitWrite =
       asObject(asObject(parsed.Key).id).S === flags.rollbacks.id &&
       !(":stamps" in asObject(parsed.ExpressionAttributeValues));
-    if (phase === "request" && isOfCommit) commitWrites += 1;
+    if (phase === "request" && isCommitWrite) commitWrites += 1;
     return pass;
   });
   // The first transaction also opens the connections.

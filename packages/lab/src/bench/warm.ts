@@ -1,3 +1,4 @@
+// Benchmarks of handlers whose processes are already running. `cold.ts` measures cold starts.
 import { randomUUID } from "node:crypto";
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
@@ -30,7 +31,7 @@ export const oldRow = (index: number): string => `row-${index}`;
 
 /** Contestants that do the same work, and the batches that they get. */
 interface Contest {
-  /** Their names by their files in `contestants/`. */
+  /** The contestants' names, by their files in `contestants/`. */
   readonly contestants: ReadonlyMap<string, string>;
   readonly workloads: readonly Workload[];
 }
@@ -53,7 +54,7 @@ export interface Sample {
   readonly cpuMilliseconds: number;
 }
 
-const reading: Contest = {
+const readingContest: Contest = {
   contestants: new Map([
     ["bench-load-todoke", "Todoke"],
     ["bench-load-pattern", "The pattern by hand"],
@@ -64,7 +65,7 @@ const reading: Contest = {
   ],
 };
 
-const silent: Contest = {
+const silentContest: Contest = {
   contestants: new Map([
     ["bench-silent-todoke", "Todoke"],
     ["bench-silent-powertools", "Powertools idempotency"],
@@ -81,7 +82,7 @@ export const warmSingleEvents: Benchmark = (settings) =>
 
 /** Measures a handler that reads before it writes, and one that publishes nothing. */
 export async function* loadBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
-  for (const contest of [reading, silent])
+  for (const contest of [readingContest, silentContest])
     for await (const table of measure(contest, settings)) yield withRatio(table);
 }
 
@@ -118,7 +119,7 @@ async function* measure(
     }
     if (workload.sharedRow)
       await assertTotal(services, workload.sharedRow, samples.length * workload.batchSize);
-    yield tableOf(workload, contestants, samples);
+    yield buildTable(workload, contestants, samples);
   }
 }
 
@@ -139,7 +140,7 @@ export async function startWarm(
   return worker;
 }
 
-/** A contestant that loses updates would be fast for the wrong reason. */
+/** Checks the total of a row. A contestant that loses updates would be fast for the wrong reason. */
 export async function assertTotal(
   { clients }: Services,
   id: string,
@@ -183,7 +184,7 @@ export async function runRound(
   return samples;
 }
 
-const tableOf = (
+const buildTable = (
   { title, batchSize }: Workload,
   contestants: Contest["contestants"],
   samples: readonly Sample[],
@@ -191,13 +192,15 @@ const tableOf = (
   title,
   headings: ["calls per batch", "calls per event", "ms per event", "CPU ms per event"],
   figures: [...contestants].map(([key, name]) => {
-    const own = samples.filter(({ contestant }) => contestant === key);
+    const ownSamples = samples.filter(({ contestant }) => contestant === key);
     return {
       name,
-      callsPerBatch: median(own.map(({ calls }) => calls)),
-      callsPerEvent: median(own.map(({ calls }) => calls / batchSize)),
-      millisecondsPerEvent: median(own.map(({ milliseconds }) => milliseconds / batchSize)),
-      cpuMillisecondsPerEvent: median(own.map((sample) => sample.cpuMilliseconds / batchSize)),
+      callsPerBatch: median(ownSamples.map(({ calls }) => calls)),
+      callsPerEvent: median(ownSamples.map(({ calls }) => calls / batchSize)),
+      millisecondsPerEvent: median(ownSamples.map(({ milliseconds }) => milliseconds / batchSize)),
+      cpuMillisecondsPerEvent: median(
+        ownSamples.map((sample) => sample.cpuMilliseconds / batchSize),
+      ),
     };
   }),
 });

@@ -1,5 +1,6 @@
-// The model's DynamoDB, SNS and SQS. The explorer's store evaluates each condition and update.
-// This file adds the time that a call takes, and the conflicts between transactions.
+// Simulated DynamoDB, SNS and SQS for the model of a busy row (`model.ts`). The in-memory store of
+// `explore/` evaluates each condition and update. This file adds the time that a call takes, and
+// the conflicts between transactions.
 import {
   type DynamoDBClient,
   TransactWriteItemsCommand,
@@ -24,7 +25,10 @@ export const MILLISECONDS = {
   otherCall: 6,
 };
 
-/** For up to 1 KB. DynamoDB also charges them if it cancels the transaction. */
+/**
+ * Write units for an item of up to 1 KB in a transaction. DynamoDB also charges them if it cancels
+ * the transaction.
+ */
 const UNITS_PER_ITEM = 2;
 
 /** The consumer reads no index, and the store would sort one again after each write. */

@@ -19,7 +19,7 @@ export function createVirtualClock(): VirtualClock {
       new Promise((wake) => {
         // A real clock has whole milliseconds too.
         const until = now + Math.round(milliseconds);
-        sleepers.splice(sleepers.findLastIndex((one) => one.until <= until) + 1, 0, {
+        sleepers.splice(sleepers.findLastIndex((sleeper) => sleeper.until <= until) + 1, 0, {
           until,
           wake,
         });

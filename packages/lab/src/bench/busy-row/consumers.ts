@@ -1,4 +1,5 @@
-// The real handlers, with the model's clients and clock.
+// The handlers that the model of a busy row compares. They are the real ones, with simulated
+// clients and a virtual clock.
 import { limits } from "@todoke/core/base/limits";
 import type { Random } from "@todoke/core/base/time";
 import { createRegistry } from "@todoke/core/definition/event";

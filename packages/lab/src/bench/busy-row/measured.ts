@@ -14,7 +14,7 @@ interface Case extends Workload {
   readonly file: string;
 }
 
-const onOneRow = (key: string, title: string, file: string): Case => ({
+const createOneRowCase = (key: string, title: string, file: string): Case => ({
   key,
   title,
   file,
@@ -31,10 +31,10 @@ const tenRows: Case = {
 };
 
 const cases: readonly Case[] = [
-  onOneRow("mergeable", "one row, mergeable", "bench-mergeable-todoke"),
+  createOneRowCase("mergeable", "one row, mergeable", "bench-mergeable-todoke"),
   tenRows,
-  onOneRow("not mergeable", "one row, not mergeable", "todoke"),
-  onOneRow("by-hand", "one row, the pattern by hand", "published"),
+  createOneRowCase("not mergeable", "one row, not mergeable", "todoke"),
+  createOneRowCase("by-hand", "one row, the pattern by hand", "published"),
 ];
 
 /** @throws Error if a total is not exact */
@@ -44,33 +44,40 @@ export async function measureBusyRow(settings: BenchSettings): Promise<ResultTab
   const bundles = await bundleProcesses(new Set(cases.map(({ file }) => file)), folder);
   const services = cleanup.use(await startServices());
   const started = [];
-  for (const one of cases) {
-    const bundle = bundles.get(one.file) ?? "";
-    started.push({ one, worker: await startWarm(services, one.key, bundle, batches, cleanup) });
+  for (const benchCase of cases) {
+    const bundle = bundles.get(benchCase.file) ?? "";
+    started.push({
+      one: benchCase,
+      worker: await startWarm(services, benchCase.key, bundle, batches, cleanup),
+    });
   }
   services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   const samples: Sample[] = [];
-  for (const { one, worker } of interleaved(started, rounds))
-    samples.push(...(await runRound(services, one.key, worker, one, batches)));
+  for (const { one: benchCase, worker } of interleaved(started, rounds))
+    samples.push(...(await runRound(services, benchCase.key, worker, benchCase, batches)));
 
   for (const { sharedRow } of cases)
     if (sharedRow) await assertTotal(services, sharedRow, rounds * batches * batchSize);
   for (let index = 0; index < batchSize; index++)
     await assertTotal(services, oldRow(index), rounds * batches);
-  return tableOf(samples);
+  return buildTable(samples);
 }
 
-function tableOf(samples: readonly Sample[]): ResultTable {
-  const medianOf = ({ key }: Case, figure: "calls" | "milliseconds") =>
-    median(samples.filter(({ contestant }) => contestant === key).map((one) => one[figure]));
+function buildTable(samples: readonly Sample[]): ResultTable {
+  const computeMedian = ({ key }: Case, figure: "calls" | "milliseconds") =>
+    median(samples.filter(({ contestant }) => contestant === key).map((sample) => sample[figure]));
   return {
     title: "measured: a batch of ten events",
     headings: ["calls", "ms", "times as long as ten rows"],
-    figures: cases.map((one) => ({
-      name: one.title,
-      calls: medianOf(one, "calls"),
-      milliseconds: Number(medianOf(one, "milliseconds").toFixed(1)),
-      ratio: Number((medianOf(one, "milliseconds") / medianOf(tenRows, "milliseconds")).toFixed(2)),
+    figures: cases.map((benchCase) => ({
+      name: benchCase.title,
+      calls: computeMedian(benchCase, "calls"),
+      milliseconds: Number(computeMedian(benchCase, "milliseconds").toFixed(1)),
+      ratio: Number(
+        (computeMedian(benchCase, "milliseconds") / computeMedian(tenRows, "milliseconds")).toFixed(
+          2,
+        ),
+      ),
     })),
   };
 }

@@ -32,20 +32,20 @@ export async function modelBusyRow({
   batches,
 }: Pick<BenchSettings, "rounds" | "batches">): Promise<ResultTable> {
   const figures = [];
-  for (const one of cases) {
-    for (const contestant of one.contestants) {
+  for (const benchCase of cases) {
+    for (const contestant of benchCase.contestants) {
       const runs: Figures[] = [];
       for (let seed = 1; seed <= rounds; seed++)
-        runs.push(await play(contestant, one, 50 * batches, seed));
-      const medianOf = (figure: keyof Figures, decimals: number) =>
+        runs.push(await play(contestant, benchCase, 50 * batches, seed));
+      const computeMedian = (figure: keyof Figures, decimals: number) =>
         Number(median(runs.map((run) => run[figure])).toFixed(decimals));
       figures.push({
-        name: `${one.title}: ${contestant}`,
-        consumers: one.consumers,
-        eventsPerSecond: medianOf("eventsPerSecond", 1),
-        callsPerEvent: medianOf("callsPerEvent", 2),
-        unitsPerEvent: medianOf("unitsPerEvent", 1),
-        deliveriesPerEvent: medianOf("deliveriesPerEvent", 1),
+        name: `${benchCase.title}: ${contestant}`,
+        consumers: benchCase.consumers,
+        eventsPerSecond: computeMedian("eventsPerSecond", 1),
+        callsPerEvent: computeMedian("callsPerEvent", 2),
+        unitsPerEvent: computeMedian("unitsPerEvent", 1),
+        deliveriesPerEvent: computeMedian("deliveriesPerEvent", 1),
       });
     }
   }

@@ -1,4 +1,5 @@
-// One run of the model: consumers take batches from a queue until it is empty.
+// One run of the model of a busy row (`model.ts`): consumers take batches from a queue until it is
+// empty.
 import { limits } from "@todoke/core/base/limits";
 import type { Random } from "@todoke/core/base/time";
 import type { QueueRecord } from "@todoke/core/messages/message";
@@ -51,7 +52,8 @@ export async function play(
     eventsPerSecond: (1_000 * events) / (endedAt - startedAt),
     callsPerEvent: aws.calls / events,
     unitsPerEvent: aws.transactionUnits / events,
-    deliveriesPerEvent: aws.queue.messages.reduce((sum, one) => sum + one.receives, 0) / events,
+    deliveriesPerEvent:
+      aws.queue.messages.reduce((sum, message) => sum + message.receives, 0) / events,
   };
 }
 
@@ -83,10 +85,15 @@ async function poll(
   random: Random,
 ): Promise<void> {
   const callSqs = () => sleep(5 + 10 * random());
-  for (let left = queue.queued(); left.length > 0; left = queue.queued()) {
-    const batch = left.filter(({ visibleAt }) => visibleAt <= now()).slice(0, limits.batchSize);
+  for (let remaining = queue.queued(); remaining.length > 0; remaining = queue.queued()) {
+    const batch = remaining
+      .filter(({ visibleAt }) => visibleAt <= now())
+      .slice(0, limits.batchSize);
     if (batch.length === 0) {
-      await sleep(left.reduce((first, one) => Math.min(first, one.visibleAt), Infinity) - now());
+      await sleep(
+        remaining.reduce((earliest, message) => Math.min(earliest, message.visibleAt), Infinity) -
+          now(),
+      );
       continue;
     }
     if (batch.some(({ receives }) => receives === limits.maxReceives))
@@ -112,7 +119,7 @@ const toRecord = (message: Message): QueueRecord => ({
 });
 
 function assertDone({ store, publishedAt }: ModelledAws, sent: Sent): void {
-  for (const [row, { length }] of Map.groupBy(sent.values(), (one) => one)) {
+  for (const [row, { length }] of Map.groupBy(sent.values(), (rowId) => rowId)) {
     const total = store.rows("Things").get(row)?.total?.N;
     if (Number(total) !== length)
       throw new Error(`In the model, ${length} events changed "${row}", but its total is ${total}`);

@@ -1,5 +1,6 @@
-// The model's DynamoDB, behind the real SDK. It calculates each event from its number, and stores
-// none. So the memory of the process is that of the check. Every event is sent, and has its receipts.
+// A simulated DynamoDB behind the real SDK, for the model of the check for missed notifications. It
+// calculates each event from its number, and stores none. So the memory of the process is that of
+// the check. Every event is sent, and has its receipts.
 import {
   type BatchGetItemInput,
   DynamoDBClient,
@@ -34,15 +35,15 @@ export function cpuMilliseconds(): number {
 }
 
 /** https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/read-write-operations.html */
-const readUnitsOf = (bytes: number, isConsistent = false): number =>
+const computeReadUnits = (bytes: number, isConsistent = false): number =>
   Math.max(1, Math.ceil(bytes / 4_096)) * (isConsistent ? 1 : 0.5);
 
-/** The first event is recorded now. */
+/** The first event is recorded at the clock's current time. The others follow at `eventsPerSecond`. */
 export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualClock) {
   const start = clock.now();
   const used = { calls: 0, readUnits: 0, writeUnits: 0, receipts: 0, ownCpuMilliseconds: 0 };
   const checks = new Map<string | undefined, Item>();
-  const timeOf = (event: number) => start + Math.floor((event * 1_000) / eventsPerSecond);
+  const computeEventTime = (event: number) => start + Math.floor((event * 1_000) / eventsPerSecond);
   const eventsBefore = (at: number) =>
     Math.max(0, Math.ceil(((at - start) * eventsPerSecond) / 1_000));
 
@@ -55,10 +56,14 @@ export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualCl
     for (let event = eventsBefore(Date.parse(from)); event < end; event++) {
       if (event % limits.shardCount !== Number(shard)) continue;
       const event_id = { S: String(event).padStart(ID_LENGTH, "0") };
-      Items.push({ event_id, shard: { S: shard }, recorded_at: { S: isoTime(timeOf(event)) } });
+      Items.push({
+        event_id,
+        shard: { S: shard },
+        recorded_at: { S: isoTime(computeEventTime(event)) },
+      });
       if (Items.length === Limit) break;
     }
-    used.readUnits += readUnitsOf(Items.length * INDEX_ENTRY_BYTES, ConsistentRead);
+    used.readUnits += computeReadUnits(Items.length * INDEX_ENTRY_BYTES, ConsistentRead);
     return { Items, LastEvaluatedKey: Items.length === Limit ? Items.at(-1) : undefined };
   }
 
@@ -67,24 +72,30 @@ export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualCl
     for (const [table, { Keys = [], ConsistentRead }] of Object.entries(RequestItems)) {
       const isInbox = table === localTableNames.ProcessedEvents;
       // Each item is billed alone, and with all its columns. None has more than 4 KB here.
-      used.readUnits += Keys.length * readUnitsOf(4_096, ConsistentRead);
+      used.readUnits += Keys.length * computeReadUnits(4_096, ConsistentRead);
       if (!isInbox) used.receipts += Keys.length;
       Responses[table] = Keys.map(({ event_id }) => {
         const key = event_id?.S ?? "";
-        return (isInbox ? inboxRow : receipt)(key, timeOf(Number(key.slice(-ID_LENGTH))));
+        return (isInbox ? buildInboxRow : buildReceipt)(
+          key,
+          computeEventTime(Number(key.slice(-ID_LENGTH))),
+        );
       });
     }
     return { Responses };
   }
 
-  function answer(operation: string, input: QueryInput & BatchGetItemInput & PutItemInput): object {
+  function respond(
+    operation: string,
+    input: QueryInput & BatchGetItemInput & PutItemInput,
+  ): object {
     if (operation === "BatchGetItem") return batchGet(input);
     if (operation === "Query" && input.IndexName === "timeline") return queryTimeline(input);
     const isOnOps = input.TableName === localTableNames.Ops;
     if (operation === "Query" && isOnOps) {
       const [kind] = Object.values(input.ExpressionAttributeValues ?? {});
       const Items = [...checks.values()].filter((item) => item.kind?.S === kind?.S);
-      used.readUnits += readUnitsOf(JSON.stringify(Items).length, input.ConsistentRead);
+      used.readUnits += computeReadUnits(JSON.stringify(Items).length, input.ConsistentRead);
       return { Items };
     }
     if (operation === "PutItem" && isOnOps && input.Item) {
@@ -101,7 +112,7 @@ export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualCl
     const [, operation = ""] = request.headers["x-amz-target"]?.split(".") ?? [];
     const text =
       typeof request.body === "string" ? request.body : new TextDecoder().decode(request.body);
-    const body = Buffer.from(JSON.stringify(answer(operation, JSON.parse(text))));
+    const body = Buffer.from(JSON.stringify(respond(operation, JSON.parse(text))));
     used.calls += 1;
     used.ownCpuMilliseconds += cpuMilliseconds() - before;
     return { response: { statusCode: 200, headers: {}, body } };
@@ -116,7 +127,7 @@ export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualCl
 }
 
 /** The columns that the check asks for. */
-const inboxRow = (id: string, at: number): Item => ({
+const buildInboxRow = (id: string, at: number): Item => ({
   event_id: { S: id },
   event_type: { S: EVENT_TYPE },
   status: { S: "sent" },
@@ -132,7 +143,7 @@ const inboxRow = (id: string, at: number): Item => ({
   },
 });
 
-const receipt = (key: string, at: number): Item => ({
+const buildReceipt = (key: string, at: number): Item => ({
   event_id: { S: key },
   event_type: { S: EVENT_TYPE },
   done_at: { N: String(at + 200) },

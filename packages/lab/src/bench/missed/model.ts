@@ -35,15 +35,15 @@ export async function* modelMissed(
       "per million notifications",
     ],
     figures: [
-      costsOf("three subscribers", steady),
-      costsOf("one subscriber", await play({ subscribers: 1 })),
-      costsOf("one subscriber", slow),
+      buildCostRow("three subscribers", steady),
+      buildCostRow("one subscriber", await play({ subscribers: 1 })),
+      buildCostRow("one subscriber", slow),
     ],
   };
 
   const idle = await play({ eventsPerSecond: 0, runs: 60 });
   const calls = idle.figures.map((run) => run.calls);
-  const mean = rounded(meanOf(idle, "calls"), 2);
+  const mean = round(computeMean(idle, "calls"), 2);
   yield {
     title: "the check's calls in an idle minute",
     headings: ["usually", "at most", "mean of an hour"],
@@ -63,8 +63,8 @@ export async function* modelMissed(
       "minutes behind at the end",
     ],
     figures: [
-      speedOf("three subscribers", steady),
-      speedOf(`the same, ${behindMinutes} minutes behind`, await play({ behindMinutes })),
+      buildSpeedRow("three subscribers", steady),
+      buildSpeedRow(`the same, ${behindMinutes} minutes behind`, await play({ behindMinutes })),
     ],
   };
 }
@@ -86,19 +86,20 @@ async function playInProcess(bundle: string, traffic: Traffic): Promise<Played> 
       throw new Error(`The check failed: ${JSON.stringify(outcome)}`);
     return outcome.value;
   }
-  // The bundle's handler is `play`.
+  // The bundle's handler is `playMissedCheck` of `play.ts`, which returns `Figures[]`.
   const figures = (await invoke(traffic)) as Figures[];
   const { peakMemoryMegabytes } = Usage.parse(await invoke("usage"));
   return { ...traffic, figures, peakMegabytes: Math.round(peakMemoryMegabytes) };
 }
 
-const rounded = (value: number, decimals: number): number => Number(value.toFixed(decimals));
+const round = (value: number, decimals: number): number => Number(value.toFixed(decimals));
 
-const meanOf = ({ figures }: Played, figure: keyof Figures): number =>
+const computeMean = ({ figures }: Played, figure: keyof Figures): number =>
   figures.reduce((sum, run) => sum + run[figure], 0) / figures.length;
 
-function costsOf(name: string, played: Played) {
-  const perEvent = (figure: keyof Figures) => meanOf(played, figure) / meanOf(played, "events");
+function buildCostRow(name: string, played: Played) {
+  const perEvent = (figure: keyof Figures) =>
+    computeMean(played, figure) / computeMean(played, "events");
   const dollars = dollarsOf({
     readUnits: perEvent("readUnits"),
     writeUnits: perEvent("writeUnits"),
@@ -107,19 +108,19 @@ function costsOf(name: string, played: Played) {
   return {
     name,
     eventsPerSecond: played.eventsPerSecond,
-    readUnits: rounded(perEvent("readUnits"), 2),
-    perMillionEvents: rounded(1e6 * dollars, 3),
-    perMillionNotifications: rounded((1e6 * dollars) / played.subscribers, 3),
+    readUnits: round(perEvent("readUnits"), 2),
+    perMillionEvents: round(1e6 * dollars, 3),
+    perMillionNotifications: round((1e6 * dollars) / played.subscribers, 3),
   };
 }
 
-const speedOf = (name: string, played: Played) => ({
+const buildSpeedRow = (name: string, played: Played) => ({
   name,
-  events: Math.round(meanOf(played, "events")),
-  calls: Math.round(meanOf(played, "calls")),
-  cpuSeconds: rounded(meanOf(played, "cpuSeconds"), 1),
-  lambdaSeconds: rounded(meanOf(played, "lambdaSeconds"), 1),
-  percent: Math.round((100 * meanOf(played, "lambdaSeconds")) / limits.sweeperTimeoutSeconds),
+  events: Math.round(computeMean(played, "events")),
+  calls: Math.round(computeMean(played, "calls")),
+  cpuSeconds: round(computeMean(played, "cpuSeconds"), 1),
+  lambdaSeconds: round(computeMean(played, "lambdaSeconds"), 1),
+  percent: Math.round((100 * computeMean(played, "lambdaSeconds")) / limits.sweeperTimeoutSeconds),
   peakMegabytes: played.peakMegabytes,
-  behindMinutes: rounded(played.figures.at(-1)?.behindMinutes ?? 0, 1),
+  behindMinutes: round(played.figures.at(-1)?.behindMinutes ?? 0, 1),
 });

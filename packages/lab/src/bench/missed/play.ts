@@ -1,4 +1,4 @@
-// Runs the real check once a minute, on a virtual clock.
+// Runs the real check for missed notifications once a minute, on a virtual clock.
 
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -30,7 +30,7 @@ export interface Traffic {
   readonly runs: number;
 }
 
-/** Of one run. */
+/** The figures of one run. */
 export interface Figures {
   readonly events: number;
   readonly calls: number;
@@ -58,10 +58,10 @@ export async function play(traffic: Traffic): Promise<Figures[]> {
     const timeLeft = () => (limits.sweeperTimeoutSeconds - SWEEP_SECONDS) * 1_000 - elapsed();
     const run: Partial<Run> = { ...host, startedAt, timeLeft };
     // While nothing is missed, the check needs only DynamoDB.
-    await findMissed(readingOf(traffic, startedAt), run as Run);
+    await findMissed(buildHealthyReading(traffic, startedAt), run as Run);
     const [after, cpuAfter, milliseconds] = [used(), checkCpu(), elapsed()];
 
-    const checkedTo = [...(await readMissedChecks(host)).values()].map((one) => one.checked_to);
+    const checkedTo = [...(await readMissedChecks(host)).values()].map((check) => check.checked_to);
     const passed = checkedTo.reduce((sum, at) => sum + eventsBefore(at), 0);
     if (after.receipts !== passed)
       throw new Error(`The check has read ${after.receipts} receipts for ${passed} notifications`);
@@ -88,11 +88,11 @@ export async function play(traffic: Traffic): Promise<Figures[]> {
 }
 
 /** What the overview finds in a healthy stage. The sweeper reads it also without the check. */
-function readingOf({ subscribers, eventsPerSecond }: Traffic, now: number): Reading {
+function buildHealthyReading({ subscribers, eventsPerSecond }: Traffic, now: number): Reading {
   const names = Array.from({ length: subscribers }, (_, index) => `Subscriber${index}`);
-  const inboxOf = (name: string) => `${name}Inbox`;
+  const toInboxName = (name: string) => `${name}Inbox`;
   const subscriptions = names.map(
-    (name): Partial<SubscriptionFacts> => ({ name, queueArn: name, inbox: inboxOf(name) }),
+    (name): Partial<SubscriptionFacts> => ({ name, queueArn: name, inbox: toInboxName(name) }),
   );
   const queues = names.map(
     (name): Partial<QueueFacts> => ({
@@ -101,7 +101,7 @@ function readingOf({ subscribers, eventsPerSecond }: Traffic, now: number): Read
         handlers: [EVENT_TYPE],
         handlers_at: now,
         finished_at: now,
-        names: toNameSet({ name, inbox: inboxOf(name) }),
+        names: toNameSet({ name, inbox: toInboxName(name) }),
         names_as_of: now,
       },
       content: {
@@ -117,7 +117,7 @@ function readingOf({ subscribers, eventsPerSecond }: Traffic, now: number): Read
   const reading: unknown = {
     overview: { pipeline: { last_event_at: eventsPerSecond > 0 ? isoTime(now) : undefined } },
     facts: {
-      topic: { subscriptions, inboxes: names.map(inboxOf) },
+      topic: { subscriptions, inboxes: names.map(toInboxName) },
       queues,
       sweeper: { runs: [{ started_at: isoTime(now - MINUTE) }] },
     },
