@@ -1,3 +1,5 @@
+// The seven crash experiments of `npm run lab -- boundaries`. They show why the receipt and the
+// effect need one transaction.
 import type { Case } from "./run.ts";
 
 /** The source of the cases and their expected counts. The explanations are our own. */

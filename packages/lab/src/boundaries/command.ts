@@ -72,15 +72,17 @@ export async function runCases(
       process.stderr.write(`Skipping ${store}: it is not installed.\n`);
     });
     if (backend === undefined) continue;
-    const all: CaseRecord[] = [];
+    const caseRecords: CaseRecord[] = [];
     try {
-      for (const one of chosen) all.push(await play(one, backend, directory));
+      for (const experiment of chosen) caseRecords.push(await play(experiment, backend, directory));
     } finally {
       await backend.stop();
     }
-    const differences = chosen.flatMap((one, index) => differencesOf(one, all[index]));
-    records.push({ store, cases: all, differences });
-    process.stdout.write(`${store}\n${tableOf(chosen, all)}\n`);
+    const differences = chosen.flatMap((experiment, index) =>
+      describeDifferences(experiment, caseRecords[index]),
+    );
+    records.push({ store, cases: caseRecords, differences });
+    process.stdout.write(`${store}\n${formatTable(chosen, caseRecords)}\n`);
     for (const line of differences) process.stderr.write(`Not as expected: ${store}, ${line}\n`);
   }
   writeFileSync(
@@ -98,22 +100,25 @@ async function startBackend(store: StoreName, directory: string): Promise<Backen
   return dynamoDbBackend(await resolveDynamoDb({ engine: store, cacheDirectory }), directory);
 }
 
-function differencesOf({ name, expected, ends }: Case, record: CaseRecord | undefined): string[] {
+function describeDifferences(
+  { name, expected, ends }: Case,
+  record: CaseRecord | undefined,
+): string[] {
   const pairs = [
     ["counts", JSON.stringify(expected), JSON.stringify(record?.counts)],
     ["workers", ends.join(", "), record?.ends.join(", ")],
   ];
-  return pairs.flatMap(([what, wanted, seen]) =>
-    wanted === seen ? [] : `${name}: ${what} are ${seen}, not ${wanted}`,
+  return pairs.flatMap(([subject, wanted, actual]) =>
+    wanted === actual ? [] : `${name}: ${subject} are ${actual}, not ${wanted}`,
   );
 }
 
 /** How one count changed during a case, such as `0 → 1 → 1`. */
 export const countsInOrder = ({ counts }: CaseRecord, figure: 0 | 1 | 2): string =>
-  counts.map((one) => one[figure]).join(" → ");
+  counts.map((snapshot) => snapshot[figure]).join(" → ");
 
 /** The Japanese titles are the last column, because their width depends on the terminal. */
-const tableOf = (chosen: readonly Case[], records: readonly CaseRecord[]): string =>
+const formatTable = (chosen: readonly Case[], records: readonly CaseRecord[]): string =>
   columns([
     ["case", "processed", "effects", "outside", "方式と中断条件"],
     ...records.map((record, index) => [

@@ -1,3 +1,5 @@
+// Runs one of the crash experiments in `cases.ts` with real worker processes, on SQLite or
+// DynamoDB.
 import { existsSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { DatabaseSync } from "node:sqlite";
@@ -63,8 +65,12 @@ export interface Backend {
 }
 
 /** Delivers the input, interrupts the worker as the case says, and delivers the input again. */
-export async function play(one: Case, backend: Backend, folder: string): Promise<CaseRecord> {
-  const { name, strategy, killAt, overlapAt, writesOutside } = one;
+export async function play(
+  experiment: Case,
+  backend: Backend,
+  folder: string,
+): Promise<CaseRecord> {
+  const { name, strategy, killAt, overlapAt, writesOutside } = experiment;
   const { database, counts } = await backend.create(name);
   const outside = join(folder, `${name}.outside.txt`);
   const observed: Counts[] = [];
@@ -141,9 +147,9 @@ export const sqliteBackend = (folder: string): Backend => ({
       database: { kind: "sqlite", file },
       async counts() {
         using reader = open();
-        const number = (sql: string) => Number(reader.prepare(sql).get()?.n);
-        const processed = number("SELECT COUNT(*) AS n FROM processed");
-        const effects = number("SELECT COALESCE(SUM(amount), 0) AS n FROM effects");
+        const queryNumber = (sql: string) => Number(reader.prepare(sql).get()?.n);
+        const processed = queryNumber("SELECT COUNT(*) AS n FROM processed");
+        const effects = queryNumber("SELECT COALESCE(SUM(amount), 0) AS n FROM effects");
         return [processed, effects];
       },
     };
@@ -152,7 +158,7 @@ export const sqliteBackend = (folder: string): Backend => ({
   stop: async () => {},
 });
 
-const keyedBy = (hashKey: string) =>
+const defineTable = (hashKey: string) =>
   ({ fields: { [hashKey]: "string" }, primaryIndex: { hashKey } }) as const;
 
 /** Starts DynamoDB with its files in the folder, behind a gateway that can inject conflicts. */
@@ -165,20 +171,20 @@ export async function dynamoDbBackend(plan: DynamoDbPlan, folder: string): Promi
   const faults = createFaults({ random: () => 0 });
   gateway.onCall(faults.listener);
   const { dynamodb, destroy } = createClients(url);
-  const rows = async (TableName: string) =>
+  const scanRows = async (TableName: string) =>
     (await dynamodb.send(new ScanCommand({ TableName, ConsistentRead: true }))).Items ?? [];
   return {
     async create(prefix) {
       await createTables(dynamodb, {
-        [`${prefix}.processed`]: keyedBy("event_id"),
-        [`${prefix}.effects`]: keyedBy("effect_id"),
+        [`${prefix}.processed`]: defineTable("event_id"),
+        [`${prefix}.effects`]: defineTable("effect_id"),
       });
       return {
         database: { kind: "dynamodb", endpoint: gateway.endpointFor("worker"), prefix },
         async counts() {
-          const effects = await rows(`${prefix}.effects`);
+          const effects = await scanRows(`${prefix}.effects`);
           const sum = effects.reduce((total, { amount }) => total + Number(amount?.N), 0);
-          return [(await rows(`${prefix}.processed`)).length, sum];
+          return [(await scanRows(`${prefix}.processed`)).length, sum];
         },
       };
     },

@@ -2,7 +2,8 @@ import { randomUUID } from "node:crypto";
 import { appendFileSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 
-// A worker process. It handles the one delivery in its argument and reports the outcome.
+// A worker process of the crash experiments, started by `run.ts`. It handles the one delivery in
+// its argument and reports the outcome.
 
 /** Where a worker can pause, so that the kill does not depend on timing. */
 export type Point = "after-receipt" | "after-effect" | "before-commit" | "after-commit";
@@ -46,9 +47,11 @@ interface Database {
 }
 
 async function deliver(input: WorkerInput): Promise<WorkerOutcome> {
-  const { strategy, pauseAt, outside, database: where } = input;
+  const { strategy, pauseAt, outside, database: location } = input;
   const database =
-    where.kind === "sqlite" ? sqlite(where.file) : await dynamodb(where.endpoint, where.prefix);
+    location.kind === "sqlite"
+      ? openSqlite(location.file)
+      : await connectDynamoDb(location.endpoint, location.prefix);
   const pause = async (point: Point) => {
     if (point === pauseAt) await waitForResume(point);
   };
@@ -81,7 +84,7 @@ async function deliver(input: WorkerInput): Promise<WorkerOutcome> {
   }
 }
 
-function sqlite(file: string): Database {
+function openSqlite(file: string): Database {
   // As in the article: a rollback journal, full synchronisation, no waiting for locks.
   const database = new DatabaseSync(file, { timeout: 0 });
   database.exec("PRAGMA journal_mode = DELETE; PRAGMA synchronous = FULL");
@@ -115,7 +118,7 @@ function sqlite(file: string): Database {
   };
 }
 
-async function dynamodb(endpoint: string, prefix: string): Promise<Database> {
+async function connectDynamoDb(endpoint: string, prefix: string): Promise<Database> {
   // Loading the SDK takes longer than a whole delivery on SQLite.
   const sdk = await import("@aws-sdk/client-dynamodb");
   const { clientConfig } = await import("@todoke/local/base/clients");
