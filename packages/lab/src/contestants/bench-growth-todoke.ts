@@ -2,7 +2,8 @@ import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import * as z from "zod";
 
-// The events have no notification, and their writes are plain items. Other work would hide the growth.
+// The consumer that `bench/growth.ts` measures. The events have no notification, and their writes
+// are plain items, because other work would hide how the cost grows.
 
 const common = {
   schema: z.looseObject({ id: z.string(), row: z.string(), fails: z.boolean() }),

@@ -8,8 +8,9 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 import { dynamodb, effectOf, oneByOne, publish } from "./contestant.ts";
 import { markSent, pendingRow } from "./published.ts";
 
-// The pattern by hand for a handler that reads first: read, conditional write, retry. Then the
-// publish and the mark. It makes no call that it could leave out: only its transaction finds duplicates.
+// The pattern by hand for a handler that reads first, which `bench/warm.ts` compares with Todoke's
+// `load`. It reads, writes with a condition and retries. Then it publishes, and marks the event as
+// sent. It makes no call that it could leave out: only its transaction finds duplicates.
 
 const ATTEMPTS = 10;
 
@@ -25,16 +26,16 @@ async function recordOnce(record: QueueRecord, attempt = 1): Promise<string | un
   const { Item } = await dynamodb.send(
     new GetItemCommand({ TableName, Key, ConsistentRead: true }),
   );
-  const read = Item?.total;
+  const currentTotal = Item?.total;
   const Update = {
     TableName,
     Key,
     UpdateExpression: "SET #total = :next",
-    ConditionExpression: read ? "#total = :read" : "attribute_not_exists(#total)",
+    ConditionExpression: currentTotal ? "#total = :read" : "attribute_not_exists(#total)",
     ExpressionAttributeNames: { "#total": "total" },
     ExpressionAttributeValues: {
-      ":next": { N: String(Number(read?.N ?? 0) + 1) },
-      ...(read && { ":read": read }),
+      ":next": { N: String(Number(currentTotal?.N ?? 0) + 1) },
+      ...(currentTotal && { ":read": currentTotal }),
     },
   };
   const Put = { ...pendingRow(record), ReturnValuesOnConditionCheckFailure: "ALL_OLD" as const };

@@ -1,3 +1,4 @@
+// Todoke's consumer with `load`. `bench/warm.ts` compares it with `bench-load-pattern.ts`.
 import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { Thing } from "../things.ts";

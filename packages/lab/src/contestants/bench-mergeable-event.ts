@@ -3,7 +3,10 @@ import { defineEvent } from "@todoke/core/definition/event";
 import { Thing } from "../things.ts";
 import { counterSchema } from "./counter-schema.ts";
 
-/** The event of `todoke.ts`, with or without `mergeable`. The model imports it without a handler. */
+/**
+ * The event of `todoke.ts`, with or without `mergeable`. It has its own file so that the model in
+ * `bench/busy-row` can import it without a handler.
+ */
 export const defineCounter = ({ isMarked }: { readonly isMarked: boolean }) =>
   defineEvent({
     type: "counter.raised",

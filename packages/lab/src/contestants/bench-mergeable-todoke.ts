@@ -1,3 +1,4 @@
+// Todoke's consumer with a `mergeable` update, for `bench/busy-row/measured.ts`.
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { defineCounter } from "./bench-mergeable-event.ts";
 

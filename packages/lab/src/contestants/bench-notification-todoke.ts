@@ -2,7 +2,8 @@ import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import * as z from "zod";
 
-// The payload names the table and has the notification's body, so that the bench decides their sizes.
+// The consumer that `bench/notification-size.ts` measures. The payload names the table and has the
+// notification's body, so that the bench decides their sizes.
 const invoicePaid = defineEvent({
   type: "invoice.paid",
   schema: z.object({ id: z.string(), table: z.string(), body: z.string() }),

@@ -2,7 +2,8 @@ import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { counterSchema } from "./counter-schema.ts";
 
-// DynamoDB works, so each attempt pays for all of its calls. It does not charge for those it refuses.
+// The consumer that `bench/outage.ts` measures. Its `load` always fails while DynamoDB works, so
+// each attempt pays for all of its calls. DynamoDB would not charge for calls that it refuses.
 const counterRaised = defineEvent({
   type: "counter.raised",
   schema: counterSchema,

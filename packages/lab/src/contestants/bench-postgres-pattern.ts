@@ -1,4 +1,5 @@
-// The pattern written by hand on Postgres: receipt and rows, then publish, then mark.
+// The pattern written by hand on Postgres, which `bench/postgres.ts` compares with Todoke. It
+// commits the receipt and the rows, then publishes, then marks the event as sent.
 import { pool, writeRows } from "./bench-postgres-rows.ts";
 import { idOf, oneByOne, publish } from "./contestant.ts";
 

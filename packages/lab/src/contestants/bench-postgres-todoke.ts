@@ -1,3 +1,4 @@
+// Todoke's consumer on Postgres. `bench/postgres.ts` compares it with `bench-postgres-pattern.ts`.
 import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { transaction } from "@todoke/postgres/pg";

@@ -1,3 +1,4 @@
+// The consumer that `bench/send.ts` measures. It gets the events of `bench-send-producer.ts`.
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { database } from "@todoke/postgres/pg";
 import { pool } from "./bench-postgres-rows.ts";

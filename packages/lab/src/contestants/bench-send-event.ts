@@ -1,7 +1,10 @@
 import { defineEvent } from "@todoke/core/definition/event";
 import { counterSchema } from "./counter-schema.ts";
 
-/** It has no writes, so each statement of its consumer belongs to the check of the commit. */
+/**
+ * The event of `bench/send.ts`. It has no writes, so each SQL statement of its consumer belongs to
+ * the check of whether the producer has committed.
+ */
 export const counterRaised = defineEvent({
   type: "counter.raised",
   schema: counterSchema,

@@ -1,10 +1,12 @@
+// The producer that `bench/send.ts` measures.
 import { randomUUID } from "node:crypto";
 import { send } from "@todoke/functions/send";
 import { pool } from "./bench-postgres-rows.ts";
 import { counterRaised } from "./bench-send-event.ts";
 
+/** What the bench tells the producer to do in one invocation. */
 export interface Order {
-  /** When it calls `send`. */
+  /** When the producer calls `send`. */
   readonly sends: "after the commit" | "with tx";
   readonly events: number;
   readonly end: "commit" | "rollback";

@@ -1,3 +1,4 @@
+// Todoke's consumer for an event without a notification, measured by `bench/warm.ts`.
 import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { Thing } from "../things.ts";

@@ -2,8 +2,8 @@ import { DynamoDBClient, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { PublishCommand, SNSClient } from "@aws-sdk/client-sns";
 import type { QueueRecord } from "@todoke/core/messages/message";
 
-// The contestants other than Todoke share this code. They read the same messages, make the same
-// write and publish the event's id.
+// A "contestant" is a handler that the lab tests or measures. The contestants other than Todoke
+// share this code. They read the same messages, make the same write and publish the event's id.
 
 export const dynamodb = new DynamoDBClient();
 export const sns = new SNSClient();
@@ -27,7 +27,10 @@ export const idOf = ({ body }: Pick<QueueRecord, "body">): string =>
   // The lab's producer always sends this field.
   (JSON.parse(body) as { readonly id: string }).id;
 
-/** Adds 1 to a row. A repeated addition is visible afterwards; a repeated Put would not be. */
+/**
+ * Builds the update that adds 1 to a row. A repeated addition is visible afterwards; a repeated Put
+ * would not be.
+ */
 export const effectOf = ({ body }: Pick<QueueRecord, "body">) => ({
   TableName: "Things",
   // The lab's producer always sends this field.
@@ -54,8 +57,8 @@ export async function publish(record: QueueRecord, client = sns): Promise<void> 
 }
 
 /**
- * Processes one message at a time and returns the failed ones. On FIFO it stops at the first
- * failure and also returns all later messages, as AWS advises.
+ * Creates a handler that processes one message at a time and returns the failed ones. On FIFO it
+ * stops at the first failure and also returns all later messages, as AWS advises.
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-errorhandling.html
  */

@@ -1,3 +1,4 @@
+// The process that plays an operator in the matrix.
 import { operations } from "@todoke/functions/operations";
 import type { JobBody } from "@todoke/operations/contract";
 import { createJob } from "@todoke/operations/jobs/jobs";
@@ -8,7 +9,10 @@ export async function handler(job: JobBody, context: Context): Promise<void> {
   await startJob(job, operations, () => context.getRemainingTimeInMillis());
 }
 
-/** A redrive polls for its results until its time is up. The first poll ends the time here. */
+/**
+ * Starts a job. A redrive would poll for its results until its time is up, so the first poll sets
+ * the time left to 0.
+ */
 export async function startJob(
   job: JobBody,
   context: typeof operations,

@@ -26,26 +26,31 @@ const definitions = new Map<string | undefined, EventType>([
 ]);
 const registry = createRegistry([definitions.get(process.env.PLANTED_IN) ?? inDynamoDb]);
 
-const systemOf = (context: Context): System =>
+const wireSystem = (context: Context): System =>
   wire({ ...operations, timeLeft: () => context.getRemainingTimeInMillis() }, registry, decorators);
 
 export async function consumer({ Records }: Batch, context: Context): Promise<BatchAnswer> {
-  const { failedMessageIds } = await systemOf(context).handler.process(Records);
+  const { failedMessageIds } = await wireSystem(context).handler.process(Records);
   return { batchItemFailures: failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })) };
 }
 
 export function subscriber(batch: Batch, context: Context): Promise<BatchAnswer> {
-  const system = systemOf(context);
-  const own = subscriberOf(system, process.env.TODOKE_QUEUE_URL ?? "");
+  const system = wireSystem(context);
+  const subscriberHost = subscriberOf(system, process.env.TODOKE_QUEUE_URL ?? "");
   return oneByOne(async (record) => {
     const notification = { eventId: idOf(record), eventType: "any", subject: undefined, body: {} };
-    const outcome = await handleNotification(notification, buyLabel, system.timeLeft, own);
+    const outcome = await handleNotification(
+      notification,
+      buyLabel,
+      system.timeLeft,
+      subscriberHost,
+    );
     if (outcome.kind === "given-back") throw new Error(outcome.error);
   })(batch);
 }
 
 export async function sweeper(_: unknown, context: Context): Promise<void> {
-  const system = systemOf(context);
+  const system = wireSystem(context);
   const { timeLeft, tables } = system;
   await Promise.allSettled([
     sweep(system, timeLeft, { trigger: "schedule" }),
@@ -56,6 +61,6 @@ export async function sweeper(_: unknown, context: Context): Promise<void> {
 }
 
 export async function operator(job: JobBody, context: Context): Promise<void> {
-  const system = systemOf(context);
+  const system = wireSystem(context);
   await startJob(job, system, system.timeLeft);
 }

@@ -5,7 +5,8 @@ import { EVENT_ID, powertoolsHandler } from "./powertools-handler.ts";
 
 Thing.setClient(dynamodb);
 
-// The same schema and the same entity as in Todoke's handler.
+// Powertools' idempotency with the same Zod schema and the same ElectroDB entity as in Todoke's
+// handler. The bench uses it to separate the cost of these libraries from Todoke's.
 export const handler = powertoolsHandler(EVENT_ID, async (record) => {
   const { counter, by } = counterSchema.parse(JSON.parse(record.body));
   await Thing.update({ id: counter }).add({ total: by }).go();

@@ -1,3 +1,4 @@
+// A consumer with Powertools' idempotency, which the matrix and the bench compare with Todoke's.
 import { publish, write } from "./contestant.ts";
 import { EVENT_ID, powertoolsHandler } from "./powertools-handler.ts";
 

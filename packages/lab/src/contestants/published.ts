@@ -9,12 +9,13 @@ import type { SNSClient } from "@aws-sdk/client-sns";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { dynamodb, effectOf, idOf, oneByOne, publish, sns } from "./contestant.ts";
 
-// The pattern by hand, as in its article: one transaction for the event's status and the business
-// row, then the publish, then the mark; and three branches for an event that is already recorded.
+// The pattern written by hand, which the lab compares with Todoke. As in its article, one
+// transaction writes the event's status and the business row. Then the handler publishes, and marks
+// the event as sent. An event that is already recorded takes one of three branches.
 // https://dev.classmethod.jp, 2026-05-20: "SQS → Lambda → DB / SNS … を成立させる冪等パターン"
 
 const TableName = "ProcessedEvents";
-const keyOf = (record: QueueRecord) => ({ event_id: { S: idOf(record) } });
+const buildInboxKey = (record: QueueRecord) => ({ event_id: { S: idOf(record) } });
 
 /** The bench's model of a busy row passes clients of its own. */
 export const patternByHand = (clients: { dynamodb: DynamoDBClient; sns: SNSClient }) =>
@@ -28,7 +29,7 @@ export const handler = patternByHand({ dynamodb, sns });
 
 export const pendingRow = (record: QueueRecord) => ({
   TableName,
-  Item: { ...keyOf(record), status: { S: "pending" } },
+  Item: { ...buildInboxKey(record), status: { S: "pending" } },
   ConditionExpression: "attribute_not_exists(event_id)",
 });
 
@@ -36,7 +37,7 @@ export async function markSent(record: QueueRecord, client = dynamodb): Promise<
   await client.send(
     new UpdateItemCommand({
       TableName,
-      Key: keyOf(record),
+      Key: buildInboxKey(record),
       UpdateExpression: "SET #s = :sent",
       ExpressionAttributeNames: { "#s": "status" },
       ExpressionAttributeValues: { ":sent": { S: "sent" } },
@@ -55,8 +56,10 @@ async function recordOnce(
     return "pending";
   } catch (error) {
     if (!(error instanceof TransactionCanceledException)) throw error;
-    const { Item } = await client.send(new GetItemCommand({ TableName, Key: keyOf(record) }));
-    // As the article's Item["status"], which fails when there is no row.
+    const { Item } = await client.send(
+      new GetItemCommand({ TableName, Key: buildInboxKey(record) }),
+    );
+    // The article's code reads Item["status"], which also fails when there is no row.
     if (Item === undefined) throw error;
     return Item.status?.S;
   }

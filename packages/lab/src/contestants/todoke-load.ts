@@ -5,7 +5,9 @@ import { counterSchema } from "./counter-schema.ts";
 
 const tickets = { id: "tickets" };
 
-// All events take their number from one row. Only the guard keeps two of them from the same number.
+// The matrix's consumer with `load`. All events take their number from one row. Only the guard (the
+// condition that Todoke adds for a row that `get` has read) keeps two events from getting the same
+// number.
 export const counterRaised = defineEvent({
   type: "counter.raised",
   schema: counterSchema,

@@ -1,3 +1,5 @@
+// The matrix's subscriber with `remember` and `send`. It buys a label from the lab's HTTP shop,
+// sends an event with the label's number, and stores that number.
 import { defineEvent } from "@todoke/core/definition/event";
 import type { NotificationHandler, SubscriberContext } from "@todoke/core/subscriber/subscriber";
 import { createSubscriber } from "@todoke/functions/create-subscriber";

@@ -1,3 +1,5 @@
+// The matrix's consumer with `notifyAfter`. Its notification has the number that Postgres generated
+// for the row.
 import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { counterSchema } from "./counter-schema.ts";

@@ -1,3 +1,4 @@
+// The matrix's subscriber that writes to Postgres.
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import { counterSchema } from "./counter-schema.ts";
 import { raiseInPostgres } from "./sql-counter.ts";

@@ -1,3 +1,4 @@
+// The matrix's consumer that writes to Postgres.
 import { defineEvent } from "@todoke/core/definition/event";
 import { createConsumer } from "@todoke/functions/create-consumer";
 import { counterSchema } from "./counter-schema.ts";

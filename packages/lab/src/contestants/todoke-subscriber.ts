@@ -1,3 +1,4 @@
+// The matrix's subscriber that writes to DynamoDB.
 import { createSubscriber } from "@todoke/functions/create-subscriber";
 import { Thing } from "../things.ts";
 

@@ -3,7 +3,8 @@ import { createConsumer } from "@todoke/functions/create-consumer";
 import { Thing } from "../things.ts";
 import { counterSchema } from "./counter-schema.ts";
 
-// The write has no condition, as in the other contestants. Only Todoke prevents a second effect.
+// Todoke's consumer in the matrix and the bench. The write has no condition, as in the handlers
+// that it is compared with. So only Todoke prevents a second effect.
 export const counterRaised = defineEvent({
   type: "counter.raised",
   schema: counterSchema,

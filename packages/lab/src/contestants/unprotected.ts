@@ -1,6 +1,7 @@
 import { oneByOne, publish, write } from "./contestant.ts";
 
-// No deduplication: write, then publish.
+// A consumer without deduplication, which the matrix and the bench compare with Todoke's. It
+// writes, then publishes.
 
 export const handler = oneByOne(async (record) => {
   await write(record);
