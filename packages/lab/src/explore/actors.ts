@@ -36,10 +36,13 @@ import type { World } from "./world.ts";
 /** An event with this note crashes the process that parses it, as if it ran out of memory. */
 export const CRASHING = "crashing";
 
-/** The time of `send` in a transaction. One call without an answer uses it up. */
+/** The time limit of `send` in a transaction. One call without a response uses it up. */
 const SEND_MILLISECONDS = 8_000;
 
-/** What version 0.1 stored: no receipt, no digest, and a TTL in subscribers' inboxes. */
+/**
+ * Makes a process store what version 0.1 stored: no receipt, no digest, and a TTL in subscribers'
+ * inboxes.
+ */
 const VERSION_0_1: Decorators = {
   ...withSubscriberTtl,
   recorder: (real, system) => ({
@@ -48,8 +51,11 @@ const VERSION_0_1: Decorators = {
   }),
 };
 
-/** These definitions can crash the process, and add its version to each notification. */
-function registryOf(process: Process, registry: Registry): Registry {
+/**
+ * Wraps the definitions so that they can crash the process, and add its version to each
+ * notification.
+ */
+function adaptRegistry(process: Process, registry: Registry): Registry {
   const attributes = { version: process.version ?? "current" };
   const withVersion = <Content extends NotificationContent | null>(content: Content) =>
     content && { ...content, attributes };
@@ -63,7 +69,7 @@ function registryOf(process: Process, registry: Registry): Registry {
       return {
         ...parsed,
         notify: (context) => withVersion(notify(context)),
-        notifyAfter: notifyAfter && ((...given) => withVersion(notifyAfter(...given))),
+        notifyAfter: notifyAfter && ((...args) => withVersion(notifyAfter(...args))),
       };
     },
   });
@@ -79,21 +85,24 @@ function registryOf(process: Process, registry: Registry): Registry {
 function start(
   world: World,
   kind: ProcessKind,
-  what: string,
+  description: string,
   options: ProcessOptions,
   body: (system: System, process: Process, registry: Registry) => Promise<unknown>,
 ): Promise<void> {
-  return world.start(kind, what, options, (ports, database, process) => {
+  return world.start(kind, description, options, (ports, database, process) => {
     const registry = createLabRegistry(
       (writeRows) => sqlWrite(database, writeRows),
       () => world.step,
     );
     const decorators = options.version === "0.1" ? VERSION_0_1 : world.bug;
-    return body(wire(ports, registryOf(process, registry), decorators), process, registry);
+    return body(wire(ports, adaptRegistry(process, registry), decorators), process, registry);
   });
 }
 
-/** Sends an event with `tx`. It is a careless app: it ignores an error of `send`, and continues. */
+/**
+ * Sends an event with `tx`. The producer is careless on purpose: it ignores an error of `send`, and
+ * continues.
+ */
 export const startProducer = (
   world: World,
   event: SentEvent,
@@ -138,8 +147,8 @@ export async function startConsumer(
   if (messages.length === 0) return;
   world.queue.take(messages, world.now, limits.visibilitySeconds);
   const records = messages.map((message) => toRecord(message, world.queue.fifo));
-  const what = `receives ${messages.map(({ id, receives }) => `${id} (receive ${receives})`).join(", ")}`;
-  await start(world, "consumer", what, options, async (system, process) => {
+  const description = `receives ${messages.map(({ id, receives }) => `${id} (receive ${receives})`).join(", ")}`;
+  await start(world, "consumer", description, options, async (system, process) => {
     const result = await system.handler.process(records);
     if (process.isCrashing) return;
     world.log(process.name, () => result.events.map(describeResult).join(", "));
@@ -186,7 +195,7 @@ export const startSubscriber = (
         opsTable: system.tables.Ops,
         retryPolicy: undefined,
       });
-      const receives = world.processes.filter((one) => one.kind === "subscriber").length;
+      const receives = world.processes.filter((other) => other.kind === "subscriber").length;
       const { failed } = await handle([toNotificationRecord(eventId, receives)], system);
       // SQS deletes the message after this answer. The redelivery in `drain` would hide the loss.
       if (failed.length === 0 && !world.store.rows("Handled").has(eventId))

@@ -31,7 +31,10 @@ Exit status: 0 every guarantee held, 1 one was broken, 2 nothing was run.
 /** A random search is split, so that every thread has work. */
 const HISTORIES_PER_TASK = 500;
 
-/** Names that `--scenario` accepted in version 0.1. */
+/**
+ * Scenario names that `--scenario` accepted in version 0.1. Scripts written for that version may
+ * still pass them.
+ */
 const FORMER_NAMES = new Map([
   ["deadly", "crashing message"],
   ["two people", "two operators"],
@@ -61,9 +64,9 @@ export async function exploreCommand(args: readonly string[]): Promise<number> {
     throw new UsageError(`There is no scenario "${name}". Choose one of: ${names.join("; ")}`);
   });
   const random: Task[] = [];
-  for (let before = 0; before < histories; before += HISTORIES_PER_TASK) {
-    const count = Math.min(HISTORIES_PER_TASK, histories - before);
-    random.push({ seed: seed + before, histories: count, until });
+  for (let offset = 0; offset < histories; offset += HISTORIES_PER_TASK) {
+    const count = Math.min(HISTORIES_PER_TASK, histories - offset);
+    random.push({ seed: seed + offset, histories: count, until });
   }
   const results = await runInThreads([
     ...(wantsScenarios || !wantsRandom ? exhaustive : []),
@@ -72,10 +75,10 @@ export async function exploreCommand(args: readonly string[]): Promise<number> {
 
   const total = results.reduce((sum, result) => sum + result.histories, 0);
   const isBroken = results.some(({ broken }) => broken);
-  const held = results.every(({ isComplete }) => isComplete)
+  const heldText = results.every(({ isComplete }) => isComplete)
     ? "every guarantee held"
     : "every guarantee held until the time ran out";
-  print(`${total} histories: ${isBroken ? "a guarantee is broken" : held}`);
+  print(`${total} histories: ${isBroken ? "a guarantee is broken" : heldText}`);
   if (flags.json) print(resultJson(results));
   return isBroken ? 1 : 0;
 }
@@ -90,10 +93,10 @@ async function runInThreads(tasks: readonly Task[]): Promise<readonly NamedResul
     const thread = new Worker(join(import.meta.dirname, "search-thread.ts"));
     for (const task of remaining) {
       thread.postMessage(task);
-      const [answer] = await once(thread, "message");
+      const [taskResult] = await once(thread, "message");
       const result: NamedResult = {
         name: "scenario" in task ? task.scenario : `random from ${task.seed}`,
-        ...answer,
+        ...taskResult,
       };
       results.push(result);
       printResult(task, result);

@@ -90,11 +90,12 @@ export function describeAnswer(answer: unknown, response: Response): string {
   if (typeof answer !== "object" || answer === null) return `${stale}done`;
   // Any object can be read this way. Each field is checked before it is used.
   const { Responses, Items, Count, Successful, Failed } = answer as Record<string, unknown>;
-  if (Array.isArray(Responses)) return Responses.map((one) => one.Error?.Code ?? "ok").join(", ");
+  if (Array.isArray(Responses))
+    return Responses.map((result) => result.Error?.Code ?? "ok").join(", ");
   if (Array.isArray(Items)) return `${stale}[${Items.map(describeKey).join(", ")}]`;
   if (Count !== undefined) return `${stale}${Count}`;
   if (Array.isArray(Successful) && Array.isArray(Failed)) {
-    const refused = Failed.map((one) => `, ${one.Code} for entry ${one.Id}`);
+    const refused = Failed.map((entry) => `, ${entry.Code} for entry ${entry.Id}`);
     return `${Successful.length} accepted${refused.join("")}`;
   }
   return "ok";

@@ -14,7 +14,10 @@ import type { World } from "./world.ts";
 const LONGEST_LEASE_SECONDS = limits.sweepBackoffCapSeconds * 1.25 + 15;
 /** Work that needs more runs of the sweeper function than this counts as lost. */
 const MAX_RUNS = 5;
-/** The deliveries after which an event from another table has waited its time. */
+/**
+ * The number of deliveries after which an event has used up its wait for a commit that the consumer
+ * cannot see, because its producer uses another table.
+ */
 const ROUNDS_FOR_COMMIT = Math.ceil(limits.defaultWaitSeconds / limits.visibilitySeconds) + 1;
 
 /** Ends all faults, lets the system and an operator finish all work, and checks that none is left. */
@@ -87,19 +90,19 @@ async function finishJobs(world: World): Promise<void> {
 /** An operator redrives the open dead letters that can succeed now. Each must then be resolved. */
 async function redriveValid(world: World): Promise<void> {
   const { judge } = world;
-  const openAndValid = () =>
+  const listOpenAndValid = () =>
     [...judge.deadLetters]
       .filter(([id]) => world.deadLetterRows().get(id)?.status?.S === "open")
       .filter(([, { events }]) => events.some((event) => !judge.mayBeRefused(event)))
       .map(([id]) => id);
   await importAll(world);
-  const ids = openAndValid();
+  const ids = listOpenAndValid();
   if (ids.length === 0) return;
   await startOperator(world, { kind: "redrive", ids });
   await world.finish();
   await deliverAll(world);
   await finishJobs(world);
-  for (const id of openAndValid())
+  for (const id of listOpenAndValid())
     judge.violate("no loss", `${id} is valid, but its redrive did not resolve it`);
 }
 

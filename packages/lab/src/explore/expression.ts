@@ -1,3 +1,5 @@
+// Evaluates DynamoDB's condition and update expressions, and PartiQL updates, for the explorer's
+// in-memory store. It knows only the syntax that Todoke uses.
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
 
 /** An item of a table. It is immutable: a write replaces it. */
@@ -12,11 +14,11 @@ export interface Bindings {
 
 /** Whether a condition holds for a row; also a key condition. */
 export const holds = (text: string, row: Row | undefined, bindings: Bindings): boolean =>
-  read(text, row, bindings).condition();
+  createParser(text, row, bindings).condition();
 
 /** The row after an update expression. */
 export const updated = (text: string, row: Row, bindings: Bindings): Row =>
-  read(text, row, bindings).update();
+  createParser(text, row, bindings).update();
 
 /** @returns the row after `UPDATE "t" SET a=? REMOVE b WHERE …`; undefined when WHERE does not hold */
 export function updatedByStatement(text: string, row: Row, parameters: readonly AttributeValue[]) {
@@ -32,52 +34,52 @@ const TOKEN = /"[^"]*"|'(?:[^']|'')*'|[#:A-Za-z_]\w*|\d+|<>|<=|>=|[=<>()?,+-]/g;
 const COMPARATORS = new Set(["=", "<>", "<", "<=", ">", ">="]);
 
 /** Evaluates while it parses. Todoke's expressions are short, so no syntax tree is kept. */
-function read(text: string, row: Row | undefined, bindings: Bindings) {
+function createParser(text: string, row: Row | undefined, bindings: Bindings) {
   const tokens = text.match(TOKEN) ?? [];
-  let at = 0;
+  let position = 0;
   let placeholders = 0;
   const fail = (wanted: string) => {
-    throw new SyntaxError(`"${text}" has ${tokens[at]} where ${wanted} should be`);
+    throw new SyntaxError(`"${text}" has ${tokens[position]} where ${wanted} should be`);
   };
-  const next = () => tokens[at++] ?? fail("more");
+  const next = () => tokens[position++] ?? fail("more");
   const take = (word: string) => {
-    const isNext = tokens[at]?.toUpperCase() === word;
-    if (isNext) at += 1;
+    const isNext = tokens[position]?.toUpperCase() === word;
+    if (isNext) position += 1;
     return isNext;
   };
   const expect = (word: string) => take(word) || fail(word);
-  const name = () => {
+  const parseName = () => {
     const token = next().replaceAll('"', "");
     return bindings.names?.[token] ?? token;
   };
-  const attribute = () => {
+  const parseAttribute = () => {
     // The token must be consumed even if there is no row.
-    const column = name();
+    const column = parseName();
     return row?.[column];
   };
-  const operand = (): AttributeValue | undefined => {
+  const parseOperand = (): AttributeValue | undefined => {
     if (take("?")) return bindings.parameters?.[placeholders++];
     if (take("IF_NOT_EXISTS")) {
       expect("(");
-      const old = attribute();
+      const old = parseAttribute();
       expect(",");
-      const otherwise = operand();
+      const otherwise = parseOperand();
       expect(")");
       return old ?? otherwise;
     }
-    if (tokens[at + 1] === "(" && take("SIZE")) {
+    if (tokens[position + 1] === "(" && take("SIZE")) {
       expect("(");
-      const value = attribute();
+      const value = parseAttribute();
       expect(")");
       return value && { N: String(value.SS?.length ?? fail("a set of texts")) };
     }
-    const [first = ""] = tokens[at] ?? "";
+    const [first = ""] = tokens[position] ?? "";
     if (first === ":") return bindings.values?.[next()];
     if (first === "'") return { S: next().slice(1, -1).replaceAll("''", "'") };
-    return /\d/.test(first) ? { N: next() } : attribute();
+    return /\d/.test(first) ? { N: next() } : parseAttribute();
   };
-  const single = (): boolean => {
-    if (take("NOT")) return !single();
+  const parseTerm = (): boolean => {
+    if (take("NOT")) return !parseTerm();
     if (take("(")) {
       const inner = condition();
       expect(")");
@@ -86,70 +88,84 @@ function read(text: string, row: Row | undefined, bindings: Bindings) {
     const wanted = take("ATTRIBUTE_EXISTS");
     if (wanted || take("ATTRIBUTE_NOT_EXISTS")) {
       expect("(");
-      const exists = operand() !== undefined;
+      const exists = parseOperand() !== undefined;
       expect(")");
       return exists === wanted;
     }
-    const left = operand();
-    if (COMPARATORS.has(tokens[at] ?? "")) return compare(left, next(), operand());
-    // An entity makes `begins_with` from a partial key. Such a function must not be taken for false.
+    const left = parseOperand();
+    if (COMPARATORS.has(tokens[position] ?? "")) return compare(left, next(), parseOperand());
+    // An ElectroDB entity builds `begins_with` from a partial key. A function that this parser does
+    // not know must throw, and not evaluate to false.
     if (!take("BETWEEN")) fail("a comparison");
-    const lowest = operand();
+    const lowest = parseOperand();
     expect("AND");
-    return compare(left, "<=", operand()) && compare(left, ">=", lowest);
+    return compare(left, "<=", parseOperand()) && compare(left, ">=", lowest);
   };
   // No short circuit: the right side must be parsed to reach the tokens after it.
-  const all = (): boolean => {
-    let result = single();
-    while (take("AND")) result = single() && result;
+  const parseConjunction = (): boolean => {
+    let result = parseTerm();
+    while (take("AND")) result = parseTerm() && result;
     return result;
   };
   const condition = (): boolean => {
-    let result = all();
-    while (take("OR")) result = all() || result;
+    let result = parseConjunction();
+    while (take("OR")) result = parseConjunction() || result;
     return result;
   };
   const update = (): Row => {
     const after: Record<string, AttributeValue> = { ...row };
     for (let clause = next(); ; clause = take(",") ? clause : next()) {
-      const path = name();
+      const path = parseName();
       if (clause === "REMOVE") delete after[path];
-      else if (clause === "ADD") after[path] = added(row?.[path], operand());
+      else if (clause === "ADD") after[path] = applyAdd(row?.[path], parseOperand());
       else if (clause === "DELETE") {
-        const gone = operand()?.SS ?? [];
-        const left = (row?.[path]?.SS ?? []).filter((one) => !gone.includes(one));
+        const removed = parseOperand()?.SS ?? [];
+        const remaining = (row?.[path]?.SS ?? []).filter((member) => !removed.includes(member));
         // DynamoDB has no empty sets.
-        if (left.length === 0) delete after[path];
-        else after[path] = { SS: left };
+        if (remaining.length === 0) delete after[path];
+        else after[path] = { SS: remaining };
       } else if (clause === "SET") {
         expect("=");
-        const value = operand();
+        const value = parseOperand();
         const sign = take("+") ? 1n : take("-") ? -1n : 0n;
-        after[path] = (sign === 0n ? value : sum(value, sign, operand())) ?? fail("a value");
+        after[path] =
+          (sign === 0n ? value : addNumbers(value, sign, parseOperand())) ?? fail("a value");
       } else fail("a clause");
-      if (at === tokens.length) return after;
+      if (position === tokens.length) return after;
     }
   };
   return { condition, update };
 }
 
-const added = (base: AttributeValue | undefined, more: AttributeValue | undefined) =>
-  more?.SS ? { SS: [...new Set([...(base?.SS ?? []), ...more.SS])] } : sum(base, 1n, more);
+const applyAdd = (base: AttributeValue | undefined, addend: AttributeValue | undefined) =>
+  addend?.SS
+    ? { SS: [...new Set([...(base?.SS ?? []), ...addend.SS])] }
+    : addNumbers(base, 1n, addend);
 
 /** DynamoDB's numbers have 38 digits. Todoke and the lab add only integers. */
-const sum = (base: AttributeValue | undefined, sign: bigint, more: AttributeValue | undefined) => ({
-  N: String(BigInt(base?.N ?? 0) + sign * BigInt(more?.N ?? 0)),
+const addNumbers = (
+  base: AttributeValue | undefined,
+  sign: bigint,
+  addend: AttributeValue | undefined,
+) => ({
+  N: String(BigInt(base?.N ?? 0) + sign * BigInt(addend?.N ?? 0)),
 });
 
 /** With a missing value or different types, only `<>` is true. */
-function compare(left: AttributeValue | undefined, by: string, right: AttributeValue | undefined) {
-  const [a, b] = [left, right].map((one) => one?.S ?? one?.BOOL ?? (one?.N && BigInt(one.N)));
-  if (typeof a !== typeof b || a === undefined || b === undefined) return by === "<>";
+function compare(
+  left: AttributeValue | undefined,
+  comparator: string,
+  right: AttributeValue | undefined,
+) {
+  const [a, b] = [left, right].map(
+    (value) => value?.S ?? value?.BOOL ?? (value?.N && BigInt(value.N)),
+  );
+  if (typeof a !== typeof b || a === undefined || b === undefined) return comparator === "<>";
   const order = a < b ? -1 : Number(a > b);
-  if (by === "<>") return order !== 0;
+  if (comparator === "<>") return order !== 0;
   return (
-    (by.includes("=") && order === 0) ||
-    (by[0] === "<" && order < 0) ||
-    (by[0] === ">" && order > 0)
+    (comparator.includes("=") && order === 0) ||
+    (comparator[0] === "<" && order < 0) ||
+    (comparator[0] === ">" && order > 0)
   );
 }

@@ -2,7 +2,8 @@ import { stringifyJson } from "@todoke/core/base/json";
 import type { Payload } from "../domain.ts";
 import type { NewMessage, SentEvent } from "./queue.ts";
 
-// Builders for the messages of scenarios.
+// Builders for the payloads and messages of the explorer's scenarios. `domain.ts` defines the event
+// types.
 
 export const created = (id: string, note = ""): Payload => ({ type: "thing.created", id, note });
 export const raised = (id: string): Payload => ({
@@ -45,7 +46,7 @@ export const drawn = (id: string, fields: Fields<"ticket.drawn"> = {}): Payload 
   last: 102,
   ...fields,
 });
-/** Its addition to the counter is `mergeable`. */
+/** A sale's addition to the counter is `mergeable`. */
 export const sold = (
   id: string,
   by: number | bigint,

@@ -17,7 +17,7 @@ import { created, eventOf } from "./messages.ts";
 import { type Queue, type SentEvent, toReceived } from "./queue.ts";
 import type { Process, Response, SnsRefusal } from "./state.ts";
 
-// The calls of SNS and SQS that Todoke makes.
+// The explorer's simulation of the calls to SNS and SQS that Todoke makes.
 
 const SNS_CODES: Readonly<Record<SnsRefusal, string>> = {
   transient: "InternalError",
@@ -140,7 +140,7 @@ function readLabelEvent(judge: Judge, body: string): SentEvent {
   return event;
 }
 
-/** As a copy to the dead-letter queue, or as a redrive. */
+/** Sends a dead letter: as a copy to the dead-letter queue, or as a redrive to the event queue. */
 function sendDeadLetter(judge: Judge, entry: SendMessageBatchRequestEntry, target: Queue): string {
   const { MessageBody: body = "", MessageAttributes: attributes = {} } = entry;
   const { MessageGroupId: group, MessageDeduplicationId: deduplicationId } = entry;
@@ -154,7 +154,10 @@ function sendDeadLetter(judge: Judge, entry: SendMessageBatchRequestEntry, targe
   return message.id;
 }
 
-/** Builds the answer to a batch call. It is reversed, so that code which relies on its order fails. */
+/**
+ * Builds the answer to a batch call. The successful entries are reversed, so that code which relies
+ * on their order fails.
+ */
 function answerEach<Entry extends { readonly Id: string | undefined }>(
   entries: readonly Entry[] | undefined,
   response: Response,
@@ -172,6 +175,6 @@ function answerEach<Entry extends { readonly Id: string | undefined }>(
     Successful: results.filter(({ Code }) => !Code).reverse(),
     Failed: results
       .filter(({ Code }) => Code)
-      .map((one) => ({ ...one, SenderFault: one.Code !== "InternalError" })),
+      .map((result) => ({ ...result, SenderFault: result.Code !== "InternalError" })),
   };
 }

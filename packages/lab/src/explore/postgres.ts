@@ -1,3 +1,6 @@
+// The explorer's simulated Postgres. `send` with `tx` inserts a row in the producer's transaction,
+// and names it in the message's "stamp". The consumer looks for that row to learn whether the
+// transaction has committed.
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import type { TransactionState } from "@todoke/core/consumer/result";
 import type { StampOrigin } from "@todoke/core/messages/stamp";
@@ -28,7 +31,7 @@ export interface Transaction {
   readonly stamps: string[];
 }
 
-const newTransaction = (until: number): Transaction => ({
+const createTransaction = (until: number): Transaction => ({
   until,
   receipts: [],
   payments: [],
@@ -148,8 +151,9 @@ type CallPostgres = (statement: Statement, timeoutMilliseconds?: number) => Prom
 export const simulatedDatabase = (call: CallPostgres, clock: Clock): Database => ({
   async transact({ receipt, milliseconds }, work) {
     const deadline = clock() + milliseconds;
-    const transaction = newTransaction(deadline + 1_000);
-    // Each caller names what `Postgres.execute` answers to its statement.
+    const transaction = createTransaction(deadline + 1_000);
+    // The cast is true because each caller passes the type that `Postgres.execute` returns for its
+    // statement.
     const send = <Answer = void>(sql: Sql) =>
       call(new Statement(transaction, sql), deadline - clock()) as Promise<Answer>;
     const tx: Tx = {
@@ -186,7 +190,10 @@ export const simulatedDatabase = (call: CallPostgres, clock: Clock): Database =>
 /** A producer's calls take less time. If it dies, the server ends its transaction after this time. */
 export const PRODUCER_SECONDS = 60;
 
-/** The lab deletes no stamp, so none becomes too old: all have one time. */
+/**
+ * The lab deletes no stamp, so no stamp may count as too old. That is why all stamps have the same
+ * time.
+ */
 const STAMP_TIME = 0;
 
 export const originIn = (table: StampTable): StampOrigin => ({
@@ -198,7 +205,7 @@ export const originIn = (table: StampTable): StampOrigin => ({
 /** The statements of `send` with `tx`, and of the consumer's check. */
 export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatabase => ({
   begin(table) {
-    const transaction = newTransaction(clock() + PRODUCER_SECONDS * 1_000);
+    const transaction = createTransaction(clock() + PRODUCER_SECONDS * 1_000);
     let hasFailed = false;
     // An error aborts the transaction, and a statement without an answer closes the connection.
     async function send(sql: Sql): Promise<void> {
@@ -216,25 +223,26 @@ export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatab
       end: (verb) => send({ verb }).catch(() => undefined),
     };
   },
-  async readStates(given, milliseconds) {
-    const stamps = given.map(({ key }) => key);
-    const transaction = newTransaction(clock() + milliseconds);
-    // Each caller names what `Postgres.execute` answers to its statement.
+  async readStates(requested, milliseconds) {
+    const stamps = requested.map(({ key }) => key);
+    const transaction = createTransaction(clock() + milliseconds);
+    // The cast is true because each caller passes the type that `Postgres.execute` returns for its
+    // statement.
     const send = <Answer>(sql: Sql) =>
       call(new Statement(transaction, sql), transaction.until - clock()) as Promise<Answer[]>;
     try {
       const keys = new Set(await send<string>({ verb: "select stamps", stamps }));
-      const known = new Map<string, TransactionState>();
-      for (const stamp of given) {
+      const knownStates = new Map<string, TransactionState>();
+      for (const stamp of requested) {
         const state = stateOf(stamp, { keys, table: "shared", now: STAMP_TIME });
-        if (state !== undefined) known.set(stamp.key, state);
+        if (state !== undefined) knownStates.set(stamp.key, state);
       }
-      const missing = stamps.filter((key) => !known.has(key));
+      const missing = stamps.filter((key) => !knownStates.has(key));
       const probed =
         missing.length > 0
           ? await send<[string, TransactionState]>({ verb: "probe stamps", stamps: missing })
           : [];
-      return new Map([...known, ...probed]);
+      return new Map([...knownStates, ...probed]);
     } catch (error) {
       return { error: String(error) };
     }

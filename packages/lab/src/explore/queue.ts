@@ -36,7 +36,10 @@ export type NewMessage = Pick<Message, "body" | "events"> &
 
 const DEDUPLICATION_MILLISECONDS = 5 * 60 * 1_000;
 
-/** An SQS queue. Deleted messages stay in the list for the judge. */
+/**
+ * A simulated SQS queue. Deleted messages stay in the list, so that the explorer's checks can see
+ * them.
+ */
 export class Queue {
   readonly messages: Message[] = [];
   readonly #deduplicated = new Map<string, { readonly until: number; readonly message: Message }>();
@@ -54,15 +57,15 @@ export class Queue {
 
   /** A FIFO queue drops a message whose deduplication id it has seen in the last five minutes. */
   send(sent: NewMessage, now: number): Message {
-    const { deduplicationId = "", ...one } = sent;
+    const { deduplicationId = "", ...fields } = sent;
     const before = this.#deduplicated.get(deduplicationId);
     if (this.fifo && before && before.until >= now) return before.message;
     const sequence = this.messages.length + 1;
     const message: Message = {
       attributes: {},
       originId: `${this.#prefix}${sequence}`,
-      ...one,
-      group: this.fifo ? (one.group ?? "g1") : one.group,
+      ...fields,
+      group: this.fifo ? (fields.group ?? "g1") : fields.group,
       id: `${this.#prefix}${sequence}`,
       sequence,
       sentAt: now,
@@ -87,7 +90,9 @@ export class Queue {
     const queued = this.queued();
     const isHidden = ({ visibleAt }: Message) => visibleAt > now;
     const blocked = new Set(queued.filter(isHidden).map(({ group }) => group));
-    return queued.filter((one) => !isHidden(one) && !(this.fifo && blocked.has(one.group)));
+    return queued.filter(
+      (message) => !isHidden(message) && !(this.fifo && blocked.has(message.group)),
+    );
   }
 
   /** Counts a receive and starts the visibility timeout. */
@@ -100,7 +105,7 @@ export class Queue {
 
   /** @returns the message, if this is its latest receipt handle */
   held(receiptHandle: string | undefined): Message | undefined {
-    return this.queued().find((one) => receiptHandleOf(one) === receiptHandle);
+    return this.queued().find((message) => receiptHandleOf(message) === receiptHandle);
   }
 }
 

@@ -1,3 +1,5 @@
+// Random scenarios for the explorer. A scenario has messages, and a list of "turns" such as a
+// delivery or a sweep.
 import type { Random } from "@todoke/core/base/time";
 import { EMPTY_KEY, type Payload } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration, startOperator } from "./actors.ts";
@@ -65,7 +67,7 @@ export function randomScenario(seed: number): Scenario {
   );
   const sent = [1, 2, 3, 4]
     .slice(0, theme === "sales" ? pick(random, 2, 3, 4) : pick(random, 1, 2, 3))
-    .flatMap((index) => randomMessages(random, index, hasLargeIds, theme));
+    .flatMap((index) => createRandomMessages(random, index, hasLargeIds, theme));
   const hasParcel = sent.some(({ events }) => events[0]?.payload.type === "parcel.packed");
   const scenario: Scenario = {
     fifo,
@@ -73,7 +75,7 @@ export function randomScenario(seed: number): Scenario {
     movedBySqs: random() < 0.1 ? messages(created("e8"), raised("e9")) : [],
     refused:
       random() < 0.2 ? { e1: pick(random, "transient", "throttled", "permanent", "request") } : {},
-    turns: randomTurns(random, { fifo, theme, hasParcel }),
+    turns: createRandomTurns(random, { fifo, theme, hasParcel }),
     crashes: pick(random, 0, 1, 2),
     faults: pick(random, 0, 1, 2, 3),
   };
@@ -83,44 +85,50 @@ export function randomScenario(seed: number): Scenario {
 
 /** Adds transactions at any place. Two of them are attempts with one id and different content. */
 function withProducers(random: Random, turns: readonly Turn[]): readonly Turn[] {
-  const any = (id: string) =>
+  const pickPayload = (id: string) =>
     pick(random, created(id), raised(id), paid(id), drawn(id), ordered(id), sold(id, 32));
-  const retried = any("t1");
-  const payloads = [{ ...retried, note: "a" }, { ...retried, note: "b" }, any("t2")];
-  const all = [...turns];
+  const retried = pickPayload("t1");
+  const payloads = [{ ...retried, note: "a" }, { ...retried, note: "b" }, pickPayload("t2")];
+  const allTurns = [...turns];
   for (const payload of payloads.slice(pick(random, 0, 0, 1, 2))) {
     const end = pick(random, "commit", "commit", "rollback");
     const producer = produce(payload, end, random() < 0.1 ? "other" : "shared");
-    all.splice(Math.floor(random() * all.length), 0, producer, ...pick(random, [], [deliver()]));
+    allTurns.splice(
+      Math.floor(random() * allTurns.length),
+      0,
+      producer,
+      ...pick(random, [], [deliver()]),
+    );
   }
-  return all;
+  return allTurns;
 }
 
-function randomTurns(
+function createRandomTurns(
   random: Random,
   { fifo, theme, hasParcel }: { fifo: boolean; theme: Theme; hasParcel: boolean },
 ): readonly Turn[] {
-  const upTo = (most: number) => Math.floor(random() * (most + 1));
+  const pickUpTo = (most: number) => Math.floor(random() * (most + 1));
   const skew = random() < 0.7 ? 0 : 5_000;
   // Version 0.1 does not read receipts, so it runs only before the first inbox row expires.
   let isUpgrading = theme === "upgrade";
-  const options = (): ProcessOptions => ({
+  const pickOptions = (): ProcessOptions => ({
     skewMilliseconds: pick(random, 0, skew, -skew),
     version: pick(random, "current", "next", isUpgrading ? "0.1" : "current"),
   });
-  const next = (chance: number): readonly Turn[] => {
-    const omitted = upTo(7);
+  const pickNextTurns = (chance: number): readonly Turn[] => {
+    const omitted = pickUpTo(7);
     // Tickets and sales collide only if consumers have different messages.
     if (chance < 0.2 && theme === "tickets" && !fifo)
       return [deliverOnly(1, 3, 5), deliverOnly(2, 4, 6)];
     if (chance < 0.2 && theme === "sales" && !fifo && random() < 0.5)
       return [together(deliverOnly(1, 3, 5, 7), deliverOnly(2, 4, 6, 8))];
-    if (chance > 0.3 && chance < 0.6 && hasParcel) return [notify(options())];
-    if (chance < 0.36) return [deliver(options(), ({ sequence }) => fifo || sequence !== omitted)];
-    if (chance < 0.48) return [sweep(options())];
-    if (chance < 0.58) return [randomOperator(upTo(1_000_000))];
+    if (chance > 0.3 && chance < 0.6 && hasParcel) return [notify(pickOptions())];
+    if (chance < 0.36)
+      return [deliver(pickOptions(), ({ sequence }) => fifo || sequence !== omitted)];
+    if (chance < 0.48) return [sweep(pickOptions())];
+    if (chance < 0.58) return [createOperatorTurn(pickUpTo(1_000_000))];
     if (chance < 0.68)
-      return [pick(random, startImport, startJobs, startMigration, notify(options()))];
+      return [pick(random, startImport, startJobs, startMigration, notify(pickOptions()))];
     if (chance < 0.96)
       return [
         pick(
@@ -138,18 +146,20 @@ function randomTurns(
   };
   const hasOutage = random() < 0.2;
   const turns = [
-    ...next(0),
-    ...Array.from({ length: 1 + upTo(hasOutage ? 8 : 6) }, () => next(random())).flat(),
+    ...pickNextTurns(0),
+    ...Array.from({ length: 1 + pickUpTo(hasOutage ? 8 : 6) }, () =>
+      pickNextTurns(random()),
+    ).flat(),
   ];
   if (!hasOutage) return turns;
   return [
     outage(pick(random, "sns", "sns", "dynamodb", "postgres")),
-    ...turns.toSpliced(2 + upTo(6), 0, recovery),
+    ...turns.toSpliced(2 + pickUpTo(6), 0, recovery),
   ];
 }
 
 /** Prefers dead letters and stopped events, which a uniform choice would rarely hit. */
-const randomOperator =
+const createOperatorTurn =
   (seed: number): Turn =>
   (world) => {
     const random = seededRandom(seed);
@@ -177,7 +187,7 @@ const randomOperator =
 const LARGE = 2n ** 53n;
 
 /** One valid message, and often a difficult second one in the same message group. */
-function randomMessages(
+function createRandomMessages(
   random: Random,
   index: number,
   hasLargeIds: boolean,
@@ -231,7 +241,7 @@ function randomMessages(
     ...("slip" in payload && { slip: `slip ${id}` }),
   });
   const pair = [withId(`${id}x`), withId(`${id}y`)];
-  const pairEvents = pair.map((one) => eventOf(one));
+  const pairEvents = pair.map((member) => eventOf(member));
   const second = pick(
     random,
     message(payload),
@@ -244,10 +254,13 @@ function randomMessages(
     message(renamed(`${id}-`, 7, "missing"), INVALID),
     message(paid(`${id}-`, CLOSED_ACCOUNT), INVALID),
     message({ ...payload, id: `${id}-`, note: CRASHING }, { kind: "crashing" }),
-    envelope({ Records: pair.map((one) => ({ ...one, eventSource: one.type })) }, ...pairEvents),
+    envelope(
+      { Records: pair.map((member) => ({ ...member, eventSource: member.type })) },
+      ...pairEvents,
+    ),
     envelope([...pair, created("taken")], ...pairEvents, eventOf(created("taken"), INVALID)),
   );
-  // It waits for an event that comes after it.
+  // The first event waits for an event that comes after it.
   const needs = `${id}-needed`;
   const early = pick(
     random,
@@ -258,8 +271,8 @@ function randomMessages(
     sold(`r${index}`, 64, { slip: pick(random, "taken", EMPTY_KEY) }),
     INVALID,
   );
-  const ofTheme = theme === "mixed" ? early : theme === "sales" ? [refusedSale] : undefined;
-  const others = ofTheme && random() < 0.2 ? ofTheme : random() < 0.6 ? [second] : [];
+  const themeMessages = theme === "mixed" ? early : theme === "sales" ? [refusedSale] : undefined;
+  const others = themeMessages && random() < 0.2 ? themeMessages : random() < 0.6 ? [second] : [];
   const group = pick(random, "g1", undefined, "g2");
-  return [message(payload), ...others].map((one) => ({ ...one, group }));
+  return [message(payload), ...others].map((newMessage) => ({ ...newMessage, group }));
 }

@@ -1,3 +1,6 @@
+// The explorer's fixed scenarios, grouped by subject. Each has messages, and a list of "turns" such
+// as a delivery or a sweep (see `turns.ts`). The explorer plays each scenario with crashes and
+// faults at every step.
 import { EMPTY_KEY } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration } from "./actors.ts";
 import {
@@ -122,7 +125,7 @@ const publishing = {
   },
   "one message, swept on FIFO": {
     fifo: true,
-    messages: [envelope(threeEvents, ...threeEvents.map((one) => eventOf(one)))],
+    messages: [envelope(threeEvents, ...threeEvents.map((payload) => eventOf(payload)))],
     turns: [...leftToSweeper, sweep(), visibilityEnds, deliver()],
   },
   "two claims at once": {
@@ -340,21 +343,21 @@ const fourSales = messages(sold("e1", 1), sold("e2", 2), sold("e3", 4), sold("e4
 const deliverTwice = [deliver(), visibilityEnds, deliver()];
 
 /** Two sales before this message, and two after it. */
-const amongSales = (one: NewMessage) => fourSales.toSpliced(2, 0, one);
-const refusedSale = (slip: string, explanation: string) =>
+const placeAmongSales = (extra: NewMessage) => fourSales.toSpliced(2, 0, extra);
+const buildRefusedSale = (slip: string, explanation: string) =>
   message(sold("e5", 16, { slip }), { ...INVALID, explanation });
 
 const merging = {
   sales: { messages: threeSales, turns: twoConsumers },
   "expired sales": { messages: threeSales, turns: [deliver(), expire(35), deliver()] },
-  "sales with a copy": { messages: amongSales(message(sold("e1", 1))), turns: [deliver()] },
+  "sales with a copy": { messages: placeAmongSales(message(sold("e1", 1))), turns: [deliver()] },
   "sales with a redelivery": { messages: threeSales, turns: [deliverOnly(2), deliver()] },
   "sales with different content": {
-    messages: amongSales(message(sold("e1", 16, { note: "b" }))),
+    messages: placeAmongSales(message(sold("e1", 16, { note: "b" }))),
     turns: [deliver()],
   },
   "sales with different content, recorded before": {
-    messages: amongSales(message(sold("e1", 16, { note: "b" }))),
+    messages: placeAmongSales(message(sold("e1", 16, { note: "b" }))),
     turns: [deliverOnly(3), deliverOnly(1, 2, 4, 5)],
   },
   "sales in two consumers": {
@@ -364,21 +367,21 @@ const merging = {
   "sales on FIFO": { fifo: true, messages: threeSales, turns: sweepThenRedeliver },
   "sales in two groups": {
     fifo: true,
-    messages: fourSales.map((one, index) => ({ ...one, group: `g${1 + (index % 2)}` })),
+    messages: fourSales.map((sale, index) => ({ ...sale, group: `g${1 + (index % 2)}` })),
     turns: deliverTwice,
   },
   "a refused sale": {
-    messages: amongSales(refusedSale("taken", "business_conflict")),
+    messages: placeAmongSales(buildRefusedSale("taken", "business_conflict")),
     turns: [deliver()],
   },
   "a refused sale on FIFO": {
     fifo: true,
-    messages: amongSales(refusedSale("taken", "business_conflict")),
+    messages: placeAmongSales(buildRefusedSale("taken", "business_conflict")),
     turns: deliverTwice,
   },
   // DynamoDB refuses the whole merged transaction, and names no item.
   "a sale with an empty key": {
-    messages: amongSales(refusedSale(EMPTY_KEY, "write_refused")),
+    messages: placeAmongSales(buildRefusedSale(EMPTY_KEY, "write_refused")),
     turns: [deliver()],
   },
   // The merged update has a condition that fails for such a total. Each sale succeeds alone.
@@ -388,16 +391,18 @@ const merging = {
   },
   "sales around an unmarked write": {
     fifo: true,
-    messages: amongSales(message({ type: "counter.raised", id: "e5", counter: "counter", by: 16 })),
+    messages: placeAmongSales(
+      message({ type: "counter.raised", id: "e5", counter: "counter", by: 16 }),
+    ),
     turns: deliverTwice,
   },
   "sales around a ticket": {
-    messages: amongSales(message(drawn("e5", { last: 200 }))),
+    messages: placeAmongSales(message(drawn("e5", { last: 200 }))),
     turns: [deliver()],
   },
   "sales around a ticket on FIFO": {
     fifo: true,
-    messages: amongSales(message(drawn("e5", { last: 200 }))),
+    messages: placeAmongSales(message(drawn("e5", { last: 200 }))),
     turns: deliverTwice,
   },
 } satisfies Record<string, Scenario>;
@@ -478,31 +483,31 @@ const transactions = {
 } satisfies Record<string, Scenario>;
 
 /** Delivers the first message, then all others. */
-const inTurn = (...all: readonly NewMessage[]): Scenario => ({
-  messages: all,
+const buildTwoBatchScenario = (...sent: readonly NewMessage[]): Scenario => ({
+  messages: sent,
   turns: [deliverFirst(), deliver({}, ({ sequence }) => sequence > 1)],
 });
 
-const issue = (action: string, sentAt: number) =>
+const buildIssueMessage = (action: string, sentAt: number) =>
   envelope(
     { type: "issue.changed", action, sentAt, data: { id: "e1" } },
     eventOf({ type: "issue.changed", id: "e1", note: action }),
   );
-const chat = (retry: number) =>
+const buildChatMessage = (retry: number) =>
   envelope(
     { type: "chat.received", id: "e1", retry },
     eventOf({ type: "chat.received", id: "e1" }),
   );
-const eventBridge = (id: string, detail: object | string) =>
+const buildEventBridgeMessage = (id: string, detail: object | string) =>
   envelope({ id, "detail-type": "thing.created", detail }, eventOf(created("e1")));
-const refused = (body: object, explanation: string) =>
+const buildRefusedMessage = (body: object, explanation: string) =>
   envelope(body, eventOf(documented("e9"), { ...INVALID, explanation }));
-const unwanted = (body: object | string) =>
+const buildUnwantedMessage = (body: object | string) =>
   envelope(body, eventOf(documented("e9"), { kind: "unwanted" }));
 const LINK = "https://sns.example/confirm";
 
 const producers = {
-  "similar keys": inTurn(
+  "similar keys": buildTwoBatchScenario(
     message({
       type: "seats.booked",
       id: "e1",
@@ -514,16 +519,25 @@ const producers = {
     message(replaced("e2", "tea", "cup")),
     message(replaced("e3", "teapot", "teapot"), { ...INVALID, explanation: "one row twice" }),
   ),
-  "different content": inTurn(
+  "different content": buildTwoBatchScenario(
     message(created("e1", "a")),
     message(created("e1", "b"), { explanation: "identity" }),
   ),
-  "different outside the payload": inTurn(issue("create", 1), issue("remove", 1)),
-  "retry with a new timestamp": inTurn(issue("create", 1), issue("create", 2)),
-  "retry counter in the payload": inTurn(chat(0), chat(1)),
-  EventBridge: inTurn(eventBridge("first", { id: "e1" }), eventBridge("second", { id: "e1" })),
-  envelopes: inTurn(
-    eventBridge("tick", '{"id":"e1"}'),
+  "different outside the payload": buildTwoBatchScenario(
+    buildIssueMessage("create", 1),
+    buildIssueMessage("remove", 1),
+  ),
+  "retry with a new timestamp": buildTwoBatchScenario(
+    buildIssueMessage("create", 1),
+    buildIssueMessage("create", 2),
+  ),
+  "retry counter in the payload": buildTwoBatchScenario(buildChatMessage(0), buildChatMessage(1)),
+  EventBridge: buildTwoBatchScenario(
+    buildEventBridgeMessage("first", { id: "e1" }),
+    buildEventBridgeMessage("second", { id: "e1" }),
+  ),
+  envelopes: buildTwoBatchScenario(
+    buildEventBridgeMessage("tick", '{"id":"e1"}'),
     envelope(
       { specversion: "1.0", type: "thing.created", data_base64: btoa('{"id":"e2"}') },
       eventOf(created("e2")),
@@ -537,7 +551,7 @@ const producers = {
     }),
     { ...message(created("e5")), group: "tenant" },
   ),
-  "several events": inTurn(
+  "several events": buildTwoBatchScenario(
     envelope(
       [raised("e1"), created("taken"), created("e2")],
       eventOf(raised("e1")),
@@ -550,21 +564,23 @@ const producers = {
       eventOf(raised("e4")),
     ),
   ),
-  "unwanted types": inTurn(
-    unwanted({ type: "ping" }),
-    unwanted("Successfully validated SNS topic for Amazon SES event publishing."),
-    refused({ Type: "SubscriptionConfirmation", SubscribeURL: LINK }, LINK),
-    refused({ ...raised("e9"), type: "counter.lowered" }, "overrideType"),
-    refused({ kind: "installation", id: "e9" }, '"installation" is not registered'),
+  "unwanted types": buildTwoBatchScenario(
+    buildUnwantedMessage({ type: "ping" }),
+    buildUnwantedMessage("Successfully validated SNS topic for Amazon SES event publishing."),
+    buildRefusedMessage({ Type: "SubscriptionConfirmation", SubscribeURL: LINK }, LINK),
+    buildRefusedMessage({ ...raised("e9"), type: "counter.lowered" }, "overrideType"),
+    buildRefusedMessage({ kind: "installation", id: "e9" }, '"installation" is not registered'),
   ),
   // No faults: if SNS does not tell its limit, the consumer assumes the default and records the event.
   "small topic": {
-    ...inTurn(message({ type: "document.added", id: "e1", textBytes: 3_000 }, INVALID)),
+    ...buildTwoBatchScenario(
+      message({ type: "document.added", id: "e1", textBytes: 3_000 }, INVALID),
+    ),
     topicMaxBytes: 2_048,
     faults: 0,
   },
   "large topic": {
-    ...inTurn(message({ type: "document.added", id: "e1", textBytes: 300_000 })),
+    ...buildTwoBatchScenario(message({ type: "document.added", id: "e1", textBytes: 300_000 })),
     topicMaxBytes: 1_048_576,
   },
 } satisfies Record<string, Scenario>;
@@ -584,10 +600,10 @@ const kinds = {
 
 export type ScenarioKind = keyof typeof kinds;
 export type ScenarioName<Kind extends ScenarioKind = ScenarioKind> = {
-  [One in Kind]: keyof (typeof kinds)[One];
+  [Group in Kind]: keyof (typeof kinds)[Group];
 }[Kind];
 
-/** Each is small enough to play every history with one or two surprises. */
+/** Each scenario is small enough to play every history with one or two surprises. */
 export const scenarios: Readonly<Record<ScenarioName, Scenario>> = Object.assign(
   {},
   ...Object.values(kinds),

@@ -46,9 +46,9 @@ export class Scheduler {
   /** @returns none when the history is over */
   options(): readonly Option[] {
     const running = this.#world.running();
-    const current = running.find((one) => one === this.#current) ?? running[0];
-    const others = running.filter((one) => one !== current);
-    const calls = [...(current?.calls ?? []), ...others.flatMap((one) => one.calls)];
+    const current = running.find((process) => process === this.#current) ?? running[0];
+    const others = running.filter((process) => process !== current);
+    const calls = [...(current?.calls ?? []), ...others.flatMap((process) => process.calls)];
     const next = this.#turns[this.#turn];
     return [
       ...calls.map((call) => this.#answer(call, NORMAL, 60 / calls.length)),
@@ -84,7 +84,7 @@ export class Scheduler {
     const options = contended.map((response) =>
       this.#answer(call, response, (30 * share) / contended.length),
     );
-    const faults = this.#left.faults > 0 ? faultsOf(call) : [];
+    const faults = this.#left.faults > 0 ? listFaults(call) : [];
     options.push(...faults.map((fault) => this.#answer(call, fault, (20 * share) / faults.length)));
     if (this.#left.crashes > 0 && call.service !== "sleep") {
       const crash = (arrives: boolean): Option => ({
@@ -104,18 +104,18 @@ export class Scheduler {
   /** Conflicts with the transactions of other processes, and with outside ones on shared rows. */
   #conflicts({ command, process }: Call): readonly Response[] {
     const { store } = this.#world;
-    const own = store.targetsOf(command);
+    const ownTargets = store.targetsOf(command);
     const others = new Set(
       this.#world
         .running()
-        .filter((one) => one !== process)
+        .filter((other) => other !== process)
         .flatMap(({ calls }) => calls.flatMap((call) => store.targetsOf(call.command))),
     );
-    const conflictOn = (held: ReadonlySet<string>, milliseconds: number): Response[] => {
-      const positions = own.flatMap((target, index) => (held.has(target) ? index : []));
+    const findConflicts = (held: ReadonlySet<string>, milliseconds: number): Response[] => {
+      const positions = ownTargets.flatMap((target, index) => (held.has(target) ? index : []));
       return positions.length > 0 ? [{ kind: "conflict", positions, milliseconds }] : [];
     };
-    return [...conflictOn(others, 0), ...conflictOn(SHARED, CONTENTION_MILLISECONDS)];
+    return [...findConflicts(others, 0), ...findConflicts(SHARED, CONTENTION_MILLISECONDS)];
   }
 }
 
@@ -128,10 +128,10 @@ const isWrite = ({ service, command }: Call): boolean =>
   service !== "acknowledge" && !READS.some((Read) => command instanceof Read);
 
 /** The ways in which a call can fail. */
-function faultsOf(call: Call): readonly Response[] {
+function listFaults(call: Call): readonly Response[] {
   if (call.service === "sleep") return [];
   if (call.service === "acknowledge") return [NOT_ARRIVED];
-  const [entries = [], ...codes] = entryFaultsOf(call);
+  const [entries = [], ...codes] = listEntryFaults(call);
   const partial = codes.flatMap((code) =>
     entries.map((_, position): Response => ({ kind: "partial", position, code })),
   );
@@ -139,7 +139,7 @@ function faultsOf(call: Call): readonly Response[] {
 }
 
 /** The entries of a call, and the error codes that a single entry can get. */
-function entryFaultsOf({
+function listEntryFaults({
   command,
   service,
 }: Call): readonly [readonly unknown[] | undefined, ...string[]] {

@@ -1,3 +1,5 @@
+// A worker thread of the explorer. `command.ts` posts one search at a time to it, and it posts the
+// result back.
 import { parentPort } from "node:worker_threads";
 import { type ScenarioName, scenarios } from "./scenarios.ts";
 import {

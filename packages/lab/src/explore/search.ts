@@ -1,3 +1,5 @@
+// The explorer's search for a broken guarantee. A "history" is one way to play a scenario. A
+// "surprise" is a step that differs from the normal order, such as a crash or a failed call.
 import type { Guarantee, Violation } from "../guarantees.ts";
 import type { Decorators } from "../wiring.ts";
 import { drain } from "./drain.ts";
@@ -64,7 +66,7 @@ export async function searchAll(
   let [histories, steps] = [0, 0];
   let found: Found | undefined;
   /** @returns whether to continue */
-  const visit = async (choices: readonly number[], left: number): Promise<boolean> => {
+  const visit = async (choices: readonly number[], surprisesLeft: number): Promise<boolean> => {
     if (isOver?.()) return false;
     const optionCounts: number[] = [];
     const world = await play(
@@ -73,13 +75,13 @@ export async function searchAll(
     );
     histories += 1;
     steps += world.step;
-    const violation = violationOf(world, guarantee);
+    const violation = findViolation(world, guarantee);
     found = violation && { scenario, choices, bug, violation };
     if (found) return false;
-    for (let step = choices.length; left > 0 && step < optionCounts.length; step++) {
+    for (let step = choices.length; surprisesLeft > 0 && step < optionCounts.length; step++) {
       const before = Array.from({ length: step }, (_, index) => choices[index] ?? 0);
       for (let option = 1; option < (optionCounts[step] ?? 0); option++) {
-        if (!(await visit([...before, option], left - 1))) return false;
+        if (!(await visit([...before, option], surprisesLeft - 1))) return false;
       }
     }
     return true;
@@ -101,21 +103,21 @@ export async function searchRandomly(
     const choices: number[] = [];
     const history = { scenario: randomScenario(seed + histories), choices, bug };
     const world = await play(history, (options) => {
-      choices.push(draw(options, random()));
+      choices.push(drawOption(options, random()));
       return choices.at(-1);
     });
     steps += world.step;
-    const violation = violationOf(world, guarantee);
+    const violation = findViolation(world, guarantee);
     found = violation && { ...history, violation };
   }
   return { histories, steps, found, isComplete: histories === count && !found };
 }
 
-const violationOf = ({ judge: { violation } }: World, wanted: Guarantee | undefined) =>
+const findViolation = ({ judge: { violation } }: World, wanted: Guarantee | undefined) =>
   wanted === undefined || violation?.guarantee === wanted ? violation : undefined;
 
-function draw(options: readonly Option[], at: number): number {
-  let rest = at * options.reduce((sum, { weight }) => sum + weight, 0);
+function drawOption(options: readonly Option[], fraction: number): number {
+  let rest = fraction * options.reduce((sum, { weight }) => sum + weight, 0);
   const choice = options.findIndex(({ weight }) => {
     rest -= weight;
     return rest < 0;
@@ -134,7 +136,7 @@ const MAX_SHORTENING_TRIES = 1_000;
 /** Removes messages, turns and surprises from a history, as long as the same guarantee breaks. */
 export async function shorten(found: Found): Promise<Counterexample> {
   let world = await play(found);
-  let candidates = smallerThan(found);
+  let candidates = generateSmallerHistories(found);
   for (let tries = 0; tries < MAX_SHORTENING_TRIES; tries++) {
     const { value: candidate } = candidates.next();
     if (candidate === undefined) break;
@@ -142,7 +144,7 @@ export async function shorten(found: Found): Promise<Counterexample> {
     if (played.judge.violation?.guarantee !== found.violation.guarantee || played.step > world.step)
       continue;
     world = played;
-    candidates = smallerThan(candidate);
+    candidates = generateSmallerHistories(candidate);
   }
   const { violation } = world.judge;
   if (violation === undefined)
@@ -150,7 +152,7 @@ export async function shorten(found: Found): Promise<Counterexample> {
   return { violation, lines: world.lines.map((line) => line()) };
 }
 
-function* smallerThan(history: History): Generator<History, undefined> {
+function* generateSmallerHistories(history: History): Generator<History, undefined> {
   const { scenario, choices } = history;
   for (const list of ["messages", "movedBySqs", "turns"] as const) {
     for (const index of scenario[list]?.keys() ?? []) {

@@ -1,3 +1,5 @@
+// The types and the data of the explorer's simulation: processes, their calls, and what the
+// simulated services hold.
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { opsKey } from "@todoke/core/ops/store";
@@ -19,11 +21,11 @@ export interface Call {
   readonly service: Service;
   /** An SDK command, an SQL statement, an event id for the shop, the message ids to acknowledge, or the time to sleep. */
   readonly command: unknown;
-  /** When it times out, in epoch milliseconds. */
+  /** When the call times out, in epoch milliseconds. */
   readonly until: number;
   readonly resolve: (answer: unknown) => void;
   readonly reject: (error: Error) => void;
-  /** The world is answering it, so it cannot also time out. */
+  /** The world is answering this call, so it cannot also time out. */
   isUnderWay: boolean;
 }
 
@@ -61,20 +63,20 @@ export interface ProcessOptions {
 export interface Process extends ProcessOptions {
   readonly name: string;
   readonly kind: ProcessKind;
-  /** When Lambda kills it, in epoch milliseconds. */
+  /** When Lambda kills the process, in epoch milliseconds. */
   readonly deadline: number;
   readonly calls: Call[];
   /** Step numbers. `endedAt` is infinite while it runs. */
   readonly startedAt: number;
   endedAt: number;
   state: "running" | "ended" | "killed";
-  /** It has parsed a message that crashes it. Its further calls are dropped. */
+  /** The process has parsed a message that crashes it. Its further calls are dropped. */
   isCrashing: boolean;
   /** The number of its answered calls. */
   answered: number;
   /** The number of its last failed call: 0 if none failed, infinite if it was killed. */
   lastFaultAt: number;
-  /** It was killed, or a call to DynamoDB failed. A crash on a message is neither. */
+  /** The process was killed, or a call to DynamoDB failed. A crash on a message is neither. */
   hadStorageFault: boolean;
   wasShortOfTime: boolean;
 }

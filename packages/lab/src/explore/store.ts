@@ -71,8 +71,9 @@ interface Plan {
 }
 
 /**
- * DynamoDB, as far as Todoke uses it: conditional writes, transactions, PartiQL updates, strongly
- * consistent reads, and indexes that lag. It throws what the SDK would throw.
+ * An in-memory DynamoDB for the explorer, as far as Todoke uses it: conditional writes,
+ * transactions, PartiQL updates, strongly consistent reads, and indexes that lag. It throws what
+ * the SDK would throw.
  */
 export class Store {
   readonly #tables: ReadonlyMap<string, Stored>;
@@ -102,12 +103,12 @@ export class Store {
     for (const [index, keys] of Object.entries(table.globalIndexes ?? {})) {
       const [hashKey, rangeKey] = [String(keys.hashKey), String(keys.rangeKey)];
       if ([hashKey, rangeKey].every((part) => before?.[part]?.S === row?.[part]?.S)) continue;
-      const listed = [...keysOf(table), hashKey, rangeKey];
+      const listed = [...listKeyNames(table), hashKey, rangeKey];
       // Sparse: a row without the index's keys is not in it.
       const items = [...rows.values()]
-        .filter((one) => one[hashKey] && one[rangeKey])
-        .map((one) => pick(one, listed))
-        .sort((a, b) => (text(a[rangeKey]) < text(b[rangeKey]) ? -1 : 1));
+        .filter((indexedRow) => indexedRow[hashKey] && indexedRow[rangeKey])
+        .map((indexedRow) => pick(indexedRow, listed))
+        .sort((a, b) => (toText(a[rangeKey]) < toText(b[rangeKey]) ? -1 : 1));
       views.set(index, [...(views.get(index) ?? []).slice(1 - VIEWS), { since: now, items }]);
     }
   }
@@ -132,8 +133,8 @@ export class Store {
         throw new IdempotentParameterMismatchException({ $metadata, message: "another request" });
       }
       if (new Set(this.targetsOf(command)).size < TransactItems.length)
-        throw invalid("a row twice");
-      if (TransactItems.length > 100) throw invalid("more than 100 items");
+        throw createValidationError("a row twice");
+      if (TransactItems.length > 100) throw createValidationError("more than 100 items");
       onChange(this.#transact(TransactItems, circumstances));
       if (token !== "") this.#tokens.set(token, { until: now + TOKEN_MILLISECONDS, request });
       return {};
@@ -153,13 +154,13 @@ export class Store {
     if (command instanceof GetItemCommand) {
       const { TableName = "", Key = {} } = command.input;
       const { table, rows } = this.#stored(TableName);
-      const Item = rows.get(keyOf(table, Key));
+      const Item = rows.get(formatKey(table, Key));
       return Item === undefined ? {} : { Item };
     }
     if (command instanceof BatchGetItemCommand) return this.#batchGet(command.input, circumstances);
     if (command instanceof BatchWriteItemCommand)
       return this.#batchPut(command.input, circumstances);
-    const plan = this.#plan(single(command));
+    const plan = this.#plan(toTransactItem(command));
     const message = "The conditional request failed";
     if (!plan.holds)
       throw new ConditionalCheckFailedException({
@@ -187,36 +188,36 @@ export class Store {
   }
 
   #stored(name: string): Stored {
-    const found = this.#tables.get(name);
-    if (found === undefined) throw new TypeError(`There is no table ${name}`);
-    return found;
+    const stored = this.#tables.get(name);
+    if (stored === undefined) throw new TypeError(`There is no table ${name}`);
+    return stored;
   }
 
   #batchGet({ RequestItems = {} }: BatchGetItemInput, { forced }: Circumstances): unknown {
     const [[name, request] = ["", { Keys: [] }]] = Object.entries(RequestItems);
     const { Keys = [] } = request;
     const { table, rows } = this.#stored(name);
-    if (new Set(Keys.map((key) => keyOf(table, key))).size < Keys.length)
-      throw invalid("a key twice");
-    const left = Keys.filter((_, index) => forced.has(index));
-    const found = Keys.filter((key) => !left.includes(key))
-      .map((key) => rows.get(keyOf(table, key)))
+    if (new Set(Keys.map((key) => formatKey(table, key))).size < Keys.length)
+      throw createValidationError("a key twice");
+    const unprocessed = Keys.filter((_, index) => forced.has(index));
+    const foundRows = Keys.filter((key) => !unprocessed.includes(key))
+      .map((key) => rows.get(formatKey(table, key)))
       .filter((row) => row !== undefined);
     return {
       // Reversed, because DynamoDB guarantees no order.
-      Responses: { [name]: project(found, request).toReversed() },
-      UnprocessedKeys: left.length > 0 ? { [name]: { Keys: left } } : {},
+      Responses: { [name]: project(foundRows, request).toReversed() },
+      UnprocessedKeys: unprocessed.length > 0 ? { [name]: { Keys: unprocessed } } : {},
     };
   }
 
   #batchPut({ RequestItems = {} }: BatchWriteItemInput, { now, forced, onChange }: Circumstances) {
     const [[TableName, requests] = ["", []]] = Object.entries(RequestItems);
-    const left = requests.filter((_, index) => forced.has(index));
-    for (const { PutRequest } of requests.filter((request) => !left.includes(request))) {
+    const unprocessed = requests.filter((_, index) => forced.has(index));
+    for (const { PutRequest } of requests.filter((request) => !unprocessed.includes(request))) {
       const change = this.#apply(this.#plan({ Put: { TableName, Item: PutRequest?.Item } }), now);
       onChange([change]);
     }
-    return { UnprocessedItems: left.length > 0 ? { [TableName]: left } : {} };
+    return { UnprocessedItems: unprocessed.length > 0 ? { [TableName]: unprocessed } : {} };
   }
 
   /** A scan is a query without a key condition. */
@@ -232,11 +233,11 @@ export class Store {
     const listed = IndexName
       ? (views.get(IndexName)?.at(-1 - lag)?.items ?? [])
       : [...rows].sort(([a], [b]) => (a < b ? -1 : 1)).map(([, row]) => row);
-    const all = listed.filter(matches(input.KeyConditionExpression));
-    if (input.ScanIndexForward === false) all.reverse();
-    const start = ExclusiveStartKey && keyOf(table, ExclusiveStartKey);
-    const page = all
-      .slice(1 + all.findIndex((item) => keyOf(table, item) === start))
+    const matching = listed.filter(matches(input.KeyConditionExpression));
+    if (input.ScanIndexForward === false) matching.reverse();
+    const start = ExclusiveStartKey && formatKey(table, ExclusiveStartKey);
+    const page = matching
+      .slice(1 + matching.findIndex((item) => formatKey(table, item) === start))
       .slice(0, Limit);
     const Items = project(page.filter(matches(input.FilterExpression)), input);
     // DynamoDB returns a key after every full page, even the last one.
@@ -253,7 +254,7 @@ export class Store {
     const { name, table, rows } = this.#stored(/^UPDATE "(\w+)"/.exec(statement)?.[1] ?? "");
     const placeholders =
       statement.split(`${table.primaryIndex.hashKey}=?`)[0]?.split("?").length ?? 0;
-    const key = text(parameters[placeholders - 1]);
+    const key = toText(parameters[placeholders - 1]);
     const before = rows.get(key);
     const after = before && updatedByStatement(statement, before, parameters);
     if (after === undefined) return "ConditionalCheckFailed";
@@ -265,10 +266,10 @@ export class Store {
   /** Writes all items or none. A cancellation lists the reason of every item. */
   #transact(items: readonly TransactWriteItem[], { now, forced }: Circumstances) {
     const plans = items.map((item) => this.#plan(item));
-    if (plans.some(({ isEmpty }) => isEmpty)) throw invalid("an empty key");
+    if (plans.some(({ isEmpty }) => isEmpty)) throw createValidationError("an empty key");
     const reasons = plans.map((plan, index) => {
-      const own = plan.key === "" ? "ValidationError" : "ConditionalCheckFailed";
-      const Code = forced.get(index) ?? (plan.holds && plan.key !== "" ? "None" : own);
+      const failureCode = plan.key === "" ? "ValidationError" : "ConditionalCheckFailed";
+      const Code = forced.get(index) ?? (plan.holds && plan.key !== "" ? "None" : failureCode);
       const returnsItem = Code === "ConditionalCheckFailed" && plan.returnsOld && plan.before;
       return returnsItem ? { Code, Item: plan.before } : { Code };
     });
@@ -283,7 +284,7 @@ export class Store {
     const write = Put ?? Update ?? Delete ?? ConditionCheck;
     const own: Row = Put?.Item ?? Update?.Key ?? Delete?.Key ?? ConditionCheck?.Key ?? {};
     const { name, table, rows } = this.#stored(write?.TableName ?? "");
-    return { name, key: keyOf(table, own), own, rows, write };
+    return { name, key: formatKey(table, own), own, rows, write };
   }
 
   #plan(item: TransactWriteItem): Plan {
@@ -317,10 +318,10 @@ export class Store {
 
 const $metadata = {};
 
-const invalid = (message: string) =>
+const createValidationError = (message: string) =>
   Object.assign(new Error(message), { name: "ValidationException" });
 
-const single = (command: unknown): TransactWriteItem => {
+const toTransactItem = (command: unknown): TransactWriteItem => {
   if (command instanceof PutItemCommand) return { Put: command.input };
   // The SDK's type makes `UpdateExpression` optional, but Todoke always sets it.
   if (command instanceof UpdateItemCommand)
@@ -342,12 +343,12 @@ function project(
 const pick = (row: Row, names: readonly string[]): Row =>
   Object.fromEntries(names.flatMap((name) => (row[name] ? [[name, row[name]]] : [])));
 
-const text = (value: AttributeValue | undefined): string => value?.S ?? value?.N ?? "";
+const toText = (value: AttributeValue | undefined): string => value?.S ?? value?.N ?? "";
 
-const keysOf = ({ primaryIndex: { hashKey, rangeKey } }: Table): readonly string[] =>
+const listKeyNames = ({ primaryIndex: { hashKey, rangeKey } }: Table): readonly string[] =>
   rangeKey === undefined ? [hashKey] : [hashKey, rangeKey];
 
-const keyOf = (table: Table, row: Row): string =>
-  keysOf(table)
-    .map((name) => text(row[name]))
+const formatKey = (table: Table, row: Row): string =>
+  listKeyNames(table)
+    .map((name) => toText(row[name]))
     .join("|");

@@ -1,3 +1,4 @@
+// The steps ("turns") from which the explorer's scenarios are built.
 import { BatchExecuteStatementCommand } from "@aws-sdk/client-dynamodb";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import type { Payload } from "../domain.ts";
@@ -69,7 +70,10 @@ export const operate =
   (world) =>
     startOperator(world, action);
 
-/** Delivers the latest notification to the subscriber. A parcel's comes first. */
+/**
+ * Delivers the latest notification to the subscriber. If a parcel has a notification, it takes the
+ * latest of those instead.
+ */
 export const notify =
   (options: ProcessOptions = {}): Turn =>
   async (world) => {
@@ -79,7 +83,10 @@ export const notify =
     if (latest) await startSubscriber(world, latest.eventId, options);
   };
 
-/** Starts two processes at once. A race between them then takes only one surprise. */
+/**
+ * Starts two processes at once. A race between them then takes only one surprise (one step that
+ * differs from the normal order).
+ */
 export const together =
   (first: Turn, second: Turn): Turn =>
   async (world) => {

@@ -48,7 +48,7 @@ const TIMEOUT_SECONDS: Readonly<Record<ProcessKind, number>> = {
 };
 /** A call with a shorter timeout always times out. */
 const SHORTEST_CALL_MILLISECONDS = 5;
-/** A longer history is an endless loop. */
+/** A history with more steps counts as an endless loop. */
 const MAX_STEPS = 5_000;
 const CHECKS_OF_WRITES = [
   checkAudit,
@@ -58,7 +58,10 @@ const CHECKS_OF_WRITES = [
   checkSubscriberReceipts,
 ];
 
-/** Runs processes against the simulated services, one call at a time, in simulated time. */
+/**
+ * The explorer's simulation. It runs processes against the simulated services, one call at a time,
+ * in simulated time. The judge checks each write against the guarantees.
+ */
 export class World extends State {
   readonly judge = new Judge(this);
   readonly processes: Process[] = [];
@@ -83,23 +86,23 @@ export class World extends State {
   }
 
   /** Adds a step to the history. */
-  log(who: string, what: () => string): void {
+  log(actor: string, describe: () => string): void {
     this.step += 1;
     if (this.step > MAX_STEPS)
       this.judge.violate("isolation", `work continues after ${MAX_STEPS} steps`);
-    this.lines.push(() => `${who.padEnd(14)}${what()}`);
+    this.lines.push(() => `${actor.padEnd(14)}${describe()}`);
   }
 
   /** Starts a process. It runs until its first calls, and waits there for the scheduler. */
   async start(
     kind: ProcessKind,
-    what: string,
+    description: string,
     options: ProcessOptions,
     body: (ports: Ports, database: Database, process: Process) => Promise<unknown>,
   ): Promise<void> {
     const process: Process = {
       ...options,
-      name: `${kind}-${1 + this.processes.filter((one) => one.kind === kind).length}`,
+      name: `${kind}-${1 + this.processes.filter((other) => other.kind === kind).length}`,
       kind,
       deadline: this.now + TIMEOUT_SECONDS[kind] * 1_000,
       calls: [],
@@ -114,7 +117,7 @@ export class World extends State {
     };
     this.processes.push(process);
     this.log(process.name, () =>
-      [what, ...Object.entries(options).map((one) => one.join(" "))].join(", "),
+      [description, ...Object.entries(options).map((option) => option.join(" "))].join(", "),
     );
     const database = simulatedDatabase(
       (...request) => this.call(process, "postgres", ...request),
@@ -172,8 +175,9 @@ export class World extends State {
     }
     if (answer instanceof Error) call.reject(answer);
     else {
-      for (const one of this.notifications) {
-        if (one.by === process && one.call === process.answered) one.isAnswered = true;
+      for (const notification of this.notifications) {
+        if (notification.by === process && notification.call === process.answered)
+          notification.isAnswered = true;
       }
       call.resolve(answer);
     }
@@ -208,10 +212,10 @@ export class World extends State {
     }
     this.now = Math.max(this.now, time);
     for (const process of this.running()) {
-      const left = process.deadline - this.now;
+      const timeLeft = process.deadline - this.now;
       // Lambda deletes messages after the handler has returned, outside its timeout.
       const isInHandler = process.calls.some(({ service }) => service !== "acknowledge");
-      if (left <= 0 && isInHandler) {
+      if (timeLeft <= 0 && isInHandler) {
         this.#kill(process, () => "is killed by its timeout");
         // Not all calls of the API and its jobs have a deadline. The next run continues a job.
         if (process.kind !== "operator" && process.kind !== "jobs")
@@ -219,7 +223,7 @@ export class World extends State {
       }
       // Todoke's own reserves, plus a second for work that it has started.
       process.wasShortOfTime ||=
-        left < limits.publishReserveMilliseconds + limits.stopStartingMilliseconds + 1_000;
+        timeLeft < limits.publishReserveMilliseconds + limits.stopStartingMilliseconds + 1_000;
     }
   }
 
@@ -236,7 +240,7 @@ export class World extends State {
 
   #portsOf(process: Process): Ports {
     // Todoke uses only `send` of a client. `prepareSimulation` explains the signal.
-    const client = <Client>(service: Service) =>
+    const createClient = <Client>(service: Service) =>
       ({
         send: (
           command: unknown,
@@ -244,9 +248,9 @@ export class World extends State {
         ) => this.call(process, service, command, options?.abortSignal?.milliseconds),
       }) as Client;
     return {
-      dynamodb: client("dynamodb"),
-      sns: client("sns"),
-      sqs: client("sqs"),
+      dynamodb: createClient("dynamodb"),
+      sns: createClient("sns"),
+      sqs: createClient("sqs"),
       clock: () => this.now + (process.skewMilliseconds ?? 0),
       timeLeft: () => process.deadline - this.now,
       sleep: async (milliseconds) => {
@@ -288,7 +292,7 @@ export class World extends State {
     this.judge.violate("isolation", `${process.name} throws ${String(error)}`);
   }
 
-  /** Its calls are never answered, so its code never continues. */
+  /** Kills a process. Its calls are never answered, so its code never continues. */
   #kill(process: Process, describe: () => string): void {
     process.state = "killed";
     process.endedAt = this.step;

@@ -1,3 +1,5 @@
+// The explorer's checks of the guarantee "audit": each action of an operator has exactly one audit
+// row.
 import { isDeepStrictEqual } from "node:util";
 import type { Action, Process } from "../state.ts";
 import type { Change } from "../store.ts";
@@ -6,14 +8,14 @@ import type { Judge } from "./judge.ts";
 /** An operator's effect must be in the same transaction as exactly one audit row. */
 export function checkAudit(judge: Judge, changes: readonly Change[], by: Process): void {
   if (by.kind !== "operator") return;
-  const created = (kind: string) =>
+  const countCreated = (kind: string) =>
     changes.filter(
       ({ table, before, after }) => table === "Ops" && !before && after?.kind?.S === kind,
     ).length;
-  const auditRows = created("audit");
+  const auditRows = countCreated("audit");
   const resent = changes.filter(isResend);
   const isPause = changes.some(({ key, after }) => key === "flag|sweeper" && after?.paused);
-  if ((resent.length > 0 || isPause || created("job") > 0) && auditRows !== 1) {
+  if ((resent.length > 0 || isPause || countCreated("job") > 0) && auditRows !== 1) {
     judge.violate("audit", `${by.name} made a change with ${auditRows} audit rows`);
   }
   if (auditRows > 0) {
@@ -26,7 +28,10 @@ export function checkAudit(judge: Judge, changes: readonly Change[], by: Process
   }
 }
 
-/** The first write of a republish or an unpark. The mark or the error that follows is not one. */
+/**
+ * Whether this is the first write of a republish or an unpark. The later write that marks the row
+ * as sent, or stores the error, does not count.
+ */
 const isResend = ({ table, before, after }: Change): boolean =>
   table === "ProcessedEvents" &&
   after?.status?.S === "pending" &&

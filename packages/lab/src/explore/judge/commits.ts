@@ -1,4 +1,5 @@
-// "Sent with the commit". These checks look at how each producer's transaction has ended, and at no stamp.
+// The explorer's checks of the guarantee "sent with the commit", for `send` with `tx`. They look at
+// how each producer's transaction has ended, and not at the stamps that Todoke itself relies on.
 import type { Statement } from "../postgres.ts";
 import type { SentEvent } from "../queue.ts";
 import type { Process } from "../state.ts";
@@ -17,7 +18,7 @@ export function checkProducerStatement(judge: Judge, { sql }: Statement, by: Pro
     );
 }
 
-/** For an event whose rows are written, in either database. */
+/** Checks an event whose rows were written, in either database. Its producer must have committed. */
 export function checkApplied(judge: Judge, event: SentEvent): void {
   const state = judge.stateOf(event);
   if (state === "committed") return;
@@ -27,7 +28,10 @@ export function checkApplied(judge: Judge, event: SentEvent): void {
   );
 }
 
-/** For an event that the consumer drops as rolled back. */
+/**
+ * Checks an event that the consumer drops as rolled back. Its producer must really have rolled
+ * back.
+ */
 export function checkDropped(judge: Judge, event: SentEvent): void {
   if (judge.isInOtherTable(event))
     judge.violate(

@@ -1,3 +1,5 @@
+// The explorer's checks of dead letters: why each was stored, how it was closed, and the order of
+// redrives.
 import { limits } from "@todoke/core/base/limits";
 import { unpackMessage } from "@todoke/core/dead-letters/items";
 import { WAIT_SECONDS } from "../../domain.ts";
@@ -25,13 +27,13 @@ export function checkDeadLetters(judge: Judge, changes: readonly Change[], by: P
   if (changes.some(({ table }) => table === "TodokeDeadLetters")) checkOpenRows(judge);
 }
 
-const itemsOf = ({ state }: Judge): readonly Row[] => [
+const listDeadLetterItems = ({ state }: Judge): readonly Row[] => [
   ...state.store.rows("TodokeDeadLetters").values(),
 ];
 
-/** The row counts only for the events that its stored body holds. */
+/** Checks and remembers a new dead letter. It counts only for the events that its stored body holds. */
 function checkNew(judge: Judge, { pk, message_id, source_message_id }: Row): DeadLetter {
-  const chunks = itemsOf(judge).flatMap((item) =>
+  const chunks = listDeadLetterItems(judge).flatMap((item) =>
     item.pk?.S === pk?.S && item.chunk?.B ? [item.chunk.B] : [],
   );
   const body = chunks.length > 0 ? unpackMessage(chunks).body : "";
@@ -54,7 +56,7 @@ function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, b
   const reason = `${row.reason?.S}: ${row.detail?.S}`;
   if (row.reason?.S === "rolled_back") for (const event of events) checkDropped(judge, event);
   const isCrash = row.reason?.S === "ended_process";
-  if (isCrash && possibleCrashes(judge, row.last_message_id?.S ?? "", by) >= limits.maxCrashes)
+  if (isCrash && countPossibleCrashes(judge, row.last_message_id?.S ?? "", by) >= limits.maxCrashes)
     return;
   // A message that crashes the consumer is refused as a whole. Otherwise each event stands alone.
   const valid = events.filter(
@@ -93,14 +95,17 @@ function hasWaited(judge: Judge, event: SentEvent, row: Row, by: Process): boole
  * Counts the processes that look like crashes of this message: they died, could not clear their
  * count, or were still running when it was read. Another message of the batch may cause one crash.
  */
-function possibleCrashes(judge: Judge, messageId: string, by: Process): number {
+function countPossibleCrashes(judge: Judge, messageId: string, by: Process): number {
   const counted = judge.crashCounters.get(messageId) ?? [];
   const uncleared = counted.filter(
-    (one) =>
-      one.hadStorageFault ||
-      (!one.isCrashing && [...counted, by].some((other) => overlap(one, other))),
+    (process) =>
+      process.hadStorageFault ||
+      (!process.isCrashing && [...counted, by].some((other) => overlap(process, other))),
   );
-  return uncleared.length + Number(counted.some((one) => one.isCrashing && !one.hadStorageFault));
+  return (
+    uncleared.length +
+    Number(counted.some((process) => process.isCrashing && !process.hadStorageFault))
+  );
 }
 
 function checkClosing(judge: Judge, deadLetter: DeadLetter, row: Row): void {
@@ -123,7 +128,7 @@ function checkClosing(judge: Judge, deadLetter: DeadLetter, row: Row): void {
 
 /** Lists and jobs find open dead letters through the group counters, so these must be exact. */
 function checkOpenRows(judge: Judge): void {
-  const items = itemsOf(judge);
+  const items = listDeadLetterItems(judge);
   const open = new Set(items.filter(({ status }) => status?.S === "open").map(({ pk }) => pk?.S));
   if (items.some(({ pk, ttl }) => ttl && open.has(pk?.S)))
     judge.violate("no loss", "an open dead letter has a TTL");
@@ -139,13 +144,13 @@ function checkOpenRows(judge: Judge): void {
 export function checkRedriveOrder(judge: Judge, sent: Message, id: string): void {
   const { queue } = judge.state;
   const rows = judge.state.deadLetterRows();
-  const own = rows.get(id);
+  const ownRow = rows.get(id);
   for (const [otherId, { job, message_group_id, position }] of queue.fifo ? rows : []) {
     const isEarlier =
-      job?.M?.id?.S === own?.job?.M?.id?.S &&
+      job?.M?.id?.S === ownRow?.job?.M?.id?.S &&
       job?.M?.outcome?.S === "moved" &&
       message_group_id?.S === sent.group &&
-      (position?.S ?? "") < (own?.position?.S ?? "");
+      (position?.S ?? "") < (ownRow?.position?.S ?? "");
     const originId = judge.deadLetters.get(otherId)?.originId;
     if (isEarlier && !queue.messages.some((message) => message.originId === originId)) {
       judge.violate("isolation", `${id} was redriven before ${otherId} of its message group`);

@@ -1,3 +1,5 @@
+// The explorer's checks of what an event decides from the rows that it reads, and of the order of
+// commits.
 import { isDeepStrictEqual } from "node:util";
 import type { Payload } from "../../domain.ts";
 import type { Row } from "../expression.ts";
@@ -9,8 +11,8 @@ import type { Judge } from "./judge.ts";
 /**
  * Checks what an event has decided to publish, at the moment of its commit.
  *
- * @param changes of its transaction
- * @param row its new inbox row
+ * @param changes the changes of the event's transaction
+ * @param row the event's new inbox row
  */
 export function checkDecision(
   judge: Judge,
@@ -21,11 +23,14 @@ export function checkDecision(
   const { body, attributes } = row.notification?.M ?? {};
   const { number, name } = JSON.parse(body?.S ?? "{}");
   if (payload.type === "ticket.drawn") {
-    const [decided, right] = [body ? { number, name } : "none", ticketOf(judge, payload, changes)];
-    if (isDeepStrictEqual(decided, right)) return;
+    const [decided, expected] = [
+      body ? { number, name } : "none",
+      computeExpectedTicket(judge, payload, changes),
+    ];
+    if (isDeepStrictEqual(decided, expected)) return;
     judge.violate(
       "no stale decision",
-      `${eventId} got the ticket ${JSON.stringify(decided)}, but the rows at its commit give ${JSON.stringify(right)}`,
+      `${eventId} got the ticket ${JSON.stringify(decided)}, but the rows at its commit give ${JSON.stringify(expected)}`,
     );
   } else if (isSilent(payload) !== (body === undefined)) {
     const [guarantee, how] = body
@@ -52,7 +57,7 @@ const isSilent = (payload: Payload): boolean =>
  * Decides again, from the rows as they were just before the commit. It looks at no condition and no
  * read of Todoke, so it also works if these are wrong.
  */
-function ticketOf(
+function computeExpectedTicket(
   { state }: Judge,
   { counter, last, needs }: Extract<Payload, { readonly type: "ticket.drawn" }>,
   changes: readonly Change[],
@@ -71,10 +76,10 @@ function ticketOf(
  * On FIFO, an event must see what the events before it have written. The order of notifications
  * does not show that.
  */
-export function checkCommitOrder(judge: Judge, own: Message, { eventId }: SentEvent): void {
+export function checkCommitOrder(judge: Judge, ownMessage: Message, { eventId }: SentEvent): void {
   const { fifo, messages } = judge.state.queue;
   for (const message of fifo ? messages : []) {
-    if (message.group !== own.group) continue;
+    if (message.group !== ownMessage.group) continue;
     for (const event of message.events) {
       if (event.eventId === eventId) return;
       // A refused event writes nothing, so its dead letter may be stored later.

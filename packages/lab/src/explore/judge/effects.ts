@@ -1,3 +1,5 @@
+// The explorer's checks of each commit: an event has one effect, and its rows are written together
+// with its receipt.
 import { isDeepStrictEqual } from "node:util";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import type { Payload } from "../../domain.ts";
@@ -63,9 +65,10 @@ function checkRecording(
 ): readonly SentEvent[] {
   const { body, subject, attributes } = after.notification?.M ?? {};
   const message = judge.messages().find(({ id }) => id === after.source?.M?.message_id?.S);
-  // Without a notification, only its message tells which version of the event it is.
+  // If the event has no notification, only its message tells which version of the event was
+  // recorded.
   const event = body
-    ? judge.versionsOf(key).find(({ payload }) => describes(body.S ?? "", payload))
+    ? judge.versionsOf(key).find(({ payload }) => matchesPayload(body.S ?? "", payload))
     : message?.events.find(({ eventId }) => eventId === key);
   if (event?.kind !== "valid") {
     judge.violate(
@@ -84,11 +87,14 @@ function checkRecording(
   if (message && (type === "ticket.drawn" || type === "sale.made"))
     checkCommitOrder(judge, message, event);
   checkDecision(judge, event, changes, after);
-  const own = Object.entries(attributes?.M ?? {}).map(([name, value]) => [name, value.S]);
+  const attributePairs = Object.entries(attributes?.M ?? {}).map(([name, value]) => [
+    name,
+    value.S,
+  ]);
   judge.recordings.set(key, {
     event,
     by,
-    notification: body && notificationText(body?.S, subject?.S, own),
+    notification: body && notificationText(body?.S, subject?.S, attributePairs),
     claimedBy: new Set(),
     refusals: 0,
     isRefusedPermanently: false,
@@ -98,7 +104,7 @@ function checkRecording(
 }
 
 /** Compares texts, so that a rounded number is noticed. */
-const describes = (body: string, payload: Payload): boolean =>
+const matchesPayload = (body: string, payload: Payload): boolean =>
   body.includes(`"note":"${payload.note ?? ""}"`) &&
   (payload.type !== "counter.raised" || body.includes(`"by":${payload.by}}`));
 
@@ -130,9 +136,9 @@ function checkThings(
   const written = changes.filter(
     ({ table, before, after }) => table === "Things" && before !== after,
   );
-  const changed = new Map(written.map((one) => [one.key, one]));
+  const changed = new Map(written.map((change) => [change.key, change]));
   const expected = new Map<string, Thing>();
-  for (const [id, apply] of recorded.flatMap((event) => writesOf(judge, event))) {
+  for (const [id, apply] of recorded.flatMap((event) => listExpectedWrites(judge, event))) {
     expected.set(id, apply(expected.get(id) ?? toThing(changed.get(id)?.before)));
   }
   for (const id of new Set([...changed.keys(), ...expected.keys()])) {
@@ -152,9 +158,9 @@ function checkSharedWrites(
   inbox: readonly Change[],
   recorded: readonly SentEvent[],
 ): void {
-  const rowIdsOf = (event: SentEvent) => writesOf(judge, event).map(([id]) => id);
-  for (const id of new Set(recorded.flatMap(rowIdsOf))) {
-    const sharing = recorded.filter((event) => rowIdsOf(event).includes(id));
+  const listRowIds = (event: SentEvent) => listExpectedWrites(judge, event).map(([id]) => id);
+  for (const id of new Set(recorded.flatMap(listRowIds))) {
+    const sharing = recorded.filter((event) => listRowIds(event).includes(id));
     if (sharing.length === 1) continue;
     for (const { eventId, payload } of sharing) {
       if (payload.type !== "sale.made" || payload.counter !== id) {
@@ -184,7 +190,10 @@ const toThing = (row: Row = {}) => ({
 type ExpectedWrite = readonly [id: string, apply: (row: Thing) => Thing];
 
 /** The expected effect of an event on `Things`, written independently of its definition. */
-function writesOf(judge: Judge, { eventId, payload }: SentEvent): readonly ExpectedWrite[] {
+function listExpectedWrites(
+  judge: Judge,
+  { eventId, payload }: SentEvent,
+): readonly ExpectedWrite[] {
   const { note = "" } = payload;
   const put = (id: string): ExpectedWrite => [id, (row) => ({ ...row, event_id: eventId, note })];
   const raise = (id: string, by: number | bigint): ExpectedWrite => [

@@ -1,3 +1,4 @@
+// The explorer's checks of inbox rows: pending, stopped or sent.
 import { isDeepStrictEqual } from "node:util";
 import { limits } from "@todoke/core/base/limits";
 import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
@@ -63,15 +64,16 @@ function checkStopped(judge: Judge, { key, after, recording }: RowChange): void 
   if (recording.isRefusedPermanently) return;
   const published = judge.state.notifications.filter(({ eventId }) => eventId === key).length;
   const interrupted = [...recording.claimedBy].filter(
-    (one) => one.hadStorageFault || one.isCrashing,
+    (process) => process.hadStorageFault || process.isCrashing,
   ).length;
   // The first attempt is the consumer's.
-  const own = 1 + published + recording.refusals + interrupted + recording.operatorResends;
+  const countedAttempts =
+    1 + published + recording.refusals + interrupted + recording.operatorResends;
   const attempts = Number(after.attempts?.N);
-  if (attempts < limits.maxAttempts || attempts > own) {
+  if (attempts < limits.maxAttempts || attempts > countedAttempts) {
     judge.violate(
       "outages are not the event's fault",
-      `${key} is stopped after ${attempts} attempts, of which ${own} count`,
+      `${key} is stopped after ${attempts} attempts, of which ${countedAttempts} count`,
     );
   }
 }

@@ -36,7 +36,7 @@ export interface Label {
   readonly by: Process;
   /** The shop has sent its answer. */
   readonly isAnswered: boolean;
-  /** The subscriber's inbox has held it. */
+  /** The subscriber's inbox has held this label. */
   isStored: boolean;
 }
 
@@ -44,7 +44,10 @@ export interface Label {
 export interface Sending {
   readonly by: Process;
   readonly table: StampTable;
-  /** What Postgres has executed. Undefined while it is open, and if the producer has disappeared. */
+  /**
+   * What Postgres has executed. Undefined while the transaction is open, and if the producer has
+   * disappeared.
+   */
   readonly end?: "commit" | "rollback";
 }
 
@@ -56,12 +59,13 @@ export interface DeadLetter {
 }
 
 /**
- * Remembers what the services accepted in one history. The checks in this folder compare that with
- * what the producers sent. They do not rely on Todoke's own reports.
+ * Remembers what the services accepted in one history (one run of a scenario in the explorer). The
+ * checks in this folder compare that with what the producers sent. They do not rely on Todoke's own
+ * reports.
  */
 export class Judge {
   readonly state: State;
-  /** Only the first is kept, because later ones may follow from it. */
+  /** Only the first violation is kept, because later ones may follow from it. */
   violation: Violation | undefined;
   /** By event id. */
   readonly recordings = new Map<string, Recording>();
@@ -86,7 +90,7 @@ export class Judge {
     this.violation ??= { guarantee, text };
   }
 
-  /** Of both queues, including deleted ones. */
+  /** The messages of both queues, including deleted ones. */
   messages(): readonly Message[] {
     return [...this.state.queue.messages, ...this.state.deadLetterQueue.messages];
   }
@@ -123,7 +127,7 @@ export class Judge {
     return this.state.notifications.some((notification) => notification.eventId === eventId);
   }
 
-  /** It is recorded without a notification. That is final. */
+  /** Whether the event is recorded without a notification. That is final. */
   isSilent(eventId: string): boolean {
     const recording = this.recordings.get(eventId);
     return recording !== undefined && recording.notification === undefined;
@@ -153,7 +157,7 @@ export class Judge {
   hasDeadLetter({ originId }: Message, event: SentEvent): boolean {
     return this.deadLetters
       .values()
-      .some((one) => one.originId === originId && one.events.includes(event));
+      .some((deadLetter) => deadLetter.originId === originId && deadLetter.events.includes(event));
   }
 
   /** The event can never succeed, or its id was also sent with different content. */
@@ -168,8 +172,8 @@ export class Judge {
   }
 }
 
-export const overlap = (one: Process, other: Process): boolean =>
-  one !== other && one.startedAt < other.endedAt && other.startedAt < one.endedAt;
+export const overlap = (process: Process, other: Process): boolean =>
+  process !== other && process.startedAt < other.endedAt && other.startedAt < process.endedAt;
 
 /** A notification as one text, for comparisons. */
 export const notificationText = (

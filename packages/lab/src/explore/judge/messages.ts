@@ -1,3 +1,5 @@
+// The explorer's checks of SQS messages: none is deleted too early, and none stays in a queue for
+// ever.
 import type { BatchResult } from "@todoke/core/consumer/result";
 import type { Message, SentEvent } from "../queue.ts";
 import type { Process } from "../state.ts";
@@ -35,7 +37,7 @@ export function checkBatch(
     (!queue.fifo && payload.type === "thing.renamed" && !store.rows("Things").has(payload.thing));
   for (const message of batch) {
     const group = queue.fifo ? batch.filter(({ group }) => group === message.group) : [message];
-    const events = group.flatMap((one) => one.events);
+    const events = group.flatMap((member) => member.events);
     if (events.some((event) => mayWait(event) || mayLackNeeded(judge, event, consumer))) continue;
     if (events.some((event) => mayLackCommit(judge, event, consumer))) continue;
     if (result.failedMessageIds.includes(message.id)) {
@@ -59,7 +61,11 @@ export function checkQuarantine(judge: Judge): void {
     .queued()
     .filter(({ events }) => events.some(({ kind }) => kind === "crashing"));
   for (const message of queue.queued()) {
-    if (crashing.some((one) => one === message || (queue.fifo && one.group === message.group)))
+    if (
+      crashing.some(
+        (blocker) => blocker === message || (queue.fifo && blocker.group === message.group),
+      )
+    )
       continue;
     judge.violate("isolation", `${message.id} is blocked by a message that crashes the consumer`);
   }

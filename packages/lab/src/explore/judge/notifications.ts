@@ -19,8 +19,11 @@ export function checkNotification(
     return;
   }
   const { event_id: _id, event_type: _type, ...attributes } = entry.MessageAttributes ?? {};
-  const own = Object.entries(attributes).map(([name, value]) => [name, value.StringValue]);
-  const text = notificationText(entry.Message, entry.Subject, own);
+  const attributePairs = Object.entries(attributes).map(([name, value]) => [
+    name,
+    value.StringValue,
+  ]);
+  const text = notificationText(entry.Message, entry.Subject, attributePairs);
   if (text !== recording.notification) {
     judge.violate(
       "identical notifications",
@@ -28,15 +31,15 @@ export function checkNotification(
     );
   }
   const { queue, notifications } = judge.state;
-  const copies = notifications.filter((one) => one.eventId === eventId);
+  const copies = notifications.filter((notification) => notification.eventId === eventId);
   const excused = copies
     .slice(0, -1)
-    .filter((one, index) => mayBeRepeated(one, copies.slice(index + 1), recording));
+    .filter((copy, index) => mayBeRepeated(copy, copies.slice(index + 1), recording));
   if (copies.length > 1 + excused.length + recording.operatorResends) {
     judge.violate("few duplicates", `${eventId} was published again without a fault or an overlap`);
   }
   const message = queue.messages.find(({ events }) =>
-    events.some((one) => one.eventId === eventId),
+    events.some((event) => event.eventId === eventId),
   );
   if (entry.MessageGroupId !== message?.group) {
     judge.violate("nothing changes silently", `${eventId} was published without its message group`);
@@ -59,17 +62,17 @@ const mayBeRepeated = (
       overlap(by, copy.by) &&
       ([by, copy.by].some((process) => process.kind === "consumer" && process !== recording.by) ||
         // A consumer with a second message of the event can find the row that an operator made pending.
-        (copy.by.kind === "operator" && later.some((again) => again.by === by))),
+        (copy.by.kind === "operator" && later.some((laterCopy) => laterCopy.by === by))),
   );
 
-function checkOrder(judge: Judge, own: Message, eventId: string): void {
+function checkOrder(judge: Judge, ownMessage: Message, eventId: string): void {
   for (const message of judge.state.queue.messages) {
-    if (message.group !== own.group) continue;
+    if (message.group !== ownMessage.group) continue;
     for (const event of message.events) {
       if (event.eventId === eventId) return;
       if (isWaiting(judge, message, event)) {
         judge.violate(
-          message === own ? "independent of the batch" : "isolation",
+          message === ownMessage ? "independent of the batch" : "isolation",
           `${eventId} was published before ${event.eventId} of its message group`,
         );
       }

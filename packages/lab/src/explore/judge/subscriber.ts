@@ -3,7 +3,8 @@ import type { Process } from "../state.ts";
 import type { Change } from "../store.ts";
 import type { Judge } from "./judge.ts";
 
-// For each parcel, the subscriber buys a label with `remember` and passes it on with `send`.
+// The explorer's checks of the subscriber. For each parcel, the subscriber buys a label from a
+// simulated shop with `remember`, and passes it on with `send`.
 
 /** The id of the event that the subscriber sends for a parcel. */
 export const labelEventId = (eventId: string): string => `${eventId}-label`;
@@ -16,8 +17,9 @@ export const labelEventId = (eventId: string): string => `${eventId}-label`;
  */
 export function sellLabel(judge: Judge, eventId: string, by: Process, isAnswered: boolean): string {
   const earlier = judge.labels.find(
-    (one) =>
-      one.eventId === eventId && (one.isStored || (one.isAnswered && !one.by.hadStorageFault)),
+    (label) =>
+      label.eventId === eventId &&
+      (label.isStored || (label.isAnswered && !label.by.hadStorageFault)),
   );
   if (earlier) {
     const state = earlier.isStored ? "was stored" : "could be stored";
@@ -41,13 +43,16 @@ export function checkSentLabel(judge: Judge, { eventId, payload }: SentEvent): v
 export function checkSubscriberReceipts(judge: Judge, changes: readonly Change[]): void {
   for (const { table, key, after } of changes) {
     if (table !== "SubscriberInbox") continue;
-    const held = judge.labels.filter(({ text }) => JSON.stringify(after ?? {}).includes(text));
-    for (const label of held) label.isStored = true;
+    const storedLabels = judge.labels.filter(({ text }) =>
+      JSON.stringify(after ?? {}).includes(text),
+    );
+    for (const label of storedLabels) label.isStored = true;
     const eventId = key.replace(/^.*?\//, "");
     if (!after?.done_at || !judge.isParcel(eventId)) continue;
-    // After the receipt, no delivery would send it.
+    // Once the receipt exists, no later delivery would send the label's event.
     if (judge.versionsOf(labelEventId(eventId)).length === 0)
       judge.violate("no loss", `${key} has its receipt, but SQS has not accepted its event`);
-    if (held.length > 0) judge.violate("payloads expire", `the receipt ${key} holds the label`);
+    if (storedLabels.length > 0)
+      judge.violate("payloads expire", `the receipt ${key} holds the label`);
   }
 }
