@@ -1,3 +1,5 @@
+// Runs one "cell" of the crash matrix: one system on one kind of queue, interrupted at one point by
+// one fault.
 import { setTimeout as sleep } from "node:timers/promises";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { describeViolation, violationsOf } from "../guarantees.ts";
@@ -17,13 +19,13 @@ export interface Counts {
   /** Published before they were committed. */
   readonly ghosts: number;
   readonly publishedTwice: number;
-  /** Its row has the same number as the row of another event. */
+  /** Events whose row has the same number as the row of another event. */
   readonly sameNumber: number;
   /** A notification or a sent event has another number than its row. */
   readonly wrongNumber: number;
-  /** Its outside call was made more than once. */
+  /** Events whose outside call was made more than once. */
   readonly calledTwice: number;
-  /** Its outside call was made again after DynamoDB had stored the result. */
+  /** Events whose outside call was made again after DynamoDB had stored the result. */
   readonly calledAfterStore: number;
 }
 
@@ -59,11 +61,11 @@ export async function runCell(cell: Cell, deployment: Deployment): Promise<CellR
   const isReached = await interrupt(run);
   await drain(run);
   // Counted before the events are sent again, which could hide a loss.
-  const { lost } = await count(run);
+  const { lost } = await countEvents(run);
   await sendAgain(run);
   await run.purgeCopies();
-  const counts = { ...(await count(run)), lost };
-  const broken = [...brokenGuarantees(cell, counts), ...(isReached ? [] : [NOT_REACHED])];
+  const counts = { ...(await countEvents(run)), lost };
+  const broken = [...listBrokenGuarantees(cell, counts), ...(isReached ? [] : [NOT_REACHED])];
   return { name: cell.name, counts, broken, steps: run.timeline };
 }
 
@@ -89,14 +91,17 @@ async function prepare(run: CellRun): Promise<void> {
 }
 
 /** Recognises the exchange at the cell's point. The SDK's retries have the same request. */
-function matcherOf({ system, point: { step, phase, nth } }: Cell): (exchange: Exchange) => boolean {
+function createPointMatcher({
+  system,
+  point: { step, phase, nth },
+}: Cell): (exchange: Exchange) => boolean {
   const requests: string[] = [];
   let lastWrite = "";
   return (exchange) => {
     if (step === "answer") return exchange.operation === ANSWER;
     if (isSqlRow(exchange)) lastWrite = exchange.request;
     if (!system.steps[step]?.(exchange)) return false;
-    // Every COMMIT has the same text. The write before it tells whose it is.
+    // Every COMMIT has the same text. The write before it tells which event it belongs to.
     const request = step === "sql-commit" ? lastWrite : exchange.request;
     if (!requests.includes(request)) requests.push(request);
     return exchange.phase === phase && request === requests[nth - 1];
@@ -114,7 +119,7 @@ async function interrupt(run: CellRun): Promise<boolean> {
     return actor === "consumer" ? run.deliver(name) : run.invoke(name);
   };
   const worker = await run.deployment.process(victim);
-  const isAtPoint = matcherOf(run.cell);
+  const isAtPoint = createPointMatcher(run.cell);
   const mayHoldLocks = step.startsWith("sql");
   const secondIsWaiting = Promise.withResolvers<void>();
   let second: Promise<unknown> | undefined;
@@ -203,43 +208,49 @@ async function sendAgain(run: CellRun): Promise<void> {
   await deliverAll(run);
 }
 
-async function count(run: CellRun): Promise<Counts> {
+async function countEvents(run: CellRun): Promise<Counts> {
   const { cell, deployment, ids } = run;
   const counters = await deployment.counters(ids);
   const deadLetters = Map.groupBy(await run.deadLetters(), ({ event_id }) => event_id?.S);
-  const notifications = (id: string) => deployment.published.filter((one) => one === id).length;
+  const countNotifications = (id: string) =>
+    deployment.published.filter((publishedId) => publishedId === id).length;
   const isUnfinished = (id: string) =>
     !counters.has(id) ||
-    (!cell.system.isSubscriber && notifications(id) === 0) ||
+    (!cell.system.isSubscriber && countNotifications(id) === 0) ||
     (cell.system.steps["send-event"] !== undefined && !deployment.passedOn.has(id));
   // Without a row or a number it is NaN, which equals no other number.
-  const numberOf = (id: string) => counters.get(id)?.number ?? Number.NaN;
-  const salesOf = (id: string) => deployment.sales.filter(({ eventId }) => eventId === id);
+  const getRowNumber = (id: string) => counters.get(id)?.number ?? Number.NaN;
+  const listSales = (id: string) => deployment.sales.filter(({ eventId }) => eventId === id);
   const hasWrongStatus = (id: string) =>
     deadLetters.get(id)?.[0]?.status?.S !== FINAL_STATUS[cell.point.task];
-  const having = (matches: (id: string) => boolean) => ids.filter(matches).length;
+  const countWhere = (matches: (id: string) => boolean) => ids.filter(matches).length;
   return {
     accepted: ids.length,
-    lost: having((id) => hasWrongStatus(id) || (hasValidEvents(cell) && isUnfinished(id))),
-    effectsTwice: having(
+    lost: countWhere((id) => hasWrongStatus(id) || (hasValidEvents(cell) && isUnfinished(id))),
+    effectsTwice: countWhere(
       (id) => (counters.get(id)?.total ?? 0) > 1 || (deadLetters.get(id)?.length ?? 0) > 1,
     ),
-    ghosts: having((id) => deployment.ghosts.has(id)),
-    publishedTwice: having((id) => notifications(id) > 1),
-    sameNumber: having((id) => having((other) => numberOf(other) === numberOf(id)) > 1),
-    wrongNumber: having((id) =>
-      (deployment.passedOn.get(id) ?? []).some((one) => one !== numberOf(id)),
+    ghosts: countWhere((id) => deployment.ghosts.has(id)),
+    publishedTwice: countWhere((id) => countNotifications(id) > 1),
+    sameNumber: countWhere(
+      (id) => countWhere((other) => getRowNumber(other) === getRowNumber(id)) > 1,
     ),
-    calledTwice: having((id) => salesOf(id).length > 1),
-    calledAfterStore: having((id) => salesOf(id).some(({ isAfterStore }) => isAfterStore)),
+    wrongNumber: countWhere((id) =>
+      (deployment.passedOn.get(id) ?? []).some((passedNumber) => passedNumber !== getRowNumber(id)),
+    ),
+    calledTwice: countWhere((id) => listSales(id).length > 1),
+    calledAfterStore: countWhere((id) => listSales(id).some(({ isAfterStore }) => isAfterStore)),
   };
 }
 
 /** At these points SNS has a notification whose row is not marked yet. */
 const BETWEEN_PUBLISH_AND_MARK = /(after-publish|-next|before-mark)$/;
 
-/** Every system must avoid losses and ghosts. Only Todoke and the pattern guarantee one effect. */
-function brokenGuarantees({ system, point, fault }: Cell, counts: Counts): readonly string[] {
+/**
+ * Every system must avoid losses and ghosts (notifications published before their commit). Only
+ * Todoke and the pattern guarantee one effect.
+ */
+function listBrokenGuarantees({ system, point, fault }: Cell, counts: Counts): readonly string[] {
   const guaranteesOneEffect = system.isTodoke || system.key === "published";
   const mayRepeat =
     !system.isTodoke || fault === "overtaken" || BETWEEN_PUBLISH_AND_MARK.test(point.key);

@@ -70,16 +70,16 @@ export async function matrixCommand(args: readonly string[]): Promise<number> {
 
 /** @throws UsageError if a pattern matches no cell */
 export function chooseCells(patterns: readonly string[] = QUICK): readonly Cell[] {
-  const all = patterns.map((pattern) => {
+  const cellsByPattern = patterns.map((pattern) => {
     const wanted = pattern.split("/");
     const fits = ({ name }: Cell) =>
       name.split("/").every((part, index) => matchesGlob(part, wanted[index] ?? "*"));
-    const found = wanted.length > 4 ? [] : cells.filter(fits);
-    if (found.length > 0) return found;
-    const known = [...systems, ...points].map(({ key }) => key).join(", ");
-    throw new UsageError(`No cell is called "${pattern}". Systems and points: ${known}`);
+    const matching = wanted.length > 4 ? [] : cells.filter(fits);
+    if (matching.length > 0) return matching;
+    const knownKeys = [...systems, ...points].map(({ key }) => key).join(", ");
+    throw new UsageError(`No cell is called "${pattern}". Systems and points: ${knownKeys}`);
   });
-  return [...new Set(all.flat())];
+  return [...new Set(cellsByPattern.flat())];
 }
 
 /** Runs cells, several deployments at once, and writes results.json. */
@@ -118,8 +118,8 @@ export async function runMatrix(
   for (const group of alone) await runGroup(group);
   rmSync(bundleFolder, { recursive: true });
   const seconds = Math.round((performance.now() - begun) / 1_000);
-  const all = chosen.flatMap((cell) => results.get(cell) ?? []);
-  const matrix = { startedAt, seconds, bug, cells: all };
+  const orderedResults = chosen.flatMap((cell) => results.get(cell) ?? []);
+  const matrix = { startedAt, seconds, bug, cells: orderedResults };
   writeFileSync(join(folder, "results.json"), `${resultJson(matrix)}\n`);
   return matrix;
 }
@@ -132,50 +132,53 @@ export function printMatrix(
   chosen: readonly Cell[],
   { cells: results, seconds }: MatrixResults,
 ): number {
-  const resultsOf = (matches: (cell: Cell) => boolean) =>
+  const filterResults = (matches: (cell: Cell) => boolean) =>
     results.filter((_, index) => chosen[index] && matches(chosen[index]));
-  if (results.length <= MAX_TIMELINES) for (const result of results) print(timelineOf(result));
+  if (results.length <= MAX_TIMELINES) for (const result of results) print(formatTimeline(result));
   print("Events lost · written twice · published before their commit · published twice\n");
   const shown = systems.filter((system) => chosen.some((cell) => cell.system === system));
   for (const group of Map.groupBy(shown, ({ isSubscriber }) => isSubscriber).values()) {
-    const row = (title: string, matches: (cell: Cell) => boolean) => [
+    const buildRow = (title: string, matches: (cell: Cell) => boolean) => [
       title,
       ...group.map((system) =>
-        totalsOf(resultsOf((cell) => cell.system === system && matches(cell))),
+        formatTotals(filterResults((cell) => cell.system === system && matches(cell))),
       ),
     ];
     const rows = points
       .filter((point) => chosen.some((cell) => cell.point === point && group.includes(cell.system)))
-      .map((point) => row(point.title.en, (cell) => cell.point === point));
-    print(columns([["", ...group.map(({ title }) => title.en)], ...rows, row("all", () => true)]));
-  }
-  const calling = resultsOf(({ system }) => system.steps.call !== undefined);
-  if (calling.length > 0) {
-    const [all, twice] = [sumOf(calling, "accepted"), sumOf(calling, "calledTwice")];
+      .map((point) => buildRow(point.title.en, (cell) => cell.point === point));
     print(
-      `${twice} of ${all} events repeated their outside call, ${sumOf(calling, "calledAfterStore")} after its result was stored`,
+      columns([["", ...group.map(({ title }) => title.en)], ...rows, buildRow("all", () => true)]),
+    );
+  }
+  const calling = filterResults(({ system }) => system.steps.call !== undefined);
+  if (calling.length > 0) {
+    const [accepted, twice] = [sumCount(calling, "accepted"), sumCount(calling, "calledTwice")];
+    print(
+      `${twice} of ${accepted} events repeated their outside call, ${sumCount(calling, "calledAfterStore")} after its result was stored`,
     );
   }
   print(`${results.length} ${results.length === 1 ? "cell" : "cells"} in ${seconds} s`);
   for (const { name, broken } of results)
     if (broken.length > 0) print(`${name}: ${broken.join("; ")}`);
   const hasFailed =
-    resultsOf(({ system }) => system.isTodoke === true).some(({ broken }) => broken.length > 0) ||
-    results.some(({ broken }) => broken.includes(NOT_REACHED));
+    filterResults(({ system }) => system.isTodoke === true).some(
+      ({ broken }) => broken.length > 0,
+    ) || results.some(({ broken }) => broken.includes(NOT_REACHED));
   if (!hasFailed) print("Todoke kept its guarantees in every cell.");
   return hasFailed ? 1 : 0;
 }
 
-const sumOf = (results: readonly CellResult[], count: keyof Counts): number =>
+const sumCount = (results: readonly CellResult[], count: keyof Counts): number =>
   results.reduce((total, { counts }) => total + counts[count], 0);
 
-function totalsOf(results: readonly CellResult[]): string {
+function formatTotals(results: readonly CellResult[]): string {
   if (results.length === 0) return "—";
-  const sum = (count: keyof Counts) => sumOf(results, count);
+  const sum = (count: keyof Counts) => sumCount(results, count);
   return `${sum("lost")} · ${sum("effectsTwice")} · ${sum("ghosts")} · ${sum("publishedTwice")}  of ${sum("accepted")}`;
 }
 
-function timelineOf({ name, steps }: CellResult): string {
+function formatTimeline({ name, steps }: CellResult): string {
   const lines = steps.map(({ at, who, what, events }) => {
     const text = typeof what === "string" ? what : what.en;
     return `${String(at).padStart(7)} ms  ${who.padEnd(12)}${text.padEnd(40)}${events.join(" ")}`.trimEnd();

@@ -1,3 +1,5 @@
+// Starts what the crash matrix needs to test one system: local engines, proxies that can interrupt
+// each call, and real processes. A "cell" is one experiment of the matrix.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
@@ -92,8 +94,8 @@ export async function startDeployment(
       const running = processes.get(name);
       if (running && !running.hasEnded) return running;
       const [actor = ""] = name.split("-");
-      const own = actor === "consumer" ? system.key : actor;
-      const bundle = bundles.get(isPlanted ? "planted" : own) ?? "";
+      const bundleName = actor === "consumer" ? system.key : actor;
+      const bundle = bundles.get(isPlanted ? "planted" : bundleName) ?? "";
       const plantedHandler = system.isSubscriber ? "subscriber" : actor;
       const worker = createWorker({
         name,
@@ -135,7 +137,7 @@ export async function startDeployment(
     const isRefused = call.phase === "response" && call.status >= 400;
     if (call.phase === "response" && !isRefused) {
       if (call.service === "dynamodb") shop?.noteStored(call.body.toString());
-      for (const { id, number } of system.hasNumbers ? numbersIn(call) : [])
+      for (const { id, number } of system.hasNumbers ? extractNumbers(call) : [])
         passedOn.set(id, [...(passedOn.get(id) ?? []), number]);
     }
     const verdict = await deployment.onExchange({
@@ -149,7 +151,7 @@ export async function startDeployment(
 }
 
 /** The events that a call publishes or sends, with their numbers. */
-function numbersIn(call: Call): readonly { readonly id: string; readonly number: number }[] {
+function extractNumbers(call: Call): readonly { readonly id: string; readonly number: number }[] {
   const sent = call.operation === "SendMessageBatch" ? recordsIn(call.parsed.Entries) : [];
   return [
     ...sent.map(({ MessageBody }) => JSON.parse(String(MessageBody)).data),

@@ -1,4 +1,4 @@
-/** One direction of an AWS call or an SQL statement. */
+/** One direction of an AWS call or an SQL statement, as the crash matrix's proxies see it. */
 export interface Exchange {
   /** The name of the process. */
   readonly caller: string;
@@ -11,5 +11,8 @@ export interface Exchange {
   readonly isRefused?: boolean;
 }
 
-/** `drop` closes the connection. The exchange waits until the promise resolves. */
+/**
+ * Decides what happens to an exchange: `drop` closes the connection. The exchange waits until the
+ * promise resolves.
+ */
 export type OnExchange = (exchange: Exchange) => Promise<"pass" | "drop">;

@@ -1,3 +1,5 @@
+// Lists the experiments ("cells") of the crash matrix: each system, on each kind of queue, at each
+// point, with each fault.
 import type { Translated } from "../cli.ts";
 import type { Exchange } from "./exchange.ts";
 import { type Step, type System, systems } from "./systems.ts";
@@ -28,7 +30,7 @@ export interface Point {
 }
 
 /** The points before and after a call. */
-function around(
+function createPointsAround(
   task: Task,
   step: Point["step"],
   en: string,
@@ -36,7 +38,7 @@ function around(
   name: string = step,
   nth = 1,
 ): readonly [Point, Point] {
-  const point = (phase: Point["phase"], side: string, sideJa: string): Point => ({
+  const createPoint = (phase: Point["phase"], side: string, sideJa: string): Point => ({
     task,
     step,
     phase,
@@ -44,22 +46,22 @@ function around(
     key: `${task === "batch" ? "" : `${task}-`}${side}-${name}`,
     title: { en: `${tasks[task].en}${side} ${en}`, ja: `${tasks[task].ja}${ja}の${sideJa}` },
   });
-  return [point("request", "before", "前"), point("response", "after", "後")];
+  return [createPoint("request", "before", "前"), createPoint("response", "after", "後")];
 }
 
 export const EVENTS_PER_CELL = 4;
 
 /** In the order in which the work reaches them. */
 export const points: readonly Point[] = [
-  ...around("batch", "claim", "the subscriber's claim", "サブスクライバーの確保"),
-  ...around("batch", "call", "the outside call", "外部呼び出し"),
-  ...around("batch", "remember", "storing its result", "結果の保存"),
-  ...around("batch", "send-event", "sending an event", "イベントの送信"),
-  ...around("batch", "lookup", "reading the inbox", "インボックスの読み取り"),
-  ...around("batch", "read", "reading a row with get", "get による行の読み取り"),
-  ...around("batch", "sql-begin", "SQL BEGIN and receipt", "SQL の BEGIN とレシート"),
+  ...createPointsAround("batch", "claim", "the subscriber's claim", "サブスクライバーの確保"),
+  ...createPointsAround("batch", "call", "the outside call", "外部呼び出し"),
+  ...createPointsAround("batch", "remember", "storing its result", "結果の保存"),
+  ...createPointsAround("batch", "send-event", "sending an event", "イベントの送信"),
+  ...createPointsAround("batch", "lookup", "reading the inbox", "インボックスの読み取り"),
+  ...createPointsAround("batch", "read", "reading a row with get", "get による行の読み取り"),
+  ...createPointsAround("batch", "sql-begin", "SQL BEGIN and receipt", "SQL の BEGIN とレシート"),
   ...Array.from({ length: EVENTS_PER_CELL }, (_, index) => index + 1).flatMap((nth) =>
-    around(
+    createPointsAround(
       "batch",
       "sql-row",
       `the SQL write of event ${nth}`,
@@ -68,9 +70,14 @@ export const points: readonly Point[] = [
       nth,
     ),
   ),
-  ...around("batch", "sql-notification", "storing the notification in SQL", "SQL への通知の保存"),
-  ...around("batch", "sql-commit", "SQL COMMIT", "SQL のコミット"),
-  ...around(
+  ...createPointsAround(
+    "batch",
+    "sql-notification",
+    "storing the notification in SQL",
+    "SQL への通知の保存",
+  ),
+  ...createPointsAround("batch", "sql-commit", "SQL COMMIT", "SQL のコミット"),
+  ...createPointsAround(
     "batch",
     "sql-commit",
     "the last SQL COMMIT",
@@ -78,8 +85,8 @@ export const points: readonly Point[] = [
     "last-commit",
     EVENTS_PER_CELL,
   ),
-  ...around("batch", "write", "the DynamoDB write", "DynamoDB への書き込み"),
-  ...around(
+  ...createPointsAround("batch", "write", "the DynamoDB write", "DynamoDB への書き込み"),
+  ...createPointsAround(
     "batch",
     "write",
     "the second DynamoDB write",
@@ -87,25 +94,25 @@ export const points: readonly Point[] = [
     "write-2",
     2,
   ),
-  ...around("batch", "publish", "the publish", "送信"),
-  ...around("batch", "publish", "the second publish", "2回目の送信", "next", 2),
-  ...around("batch", "mark", "the mark", "送信済み記録"),
-  around("batch", "answer", "the answer to SQS", "SQS への応答")[0],
-  ...around("sweep", "claim", "the claim", "確保"),
-  ...around("sweep", "publish", "the publish", "送信"),
-  ...around("sweep", "mark", "the mark", "送信済み記録"),
-  around("sweep", "save-run", "saving its run", "実行記録", "record")[0],
-  ...around("dead-letter", "store", "storing the row", "行の保存"),
-  ...around("dead-letter", "send", "sending the copy", "コピーの送信"),
-  ...around("import", "store", "storing the row", "行の保存"),
-  ...around("import", "delete", "deleting the message", "メッセージの削除"),
-  ...around("redrive", "start-job", "creating the job", "ジョブの作成"),
-  ...around("redrive", "store", "updating the row", "行の更新"),
-  ...around("redrive", "send", "sending the message", "メッセージの送信"),
-  ...around("resolve", "store", "resolving the row", "行の解決"),
-  ...around("discard", "store", "updating the row", "行の更新"),
-  ...around("migration", "receipts", "writing receipts", "レシートの書き込み"),
-  ...around("migration", "save-progress", "saving its progress", "進捗の保存"),
+  ...createPointsAround("batch", "publish", "the publish", "送信"),
+  ...createPointsAround("batch", "publish", "the second publish", "2回目の送信", "next", 2),
+  ...createPointsAround("batch", "mark", "the mark", "送信済み記録"),
+  createPointsAround("batch", "answer", "the answer to SQS", "SQS への応答")[0],
+  ...createPointsAround("sweep", "claim", "the claim", "確保"),
+  ...createPointsAround("sweep", "publish", "the publish", "送信"),
+  ...createPointsAround("sweep", "mark", "the mark", "送信済み記録"),
+  createPointsAround("sweep", "save-run", "saving its run", "実行記録", "record")[0],
+  ...createPointsAround("dead-letter", "store", "storing the row", "行の保存"),
+  ...createPointsAround("dead-letter", "send", "sending the copy", "コピーの送信"),
+  ...createPointsAround("import", "store", "storing the row", "行の保存"),
+  ...createPointsAround("import", "delete", "deleting the message", "メッセージの削除"),
+  ...createPointsAround("redrive", "start-job", "creating the job", "ジョブの作成"),
+  ...createPointsAround("redrive", "store", "updating the row", "行の更新"),
+  ...createPointsAround("redrive", "send", "sending the message", "メッセージの送信"),
+  ...createPointsAround("resolve", "store", "resolving the row", "行の解決"),
+  ...createPointsAround("discard", "store", "updating the row", "行の更新"),
+  ...createPointsAround("migration", "receipts", "writing receipts", "レシートの書き込み"),
+  ...createPointsAround("migration", "save-progress", "saving its progress", "進捗の保存"),
 ];
 
 export const faults = ["killed", "cut-off", "overtaken"] as const;
@@ -151,7 +158,7 @@ export interface Cell {
 export const cells: readonly Cell[] = systems.flatMap((system) =>
   [false, true].flatMap((fifo) =>
     points
-      .filter((point) => reaches(system, fifo, point))
+      .filter((point) => canReach(system, fifo, point))
       .flatMap((point) =>
         faults.map((fault) => {
           const name = [system.key, fifo ? "fifo" : "standard", point.key, fault].join("/");
@@ -161,7 +168,7 @@ export const cells: readonly Cell[] = systems.flatMap((system) =>
   ),
 );
 
-function reaches(system: System, fifo: boolean, { task, step, nth }: Point): boolean {
+function canReach(system: System, fifo: boolean, { task, step, nth }: Point): boolean {
   // The sweeper and the operators' jobs never use Postgres, so one system covers them.
   if (task !== "batch") return system.key === "todoke";
   if (step === "claim" && !system.isSubscriber) return false;

@@ -23,12 +23,18 @@ export interface TimelineEntry {
   readonly events: readonly number[];
 }
 
-/** The operation under which a handler's answer to Lambda passes the fault. */
+/**
+ * The operation's name for a handler's answer to Lambda, so that a fault can interrupt the answer
+ * like any call.
+ */
 export const ANSWER = "answer to SQS";
 
 let cellNumber = 0;
 
-/** The actions of one cell on its deployment, and their timeline. */
+/**
+ * The actions of one cell (an experiment of the crash matrix) on its deployment, and their
+ * timeline.
+ */
 export class CellRun {
   readonly cell: Cell;
   readonly deployment: Deployment;
@@ -53,8 +59,8 @@ export class CellRun {
     deployment.onExchange = (exchange) => this.#onExchange(exchange);
     // Lambda receives from the event queue, so a process can only receive dead letters.
     this.#stopListening = deployment.gateway.onCall((call) => {
-      const answer = call.phase === "response" ? call.responseBody.toString() : "";
-      for (const [, handle = ""] of answer.matchAll(/"ReceiptHandle":"([^"]+)"/g)) {
+      const responseText = call.phase === "response" ? call.responseBody.toString() : "";
+      for (const [, handle = ""] of responseText.matchAll(/"ReceiptHandle":"([^"]+)"/g)) {
         this.#inFlight.set(handle, deployment.messaging.deadLetters.url);
       }
       return { kind: "pass" };
@@ -157,7 +163,10 @@ export class CellRun {
     });
   }
 
-  /** Copies stay while their rows are open, and the next cell uses the same queue. */
+  /**
+   * Empties the dead-letter queue. The copy of a dead letter stays there while its row is open, and
+   * the next cell uses the same queue.
+   */
   async purgeCopies(): Promise<void> {
     const { clients, messaging } = this.deployment;
     await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: messaging.deadLetters.url }));
@@ -185,7 +194,7 @@ export class CellRun {
         ReceiptHandle,
         VisibilityTimeout: 0,
       });
-      // It fails for a message that was deleted or received again.
+      // The call fails for a message that was deleted or received again.
       await this.deployment.clients.sqs.send(command).catch(() => undefined);
     }
     this.#inFlight.clear();

@@ -1,3 +1,5 @@
+// A shop that sells shipping labels. The crash matrix uses it to test a subscriber's outside call
+// with `remember`.
 import { createServer } from "node:http";
 import { close, listen } from "@todoke/local/base/server";
 import type { OnExchange } from "./exchange.ts";

@@ -10,8 +10,9 @@ export interface SqlProxy {
 }
 
 /**
- * A proxy for Postgres's wire protocol that can hold or drop each statement and each answer. The
- * server must be on loopback, without TLS or a password.
+ * A proxy for Postgres's wire protocol that can hold or drop each statement and each response. The
+ * crash matrix interrupts processes with it. The server must be on loopback, without TLS or a
+ * password.
  *
  * @see https://www.postgresql.org/docs/current/protocol-message-formats.html
  */
@@ -38,7 +39,7 @@ export async function startSqlProxy(target: string, onExchange: OnExchange): Pro
   };
 }
 
-/** The client sends one request and waits for its answer, so one loop serves both directions. */
+/** The client sends one request and waits for its response, so one loop serves both directions. */
 async function relay(client: Socket, upstream: Socket, onExchange: OnExchange): Promise<void> {
   const [fromClient, fromServer] = [createReader(client), createReader(upstream)];
   const startup = await fromClient.message(0);
@@ -55,14 +56,14 @@ async function relay(client: Socket, upstream: Socket, onExchange: OnExchange): 
     };
     if ((await onExchange({ ...statement, phase: "request" })) === "drop") return;
     upstream.write(bytes);
-    const answer = await fromServer.until(READY);
-    const isRefused = answer.includes("SERROR\0");
+    const response = await fromServer.until(READY);
+    const isRefused = response.includes("SERROR\0");
     if ((await onExchange({ ...statement, phase: "response", isRefused })) === "drop") return;
-    client.write(answer);
+    client.write(response);
   }
 }
 
-/** The message types that end a request, and the one that ends an answer. */
+/** The message types that end a request, and the one that ends a response. */
 const QUERY_OR_SYNC = "QS";
 const READY = "Z";
 

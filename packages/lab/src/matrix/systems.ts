@@ -24,52 +24,52 @@ export type Step =
   | "receipts"
   | "save-progress";
 
-/** A contestant of the crash matrix. */
+/** A handler that the crash matrix tests: one of Todoke's, or an alternative. */
 export interface System {
   /** Also the name of its handler's file in `contestants/`. */
   readonly key: string;
   readonly isTodoke?: true;
-  /** It receives each notification twice, and publishes nothing. */
+  /** The system receives each notification twice, and publishes nothing. */
   readonly isSubscriber?: true;
   readonly usesPostgres?: true;
   /** Each event gets a number of its own. Its row and all that it passes on must have that number. */
   readonly hasNumbers?: true;
   readonly title: Translated;
-  /** What it is, and how it is configured. */
+  /** What the system is, and how it is configured. */
   readonly meaning: Translated;
-  /** According to its authors. */
+  /** What the system guarantees, according to its authors. */
   readonly guarantees: Translated;
-  /** Recognises the call of each step that it takes. */
+  /** Recognises the call of each step that the system takes. */
   readonly steps: Readonly<Partial<Record<Step, (exchange: Exchange) => boolean>>>;
 }
 
-const call =
+const matchCall =
   (name: string, pattern = /./) =>
   ({ operation, request }: Exchange) =>
     operation === name && pattern.test(request);
 
-export const isSqlRow = call("SQL INSERT", /into counters/);
-const lookup = call("BatchGetItem", /ProcessedEvents/);
-const write = call("TransactWriteItems");
+export const isSqlRow = matchCall("SQL INSERT", /into counters/);
+const lookup = matchCall("BatchGetItem", /ProcessedEvents/);
+const write = matchCall("TransactWriteItems");
 const consumerSteps = {
   write,
-  publish: call("PublishBatch"),
-  mark: call("BatchExecuteStatement", /sent_at/),
+  publish: matchCall("PublishBatch"),
+  mark: matchCall("BatchExecuteStatement", /sent_at/),
 };
 const sqlSteps = {
-  "sql-begin": call("SQL BEGIN"),
+  "sql-begin": matchCall("SQL BEGIN"),
   "sql-row": isSqlRow,
-  "sql-commit": call("SQL COMMIT"),
+  "sql-commit": matchCall("SQL COMMIT"),
 };
-const subscriberSteps = { claim: call("UpdateItem", /SET claim =/), write };
-const updatesThings = call("UpdateItem", /"Things"/);
-const updatesIdempotency = call("UpdateItem", /"Idempotency"/);
+const subscriberSteps = { claim: matchCall("UpdateItem", /SET claim =/), write };
+const updatesThings = matchCall("UpdateItem", /"Things"/);
+const updatesIdempotency = matchCall("UpdateItem", /"Idempotency"/);
 
-const ofConsumer = {
+const consumerGuarantees = {
   en: "One effect, no loss, no ghosts. A notification is repeated only after a crash between publish and mark, a lost answer, or overlapping deliveries.",
   ja: "反映は1回だけで、消失も未コミットの通知もありません。通知が重複するのは、送信後の停止、応答の消失、同時配信の場合だけです。",
 };
-const ofSubscriber = {
+const subscriberGuarantees = {
   en: "One effect, however often a notification arrives.",
   ja: "通知が何度届いても、反映は1回だけです。",
 };
@@ -87,18 +87,18 @@ export const systems: readonly System[] = [
       en: "The consumer, the sweeper and the API's jobs, bundled as for a deploy. Only the event type is the lab's.",
       ja: "デプロイ時と同じ方法でバンドルしたコンシューマー、スイーパー、API のジョブです。イベント定義だけが検証用です。",
     },
-    guarantees: ofConsumer,
+    guarantees: consumerGuarantees,
     steps: {
       ...consumerSteps,
-      claim: call("BatchExecuteStatement", /REMOVE last_error/),
+      claim: matchCall("BatchExecuteStatement", /REMOVE last_error/),
       // The sweeper also saves its run at the start, with the status "running".
-      "save-run": call("PutItem", /^(?!.*"running").*"kind":\{"S":"run"\}/),
-      store: call("TransactWriteItems", /TodokeDeadLetters/),
-      send: call("SendMessageBatch"),
-      delete: call("DeleteMessageBatch"),
-      "start-job": call("TransactWriteItems", /"audit"/),
-      receipts: call("BatchWriteItem"),
-      "save-progress": call("PutItem", /"migration"/),
+      "save-run": matchCall("PutItem", /^(?!.*"running").*"kind":\{"S":"run"\}/),
+      store: matchCall("TransactWriteItems", /TodokeDeadLetters/),
+      send: matchCall("SendMessageBatch"),
+      delete: matchCall("DeleteMessageBatch"),
+      "start-job": matchCall("TransactWriteItems", /"audit"/),
+      receipts: matchCall("BatchWriteItem"),
+      "save-progress": matchCall("PutItem", /"migration"/),
     },
   },
   {
@@ -110,7 +110,7 @@ export const systems: readonly System[] = [
       en: "The same consumer, with its business rows in Postgres through todoke/pg.",
       ja: "同じコンシューマーで、業務データを todoke/pg で Postgres に書き込みます。",
     },
-    guarantees: ofConsumer,
+    guarantees: consumerGuarantees,
     steps: { lookup, ...sqlSteps, ...consumerSteps },
   },
   {
@@ -123,10 +123,10 @@ export const systems: readonly System[] = [
       ja: "同じコンシューマーです。すべてのイベントが get で同じ行を読み、次の番号を取ります。",
     },
     guarantees: {
-      en: `${ofConsumer.en} No two events get the same number.`,
-      ja: `${ofConsumer.ja}2つのイベントが同じ番号を取ることはありません。`,
+      en: `${consumerGuarantees.en} No two events get the same number.`,
+      ja: `${consumerGuarantees.ja}2つのイベントが同じ番号を取ることはありません。`,
     },
-    steps: { lookup, read: call("BatchGetItem", /"Things"/), ...consumerSteps },
+    steps: { lookup, read: matchCall("BatchGetItem", /"Things"/), ...consumerSteps },
   },
   {
     key: "todoke-sql-after",
@@ -139,12 +139,12 @@ export const systems: readonly System[] = [
       ja: "Postgres を使うコンシューマーです。通知には Postgres が生成した番号が入ります。",
     },
     guarantees: {
-      en: `${ofConsumer.en} Every copy has the number of the committed row.`,
-      ja: `${ofConsumer.ja}どの通知にも、コミットされた行の番号が入ります。`,
+      en: `${consumerGuarantees.en} Every copy has the number of the committed row.`,
+      ja: `${consumerGuarantees.ja}どの通知にも、コミットされた行の番号が入ります。`,
     },
     // The steps before these are the same as without notifyAfter.
     steps: {
-      "sql-notification": call("SQL INSERT", /into todoke_notifications/),
+      "sql-notification": matchCall("SQL INSERT", /into todoke_notifications/),
       "sql-commit": sqlSteps["sql-commit"],
       ...consumerSteps,
     },
@@ -160,7 +160,11 @@ export const systems: readonly System[] = [
       en: "The write exactly once, the notification at least once.",
       ja: "書き込みはちょうど1回、通知は少なくとも1回です。",
     },
-    steps: { write, publish: call("Publish"), mark: call("UpdateItem", /"ProcessedEvents"/) },
+    steps: {
+      write,
+      publish: matchCall("Publish"),
+      mark: matchCall("UpdateItem", /"ProcessedEvents"/),
+    },
   },
   {
     key: "powertools",
@@ -173,14 +177,14 @@ export const systems: readonly System[] = [
       en: "A completed call is not repeated. An interrupted call runs again from its start, as documented for timeouts.",
       ja: "完了した処理は再実行しません。中断した処理は、ドキュメントのタイムアウトの説明どおり最初から再実行します。",
     },
-    steps: { write: updatesThings, publish: call("Publish"), mark: updatesIdempotency },
+    steps: { write: updatesThings, publish: matchCall("Publish"), mark: updatesIdempotency },
   },
   {
     key: "unprotected",
     title: { en: "No protection", ja: "対策なし" },
     meaning: { en: "Write, then publish.", ja: "書き込んでから送信します。" },
     guarantees: atLeastOnce,
-    steps: { write: updatesThings, publish: call("Publish") },
+    steps: { write: updatesThings, publish: matchCall("Publish") },
   },
   {
     key: "todoke-subscriber",
@@ -191,7 +195,7 @@ export const systems: readonly System[] = [
       en: "Writes the event's id and the business row in one transaction.",
       ja: "イベント ID と業務データを1つのトランザクションで書き込みます。",
     },
-    guarantees: ofSubscriber,
+    guarantees: subscriberGuarantees,
     steps: subscriberSteps,
   },
   {
@@ -204,7 +208,7 @@ export const systems: readonly System[] = [
       en: "The same subscriber, with once(transaction(…)).",
       ja: "同じサブスクライバーで、once(transaction(…)) を使います。",
     },
-    guarantees: ofSubscriber,
+    guarantees: subscriberGuarantees,
     steps: { ...subscriberSteps, ...sqlSteps },
   },
   {
@@ -218,14 +222,14 @@ export const systems: readonly System[] = [
       ja: "remember で外部サービスからラベルを購入し、そのラベルでイベントを送信してから行を書き込みます。",
     },
     guarantees: {
-      en: `${ofSubscriber.en} The outside call is repeated only if its result was not stored.`,
-      ja: `${ofSubscriber.ja}外部呼び出しを繰り返すのは、結果が保存されなかった場合だけです。`,
+      en: `${subscriberGuarantees.en} The outside call is repeated only if its result was not stored.`,
+      ja: `${subscriberGuarantees.ja}外部呼び出しを繰り返すのは、結果が保存されなかった場合だけです。`,
     },
     steps: {
       ...subscriberSteps,
-      call: call(BUY_LABEL),
-      remember: call("UpdateItem", /SET remembered/),
-      "send-event": call("SendMessageBatch"),
+      call: matchCall(BUY_LABEL),
+      remember: matchCall("UpdateItem", /SET remembered/),
+      "send-event": matchCall("SendMessageBatch"),
     },
   },
   {
