@@ -3,8 +3,9 @@ import type { Guarantee } from "../guarantees.ts";
 import type { Decorators } from "../wiring.ts";
 
 /**
- * A plausible mistake, written as decorators around Todoke's interfaces. It does not depend on
- * source text, and the compiler reports it when an interface changes.
+ * A bug that the lab plants, to prove that the explorer's checks can fail. It is a plausible
+ * mistake, written as decorators around Todoke's interfaces. It does not depend on source text, and
+ * the compiler reports it when an interface changes.
  */
 export interface Bug {
   /** What the faulty code does. Also its name on the command line. */

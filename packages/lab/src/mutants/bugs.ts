@@ -8,7 +8,10 @@ import { publishingBugs } from "./publishing.ts";
 import { recordingBugs } from "./recording.ts";
 import { subscriberBugs } from "./subscriber.ts";
 
-/** Each bug shows that one check of the judge can fail. The explorer must find them all. */
+/**
+ * All planted bugs. Each shows that one of the explorer's checks can fail, so the explorer must
+ * find them all.
+ */
 export const bugs: readonly Bug[] = [
   ...recordingBugs,
   ...publishingBugs,

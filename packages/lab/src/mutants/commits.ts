@@ -7,7 +7,7 @@ import { type Bug, bug } from "./bug.ts";
 const GUARANTEE = "sent with the commit";
 
 /** Changes what the consumer learns about a transaction that is still open. */
-const takeOpenFor = (wrong: TransactionState): Decorators => ({
+const treatOpenAs = (wrong: TransactionState): Decorators => ({
   database: (real) => ({
     async readStates(stamps, milliseconds) {
       const states = await real.readStates(stamps, milliseconds);
@@ -19,14 +19,18 @@ const takeOpenFor = (wrong: TransactionState): Decorators => ({
   }),
 });
 
+/**
+ * Planted bugs in `send` with `tx`. The "stamp" of a message names a row that the producer's
+ * transaction has inserted.
+ */
 export const commitBugs: readonly Bug[] = [
   bug("does not check the producer's commit", GUARANTEE, "rolled back", {
     database: () => ({
       readStates: async (stamps) => new Map(stamps.map(({ key }) => [key, "committed"])),
     }),
   }),
-  bug("takes a missing stamp for a rollback", GUARANTEE, "committed", takeOpenFor("rolled_back")),
-  bug("takes an open transaction for a commit", GUARANTEE, "rolled back", takeOpenFor("committed")),
+  bug("takes a missing stamp for a rollback", GUARANTEE, "committed", treatOpenAs("rolled_back")),
+  bug("takes an open transaction for a commit", GUARANTEE, "rolled back", treatOpenAs("committed")),
   bug("ignores the table that a stamp names", "nothing is dropped on a guess", "another table", {
     database: (real) => ({
       readStates: (stamps, milliseconds) =>

@@ -15,7 +15,7 @@ const mapPuts = (change: (item: Item, system: System) => Item | false): Decorato
       : item,
   );
 
-/** Bugs in storing and redriving dead letters, and in counting crashes. */
+/** Planted bugs in storing and redriving dead letters, and in counting crashes. */
 export const deadLetterBugs: readonly Bug[] = [
   bug(
     "stores a redelivered dead letter twice",

@@ -9,7 +9,10 @@ const keepGuards = (isKept: (guard: Guard) => boolean): Decorators => ({
   }),
 });
 
-/** Bugs in `load`, in `NotYet`, and in events without a notification. */
+/**
+ * Planted bugs in `load`, in `NotYet`, and in events without a notification. A "guard" is the
+ * condition that a row is still as `load` has read it.
+ */
 export const decisionBugs: readonly Bug[] = [
   bug(
     "commits without its guards",
@@ -25,8 +28,8 @@ export const decisionBugs: readonly Bug[] = [
   ),
   bug("guards only the rows that it writes", "no stale decision", "a row that is only read", {
     recorder: (real) => ({
-      plan(...given) {
-        const plan = real.plan(...given);
+      plan(...args) {
+        const plan = real.plan(...args);
         if (!("writes" in plan)) return plan;
         return { ...plan, writes: plan.writes.filter(({ item }) => !item.ConditionCheck) };
       },

@@ -12,7 +12,7 @@ function keepLastAmount(write: PlannedWrite): PlannedWrite {
   return { ...write, mergeable: { ...write.mergeable, operands } };
 }
 
-/** Bugs in merging the updates of one row. */
+/** Planted bugs in merging the updates of one row. */
 export const mergingBugs: readonly Bug[] = [
   bug(
     "adds only the last amount of a merged update",

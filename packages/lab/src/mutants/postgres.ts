@@ -19,7 +19,8 @@ const onDatabase = (
           const write = prepared.sql?.write as PostgresWrite | undefined;
           if (write === undefined) continue;
           database ??= { transact: wrap(write.database, system()) };
-          // In place, so that the attempts that follow from this one have the same database.
+          // The write is changed in place, so that the attempts that follow from this one have the
+          // same database.
           Object.assign(write, { database });
         }
         return real.commitSql(groups, timeLeft);
@@ -46,18 +47,18 @@ const onNotifications = (change: (real: Notifications) => Partial<Notifications>
       ),
   );
 
-/** Takes each event whose receipt Postgres has for a finished one. */
+/** Treats each event as finished if Postgres has its receipt. */
 const skipExisting: Decorators = {
   recorder(real, system) {
-    const found = new Set<string | undefined>();
+    const existingIds = new Set<string | undefined>();
     const noting = mapExisting((existing) => {
-      if (existing) found.add(existing.eventId);
+      if (existing) existingIds.add(existing.eventId);
       return existing;
     });
     return {
       ...noting.recorder?.(real, system),
       async record(groups, timeLeft) {
-        const skipped = groups.flat().filter(({ eventId }) => found.has(eventId));
+        const skipped = groups.flat().filter(({ eventId }) => existingIds.has(eventId));
         settle(skipped, { kind: "already-applied" });
         await real.record(groups, timeLeft);
       },
@@ -65,6 +66,7 @@ const skipExisting: Decorators = {
   },
 };
 
+/** Planted bugs in recording events whose business rows are in Postgres. */
 export const postgresBugs: readonly Bug[] = [
   // After a crash between the two commits, only Postgres knows the event. It must still be published.
   bug("skips every event whose Postgres receipt exists", "no loss", "postgres", skipExisting),

@@ -8,19 +8,19 @@ const onStatements = intercept("dynamodb", BatchExecuteStatementCommand);
 /** Replaces members of each PartiQL statement. */
 const mapStatements = (change: (real: BatchStatementRequest) => Partial<BatchStatementRequest>) =>
   onStatements(({ Statements }, send) =>
-    send({ Statements: Statements?.map((one) => ({ ...one, ...change(one) })) }),
+    send({ Statements: Statements?.map((statement) => ({ ...statement, ...change(statement) })) }),
   );
 
-const omitsRow = (kind: string) =>
+const omitRow = (kind: string) =>
   mapItems((item) => (item.Put?.Item?.kind?.S === kind ? [] : item));
 
-/** Bugs in publishing: by the consumer, the sweeper or an operator. */
+/** Planted bugs in publishing: by the consumer, the sweeper or an operator. */
 export const publishingBugs: readonly Bug[] = [
   bug(
     "marks without a condition",
     "one direction",
     "created",
-    mapStatements((one) => ({ Statement: one.Statement?.replace(/ AND [^?]*$/, "") })),
+    mapStatements((statement) => ({ Statement: statement.Statement?.replace(/ AND [^?]*$/, "") })),
   ),
   bug("ignores keepForever in the consumer", "payloads expire", "documents", {
     backlog: (real) => ({
@@ -33,8 +33,8 @@ export const publishingBugs: readonly Bug[] = [
   }),
   bug("takes a refused entry for acknowledged", "sent means acknowledged", "created", {
     topic: (real) => ({
-      publish: async (...given) =>
-        (await real.publish(...given)).map((outcome) =>
+      publish: async (...args) =>
+        (await real.publish(...args)).map((outcome) =>
           outcome.kind === "refused" ? { kind: "acknowledged", messageId: "refused" } : outcome,
         ),
     }),
@@ -62,7 +62,9 @@ export const publishingBugs: readonly Bug[] = [
     "claims without a condition on the time",
     "few duplicates",
     "two claims at once",
-    mapStatements((one) => ({ Statement: `${one.Statement} OR attribute_exists(due_at)` })),
+    mapStatements((statement) => ({
+      Statement: `${statement.Statement} OR attribute_exists(due_at)`,
+    })),
   ),
   bug(
     "counts an outage of SNS against the rows",
@@ -78,8 +80,8 @@ export const publishingBugs: readonly Bug[] = [
     "leaves a stopped row in the sweeper's partition",
     "always findable",
     "stopped event",
-    mapStatements((one) => ({
-      Parameters: one.Parameters?.map((value) =>
+    mapStatements((statement) => ({
+      Parameters: statement.Parameters?.map((value) =>
         value.S ? { S: value.S.replace(/^parked-/, "") } : value,
       ),
     })),
@@ -91,7 +93,10 @@ export const publishingBugs: readonly Bug[] = [
         async countStopped(shard, timeLeft) {
           const count = await real.countStopped(shard, timeLeft);
           const { runs, clock } = system();
-          if (counts.push(count) === limits.shardCount && counts.every((one) => one === 0)) {
+          if (
+            counts.push(count) === limits.shardCount &&
+            counts.every((stoppedCount) => stoppedCount === 0)
+          ) {
             await runs.clearStoppedFlag(await runs.readFlags(timeLeft, clock()), timeLeft);
           }
           return count;
@@ -99,6 +104,6 @@ export const publishingBugs: readonly Bug[] = [
       };
     },
   }),
-  bug("leaves the audit row out of the transaction", "audit", "two operators", omitsRow("audit")),
-  bug("ignores the idempotency key", "audit", "two operators", omitsRow("request")),
+  bug("leaves the audit row out of the transaction", "audit", "two operators", omitRow("audit")),
+  bug("ignores the idempotency key", "audit", "two operators", omitRow("request")),
 ];

@@ -16,10 +16,10 @@ const isConflict = (error: unknown): error is TransactionCanceledException =>
   error instanceof TransactionCanceledException &&
   (error.CancellationReasons ?? []).some(({ Code }) => Code === "TransactionConflict");
 
-/** As `JSON.parse` does. */
+/** Rounds large numbers, as `JSON.parse` does. */
 const roundNumbers = (json: string) => json.replace(/\d{16,}/g, (digits) => String(Number(digits)));
 
-/** Bugs in recording events and their receipts. */
+/** Planted bugs in recording events and their receipts. */
 export const recordingBugs: readonly Bug[] = [
   bug("publishes before the commit", "no ghosts", "created", {
     recorder: (real, system) => ({

@@ -6,7 +6,7 @@ import { type Bug, bug } from "./bug.ts";
 const onUpdate = intercept("dynamodb", UpdateItemCommand);
 const onSend = intercept("sqs", SendMessageBatchCommand);
 
-/** Bugs in a subscriber's `remember` and `send`. */
+/** Planted bugs in a subscriber's `remember` and `send`. */
 export const subscriberBugs: readonly Bug[] = [
   bug(
     "erases the remembered result with a new claim",
