@@ -29,17 +29,17 @@ export async function reportCommand(args: readonly string[]): Promise<number> {
   if (!output)
     throw new UsageError("The report needs --output DIR, a folder that does not exist yet");
   return intoFolder(output, async (folder) => {
-    const subfolder = (name: string): string => {
+    const createSubfolder = (name: string): string => {
       mkdirSync(join(folder, name));
       return join(folder, name);
     };
     const stores = await runCases(
       cases,
       flags.quick ? ["sqlite"] : STORES,
-      subfolder("boundaries"),
+      createSubfolder("boundaries"),
     );
     const chosen = chooseCells(flags.quick ? undefined : ["*"]);
-    const matrix = await runMatrix(chosen, subfolder("matrix"));
+    const matrix = await runMatrix(chosen, createSubfolder("matrix"));
     const status = printMatrix(chosen, matrix);
     writeFileSync(join(folder, "report.html"), page(stores, matrix));
     process.stdout.write(`Report: ${join(output, "report.html")}\n`);

@@ -16,7 +16,7 @@ type Html = ReturnType<typeof html>;
 const translate = ({ en, ja }: Translated): Html =>
   en === ja ? html`${en}` : html`<span lang="en">${en}</span><span lang="ja">${ja}</span>`;
 
-const both = (en: string, ja: string): Html => translate({ en, ja });
+const inBothLanguages = (en: string, ja: string): Html => translate({ en, ja });
 
 /** The possible results of a cell, worst first. The worst one sets its letter and colour. */
 const outcomes = [
@@ -34,7 +34,8 @@ const CLEAN = {
 const consumers = systems.filter(({ isSubscriber }) => !isSubscriber);
 const subscribers = systems.filter(({ isSubscriber }) => isSubscriber);
 
-const outcomeOf = ({ counts }: CellResult) => outcomes.find(({ key }) => counts[key] > 0) ?? CLEAN;
+const findWorstOutcome = ({ counts }: CellResult) =>
+  outcomes.find(({ key }) => counts[key] > 0) ?? CLEAN;
 
 /**
  * Renders the boundary cases and the crash matrix as one self-contained page in English and
@@ -57,40 +58,43 @@ document.querySelector("button").onclick = () => { root.lang = root.lang === "ja
   return html`<!doctype html><html lang="en"><head><meta charset="utf-8">
 <meta name="viewport" content="width=device-width, initial-scale=1"><title>Todoke: crash lab</title>
 <style>${style}</style></head><body>
-<header><h1>${both("Crash test results", "クラッシュテストの結果")}</h1><button type="button">English / 日本語</button></header>
-<p>${both(
+<header><h1>${inBothLanguages("Crash test results", "クラッシュテストの結果")}</h1><button type="button">English / 日本語</button></header>
+<p>${inBothLanguages(
     "The lab interrupts real processes at each step and redelivers their messages. When the queues are empty, it counts lost and duplicated events.",
     "実際のプロセスを処理の各段階で中断し、メッセージを再配信します。キューが空になった後に、失われた件数と重複した件数を数えます。",
   )}</p><p class="quiet">${startedAt} · ${seconds} s · Node ${process.versions.node}</p>
-<h2>${both("Consumers", "コンシューマー")}</h2><div class="cards">${consumers.map((system) => card(system, cells))}</div>
-<ul>${ways}</ul><p class="legend">${legend}</p>${grid(consumers, cells)}
-<h2>${both("Subscribers", "サブスクライバー")}</h2><p>${both(
+<h2>${inBothLanguages("Consumers", "コンシューマー")}</h2><div class="cards">${consumers.map((system) => renderCard(system, cells))}</div>
+<ul>${ways}</ul><p class="legend">${legend}</p>${renderGrid(consumers, cells)}
+<h2>${inBothLanguages("Subscribers", "サブスクライバー")}</h2><p>${inBothLanguages(
     "Each notification arrives twice, in two different messages, as it does when the sweeper republishes it.",
     "通知は2回届きます。2回目は、スイーパーが再送したときと同じく別のメッセージです。",
-  )}</p><div class="cards">${subscribers.map((system) => card(system, cells))}</div>
-${grid(subscribers, cells)}${cells.map(timeline)}
-<h2>${both("Why the order of two writes matters", "なぜ2つの書き込みの順序が問題になるのか")}</h2>
-<p class="quiet">${ARTICLE} · ${stores.map(({ store }) => store).join(", ")}</p>${boundaries(stores)}
-<h2>${both("What this does not show", "このテストの対象外")}</h2><ul>${limits.map((one) => html`<li>${translate(one)}</li>`)}</ul>
+  )}</p><div class="cards">${subscribers.map((system) => renderCard(system, cells))}</div>
+${renderGrid(subscribers, cells)}${cells.map(renderTimeline)}
+<h2>${inBothLanguages("Why the order of two writes matters", "なぜ2つの書き込みの順序が問題になるのか")}</h2>
+<p class="quiet">${ARTICLE} · ${stores.map(({ store }) => store).join(", ")}</p>${renderBoundaries(stores)}
+<h2>${inBothLanguages("What this does not show", "このテストの対象外")}</h2><ul>${limits.map((limit) => html`<li>${translate(limit)}</li>`)}</ul>
 <script>${script}</script></body></html>\n`.toString();
 }
 
 /** A system's description and totals. */
-function card({ key, title, meaning, guarantees }: System, cells: readonly CellResult[]): Html {
-  const own = cells.filter(({ name }) => name.startsWith(`${key}/`));
-  const sum = (of: keyof CellResult["counts"]) =>
-    own.reduce((total, { counts }) => total + counts[of], 0);
+function renderCard(
+  { key, title, meaning, guarantees }: System,
+  cells: readonly CellResult[],
+): Html {
+  const ownCells = cells.filter(({ name }) => name.startsWith(`${key}/`));
+  const sum = (count: keyof CellResult["counts"]) =>
+    ownCells.reduce((total, { counts }) => total + counts[count], 0);
   const figures = outcomes.map(
-    (one) =>
-      html`<dt>${translate(one.title)}</dt><dd class="${sum(one.key) > 0 ? one.key : ""}">${sum(one.key)}</dd>`,
+    (outcome) =>
+      html`<dt>${translate(outcome.title)}</dt><dd class="${sum(outcome.key) > 0 ? outcome.key : ""}">${sum(outcome.key)}</dd>`,
   );
   return html`<article><h3>${translate(title)}</h3><p>${translate(meaning)}</p>
-<dl><dt>${both("events", "イベント")}</dt><dd>${sum("accepted")}</dd>${figures}</dl>
-<p class="quiet">${both("It guarantees: ", "保証内容：")}${translate(guarantees)}</p></article>`;
+<dl><dt>${inBothLanguages("events", "イベント")}</dt><dd>${sum("accepted")}</dd>${figures}</dl>
+<p class="quiet">${inBothLanguages("It guarantees: ", "保証内容：")}${translate(guarantees)}</p></article>`;
 }
 
 /** One row per point, and one column per system, queue and fault. */
-function grid(shown: readonly System[], cells: readonly CellResult[]): Html {
+function renderGrid(shown: readonly System[], cells: readonly CellResult[]): Html {
   const byName = new Map(cells.map((cell) => [cell.name, cell]));
   const ways = ["standard", "fifo"].flatMap((queue) => faults.map((fault) => ({ queue, fault })));
   const heads = shown.map(
@@ -112,7 +116,7 @@ function grid(shown: readonly System[], cells: readonly CellResult[]): Html {
       ways.map(({ queue, fault }) => {
         const cell = byName.get([key, queue, point.key, fault].join("/"));
         if (cell === undefined) return html`<td></td>`;
-        const { mark, key: kind, title } = outcomeOf(cell);
+        const { mark, key: kind, title } = findWorstOutcome(cell);
         const broken = cell.broken.length > 0 ? "broken" : "";
         return html`<td><a href="#${cell.name}" class="${kind} ${broken}" aria-label="${cell.name}: ${title.en}">${mark}</a></td>`;
       }),
@@ -123,30 +127,30 @@ function grid(shown: readonly System[], cells: readonly CellResult[]): Html {
 }
 
 /** A cell's timeline. It is shown when the URL's fragment names the cell, so it can be linked. */
-function timeline({ name, steps, broken }: CellResult): Html {
+function renderTimeline({ name, steps, broken }: CellResult): Html {
   const order = ["producer", "sqs", "consumer", "sweeper", "operator", "time"];
   const rank = (who: string) => order.findIndex((role) => who.startsWith(role));
-  const all = [...new Set(steps.map(({ who }) => who))];
-  const actors = all.toSorted((a, b) => rank(a) - rank(b) || a.localeCompare(b));
-  const row = ({ at, who, what, events }: TimelineEntry) => {
+  const actorNames = [...new Set(steps.map(({ who }) => who))];
+  const actors = actorNames.toSorted((a, b) => rank(a) - rank(b) || a.localeCompare(b));
+  const renderRow = ({ at, who, what, events }: TimelineEntry) => {
     const text = typeof what === "string" ? html`${what}` : translate(what);
     const isKill = typeof what !== "string" && what.en === "SIGKILL" ? "killed" : "";
     const columns = actors.map((actor) => html`<td>${actor === who ? "●" : ""}</td>`);
     return html`<tr class="${isKill}"><td>${at}</td>${columns}<td>${text}</td><td>${events.join(" ")}</td></tr>`;
   };
-  return html`<section id="${name}"><h3>${name}</h3>${broken.map((one) => html`<p class="lost">${one}</p>`)}
-<pre>npm run lab -- matrix --cell ${name}</pre><div class="scroll"><table><thead><tr><th>ms</th>${actors.map((who) => html`<th>${who}</th>`)}<th></th><th>${both("events", "イベント")}</th></tr></thead><tbody>${steps.map(row)}</tbody></table></div></section>`;
+  return html`<section id="${name}"><h3>${name}</h3>${broken.map((sentence) => html`<p class="lost">${sentence}</p>`)}
+<pre>npm run lab -- matrix --cell ${name}</pre><div class="scroll"><table><thead><tr><th>ms</th>${actors.map((who) => html`<th>${who}</th>`)}<th></th><th>${inBothLanguages("events", "イベント")}</th></tr></thead><tbody>${steps.map(renderRow)}</tbody></table></div></section>`;
 }
 
-function boundaries(stores: readonly StoreRecord[]): Html {
+function renderBoundaries(stores: readonly StoreRecord[]): Html {
   const rows = cases.map(({ name, title, meaning }) => {
-    const records = stores.flatMap((store) => store.cases.filter((one) => one.name === name));
+    const records = stores.flatMap((store) => store.cases.filter((record) => record.name === name));
     // Shows one value if all databases agree.
-    const figure = (which: 0 | 1 | 2) =>
-      html`<td class="figure">${[...new Set(records.map((one) => countsInOrder(one, which)))].join(" | ")}</td>`;
-    return html`<tr><th scope="row">${name.slice(0, 1)} ${translate(title)}</th>${figure(0)}${figure(1)}${figure(2)}<td>${translate(meaning)}</td></tr>`;
+    const renderFigure = (which: 0 | 1 | 2) =>
+      html`<td class="figure">${[...new Set(records.map((record) => countsInOrder(record, which)))].join(" | ")}</td>`;
+    return html`<tr><th scope="row">${name.slice(0, 1)} ${translate(title)}</th>${renderFigure(0)}${renderFigure(1)}${renderFigure(2)}<td>${translate(meaning)}</td></tr>`;
   });
-  return html`<div class="scroll" tabindex="0"><table><thead><tr><th></th><th>${both("receipts", "処理済み行")}</th><th>${both("effects", "DB反映数")}</th><th>${both("outside", "外部行")}</th><th></th></tr></thead><tbody>${rows}</tbody></table></div>`;
+  return html`<div class="scroll" tabindex="0"><table><thead><tr><th></th><th>${inBothLanguages("receipts", "処理済み行")}</th><th>${inBothLanguages("effects", "DB反映数")}</th><th>${inBothLanguages("outside", "外部行")}</th><th></th></tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
 const limits: readonly Translated[] = [
