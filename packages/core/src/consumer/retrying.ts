@@ -25,7 +25,7 @@ export function endOfBatch(
       const { why: reason, dependency, error } = outcome;
       // A wait is counted in its row, and would never end without one.
       if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
-      const row = toRetryRow(event);
+      const row = toConsumerRetryRow(event);
       retrying.push({
         row,
         record,
@@ -44,7 +44,7 @@ export function endOfBatch(
     receivedAt,
     failed: records.filter(({ messageId }) => failedIds.has(messageId)),
     retrying,
-    finishedRows: finished.map(toRetryRow),
+    finishedRows: finished.map(toConsumerRetryRow),
   };
 }
 
@@ -71,7 +71,7 @@ function createRowCounter(): (record: QueueRecord, reason: RetryReason) => boole
   };
 }
 
-const toRetryRow = ({ messageId, retryId = messageId }: EventResult) =>
+const toConsumerRetryRow = ({ messageId, retryId = messageId }: EventResult) =>
   retryRow("consumer", retryId);
 
 /**

@@ -62,7 +62,7 @@ export function createReader(
     keepsRuntime: options.keepsRuntime,
     environment: buildEnvironment(name, appArgs.link, options),
     // Without the tables' keys, the function uses the keys of the ElectroDB entities.
-    optionalVariables: buildTableKeysVariable(tables),
+    optionalVariables: deriveTableKeysVariable(tables),
     permissions: $output([permissions, readerPermissions(queue, tables)]).apply((lists) =>
       lists.flat(),
     ),
@@ -140,7 +140,7 @@ function buildEnvironment(
   });
 }
 
-function buildTableKeysVariable(tables: readonly sst.aws.Dynamo[]): $util.Output<Variables> {
+function deriveTableKeysVariable(tables: readonly sst.aws.Dynamo[]): $util.Output<Variables> {
   const keys = tables.map(({ nodes: { table } }) => ({
     table: table.name,
     key: [table.hashKey, table.rangeKey],
