@@ -3,7 +3,7 @@
 // After a crash in between, SQS redelivers the event. Its receipt exists, so its rows are not
 // written again, but it must still go on to DynamoDB and be published.
 
-import { factsOfThrown } from "@todoke/core/base/error-facts";
+import { parseThrownFacts } from "@todoke/core/base/error-facts";
 import { assertNotReturned, NotYet, RetryAfter } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
@@ -235,7 +235,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
           const text = sql.describeError(error);
           return settleSlot({
             ...retry("load_failed", `transaction() failed: ${text}`),
-            facts: factsOfThrown(text, "transaction()"),
+            facts: parseThrownFacts(text, "transaction()"),
             thrown: { error },
           });
         }

@@ -5,7 +5,7 @@
  * @returns a number's digits without zeros at either end, and the power of ten of the last digit:
  * `1.50` gives `["15", -1]`
  */
-export function significant(number: string): [digits: string, power: number] {
+export function toSignificantDigits(number: string): [digits: string, power: number] {
   const [mantissa = "", exponent = "0"] = number.toLowerCase().replace(/^[+-]/, "").split("e");
   const [whole = "", fraction = ""] = mantissa.split(".");
   const digits = `${whole}${fraction}`.replace(/^0+/, "");
@@ -15,8 +15,8 @@ export function significant(number: string): [digits: string, power: number] {
 }
 
 /** One text for all spellings of a number: `0.00000025`, `2.5e-7` and `2.50E-7` give `25e-8`. */
-export function normalNumber(number: string): string {
-  const [digits, power] = significant(number);
+export function normalizeNumber(number: string): string {
+  const [digits, power] = toSignificantDigits(number);
   return digits === "" ? "0" : `${number.startsWith("-") ? "-" : ""}${digits}e${power}`;
 }
 
@@ -30,7 +30,7 @@ export function toFixedPoint(
   { wholeDigits, decimals }: { readonly wholeDigits: number; readonly decimals: number },
 ): bigint | undefined {
   if (number === undefined || !/^-?\d+(\.\d+)?(e[+-]?\d\d?)?$/i.test(number)) return undefined;
-  const [digits, power] = significant(number);
+  const [digits, power] = toSignificantDigits(number);
   if (power < -decimals || digits.length + power > wholeDigits) return undefined;
   const units = BigInt(digits) * 10n ** BigInt(power + decimals);
   return number.startsWith("-") ? -units : units;

@@ -66,7 +66,7 @@ export interface StoredFacts extends ErrorFacts {
  *
  * @param text such as `TypeError: No city (at src/events.ts:12)`, without a sentence of ours before it
  */
-export const factsOfThrown = (text: string, appFunction?: string): ErrorFacts => ({
+export const parseThrownFacts = (text: string, appFunction?: string): ErrorFacts => ({
   function: appFunction,
   class: /^[A-Za-z_$][\w$.]*(?=: )/.exec(text)?.[0],
   location: / \((?:at )?([^()]+\.[cm]?[jt]sx?(:\d+)?)\)$/.exec(text)?.[1],
@@ -81,7 +81,7 @@ export const OWN_CLASS =
   /^(DefinitionFault|GiveUp|NotYet|RetryAfter|RowInvalid|SendFailed|RefusalErased|(Refusal|Result)NotStored|ReceiptNotWritten|(Result|Send|Write)Refused)(?=: |$)/;
 
 /** Reduces an error that begins with its class or its SQLSTATE to that: `TypeError`, `Postgres 23505`. */
-export const classOfError = (error: string): string =>
+export const parseErrorClass = (error: string): string =>
   /^(Postgres( [0-9A-Z]{5})?|[A-Z][A-Za-z.]*(Error|Exception|Refused))\b/.exec(error)?.[0] ??
   OWN_CLASS.exec(error)?.[0] ??
   "Error";

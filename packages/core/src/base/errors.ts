@@ -1,9 +1,9 @@
 // The errors that an app can throw or catch, and the types that say why an event has failed.
 import type { ErrorFacts } from "./error-facts.ts";
 import { limits } from "./limits.ts";
-import { quoting } from "./quoting.ts";
+import { markAsOwnError } from "./quoting.ts";
 import type { DeadLetterReason } from "./reasons.ts";
-import { describeRequestedPause, type RequestedPause, readRequestedPause } from "./retry-after.ts";
+import { describeRequestedPause, parseRequestedPause, type RequestedPause } from "./retry-after.ts";
 
 export type { DeadLetterReason };
 
@@ -49,7 +49,7 @@ export class DefinitionFault extends TypeError {
 
   constructor(message: string, options?: ErrorOptions) {
     super(message, options);
-    quoting(this);
+    markAsOwnError(this);
   }
 }
 
@@ -154,10 +154,10 @@ export class RetryAfter extends Error {
 
   /** @param when seconds, a time, or the text of a `Retry-After` header, which may be missing */
   constructor(when: number | Date | string | null | undefined, options?: ErrorOptions) {
-    const pause = readRequestedPause(when);
+    const pause = parseRequestedPause(when);
     const { text, quoted } = describeRequestedPause(pause);
     super(text, options);
-    quoting(this, ...quoted);
+    markAsOwnError(this, ...quoted);
     requestedPauses.set(this, pause);
   }
 }

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { normalNumber, significant } from "./decimal.ts";
+import { normalizeNumber, toSignificantDigits } from "./decimal.ts";
 
 /** A JSON value. Integers beyond 2^53 are bigints: see {@link parseJson}. */
 export type Json = null | boolean | number | bigint | string | readonly Json[] | JsonObject;
@@ -35,7 +35,7 @@ function readLongNumber(digits: string): Json {
   // are the same double. fitsDouble() stays strict, so that a copy keeps its spelling: receipts
   // hash that text.
   const value = Number(digits);
-  return normalNumber(digits) === normalNumber(String(value)) ? value : digits;
+  return normalizeNumber(digits) === normalizeNumber(String(value)) ? value : digits;
 }
 
 /** As {@link parseJson}, for JSON that is written again: `JSON.stringify` returns every digit. */
@@ -135,8 +135,9 @@ function parse(text: string, readExact: (digits: string) => Json): Json | undefi
 function fitsDouble(value: number, source: string): boolean {
   if (WHOLE.test(source)) return Number.isSafeInteger(value);
   if (!Number.isFinite(value) || source.length > 100) return false;
-  const [digits, power] = significant(source);
+  const [digits, power] = toSignificantDigits(source);
   return (
-    String(significant(value.toPrecision(Math.max(1, digits.length)))) === `${digits},${power}`
+    String(toSignificantDigits(value.toPrecision(Math.max(1, digits.length)))) ===
+    `${digits},${power}`
   );
 }

@@ -8,7 +8,7 @@ const marks = new WeakMap<
 >();
 
 /** Marks an error as Todoke's own, with the pieces of its message that are from outside. */
-export function quoting<Own extends Error>(error: Own, ...quoted: readonly string[]): Own {
+export function markAsOwnError<Own extends Error>(error: Own, ...quoted: readonly string[]): Own {
   marks.set(error, { message: error.message, quoted });
   return error;
 }
@@ -18,7 +18,7 @@ export function quoting<Own extends Error>(error: Own, ...quoted: readonly strin
  * from outside. An app can create a `WriteRefused` too, or add to the message of an error that it
  * has caught.
  */
-export function quotedBy(error: unknown): readonly string[] | undefined {
+export function findQuotedPieces(error: unknown): readonly string[] | undefined {
   if (!(error instanceof Error)) return undefined;
   const mark = marks.get(error);
   return mark && mark.message === error.message ? mark.quoted : undefined;

@@ -19,15 +19,15 @@ const DATE_WITHOUT_ZONE = /^[a-z]{3} [a-z]{3} [ \d]?\d \d\d:\d\d:\d\d \d{4}$/i;
  *
  * @returns undefined if the value is neither seconds nor a date
  */
-export function readRequestedPause(value: unknown): RequestedPause | undefined {
+export function parseRequestedPause(value: unknown): RequestedPause | undefined {
   if (typeof value === "number") return value >= 0 ? { seconds: value } : undefined;
   if (value instanceof Date)
     return Number.isNaN(value.getTime()) ? undefined : { at: value.getTime() };
   if (typeof value !== "string") return undefined;
   const text = value.trim();
   if (SECONDS.test(text)) return { seconds: Number(text) };
-  if (DATE_WITH_ZONE.test(text)) return readRequestedPause(new Date(text));
-  return DATE_WITHOUT_ZONE.test(text) ? readRequestedPause(new Date(`${text} GMT`)) : undefined;
+  if (DATE_WITH_ZONE.test(text)) return parseRequestedPause(new Date(text));
+  return DATE_WITHOUT_ZONE.test(text) ? parseRequestedPause(new Date(`${text} GMT`)) : undefined;
 }
 
 /**

@@ -1,2 +1,2 @@
-export const sumOf = (counted: readonly { readonly count: number }[]): number =>
+export const sumCounts = (counted: readonly { readonly count: number }[]): number =>
   counted.reduce((sum, { count }) => sum + count, 0);

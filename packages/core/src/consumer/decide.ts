@@ -1,6 +1,6 @@
 // From a valid event to a prepared one: runs the app's load(), notify() and write(), in this order.
 import { isDeepStrictEqual } from "node:util";
-import { factsOfThrown, withLocation } from "../base/error-facts.ts";
+import { parseThrownFacts, withLocation } from "../base/error-facts.ts";
 import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
 import type { BusinessWrite } from "../definition/business-write.ts";
 import { createGetter, RowInvalid, RowUnread } from "../definition/get.ts";
@@ -131,13 +131,13 @@ function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorde
   if (error instanceof RowUnread) return retry("unavailable", error.message);
   if (error instanceof LoadTimedOut) {
     const text = withLocation(String(cause), sourceLocation(run.type?.definedAt));
-    const facts = { ...factsOfThrown(text, "load()"), case: "timed_out" } as const;
+    const facts = { ...parseThrownFacts(text, "load()"), case: "timed_out" } as const;
     return { ...retry("load_failed", `load() failed: ${text}`), facts, thrown };
   }
   const isFinal = cause instanceof DefinitionFault || cause instanceof GiveUp;
   if ((error instanceof LoadFailed && !isFinal) || cause instanceof RowInvalid) {
     const text = describe(cause, run);
-    const facts = factsOfThrown(text, "load()");
+    const facts = parseThrownFacts(text, "load()");
     return { ...retry("load_failed", `load() failed: ${text}`), facts, thrown };
   }
   return refused(refuseAfter(cause, run));

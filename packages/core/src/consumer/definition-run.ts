@@ -1,6 +1,6 @@
 // One run of the app's definition on one event: what it needs, and how its failure is reported.
 
-import { factsOfThrown } from "../base/error-facts.ts";
+import { parseThrownFacts } from "../base/error-facts.ts";
 import {
   type DeadLetterReason,
   GiveUp,
@@ -163,7 +163,7 @@ export function refuseAfter(error: unknown, run: Run): RefusedEvent {
   const detail = `${run.step} failed: ${advice}${text}`;
   // The text of NotYet names no error class. With no class in the facts, the dead letters are
   // grouped by their text, so the group shows the advice.
-  const facts = advice ? { function: run.step } : factsOfThrown(text, run.step);
+  const facts = advice ? { function: run.step } : parseThrownFacts(text, run.step);
   return { ...refuse(classifyError(error), detail, run), facts, thrown: { error } };
 }
 

@@ -2,7 +2,7 @@
 // of DynamoDB. The indexes are eventually consistent.
 
 import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
-import { sumOf } from "../base/sum.ts";
+import { sumCounts } from "../base/sum.ts";
 import { type Item, toPlain } from "../dynamodb/attribute-value.ts";
 import { queryAll } from "../dynamodb/pages.ts";
 import { type Operation, toInput } from "../dynamodb/requests.ts";
@@ -107,14 +107,14 @@ export async function countMatches(
   table: DeadLetterTable,
 ): Promise<number> {
   if (filter.status === "open" && filter.from === undefined && filter.to === undefined) {
-    return sumOf(
+    return sumCounts(
       (await readCounters(filter.kind, table)).filter((counter) => hasCause(counter, filter)),
     );
   }
   const range = toPositionRange(filter);
   if (range[0] > range[1]) return 0;
   const queries = await planQueries(filter, range, table);
-  return sumOf(
+  return sumCounts(
     await Promise.all(
       queries.map((query) => queryAll({ ...query, Select: "COUNT" }, table.dynamodb)),
     ),

@@ -1,6 +1,6 @@
 // The consumer's access to dead letters: it stores them, sends their copies to the dead-letter
 // queue, and finds those of earlier deliveries.
-import { type ErrorFacts, factsOfThrown } from "../base/error-facts.ts";
+import { type ErrorFacts, parseThrownFacts } from "../base/error-facts.ts";
 import { errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type DeadLetterReason, deadLetterReasons, thrownReasons } from "../base/reasons.ts";
@@ -307,7 +307,7 @@ const SENDER_REASONS: readonly DeadLetterReason[] = [
 ];
 
 function collectErrorFacts({ record, reason, detail, facts }: DeadLetter): ErrorFacts {
-  const errorFacts = facts ?? (thrownReasons.includes(reason) ? factsOfThrown(detail) : {});
+  const errorFacts = facts ?? (thrownReasons.includes(reason) ? parseThrownFacts(detail) : {});
   const sender = SENDER_REASONS.includes(reason) && senderOf(record);
   return sender ? { ...errorFacts, sender } : errorFacts;
 }

@@ -3,7 +3,7 @@ import type { Entity, Schema, TransactWriteEntity } from "electrodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { asObject } from "../base/object.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { noteTransactionUsed } from "../hooks/unused-transactions.ts";
 import { kindOf } from "../values/plain-data.ts";
 
@@ -171,7 +171,7 @@ function toBusinessWrite(input: WriteInput): BusinessWrite {
   if (!isAction(action) || !isJsonObject(params)) throw new DefinitionFault(NOT_A_WRITE);
   if (others.length > 0) {
     const field = others[0]?.[0] ?? "";
-    throw quoting(
+    throw markAsOwnError(
       new DefinitionFault(`A write has ${field} beside ${action}. It takes one field`),
       field,
     );

@@ -7,7 +7,7 @@ import { DefinitionFault, errorName, errorText } from "../base/errors.ts";
 import type { AllowUndefined, InCall } from "../base/in-call.ts";
 import type { Json } from "../base/json.ts";
 import { isJsonObject } from "../base/json.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -286,7 +286,7 @@ function toTableRequest(
         // This text is logged. describeIssues names the types of the row's values, not the values.
         // So it also takes sets and bytes, which are not JSON.
         const issues = describeIssues(result.issues, row as Json);
-        throw quoting(
+        throw markAsOwnError(
           new RowInvalid(`A row of ${table} does not match the schema of get(): ${issues}`),
           issues,
         );
@@ -324,7 +324,7 @@ function toReadError(
   if (name === "ValidationException") {
     const place = tableWithKey(table, Object.keys(key), tableKeys);
     const message = `DynamoDB refuses the key of a get() on ${place}. ${errorText(error)}`;
-    return quoting(new DefinitionFault(message), errorText(error));
+    return markAsOwnError(new DefinitionFault(message), errorText(error));
   }
   const isInaccessible = name === "ResourceNotFoundException" || name === "AccessDeniedException";
   const advice = isInaccessible

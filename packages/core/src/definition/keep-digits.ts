@@ -2,7 +2,7 @@
 // that same double back to the same attribute of the same row, the stored digits are written instead.
 import { isDeepStrictEqual } from "node:util";
 import type { AttributeValue, Update } from "@aws-sdk/client-dynamodb";
-import { normalNumber } from "../base/decimal.ts";
+import { normalizeNumber } from "../base/decimal.ts";
 import { type Item, isExact, toNumber, toPlain } from "../dynamodb/attribute-value.ts";
 import type { GuardedWrite } from "./guard.ts";
 
@@ -32,7 +32,7 @@ function restore(
     const same = stored.filter(({ N }) => N && toNumber(N) === Number(written.N));
     // Suppose that the app has removed one 5 from [4.999999999999999999, 5]. Nothing shows which,
     // so neither is restored.
-    if (new Set(same.map(({ N = "" }) => normalNumber(N))).size > 1) return written;
+    if (new Set(same.map(({ N = "" }) => normalizeNumber(N))).size > 1) return written;
     const original = same.find((value) => !used.has(value));
     if (original) used.add(original);
     return original ?? written;

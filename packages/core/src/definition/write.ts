@@ -2,7 +2,7 @@
 import type { TransactWriteItem, Update } from "@aws-sdk/client-dynamodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import {
   faultAt,
@@ -117,7 +117,7 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
     const unknownField: Warning = { code: "unknown_write_field", action, table, field };
     // An item such as `{ Put: … }` is refused. Released versions accept an app's own params() with
     // such a field, so those only get a warning.
-    if (isItem) throw quoting(new DefinitionFault(warningText(unknownField)), field);
+    if (isItem) throw markAsOwnError(new DefinitionFault(warningText(unknownField)), field);
     warn?.(unknownField);
   }
   const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);

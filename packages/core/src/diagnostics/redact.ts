@@ -10,7 +10,7 @@ import {
   WriteRefused,
 } from "../base/errors.ts";
 import { isJsonObject, type Json } from "../base/json.ts";
-import { quotedBy } from "../base/quoting.ts";
+import { findQuotedPieces } from "../base/quoting.ts";
 import { printable } from "../base/text.ts";
 import { shareValues, shownKey, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
@@ -47,7 +47,7 @@ export interface Quoting extends Refusal {
 
 /** An error's name and message, without payload. Todoke's own words in it stay. */
 export function redactError(error: unknown, payload: Json, shown?: readonly string[]): string {
-  const quoted = quotedBy(error);
+  const quoted = findQuotedPieces(error);
   // The name counts as from outside too, because a subclass of the app can have any name.
   return redact(errorText(error), payload, quoted && [`${errorName(error)}: `, ...quoted], shown);
 }
@@ -60,7 +60,7 @@ export function redactError(error: unknown, payload: Json, shown?: readonly stri
  */
 export function definitionErrorText(error: unknown, payload: Json, definedAt?: Error): string {
   const isOfCheck = error instanceof DefinitionFault || error instanceof WriteRefused;
-  const quoted = isOfCheck ? quotedBy(error) : undefined;
+  const quoted = isOfCheck ? findQuotedPieces(error) : undefined;
   const isBare = error instanceof Error && (quoted !== undefined || error instanceof NotYet);
   const redacted = isBare
     ? redact(String(error.message), payload, quoted)

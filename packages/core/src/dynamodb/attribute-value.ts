@@ -1,11 +1,11 @@
 import { types } from "node:util";
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
 import { NumberValueImpl as NumberValue, unmarshall } from "@aws-sdk/util-dynamodb";
-import { normalNumber } from "../base/decimal.ts";
+import { normalizeNumber } from "../base/decimal.ts";
 import { DefinitionFault, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { shownKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -45,7 +45,7 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   if (depth >= limits.itemLevelCount) {
     const attribute = place.split(".", 2).join(".");
     const message = `${attribute} is nested deeper than DynamoDB's ${limits.itemLevelCount} levels. Store it as a JSON text`;
-    throw quoting(new WriteRefused(message, { isFinal: false }), withoutTable(attribute));
+    throw markAsOwnError(new WriteRefused(message, { isFinal: false }), withoutTable(attribute));
   }
   const report = warn && withoutIndexes(warn);
   if (Array.isArray(value)) {
@@ -86,7 +86,7 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
 
 /** Says what is wrong with the value at a place. */
 export const faultAt = (place: string, problem: string): DefinitionFault =>
-  quoting(new DefinitionFault(`${place} ${problem}`), withoutTable(place));
+  markAsOwnError(new DefinitionFault(`${place} ${problem}`), withoutTable(place));
 
 /**
  * A place without its table's name. The rest can hold payload, because the app can use a value such
@@ -172,7 +172,7 @@ export const toNumber = (text: string): number | bigint =>
 
 /** Whether {@link toPlain} returns another number than this one. */
 export const isRounded = (text: string): boolean =>
-  normalNumber(String(toNumber(text))) !== normalNumber(text);
+  normalizeNumber(String(toNumber(text))) !== normalizeNumber(text);
 
 /** All numbers of a value, at any depth. */
 export function numbersIn({ N, NS, L, M }: AttributeValue): readonly string[] {

@@ -1,4 +1,4 @@
-import { normalNumber } from "../base/decimal.ts";
+import { normalizeNumber } from "../base/decimal.ts";
 import type { Item } from "./attribute-value.ts";
 
 /**
@@ -15,7 +15,7 @@ export function rowIdOf(
   const values = names.toSorted().map((name) => {
     const value = row[name];
     // JavaScript writes 2.5e-7, and DynamoDB answers with 0.00000025.
-    if (value?.N !== undefined) return [name, { N: normalNumber(value.N) }];
+    if (value?.N !== undefined) return [name, { N: normalizeNumber(value.N) }];
     // A Buffer and a Uint8Array with the same bytes have different JSON forms.
     return [name, value?.B ? Buffer.from(value.B).toString("base64") : value];
   });

@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import { gunzipSync } from "node:zlib";
-import { factsOfThrown } from "../base/error-facts.ts";
+import { parseThrownFacts } from "../base/error-facts.ts";
 import type { Refusal } from "../base/errors.ts";
 import { parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
@@ -63,7 +63,7 @@ export function decodeBody(
     return {
       reason: "definition_failed",
       detail: `decode() failed: ${detail}`,
-      facts: factsOfThrown(detail, "decode()"),
+      facts: parseThrownFacts(detail, "decode()"),
       thrown: { error },
     };
   }

@@ -8,7 +8,7 @@
 // The app's `split` can then turn one event into several. An invalid body gives a refusal, and no
 // exception.
 import { isUtf8 } from "node:buffer";
-import { factsOfThrown } from "../base/error-facts.ts";
+import { parseThrownFacts } from "../base/error-facts.ts";
 import type { Refusal } from "../base/errors.ts";
 import {
   isJsonObject,
@@ -373,7 +373,7 @@ function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped 
     const values = [payload, message.body, attributes, sns?.subject ?? null];
     const cause = definitionErrorText(error, values);
     const detail = `split() failed: ${cause}`;
-    const facts = factsOfThrown(cause, "split()");
+    const facts = parseThrownFacts(cause, "split()");
     return { kind: "refused", reason: "definition_failed", detail, facts, thrown: { error } };
   }
 }

@@ -6,7 +6,7 @@ import type { AllowUndefined } from "../base/in-call.ts";
 import { escapeForQueue, isJsonObject } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
-import { quotedBy, quoting } from "../base/quoting.ts";
+import { findQuotedPieces, markAsOwnError } from "../base/quoting.ts";
 import { printable, textFault } from "../base/text.ts";
 import { defineEvent, type EventType } from "../definition/event.ts";
 import { eventIdFault, toEventId } from "../definition/event-id.ts";
@@ -151,7 +151,7 @@ export function toOutgoingEvents<Payload, Output>(
     try {
       const { event, content } = toOutgoingEvent(definition, payload, options, warn, events[0]);
       if ((contentById.get(event.eventId) ?? content) !== content) {
-        throw quoting(
+        throw markAsOwnError(
           new SendRefused("An earlier payload has the same event id and other content"),
         );
       }
@@ -167,7 +167,10 @@ export function toOutgoingEvents<Payload, Output>(
   const moreText = indexes.length > 1 ? `, and ${indexes.length - 1} more` : "";
   const why = cause instanceof SendRefused ? cause.message : errorText(cause);
   const text = `${which} of ${definition.type} is refused${moreText}, so nothing was sent. ${why}`;
-  throw quoting(new SendRefused(text, { cause, indexes }), ...(quotedBy(cause) ?? [why]));
+  throw markAsOwnError(
+    new SendRefused(text, { cause, indexes }),
+    ...(findQuotedPieces(cause) ?? [why]),
+  );
 }
 
 function toDefinition(definitionOrShape: unknown): EventType {
@@ -175,11 +178,11 @@ function toDefinition(definitionOrShape: unknown): EventType {
   // Only a result of defineEvent() has `read`.
   if (typeof read === "function") return definitionOrShape as EventType;
   if (typeof type === "string" && schema && typeof eventId === "function") {
-    if (!isStandardSchema(schema)) throw quoting(new SendRefused(notStandardSchema(type)));
+    if (!isStandardSchema(schema)) throw markAsOwnError(new SendRefused(notStandardSchema(type)));
     // The signature of send() has the types of these functions, which no check can see.
     return defineEvent({ type, schema, eventId, identity } as Parameters<typeof defineEvent>[0]);
   }
-  throw quoting(
+  throw markAsOwnError(
     new SendRefused(
       "The first argument of send() must be a result of defineEvent(), or an object with type, schema and eventId",
     ),
@@ -221,17 +224,20 @@ function toOutgoingEvent<Payload>(
   );
   const [event, secondEvent] = unwrapEvents(message);
   if (event?.message.type !== definition.type || event.payloadField !== "data" || secondEvent) {
-    throw quoting(
+    throw markAsOwnError(
       new SendRefused("With this envelope or these attributes, it would arrive as another event"),
     );
   }
   const read = definition.read(event.payload, event.message);
   if (read.kind === "invalid")
-    throw quoting(new SendRefused(`As JSON, it fails the schema: ${read.detail}`), read.detail);
+    throw markAsOwnError(
+      new SendRefused(`As JSON, it fails the schema: ${read.detail}`),
+      read.detail,
+    );
   const eventId = toEventId(read.eventId);
   const idFault = eventIdFault(eventId);
   if (idFault !== undefined) {
-    throw quoting(
+    throw markAsOwnError(
       new SendRefused(
         `${idFault}. If eventId() reads the message, pass the option envelope or attributes`,
       ),
@@ -264,11 +270,11 @@ function toMessage(
   const json = toJsonText(data, `the payload of ${type}`, warn, ({ value }) =>
     isReadAsBigint(value) ? { code: "number_read_as_bigint" } : undefined,
   );
-  if (json === undefined) throw quoting(new SendRefused("It is undefined or a function"));
+  if (json === undefined) throw markAsOwnError(new SendRefused("It is undefined or a function"));
   // Only CloudEvents can have a payload that is not an object.
   const cloudEvents = !json.startsWith("{") && { specversion: "1.0" };
   if (!isJsonObject(envelope) || "type" in envelope || "data" in envelope) {
-    throw quoting(new SendRefused("The envelope must be an object without type and data"));
+    throw markAsOwnError(new SendRefused("The envelope must be an object without type and data"));
   }
   for (const [name, value] of Object.entries({ envelope, attributes })) {
     const loss = partialLoss(value, `The option ${name} of send()`);
@@ -279,7 +285,7 @@ function toMessage(
   const message = { body, messageAttributes: toAttributes(attributes) };
   const bytes = messageBytes(message);
   if (bytes <= limits.queueMessageBytes) return message;
-  throw quoting(new SendRefused(`Its message is ${bytes} bytes. SQS accepts at most 1 MiB`));
+  throw markAsOwnError(new SendRefused(`Its message is ${bytes} bytes. SQS accepts at most 1 MiB`));
 }
 
 /** https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/sqs-message-metadata.html */
@@ -291,7 +297,7 @@ export function toAttributes(attributes: Readonly<Record<string, unknown>>) {
     const isValue = typeof stringValue === "string" && stringValue && !textFault(stringValue);
     if (isValue && ATTRIBUTE_NAME.test(name))
       return [name, { dataType: "String", stringValue }] as const;
-    throw quoting(
+    throw markAsOwnError(
       new SendRefused(
         `SQS refuses the attribute "${printable(name, 50)}". Use a name of letters, digits, - and _, and a text that is not empty`,
       ),
@@ -299,7 +305,7 @@ export function toAttributes(attributes: Readonly<Record<string, unknown>>) {
     );
   });
   if (entries.length <= MAX_ATTRIBUTES) return Object.fromEntries(entries);
-  throw quoting(
+  throw markAsOwnError(
     new SendRefused(`It has ${entries.length} attributes. SQS accepts ${MAX_ATTRIBUTES}`),
   );
 }
@@ -310,7 +316,7 @@ export function toAttributes(attributes: Readonly<Record<string, unknown>>) {
  */
 function toGroup(group: unknown): string {
   if (typeof group !== "string" || group === "") {
-    throw quoting(new SendRefused("Its group must be a text that is not empty"));
+    throw markAsOwnError(new SendRefused("Its group must be a text that is not empty"));
   }
   return /^[!-~]{1,128}$/.test(group) ? group : sha256Hex(group);
 }
@@ -322,7 +328,7 @@ function toDelay(seconds: unknown): number | undefined {
   if (seconds === undefined || seconds === null) return undefined;
   const isWhole = typeof seconds === "number" && Number.isInteger(seconds);
   if (isWhole && seconds >= 0 && seconds <= MAX_DELAY_SECONDS) return seconds;
-  throw quoting(
+  throw markAsOwnError(
     new SendRefused(
       `Its delaySeconds is ${typeof seconds === "number" ? seconds : "not a number"}. SQS accepts a whole number from 0 to ${MAX_DELAY_SECONDS}`,
     ),

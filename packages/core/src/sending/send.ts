@@ -4,7 +4,7 @@ import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import type { InCall } from "../base/in-call.ts";
 import { limits } from "../base/limits.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { EventType } from "../definition/event.ts";
 import { messageBytes } from "../messages/attributes.ts";
@@ -116,7 +116,7 @@ export async function sendEvents(
 ): Promise<void> {
   const fifo = sender.queueUrl.endsWith(".fifo");
   if (fifo && events.some(({ delaySeconds }) => delaySeconds !== undefined)) {
-    throw quoting(
+    throw markAsOwnError(
       new SendRefused(
         "SQS cannot delay single events on a FIFO queue, so nothing was sent. Remove the option delaySeconds",
       ),

@@ -3,7 +3,7 @@
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../base/errors.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
 import { isInsideRemember } from "../hooks/inside-remember.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
@@ -213,7 +213,7 @@ export class Attempt {
   beforeRemember(): Promise<unknown> | undefined {
     // A second call would get the stored result of the first.
     if (this.#history.some(({ kind }) => kind === "remember")) {
-      throw quoting(
+      throw markAsOwnError(
         new CalledTwice(
           "remember() was called twice. It stores one result: give the second call a subscriber of its own",
         ),
@@ -257,7 +257,7 @@ export class Attempt {
     this.#refusals = refusals;
     const write = () =>
       this.claim.storeRefusals(JSON.stringify(refusals)).catch((error: unknown) => {
-        throw quoting(
+        throw markAsOwnError(
           new RefusalNotStored(`The refusal of once() was not stored. ${errorText(error)}`),
           errorText(error),
         );
@@ -273,7 +273,7 @@ export class Attempt {
 
   #forbid(warning: Warning): never {
     this.warn(warning);
-    throw quoting(new StepForbidden(warningText(warning)));
+    throw markAsOwnError(new StepForbidden(warningText(warning)));
   }
 
   /** Waits in a loop, because the end of one step can start another. */

@@ -7,7 +7,7 @@ import {
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import { errorName, errorText } from "../base/errors.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/time.ts";
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
@@ -238,7 +238,7 @@ async function claimItem(
         if (!(error instanceof ConditionalCheckFailedException))
           throw new ReceiptNotWritten(errorText(error));
         if (!error.Item?.done_at)
-          throw quoting(new ReceiptNotWritten("Another delivery took over"));
+          throw markAsOwnError(new ReceiptNotWritten("Another delivery took over"));
       }),
     store: (text) => sendUpdate(buildUpdate("SET remembered = :text", { ":text": text })),
     storeRefusals: (text) => sendUpdate(buildUpdate("SET refusals = :text", { ":text": text })),

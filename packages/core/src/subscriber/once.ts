@@ -3,7 +3,7 @@ import { inspect } from "node:util";
 import { DefinitionFault, errorText, GiveUp, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
-import { quotedBy, quoting } from "../base/quoting.ts";
+import { findQuotedPieces, markAsOwnError } from "../base/quoting.ts";
 import type { TimeLeft } from "../base/time.ts";
 import {
   isMarkedMergeable,
@@ -116,7 +116,7 @@ export function createOnce(
 
   function toEvent({ business, sqlWrite }: SplitWrites): Omit<PreparedEvent, "eventId"> {
     if (business.length > MAX_WRITES) {
-      throw quoting(
+      throw markAsOwnError(
         new RangeError(
           `once() got ${business.length} writes, and wrote nothing. The limit is ${MAX_WRITES}. Use send() to split the work into several events`,
         ),
@@ -150,7 +150,7 @@ export function createOnce(
     const repeated = repeatedRowRefusal(event.writes);
     if (repeated !== undefined) {
       const { detail, quoted = [detail] } = repeated;
-      throw quoting(new WriteRefused(detail, { isFinal: false }), ...quoted);
+      throw markAsOwnError(new WriteRefused(detail, { isFinal: false }), ...quoted);
     }
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other
     // of its two keys.
@@ -182,7 +182,7 @@ export function createOnce(
             ? { code: "once_repeated" }
             : { code: "once_taken_over" };
         warn(warning);
-        throw quoting(new OnceInterrupted(retry("unavailable", warningText(warning))));
+        throw markAsOwnError(new OnceInterrupted(retry("unavailable", warningText(warning))));
       }
       case "given-back": {
         const error = outcome.thrown?.error;
@@ -190,7 +190,7 @@ export function createOnce(
         throw new OnceInterrupted(outcome);
       }
       default:
-        throw quoting(new OnceInterrupted(NO_RESULT));
+        throw markAsOwnError(new OnceInterrupted(NO_RESULT));
     }
   }
 }
@@ -218,8 +218,8 @@ function createRefusalError(refused: Refused, isSql: boolean): unknown {
   const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
   if (!isFinal && reason === "definition_failed" && thrown && !isOurs) ofSqlFunction.add(error);
   // The text of a failed condition names only its table.
-  const quoted = refused.failedConditions ? [] : quotedBy(thrown?.error);
-  return quoted ? quoting(error, ...quoted) : error;
+  const quoted = refused.failedConditions ? [] : findQuotedPieces(thrown?.error);
+  return quoted ? markAsOwnError(error, ...quoted) : error;
 }
 
 /** @returns undefined if the SQL function itself has refused, because only the app knows why */

@@ -3,7 +3,7 @@
 import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { errorText, isMeantToBeThrown } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { printable, utf8Bytes } from "../base/text.ts";
 import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../base/time.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -64,12 +64,12 @@ export function createRemember(
         return attempt.noteResult({ text, state: "stored" });
       } catch (error) {
         if (error instanceof ConditionalCheckFailedException) {
-          throw quoting(
+          throw markAsOwnError(
             new ResultNotStored("remember() stored nothing: another delivery took over"),
           );
         }
         if (tries === STORE_ATTEMPTS || timeLeft() < limits.stopStartingMilliseconds) {
-          throw quoting(
+          throw markAsOwnError(
             new ResultNotStored(`remember() could not store its result. ${errorText(error)}`),
             errorText(error),
           );
@@ -81,7 +81,7 @@ export function createRemember(
 
   const remember: Remember = async (call) => {
     if (typeof call !== "function") {
-      throw quoting(
+      throw markAsOwnError(
         new TypeError(
           "remember() got no function. Pass a function that makes the call, or each delivery makes it",
         ),

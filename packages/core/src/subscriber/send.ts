@@ -1,6 +1,6 @@
 // A handler's `send`. Events of `todoke/send` reach the attempt too, through its `HandlerRun`.
 
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { type OutgoingEvent, SendRefused, toOutgoingEvents } from "../sending/outgoing-event.ts";
@@ -21,14 +21,15 @@ export const createSend =
   (definition, payloads, options) =>
     attempt.step("send", async () => {
       if (options && "tx" in options) {
-        throw quoting(
+        throw markAsOwnError(
           new SendRefused(
             "A subscriber's send takes no tx. Call it before once(), or import send from todoke/send",
           ),
         );
       }
       const events = toOutgoingEvents(definition, payloads, options, attempt.warn);
-      if (!sendEvents) throw quoting(new SendRefused("This subscriber has no queue to send to"));
+      if (!sendEvents)
+        throw markAsOwnError(new SendRefused("This subscriber has no queue to send to"));
       if (events.length > 0) await attempt.beforeSend(false);
       // Sets this handler's context again. An app's queue of tasks that several handlers share can
       // call `send` from the context of another handler.

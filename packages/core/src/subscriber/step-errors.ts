@@ -1,7 +1,7 @@
 // The errors of a handler's steps: `once`, `send` and `remember`. The errors that apps can throw
 // too are in base/errors.ts.
 import { GiveUp, NotYet, RetryAfter, WriteRefused } from "../base/errors.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import type { Retry } from "../recording/outcome.ts";
 
 /**
@@ -30,7 +30,7 @@ export class OnceInterrupted extends Error {
   constructor({ why, error, thrown }: Retry) {
     super(error ?? (why === "out_of_time" ? NO_TIME : why), thrown && { cause: thrown.error });
     this.why = why;
-    if (error === undefined) quoting(this);
+    if (error === undefined) markAsOwnError(this);
   }
 }
 

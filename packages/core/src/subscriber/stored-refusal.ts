@@ -1,7 +1,7 @@
 // A refusal of `once` as the claim stores it, and as a later attempt gets it back.
 import { GiveUp, WriteRefused } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import type { Write } from "../definition/write.ts";
 import { rowIdOf } from "../dynamodb/row-id.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
@@ -175,5 +175,5 @@ export function errorOfStored(refusal: StoredRefusal, cause: unknown): FinalRefu
   const reason = refusal.reason ?? reasonIn(cause) ?? reasonOfOldText(message, refusal.cause?.code);
   const error = new WriteRefused(message, { ...options, reason });
   // Only a failed condition of DynamoDB has this list, and Todoke has written its text.
-  return refusal.missing ? quoting(error) : error;
+  return refusal.missing ? markAsOwnError(error) : error;
 }

@@ -1,6 +1,6 @@
 // Versions up to 0.6 store an error only as a text, so its facts must be found by its wording. The
 // patterns here are for the words of those versions. Do not adapt them when a message changes.
-import { type ErrorFacts, factsOfThrown, type StoredFacts } from "../base/error-facts.ts";
+import { type ErrorFacts, parseThrownFacts, type StoredFacts } from "../base/error-facts.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 
 const hashErrorText = (text: string): string => sha256Hex(text).slice(0, 8);
@@ -47,10 +47,10 @@ function parseFactsFromOldText(reason: string, text: string): ErrorFacts {
     return { unknown_type: /^"([^"]+)" is not registered/.exec(text)?.[1] };
   // The text of `NotYet` is all the app's own, also if it looks like a function.
   const match = reason === "not_yet" ? null : FUNCTION.exec(text);
-  if (match === null) return factsOfThrown(text);
+  if (match === null) return parseThrownFacts(text);
   const [prefix, earlierDelivery, appFunction] = match;
   const rest = text.slice(prefix.length);
-  const facts = factsOfThrown(rest, appFunction);
+  const facts = parseThrownFacts(rest, appFunction);
   return {
     ...facts,
     // The counter of a group has the class without a message.

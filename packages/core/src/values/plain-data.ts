@@ -3,7 +3,7 @@
 import { types } from "node:util";
 import { DefinitionFault } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
-import { quoting } from "../base/quoting.ts";
+import { markAsOwnError } from "../base/quoting.ts";
 import { printable } from "../base/text.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
 
@@ -42,7 +42,7 @@ export class ContentLost extends DefinitionFault {
     super(`${place} is ${what}, and its content would be lost. ${advice}`);
     this.what = what;
     // The app can use a value of the payload as a key.
-    quoting(this, place);
+    markAsOwnError(this, place);
   }
 }
 

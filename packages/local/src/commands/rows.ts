@@ -1,6 +1,6 @@
 import { isUtf8 } from "node:buffer";
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
-import { normalNumber } from "@todoke/core/base/decimal";
+import { normalizeNumber } from "@todoke/core/base/decimal";
 import { isJsonObject, type Json, type JsonObject, parseForCopy } from "@todoke/core/base/json";
 import { printable } from "@todoke/core/base/text";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
@@ -74,7 +74,7 @@ function extractKey(item: Item, { fields, primaryIndex: { hashKey, rangeKey } }:
     const type = fields[name] ?? "string";
     const value = item[name]?.[KEY_TYPES[type]];
     if (value === undefined) throw new Error(`the row needs the key "${name}", as a ${type}.`);
-    return type === "number" ? normalNumber(String(value)) : value;
+    return type === "number" ? normalizeNumber(String(value)) : value;
   });
 }
 

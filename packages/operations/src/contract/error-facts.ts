@@ -1,10 +1,10 @@
 // The facts of an error that every role gets. Cards and alerts decide by these, and not by its text.
 import { z } from "@hono/zod-openapi";
 import {
-  classOfError,
   type ErrorFacts,
   errorCases,
   OWN_CLASS,
+  parseErrorClass,
   storedRefusalStates,
 } from "@todoke/core/base/error-facts";
 import { shortError } from "./causes.ts";
@@ -94,4 +94,4 @@ export const toFunctionAndClass: Shorten = (_, siblings) => {
 
 /** Viewers get the class. The text of a crash is all ours, so they get the whole of it. */
 export const toClass: Shorten = (error, { error_case }) =>
-  error_case === "crashed" ? error : classOfError(error);
+  error_case === "crashed" ? error : parseErrorClass(error);

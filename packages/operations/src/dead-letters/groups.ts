@@ -1,6 +1,6 @@
 // Lists and counts the groups of open dead letters. A group has the dead letters with the same
 // event type, reason and error. Its figures come from stored counters, one in each shard.
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { countByGroup, queryRows, readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
@@ -65,7 +65,7 @@ export async function readGroups(
       ...toErrorFields(factsOf({ id })),
       event_type,
       subscriber,
-      count: sumOf(counters),
+      count: sumCounts(counters),
       first_at: first.at,
       first_version: first.version,
       last_at: latest.at,
@@ -161,12 +161,12 @@ export async function countDeadLetters(
     Map.groupBy(counters, ({ reason }) => reason),
     ([reason, reasonCounters]) => ({
       reason,
-      count: sumOf(reasonCounters),
+      count: sumCounts(reasonCounters),
       oldest_at: findEarliest(reasonCounters).first.at,
     }),
   );
   return {
-    count: sumOf(counters),
+    count: sumCounts(counters),
     oldest_at: rows[0]?.sent_at,
     reasons: reasons.toSorted((a, b) => b.count - a.count),
   };

@@ -6,7 +6,7 @@ import type { Message } from "@aws-sdk/client-sqs";
 import {
   type ErrorFacts,
   errorCases,
-  factsOfThrown,
+  parseThrownFacts,
   storedRefusalStates,
 } from "@todoke/core/base/error-facts";
 import { parseJson } from "@todoke/core/base/json";
@@ -249,7 +249,7 @@ export async function readUndeliveredMessages(
     const attemptFacts = failure.detail === attempt?.error ? attempt?.facts : undefined;
     const statedFacts = !isMoved && label?.given_up_in ? parseLabelFacts(label) : attemptFacts;
     const facts = {
-      ...(statedFacts?.case ? { case: statedFacts.case } : factsOfThrown(failure.detail ?? "")),
+      ...(statedFacts?.case ? { case: statedFacts.case } : parseThrownFacts(failure.detail ?? "")),
       ...toEarlierAttempt(statedFacts),
     };
     return { message, failure: { ...failure, facts }, isCopy, isMoved, retryRow: attempt?.row };

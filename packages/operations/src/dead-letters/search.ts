@@ -1,6 +1,6 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { parseJson } from "@todoke/core/base/json";
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { timeShard } from "@todoke/core/dead-letters/items";
 import {
@@ -72,7 +72,7 @@ async function loadProgress(
   );
   const names = new Set(counted.flat().map(({ partition }) => partition));
   const partitions = Array.from(names, (name): [string, string] => [name, NEWEST]);
-  return { scanned: 0, total: sumOf(counted.flat()), partitions };
+  return { scanned: 0, total: sumCounts(counted.flat()), partitions };
 }
 
 /**
@@ -101,7 +101,7 @@ export async function searchDeadLetters(
   const rows = [...named.values(), ...hits.toSorted(byPosition).reverse()];
   const rest = steps.flatMap(({ next }) => (next ? [next] : []));
   const progress: Progress = {
-    scanned: rest.length === 0 ? total : Math.min(total, scanned + sumOf(steps)),
+    scanned: rest.length === 0 ? total : Math.min(total, scanned + sumCounts(steps)),
     total,
     partitions: rest,
   };

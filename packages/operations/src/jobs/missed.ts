@@ -1,5 +1,5 @@
 import { inBatches } from "@todoke/core/base/batches";
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime } from "@todoke/core/base/time";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { resultColumns } from "@todoke/core/dead-letters/items";
@@ -57,7 +57,7 @@ export async function reportMissed(request: DeadLetterRequest, worker: Worker): 
 }
 
 const countMissing = async ({ job, context }: Worker): Promise<number> =>
-  (job.total ?? 0) - sumOf(await readOutcomes(job, context));
+  (job.total ?? 0) - sumCounts(await readOutcomes(job, context));
 
 async function searchLists(
   request: DeadLetterRequest,

@@ -1,4 +1,4 @@
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { noteRemovedCopies, readLastImport } from "@todoke/core/dead-letters/imports";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { countMessages } from "../base/queues.ts";
@@ -32,7 +32,7 @@ async function removeCopiesOfKind(
     readOutcomes(job, context),
     readLastImport(kind, context),
   ]);
-  const wanted = sumOf(outcomes);
+  const wanted = sumCounts(outcomes);
   if (waiting === 0 || wanted === 0) return;
   const end = context.clock() + READ_MILLISECONDS;
   const isDone = ({ removed }: QueueFindings) =>

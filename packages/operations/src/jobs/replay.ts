@@ -1,6 +1,6 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { type OutgoingMessage, sendToQueue } from "@todoke/core/messages/queue";
@@ -66,7 +66,7 @@ export async function replayTotal(
   }
   const { items, next_cursor } = await countReplay({ subscriber, ...events }, timeLeft, context);
   const chosen = items.filter(({ event_type }) => events.event_types?.includes(event_type) ?? true);
-  return next_cursor === undefined ? sumOf(chosen) : undefined;
+  return next_cursor === undefined ? sumCounts(chosen) : undefined;
 }
 
 /**
@@ -96,7 +96,7 @@ export async function replayEvents(
     : (from: string | undefined) => readPage({ ...selection, from }, target, context);
   const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
   const maxEvents = (events.event_ids ? undefined : confirmed?.count) ?? Number.POSITIVE_INFINITY;
-  let room = maxEvents - sumOf(await readOutcomes(job, context));
+  let room = maxEvents - sumCounts(await readOutcomes(job, context));
   for (let from = job.cursor ?? events.from; room > 0; ) {
     if (timeLeft() < STEP_MILLISECONDS) return "running";
     const page = await readPageAt(from);

@@ -1,5 +1,5 @@
 // The stored rows of jobs and of their results, with the API's types.
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { type JobResultRow, listJobResults, listOutcomeCounts } from "@todoke/core/ops/job-results";
 import type { Job } from "@todoke/core/ops/jobs";
 import type { OperationsContext } from "../base/context.ts";
@@ -42,7 +42,9 @@ type Outcomes = c.Job["outcomes"];
 export function mergeOutcomes(outcomes: Outcomes): Outcomes {
   return [...Map.groupBy(outcomes, ({ outcome, detail }) => `${outcome} ${detail}`).values()]
     .flatMap((group) =>
-      group.slice(0, 1).map(({ outcome, detail }) => ({ outcome, detail, count: sumOf(group) })),
+      group
+        .slice(0, 1)
+        .map(({ outcome, detail }) => ({ outcome, detail, count: sumCounts(group) })),
     )
     .filter(({ count }) => count > 0)
     .toSorted((a, b) => b.count - a.count);

@@ -1,4 +1,4 @@
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import {
   byPosition,
@@ -75,7 +75,7 @@ export async function* selectedRows(
   let room =
     confirmed?.count === undefined
       ? Number.POSITIVE_INFINITY
-      : confirmed.count - sumOf(await readOutcomes(job, context));
+      : confirmed.count - sumCounts(await readOutcomes(job, context));
   do {
     const page = await queryRows(filter, { limit: 200, cursor, oldestFirst: true }, context);
     // After a crash, the rows of the repeated batch are already among the outcomes.

@@ -1,5 +1,5 @@
 // Reads jobs and their results for the API.
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { isGuess } from "@todoke/core/dead-letters/row";
 import { withoutAdvice } from "@todoke/core/dead-letters/text";
@@ -26,11 +26,11 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const { id, action, replay, actor, reason, created_at, ended_at, rate_per_second } = row;
   // The last result can arrive while no worker is running.
   const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
-  const total = row.total === undefined ? undefined : Math.max(row.total, sumOf(outcomes));
+  const total = row.total === undefined ? undefined : Math.max(row.total, sumCounts(outcomes));
   // A dead letter that the job could not trace leaves no result. Nor does an event that expired
   // before a replay reached it.
   const countsMissing = state === "done" && action !== "event.republish";
-  const missing = countsMissing && total !== undefined ? total - sumOf(outcomes) : 0;
+  const missing = countsMissing && total !== undefined ? total - sumCounts(outcomes) : 0;
   return {
     id,
     kind: kindOf(row),
@@ -94,7 +94,7 @@ export async function listResults(
   return {
     job,
     items: results.map(toResult),
-    total: sumOf(outcomes),
+    total: sumCounts(outcomes),
     next_cursor,
   };
 }

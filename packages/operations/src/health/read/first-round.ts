@@ -1,6 +1,6 @@
 // The first round of reads for the overview: the facts that it always needs, read in parallel.
 import { limits } from "@todoke/core/base/limits";
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import type { OverviewFlags } from "@todoke/core/ops/overview-flags";
 import { listRuns } from "@todoke/core/ops/sweeper-runs";
 import { readLostWork } from "@todoke/core/telemetry/lost-work-row";
@@ -154,5 +154,5 @@ async function readDeadLetters(
     urgentGroups(deadLetterGroups, GROUPS),
     urgentGroups(undelivered, GROUPS),
   ]);
-  return { deadLetters, undelivered: sumOf(undelivered.all), groups: groups.flat() };
+  return { deadLetters, undelivered: sumCounts(undelivered.all), groups: groups.flat() };
 }

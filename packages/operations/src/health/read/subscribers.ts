@@ -1,4 +1,4 @@
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime } from "@todoke/core/base/time";
 import {
   listSubscriberInboxes,
@@ -45,7 +45,7 @@ export async function readTopic(
       inbox,
       waiting: content && content.waiting + content.in_flight,
       oldest_at: content?.oldest && isoTime(content.oldest.at),
-      undelivered: sumOf(subscriberGroups),
+      undelivered: sumCounts(subscriberGroups),
       groups: await groups.show(subscriberGroups.slice(0, 5)),
     };
     if (!own) return { subscription };

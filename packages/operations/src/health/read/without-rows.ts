@@ -1,4 +1,4 @@
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime } from "@todoke/core/base/time";
 import { countMatches, readCounters } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
@@ -20,7 +20,7 @@ export async function countWithoutRows(
   context: OperationsContext,
 ): Promise<number> {
   const mayHaveMissed = stored === 0 && unread === 0 && depth > 0;
-  if (mayHaveMissed) return sumOf(await readCounters(kind, context));
+  if (mayHaveMissed) return sumCounts(await readCounters(kind, context));
   const mayBeCopies = kind === "dead_letter" && stored === 0 && unread > 0;
   return mayBeCopies ? Math.max(0, unread - (await countClosedSince(importedAt, context))) : unread;
 }

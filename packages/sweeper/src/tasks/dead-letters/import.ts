@@ -1,7 +1,7 @@
 // The sweeper's task "dead letters": imports the messages of the dead-letter queues as rows in
 // DynamoDB. The message of an open row stays in its queue, and is called the row's "copy".
 import { errorText } from "@todoke/core/base/errors";
-import { sumOf } from "@todoke/core/base/sum";
+import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { readLastImport, saveLastImport } from "@todoke/core/dead-letters/imports";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
@@ -77,7 +77,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     ]);
     const depth = counts ? counts.waiting + counts.in_flight : 0;
     const queue = counts && before && { kind, url, depth, ...counts, open: countWithCopy(before) };
-    if (queue?.depth === 0 && sumOf(before ?? []) === 0) {
+    if (queue?.depth === 0 && sumCounts(before ?? []) === 0) {
       await noteEmpty(kind, context).catch(noteError);
       return { open: 0, hasNew: false };
     }
@@ -85,7 +85,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     if (kind === "dead_letter") await applyWaitingResults(timeToRead, context).catch(noteError);
 
     const counters = await count();
-    const open = counters && sumOf(counters);
+    const open = counters && sumCounts(counters);
     const hasUnread = !isRead && depth > countWithCopy(counters ?? []);
     const since = isoTime(context.clock() - NEW_MILLISECONDS);
     return { open, hasNew: hasUnread || counters?.some(({ latest }) => latest.at > since) };
@@ -105,7 +105,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
 
 /** A missed notification has no copy in the queue, so its row explains no new message. */
 const countWithCopy = (counters: readonly GroupCounter[]): number =>
-  sumOf(counters.filter(({ reason }) => reason !== "missed"));
+  sumCounts(counters.filter(({ reason }) => reason !== "missed"));
 
 /**
  * A queue also gets empty without an import: by a purge, or when SQS's late count catches up. With
