@@ -2,8 +2,8 @@ import { randomUUID } from "node:crypto";
 import { InvokeCommand } from "@aws-sdk/client-lambda";
 import { z } from "@hono/zod-openapi";
 import { isoTime } from "@todoke/core/base/time";
-import { countingPublisher } from "@todoke/core/consumer/counting";
-import { onlyWildcardIgnores } from "@todoke/core/consumer/wildcard";
+import { createCountingPublisher } from "@todoke/core/consumer/counting";
+import { isIgnoredOnlyByWildcard } from "@todoke/core/consumer/wildcard";
 import { createRegistry, defineEvent, type RegistryOptions } from "@todoke/core/definition/event";
 import { createWarnings } from "@todoke/core/diagnostics/warnings";
 import { readOverviewFlags } from "@todoke/core/ops/overview-flags";
@@ -62,7 +62,7 @@ function deploy(types: string[], ignore: RegistryOptions["ignore"] = ["stripe.*"
   const warn = createWarnings(({ text }) => warnings.push(text));
   const { dynamodb, sns, sqs } = world.owner;
   const wired = wirePublishing({ ...world.host, dynamodb, sns, sqs, clock });
-  const publisher = countingPublisher(wired.publisher, wired.counters);
+  const publisher = createCountingPublisher(wired.publisher, wired.counters);
   const { handle } = wireConsumer({ ...wired, publisher, registry, warn });
   return (...batch: string[]) => {
     pass(1);
@@ -76,7 +76,7 @@ async function send(command: unknown) {
   probes.count += 1;
   if (probes.answer === "none") throw new Error("Lambda is down");
   const { types = [] } = readProbe(JSON.parse(String(command.input.Payload))) ?? {};
-  const handledTypes = types.filter((type) => !onlyWildcardIgnores(type, deployed.registry));
+  const handledTypes = types.filter((type) => !isIgnoredOnlyByWildcard(type, deployed.registry));
   const answer = probes.answer === "whole" ? { handledTypes } : {};
   return { Payload: { transformToString: () => JSON.stringify(answer) } };
 }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { Counts } from "../telemetry/counters.ts";
-import { batchProgressOf, snsErrorOf } from "./batch.ts";
+import { computeBatchProgress, findSnsError } from "./batch.ts";
 import { countBatch, createBatchCounter } from "./counting.ts";
 import type { EventResult, Outcome } from "./result.ts";
 
@@ -49,7 +49,7 @@ test("the failures of each database are counted, and the error of SNS is found",
   ];
   const result = { events: outcomes.map(resultOf), failedMessageIds: [] };
   expect(countBatch(result)).toMatchObject({ failed_dynamodb: 2, failed_postgres: 1 });
-  expect(snsErrorOf(result)).toBe("InternalError");
+  expect(findSnsError(result)).toBe("InternalError");
 });
 
 test("neither a wait nor a dead letter after crashes is progress", () => {
@@ -67,7 +67,9 @@ test("neither a wait nor a dead letter after crashes is progress", () => {
     attributes: { ApproximateReceiveCount: "1" },
     messageAttributes: {},
   }));
-  expect(batchProgressOf({ events, failedMessageIds }, records).finished).toEqual([records[4]]);
+  expect(computeBatchProgress({ events, failedMessageIds }, records).finished).toEqual([
+    records[4],
+  ]);
 });
 
 test("a slow batch with nothing to publish saves its progress at once, and a quick one does not", async () => {

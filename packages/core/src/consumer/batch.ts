@@ -20,7 +20,7 @@ import { createBatchCounter } from "./counting.ts";
 import { type Processor, processBatch } from "./process.ts";
 import { trackRedrives } from "./redrives.ts";
 import type { BatchResult, TransactionState } from "./result.ts";
-import { endOfBatch } from "./retrying.ts";
+import { buildEndOfBatch } from "./retrying.ts";
 
 export type BatchContext = Processor &
   Retrying &
@@ -56,12 +56,12 @@ export function createBatchHandler(options: BatchContext): BatchHandler {
 
     // The result is final. No task below may throw or use up the time: SQS would deliver the whole
     // batch again.
-    const progress = batchProgressOf(result, records);
+    const progress = computeBatchProgress(result, records);
     const hasRetries =
       result.failedMessageIds.length > 0 || records.some((record) => receiveCount(record) > 1);
     // The counters hold the progress of an ordinary batch.
     const isUnusual = hasRetries || isLate(progress, clock());
-    const snsError = snsErrorOf(result);
+    const snsError = findSnsError(result);
     const lacksNotification = result.events.some(({ outcome }) => outcome.kind === "recorded");
     const [error] = await Promise.all([
       context.recorder.deleteOldNotifications(timeLeft),
@@ -93,7 +93,7 @@ export async function settleMessages(
   const result = await trackRedrives(received, timeLeft, context, (records) =>
     processBatch(records, timeLeft, context),
   );
-  await retryLater(endOfBatch(received, result, receivedAt), timeLeft, context);
+  await retryLater(buildEndOfBatch(received, result, receivedAt), timeLeft, context);
   return result;
 }
 
@@ -114,12 +114,12 @@ export async function retryUnread(
     })),
     failedMessageIds: records.map(({ messageId }) => messageId),
   };
-  await retryLater(endOfBatch(records, result, context.clock()), timeLeft, context);
+  await retryLater(buildEndOfBatch(records, result, context.clock()), timeLeft, context);
   return result;
 }
 
 /** Why SNS did not take a notification of the batch, if that happened. */
-export function snsErrorOf({ events }: BatchResult): string | undefined {
+export function findSnsError({ events }: BatchResult): string | undefined {
   for (const { outcome } of events) {
     if (outcome.kind !== "given-back" && outcome.kind !== "left-pending") continue;
     if (outcome.why === "not_published") return outcome.error ?? outcome.why;
@@ -138,7 +138,7 @@ function collectEndedTransactions({ events }: BatchResult): Ended {
 }
 
 /** What a batch says about the consumer's progress. */
-export function batchProgressOf(
+export function computeBatchProgress(
   { events, failedMessageIds }: BatchResult,
   records: readonly QueueRecord[],
 ): BatchProgress {

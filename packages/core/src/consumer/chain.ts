@@ -12,7 +12,7 @@ import type { Identified, RunInput } from "./definition-run.ts";
 const findPlaceInChain = ({ unwrapped, arrival }: RunInput): PlaceInChain | undefined =>
   readLabel(arrival.record.messageAttributes) ? undefined : unwrapped.place;
 
-export const depthOf = (run: RunInput): Depth => findPlaceInChain(run)?.depth ?? FIRST;
+export const getChainDepth = (run: RunInput): Depth => findPlaceInChain(run)?.depth ?? FIRST;
 
 /**
  * The batch looks a refused event up before it stores the dead letter. A duplicate needs none,

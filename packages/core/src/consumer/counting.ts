@@ -11,7 +11,7 @@ import { type BatchResult, type Outcome, wasRecorded } from "./result.ts";
  * are marked. After the batch, saving would be a fourth sequential call. `countBatch` counts the
  * other outcomes.
  */
-export const countingPublisher = (publisher: Publisher, counters: Counters): Publisher => ({
+export const createCountingPublisher = (publisher: Publisher, counters: Counters): Publisher => ({
   ...publisher,
   publish: (groups, timeLeft) =>
     publisher.publish(groups, timeLeft, async (acknowledged) => {

@@ -26,19 +26,19 @@ import { readTrace } from "../messages/trace.ts";
 import { type NotRecorded, refused, retry } from "../recording/outcome.ts";
 import { type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { copyOf } from "../values/copy.ts";
-import { depthOf } from "./chain.ts";
+import { getChainDepth } from "./chain.ts";
 import type { Decided, Decision, RefusedEvent, Unloaded } from "./content.ts";
 import {
-  contextOf,
+  createEventContext,
+  createEventRedactor,
+  createEventWarner,
   type DecideAgain,
-  describe,
+  describeAppError,
   type Identified,
   type Run,
-  redacted,
-  redactorOf,
-  refuse,
-  refuseAfter,
-  warnerOf,
+  redactRefusal,
+  refuseAfterError,
+  refuseEvent,
 } from "./definition-run.ts";
 import { checkEarlierCommit, checkSqlUse, type Notified, withSqlPart } from "./sql-part.ts";
 import { fitTopic } from "./topic-limit.ts";
@@ -78,23 +78,23 @@ async function loadAndDecide(
   const run: Run = { ...earlier, step: "load()" };
   // The getter remembers each row that load() reads, as a guard. The guards become conditions of
   // the transaction.
-  const getter = createGetter(readRow, warnerOf(run), run.tableKeys);
+  const getter = createGetter(readRow, createEventWarner(run), run.tableKeys);
   const toDecision = (result: Decision["result"]) => ({ guards: getter.guards(), result });
   try {
-    const { context, reads } = contextOf(identified.eventId, run);
+    const { context, reads } = createEventContext(identified.eventId, run);
     // Only load() gets `attempt`, because each delivery must give write() and notify() the same
     // input.
     const attempt = receiveCount(run.arrival.record) || 1;
     const value = await watchLoad(
       (signal) => identified.load?.({ ...context, get: getter.get, signal, attempt }),
-      { getter, timeoutMilliseconds, warn: warnerOf(run) },
+      { getter, timeoutMilliseconds, warn: createEventWarner(run) },
     );
     const content = decideFromLoaded({ value, guards: getter.guards(), reads }, identified, run);
     if (content.kind === "refused") return toDecision(refused(content));
     return toDecision(await fitTopic(content, run.sizeLimit));
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
-    for (const warning of unknownOptionsOfError(cause)) warnerOf(run)(warning);
+    for (const warning of unknownOptionsOfError(cause)) createEventWarner(run)(warning);
     if (!run.watchesMessage || !failedOnProxy(cause))
       return toDecision(classifyLoadError(error, cause, run));
     const unwatched = { ...run, watchesMessage: false };
@@ -113,10 +113,10 @@ function decideFromLoaded(
     try {
       return decideFromLoaded(loaded, identified, nextRun);
     } catch (error) {
-      return refuseAfter(error, nextRun);
+      return refuseAfterError(error, nextRun);
     }
   };
-  return decide(identified, run, decideAgain, loaded);
+  return decideEvent(identified, run, decideAgain, loaded);
 }
 
 /**
@@ -126,7 +126,11 @@ function decideFromLoaded(
 function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorded {
   const thrown = { error: error instanceof LoadTimedOut ? error : cause };
   if (cause instanceof NotYet)
-    return { ...retry("not_yet", describe(cause, run)), waitSeconds: cause.waitSeconds, thrown };
+    return {
+      ...retry("not_yet", describeAppError(cause, run)),
+      waitSeconds: cause.waitSeconds,
+      thrown,
+    };
   if (error instanceof OutOfTime) return retry("out_of_time");
   if (error instanceof RowUnread) return retry("unavailable", error.message);
   if (error instanceof LoadTimedOut) {
@@ -136,11 +140,11 @@ function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorde
   }
   const isFinal = cause instanceof DefinitionFault || cause instanceof GiveUp;
   if ((error instanceof LoadFailed && !isFinal) || cause instanceof RowInvalid) {
-    const text = describe(cause, run);
+    const text = describeAppError(cause, run);
     const facts = parseThrownFacts(text, "load()");
     return { ...retry("load_failed", `load() failed: ${text}`), facts, thrown };
   }
-  return refused(refuseAfter(cause, run));
+  return refused(refuseAfterError(cause, run));
 }
 
 // notify() and write()
@@ -151,7 +155,7 @@ function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorde
  * @param decideAgain makes the next attempt, if a SQL function must run a second time
  * @throws what the app's code throws. `run.step` names the function.
  */
-export function decide(
+export function decideEvent(
   identified: Identified,
   run: Run,
   decideAgain: DecideAgain,
@@ -169,8 +173,8 @@ export function decide(
     // planned. By then the inbox row already has its digest, which has a hash of each field that
     // was read, and lacks these fields. So the event is planned once more.
     if (hasReadMore()) first = plan(notification);
-    if (first.kind === "refused") return refuse(first.reason, first.detail, run);
-    for (const warning of first.warnings) warnerOf(run)(warning);
+    if (first.kind === "refused") return refuseEvent(first.reason, first.detail, run);
+    for (const warning of first.warnings) createEventWarner(run)(warning);
     const parts = sqlWrite && { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain };
     const decided: Decided = parts
       ? withSqlPart(first.event, parts, identified, run)
@@ -178,7 +182,8 @@ export function decide(
     if (!built.hasAddedAttributes) return decided;
     return { ...decided, within: (topicBytes) => decideAgain({ topicBytes }) };
   });
-  if (hasStartedWork && content.kind === "prepared") warnerOf(run)({ code: "started_work" });
+  if (hasStartedWork && content.kind === "prepared")
+    createEventWarner(run)({ code: "started_work" });
   return content;
 }
 
@@ -199,11 +204,11 @@ function runNotifyAndWrite(
   loaded: Loaded | undefined,
 ): Built | RefusedEvent {
   const { eventId, type, notify, notifyAfter, write } = identified;
-  const warn = warnerOf(run);
-  const { context, reads } = contextOf(eventId, run, loaded?.reads);
+  const warn = createEventWarner(run);
+  const { context, reads } = createEventContext(eventId, run, loaded?.reads);
   const { message, payload } = run.reading;
   const trace = readTrace(message.attributes, message.body, payload);
-  const passedOn = { trace, depth: depthOf(run) };
+  const passedOn = { trace, depth: getChainDepth(run) };
   let hasUsedLoaded = false;
   // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().
   const withLoaded = (value: unknown): EventContext => {
@@ -221,7 +226,7 @@ function runNotifyAndWrite(
     if (content === null) return { kind: "notified", notification: undefined };
     const appNotification = buildNotification(eventName, content, warn);
     const refusal = preflight(eventName, appNotification);
-    if (refusal) return refuse(refusal.reason, redacted(refusal, run).detail, run);
+    if (refusal) return refuseEvent(refusal.reason, redactRefusal(refusal, run).detail, run);
     const within = (topicBytes: number | undefined) =>
       withPassedOn(eventName, appNotification, passedOn, topicBytes, warn);
     const notification = within(run.topicBytes);
@@ -288,11 +293,11 @@ function createPlanner(
       type.keepForever,
       guards,
     );
-    if ("reason" in plan) return refused(redacted(plan, run));
+    if ("reason" in plan) return refused(redactRefusal(plan, run));
     const { warnings, ...transaction } = plan;
     return {
       kind: "prepared",
-      event: { ...event, ...transaction, redelivered, redact: redactorOf(run) },
+      event: { ...event, ...transaction, redelivered, redact: createEventRedactor(run) },
       warnings,
     } as const;
   };

@@ -78,7 +78,7 @@ export interface Identified extends Extract<ReadPayload, { kind: "read" }> {
 }
 
 /** The context for the app's functions. `reads` grows whenever they read another field of the message. */
-export function contextOf(
+export function createEventContext(
   eventId: string,
   { reading, arrival, watchesMessage }: Run,
   earlier?: FieldReads,
@@ -88,7 +88,7 @@ export function contextOf(
   return { context: { eventId, recordedAt: isoTime(arrival.now), message }, reads };
 }
 
-export function comparerOf(
+export function createContentComparer(
   type: EventType,
   { unwrapped, reading }: Run,
   sha256: string,
@@ -115,7 +115,7 @@ export function comparerOf(
 // Reporting
 
 /** Adds the event's id and its definition to each warning. */
-export const warnerOf =
+export const createEventWarner =
   (run: Run): Warn =>
   (warning) =>
     run.warn?.(warning, {
@@ -138,33 +138,33 @@ function collectEventValues({ payload, message, json }: UnwrappedEvent): Json {
 }
 
 /** The text of an error of the app, without the values of the event. */
-export const describe = (error: unknown, { unwrapped, type }: Run): string =>
+export const describeAppError = (error: unknown, { unwrapped, type }: Run): string =>
   definitionErrorText(error, collectEventValues(unwrapped), type?.definedAt);
 
 /** @see redact */
-export const redactorOf =
+export const createEventRedactor =
   ({ unwrapped }: Run) =>
   (text: string, quoted?: readonly string[]): string =>
     redact(text, collectEventValues(unwrapped), quoted);
 
 /** Removes the values of the event from a refusal of Todoke's own checks. */
-export const redacted = ({ reason, detail, quoted = [] }: Quoting, run: Run): Refusal => ({
+export const redactRefusal = ({ reason, detail, quoted = [] }: Quoting, run: Run): Refusal => ({
   reason,
-  detail: redactorOf(run)(detail, quoted),
+  detail: createEventRedactor(run)(detail, quoted),
 });
 
 /**
  * Refuses an event after an exception of the app's synchronous code. That code gets the same input
  * on each delivery, so a retry would fail again. The event becomes a dead letter at once.
  */
-export function refuseAfter(error: unknown, run: Run): RefusedEvent {
-  const text = describe(error, run);
+export function refuseAfterError(error: unknown, run: Run): RefusedEvent {
+  const text = describeAppError(error, run);
   const advice = chooseAdvice(error);
   const detail = `${run.step} failed: ${advice}${text}`;
   // The text of NotYet names no error class. With no class in the facts, the dead letters are
   // grouped by their text, so the group shows the advice.
   const facts = advice ? { function: run.step } : parseThrownFacts(text, run.step);
-  return { ...refuse(classifyError(error), detail, run), facts, thrown: { error } };
+  return { ...refuseEvent(classifyError(error), detail, run), facts, thrown: { error } };
 }
 
 function classifyError(error: unknown): DeadLetterReason {
@@ -177,7 +177,7 @@ const chooseAdvice = (error: unknown): string =>
     ? `${error.name} has no effect here. Throw it in load() or in a SQL function. `
     : "";
 
-export const refuse = (reason: DeadLetterReason, detail: string, run: Run): RefusedEvent => ({
+export const refuseEvent = (reason: DeadLetterReason, detail: string, run: Run): RefusedEvent => ({
   kind: "refused",
   reason,
   detail,
@@ -195,7 +195,7 @@ function identifyRefused(type: EventType, run: Run): IdentifiedEvent | undefined
   try {
     const eventId = run.eventId ?? toEventId(type.uncheckedId?.(payload, message));
     if (eventIdFault(eventId) !== undefined) return undefined;
-    const { mismatch } = (run.compare ?? comparerOf(type, run, ""))(new Map(), true);
+    const { mismatch } = (run.compare ?? createContentComparer(type, run, ""))(new Map(), true);
     return {
       eventId,
       mismatch: (stored) => (stored.fingerprint ? mismatch(stored) : "Nothing can be compared"),

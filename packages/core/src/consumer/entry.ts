@@ -84,7 +84,7 @@ function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
  * Each group is redelivered from its first failure on, including later events that succeeded: on FIFO,
  * SQS must not delete a message while an earlier one of its group remains.
  */
-export function messageIdsToRetry(groups: Groups<Entry>): ReadonlySet<string> {
+export function findMessageIdsToRetry(groups: Groups<Entry>): ReadonlySet<string> {
   const retried = groups.flatMap((group) => group.slice(beforeFailure(group).length));
   return new Set(retried.map(({ record }) => record.messageId));
 }
@@ -102,7 +102,7 @@ export interface Pending {
  * @param now epoch milliseconds: the `recorded_at` of the batch
  * @returns undefined if the entry has nothing to publish
  */
-export function pendingOf(entry: Entry, now: number): Pending | undefined {
+export function toPendingEvent(entry: Entry, now: number): Pending | undefined {
   const { outcome, prepared, record } = entry;
   if (outcome?.kind === "duplicate") return toPendingFromRow(outcome.stored, entry);
   if (outcome?.kind !== "recorded" || prepared?.notification === undefined) return undefined;
@@ -149,5 +149,5 @@ function toPendingFromRow(stored: InboxRow, { prepared, record }: Entry): Pendin
 }
 
 /** The app's error that has led to the entry's outcome. */
-export const thrownBy = ({ outcome }: Entry): Thrown | undefined =>
+export const findThrownError = ({ outcome }: Entry): Thrown | undefined =>
   outcome && "thrown" in outcome ? outcome.thrown : undefined;

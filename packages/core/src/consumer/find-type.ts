@@ -10,8 +10,8 @@ import {
 import { unreadableWebhookDetail } from "../messages/unreadable-webhook.ts";
 import { kindOf } from "../values/plain-data.ts";
 import type { EventContent } from "./content.ts";
-import { type Run, refuse } from "./definition-run.ts";
-import { ignoreByWildcard, onlyWildcardIgnores } from "./wildcard.ts";
+import { type Run, refuseEvent } from "./definition-run.ts";
+import { ignoreByWildcard, isIgnoredOnlyByWildcard } from "./wildcard.ts";
 
 /**
  * Runs `ignore()`, `overrideType()` and `typeOf()`, and sets `run.reading`.
@@ -19,12 +19,12 @@ import { ignoreByWildcard, onlyWildcardIgnores } from "./wildcard.ts";
  * @returns the event's definition, or why it has none
  * @throws what these functions throw
  */
-export function findType(run: Run): EventType | EventContent {
+export function findEventType(run: Run): EventType | EventContent {
   const { registry, unwrapped } = run;
   // This check runs before the app's functions, because `ignore` must not drop a signed webhook
   // request that could not be read.
   const unreadable = unreadableWebhookDetail(unwrapped);
-  if (unreadable !== undefined) return refuse("unreadable_envelope", unreadable, run);
+  if (unreadable !== undefined) return refuseEvent("unreadable_envelope", unreadable, run);
   const { ignore = [], overrideType, typeOf } = registry;
   const isIgnored: unknown =
     typeof ignore === "function" && ignore(unwrapped.payload, unwrapped.message);
@@ -48,12 +48,12 @@ export function findType(run: Run): EventType | EventContent {
   }
   const type = registry.find(name ?? "");
   if (type) return type;
-  if (typeof name === "string" && onlyWildcardIgnores(name, registry)) {
+  if (typeof name === "string" && isIgnoredOnlyByWildcard(name, registry)) {
     return ignoreByWildcard(name, registry, run.warn);
   }
   const facts = { unknown_type: typeof name === "string" ? printable(name, 100) : undefined };
   return {
-    ...refuse("unknown_type", describeUnknownType(name, name === stated, registry), run),
+    ...refuseEvent("unknown_type", describeUnknownType(name, name === stated, registry), run),
     facts,
   };
 }
@@ -74,7 +74,7 @@ function chooseStatedType(
   if (registry.find(type)) return type;
   const { ignore } = registry;
   const isIgnored =
-    (Array.isArray(ignore) && ignore.includes(type)) || onlyWildcardIgnores(type, registry);
+    (Array.isArray(ignore) && ignore.includes(type)) || isIgnoredOnlyByWildcard(type, registry);
   return isIgnored && !registry.find(attribute) ? type : attribute;
 }
 

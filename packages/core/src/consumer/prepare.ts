@@ -19,18 +19,18 @@ import {
 import { withStamp } from "../messages/stamp.ts";
 import { refuseIfTooDeep } from "./chain.ts";
 import type { EventContent, ReceivedEvent, RefusedEvent } from "./content.ts";
-import { decide, toUnloaded } from "./decide.ts";
+import { decideEvent, toUnloaded } from "./decide.ts";
 import {
-  comparerOf,
+  createContentComparer,
+  createEventWarner,
   type Identified,
   type Preparing,
   type Run,
   type RunInput,
-  refuse,
-  refuseAfter,
-  warnerOf,
+  refuseAfterError,
+  refuseEvent,
 } from "./definition-run.ts";
-import { findType } from "./find-type.ts";
+import { findEventType } from "./find-type.ts";
 
 export type { EventContent, Preparing };
 
@@ -152,7 +152,7 @@ function trySteps(input: Input): EventContent {
   const run: Run = { ...input, step: "ignore()", reading: input.unwrapped };
   try {
     // 1. Find its definition.
-    const type = findType(run);
+    const type = findEventType(run);
     if (!("read" in type)) return type;
     run.type = type;
 
@@ -164,7 +164,7 @@ function trySteps(input: Input): EventContent {
 
     // 3. Build its notification and its writes. With load(), the loop does that in the event's turn.
     if (identified.load) return toUnloaded(identified, run);
-    return decide(identified, run, (change) =>
+    return decideEvent(identified, run, (change) =>
       prepareEvent({ ...input, ...change, unwrapped: input.parseAgain() }),
     );
   } catch (error) {
@@ -172,30 +172,30 @@ function trySteps(input: Input): EventContent {
     // proxy. The definition is not wrong, so it runs again with the plain body.
     if (input.watchesMessage && failedOnProxy(error))
       return trySteps({ ...input, watchesMessage: false });
-    return refuseAfter(error, run);
+    return refuseAfterError(error, run);
   }
 }
 
 /** Runs the schema, `eventId()` and `identity()`. */
 function identify(type: EventType, run: Run): Identified | RefusedEvent {
-  const warn = warnerOf(run);
+  const warn = createEventWarner(run);
   if (type.unknownKeys?.length) {
     warn({ code: "unknown_definition_keys", keys: type.unknownKeys.join(", ") });
   }
   const { payload, message } = run.reading;
   run.step = "the schema or eventId()";
   const read = type.read(payload, message);
-  if (read.kind === "invalid") return refuse("schema_failed", read.detail, run);
+  if (read.kind === "invalid") return refuseEvent("schema_failed", read.detail, run);
   const eventId = toEventId(read.eventId);
   const idFault = eventIdFault(eventId);
-  if (idFault !== undefined) return refuse("invalid_event_id", idFault, run);
+  if (idFault !== undefined) return refuseEvent("invalid_event_id", idFault, run);
   run.eventId = eventId;
 
   run.step = "identity()";
   const identity = type.hasIdentity ? read.identity() : withoutTracing(read.identity());
   const hashed = fingerprint(identity);
-  if (hashed.kind === "fault") return refuse("invalid_text", hashed.detail, run);
-  run.compare = comparerOf(type, run, hashed.sha256, identity);
+  if (hashed.kind === "fault") return refuseEvent("invalid_text", hashed.detail, run);
+  run.compare = createContentComparer(type, run, hashed.sha256, identity);
 
   if (run.warn) {
     for (const warning of identityWarnings(type, run, eventId, identity)) warn(warning);

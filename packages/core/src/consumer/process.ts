@@ -13,11 +13,11 @@ import type { ReceivedEvent } from "./content.ts";
 import { type Crashes, withQuarantine } from "./crashes.ts";
 import {
   type Entry,
-  messageIdsToRetry,
+  findMessageIdsToRetry,
+  findThrownError,
   type Pending,
-  pendingOf,
-  thrownBy,
   toEntry,
+  toPendingEvent,
 } from "./entry.ts";
 import { retryUnfinishedCopies, skipFollowUpCopies } from "./follow-up-copies.ts";
 import { type LoopContext, recordAll } from "./loop.ts";
@@ -26,7 +26,7 @@ import { countWaits, keepEarlierRefusals, lookUpInvalid } from "./refusals.ts";
 import type { BatchResult, EventResult, Outcome } from "./result.ts";
 import type { SqlCommits } from "./sql-commits.ts";
 import { storeBlockingRefusals, storeOtherRefusals } from "./store-refusals.ts";
-import { askOnce, checkTopicLimit, type ReadSizeLimit } from "./topic-limit.ts";
+import { cacheSizeLimit, checkTopicLimit, type ReadSizeLimit } from "./topic-limit.ts";
 import { findUnpublished } from "./unpublished.ts";
 import { retryIdOf, type Waits } from "./waits.ts";
 
@@ -75,7 +75,7 @@ export async function processBatch(
         timeLeft,
         crashCount,
         now: processor.clock(),
-        sizeLimit: askOnce(processor.publisher, timeLeft),
+        sizeLimit: cacheSizeLimit(processor.publisher, timeLeft),
         sqlCommits: processor.openSqlCommits?.(timeLeft),
       }),
   );
@@ -124,7 +124,7 @@ async function processTogether(
   // 5. Tell SQS which messages to redeliver.
   const hadTheirTurn = new Set(groups.flatMap(beforeFailure));
   const events = entries.map((entry) => toResult(entry, hadTheirTurn.has(entry)));
-  return { events, failedMessageIds: [...messageIdsToRetry(groups)] };
+  return { events, failedMessageIds: [...findMessageIdsToRetry(groups)] };
 }
 
 // Step 1: read
@@ -161,7 +161,7 @@ async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<vo
 
 /** Of several copies of an event, only one publishes: the one that recorded it, or else the first. */
 function skipPendingCopies(entries: readonly Entry[], { now }: Batch): void {
-  const pending = entries.filter((entry) => pendingOf(entry, now));
+  const pending = entries.filter((entry) => toPendingEvent(entry, now));
   for (const copies of Map.groupBy(pending, ({ eventId }) => eventId).values()) {
     const publishing = copies.find(({ outcome }) => outcome?.kind === "recorded") ?? copies[0];
     const others = copies.filter((copy) => copy !== publishing);
@@ -170,7 +170,7 @@ function skipPendingCopies(entries: readonly Entry[], { now }: Batch): void {
 }
 
 async function publishAndMark(groups: Groups<Entry>, batch: Batch): Promise<void> {
-  const pendings = new Map(groups.flat().map((entry) => [entry, pendingOf(entry, batch.now)]));
+  const pendings = new Map(groups.flat().map((entry) => [entry, toPendingEvent(entry, batch.now)]));
   const notifications = groups.map((group) =>
     beforeFailure(group).flatMap((entry) => pendings.get(entry)?.notification ?? []),
   );
@@ -217,7 +217,7 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   const { record, eventId, eventType, occurrence, wait, sentIn, content } = entry;
   const outcome = entry.published ?? toUnpublishedOutcome(entry);
   const ignored = outcome.kind === "ignored" && content.kind === "ignored" && content.counted;
-  const thrown = thrownBy(entry);
+  const thrown = findThrownError(entry);
   const facts = entry.outcome?.kind === "given-back" && entry.outcome.facts;
   // An ordinary first delivery has no retry row, so it does not pay for the hash.
   const mayHaveRow = outcome.kind === "given-back" || receiveCount(record) > 1;

@@ -7,7 +7,7 @@ import { isFifo } from "../messages/message-group.ts";
 import { isOpen, settle } from "../recording/order.ts";
 import { refused, retry } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
-import { type Entry, pendingOf } from "./entry.ts";
+import { type Entry, toPendingEvent } from "./entry.ts";
 import type { Waits } from "./waits.ts";
 
 interface Context {
@@ -74,7 +74,7 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
     // If the id has other content, this is no duplicate. And another program's pending row has no
     // notification, which an invalid event cannot supply. In both cases it keeps its own reason.
     const isPending = outcome?.kind === "duplicate" && outcome.stored.status !== "sent";
-    const cannotPublish = isPending && !pendingOf({ ...entry, outcome }, context.now);
+    const cannotPublish = isPending && !toPendingEvent({ ...entry, outcome }, context.now);
     if (outcome === undefined || outcome.kind === "refused" || cannotPublish) {
       entry.outcome = refusal;
     } else {

@@ -8,7 +8,7 @@ import { isUntried, retryRow } from "../retrying/rows.ts";
 import type { BatchResult, EventResult } from "./result.ts";
 
 /** @param receivedAt epoch milliseconds */
-export function endOfBatch(
+export function buildEndOfBatch(
   records: readonly QueueRecord[],
   { events, failedMessageIds }: BatchResult,
   receivedAt: number,

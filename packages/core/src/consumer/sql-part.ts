@@ -13,12 +13,12 @@ import type { Prepared, PreparedEvent, SqlPart, SqlResult } from "../recording/p
 import type { SqlWrite } from "../recording/sql.ts";
 import type { Decision, RefusedEvent } from "./content.ts";
 import {
+  createEventWarner,
   type DecideAgain,
-  describe,
+  describeAppError,
   type Identified,
   type Run,
-  refuseAfter,
-  warnerOf,
+  refuseAfterError,
 } from "./definition-run.ts";
 import { fitTopic } from "./topic-limit.ts";
 
@@ -72,7 +72,7 @@ export function withSqlPart(
     try {
       notified = notifyAfter(result);
     } catch (error) {
-      return refused(refuseAfter(error, { ...run, step: "notifyAfter()" }));
+      return refused(refuseAfterError(error, { ...run, step: "notifyAfter()" }));
     }
     if (notified.kind === "refused") return refused(notified);
     const { notification, within } = notified;
@@ -89,8 +89,8 @@ export function withSqlPart(
 
   const sql: SqlPart = {
     write: sqlWrite,
-    describeError: (error) => describe(error, run),
-    warn: warnerOf(run),
+    describeError: (error) => describeAppError(error, run),
+    warn: createEventWarner(run),
     storesNotification: notifyAfter !== undefined,
     watchesMessage: run.watchesMessage,
     finish: keepCatching(finish),

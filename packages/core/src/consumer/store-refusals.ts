@@ -4,7 +4,7 @@ import type { TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters } from "../dead-letters/send.ts";
 import { beforeFailure, type Groups, isOpen } from "../recording/order.ts";
 import { retry } from "../recording/outcome.ts";
-import { type Entry, messageIdsToRetry, pendingOf, thrownBy } from "./entry.ts";
+import { type Entry, findMessageIdsToRetry, findThrownError, toPendingEvent } from "./entry.ts";
 
 interface Context {
   readonly deadLetters: DeadLetters;
@@ -25,7 +25,9 @@ const isUnsent = (entry: Entry): boolean =>
 export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
   const blocking = groups.map(beforeFailure).flatMap((group) => {
     if (!group.some(isUnstored)) return [];
-    const last = group.findLastIndex((entry) => isOpen(entry) || pendingOf(entry, context.now));
+    const last = group.findLastIndex(
+      (entry) => isOpen(entry) || toPendingEvent(entry, context.now),
+    );
     return group.slice(0, last + 1).filter(isUnstored);
   });
   return sendDeadLetters(blocking, context);
@@ -37,7 +39,7 @@ export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): 
  * send a copy.
  */
 export async function storeOtherRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
-  const retried = messageIdsToRetry(groups);
+  const retried = findMessageIdsToRetry(groups);
   const isFinal = (entry: Entry) => isUnsent(entry) && !retried.has(entry.record.messageId);
   await sendDeadLetters(groups.flat().filter(isFinal), context);
   const unstored = groups.flatMap(beforeFailure).filter(isUnstored).flatMap(toDeadLetters);
@@ -59,7 +61,7 @@ async function sendDeadLetters(
   );
   for (const [index, { entry, deadLetter }] of outgoing.entries()) {
     const { reason, detail } = deadLetter;
-    const thrown = thrownBy(entry);
+    const thrown = findThrownError(entry);
     const outcome = outcomes[index];
     const error = outcome?.kind === "unsent" ? outcome.error : "not stored";
     entry.outcome =

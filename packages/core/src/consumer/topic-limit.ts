@@ -10,7 +10,7 @@ import type { Decided, ReceivedEvent } from "./content.ts";
 export type ReadSizeLimit = () => ReturnType<Topic["sizeLimit"]>;
 
 /** Reads the limit at most once, so that all events of a batch share one call to SNS. */
-export function askOnce(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): ReadSizeLimit {
+export function cacheSizeLimit(topic: Pick<Topic, "sizeLimit">, timeLeft: TimeLeft): ReadSizeLimit {
   let response: ReturnType<ReadSizeLimit> | undefined;
   return () => {
     response ??= topic.sizeLimit(timeLeft);

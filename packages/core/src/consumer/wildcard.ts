@@ -7,7 +7,7 @@ import type { Warnings } from "../diagnostics/warnings.ts";
 import type { EventContent } from "./content.ts";
 
 /** `line.*` stands for every type that starts with `line.`, has no definition, and is not named. */
-export const onlyWildcardIgnores = (type: string, { ignore, find }: Registry): boolean =>
+export const isIgnoredOnlyByWildcard = (type: string, { ignore, find }: Registry): boolean =>
   Array.isArray(ignore) &&
   !ignore.includes(type) &&
   !find(type) &&

@@ -2,7 +2,7 @@ import { asObject } from "@todoke/core/base/object";
 import { retryUnread } from "@todoke/core/consumer/batch";
 import { dryRun, isDryRun } from "@todoke/core/consumer/dry-run";
 import type { EventResult } from "@todoke/core/consumer/result";
-import { onlyWildcardIgnores } from "@todoke/core/consumer/wildcard";
+import { isIgnoredOnlyByWildcard } from "@todoke/core/consumer/wildcard";
 import { createRegistry } from "@todoke/core/definition/event";
 import { assertOnError } from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
@@ -114,7 +114,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
         probe.remember && saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0),
       ]);
       const handledTypes = probe.types?.filter(
-        (type) => !onlyWildcardIgnores(type, consumer.registry),
+        (type) => !isIgnoredOnlyByWildcard(type, consumer.registry),
       );
       const response: ProbeAnswer = { dynamodb: table, postgres, reach, handledTypes };
       return { batchItemFailures: [], ...response, ...(probe.check && describePublishing()) };

@@ -3,7 +3,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { SNSClient } from "@aws-sdk/client-sns";
 import { sleep } from "@todoke/core/base/time";
-import { countingPublisher } from "@todoke/core/consumer/counting";
+import { createCountingPublisher } from "@todoke/core/consumer/counting";
 import { wirePublisher } from "@todoke/core/wiring/publisher";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
@@ -54,5 +54,5 @@ const wired = wirePublisher({
 
 export const publishing = {
   ...wired,
-  publisher: countingPublisher(wired.publisher, wired.counters),
+  publisher: createCountingPublisher(wired.publisher, wired.counters),
 };
