@@ -2,7 +2,7 @@
 // twice, from two attempts of that handler. Suppose that the batch has a payment, a deposit, and
 // both again. The payment is refused. Its copy would succeed after the deposit, while the dead
 // letter is open. So only one copy is tried.
-import { decidesForCopies, followUpHashOf } from "../dead-letters/follow-ups.ts";
+import { computeFollowUpHash, decidesForCopies } from "../dead-letters/follow-ups.ts";
 import { receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import type { Entry } from "./entry.ts";
@@ -18,7 +18,7 @@ export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
         outcome === undefined || outcome.kind === "refused" || outcome.kind === "invalid",
     );
   const copiesByFollowUp = Map.groupBy(undecided, (entry) =>
-    JSON.stringify([followUpHashOf(entry), messageGroupOf(entry.record)]),
+    JSON.stringify([computeFollowUpHash(entry), messageGroupOf(entry.record)]),
   );
   const skipped = new Map<Entry, Entry>();
   for (const copies of copiesByFollowUp.values()) {

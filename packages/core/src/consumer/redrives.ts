@@ -1,6 +1,6 @@
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { bodiesOf } from "../dead-letters/items.ts";
-import { type RedriveResult, reportResults } from "../dead-letters/resolve.ts";
+import { type RedriveResult, reportRedriveResults } from "../dead-letters/resolve.ts";
 import type { Resolution } from "../dead-letters/row.ts";
 import { type DeadLetterTable, readDeadLetters, readMessages } from "../dead-letters/table.ts";
 import { isReference, originalMessage, readLabel, withLabel } from "../messages/attributes.ts";
@@ -36,7 +36,7 @@ export async function trackRedrives(
     failed.has(record.messageId) ? [] : toRedriveResult(record, result, at),
   );
   try {
-    await reportResults(results, timeLeft, table);
+    await reportRedriveResults(results, timeLeft, table);
     return result;
   } catch {
     // SQS redelivers the whole batch, not only the redrives. On FIFO, it would otherwise delete a

@@ -1,7 +1,7 @@
 // What becomes of an event that is refused: a duplicate after all, a wait, or a dead letter.
 import { errorText } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
-import { followUpHashOf } from "../dead-letters/follow-ups.ts";
+import { computeFollowUpHash } from "../dead-letters/follow-ups.ts";
 import { type DeadLetters, mayHaveDeadLetter } from "../dead-letters/send.ts";
 import { isFifo } from "../messages/message-group.ts";
 import { isOpen, settle } from "../recording/order.ts";
@@ -47,7 +47,7 @@ export async function keepEarlierRefusals(
     // that a subscriber sent) waits too: it could be stored under the id of a resolved dead letter,
     // which would hide it.
     const error = `Dead letters could not be read: ${errorText(cause)}`;
-    const undecided = redelivered.filter((entry) => isOpen(entry) || followUpHashOf(entry));
+    const undecided = redelivered.filter((entry) => isOpen(entry) || computeFollowUpHash(entry));
     settle(undecided, retry("unavailable", error));
   }
 }

@@ -32,7 +32,7 @@ interface Copy {
  *
  * @returns undefined if no handler has sent the message. Also for a redrive, which must be tried.
  */
-export function followUpHashOf({ record, body, occurrence }: Copy): string | undefined {
+export function computeFollowUpHash({ record, body, occurrence }: Copy): string | undefined {
   const hash = getCachedContent(record)?.hash;
   return hash && occurrence !== undefined ? sha256Hex(`${hash} ${occurrence} ${body}`) : hash;
 }
@@ -174,7 +174,7 @@ export async function removeFirstRefusedIds(
 function indexByHash(copies: readonly Copy[]): Map<string, QueueRecord> {
   const firsts = new Map<string, QueueRecord>();
   for (const copy of copies) {
-    const hash = followUpHashOf(copy);
+    const hash = computeFollowUpHash(copy);
     if (hash !== undefined && !firsts.has(hash)) firsts.set(hash, copy.record);
   }
   return firsts;

@@ -60,7 +60,7 @@ function canResolve(
  * As {@link resolveDeadLetters}. If the role may not write the dead-letter table, the results are
  * stored in the Ops table, and the sweeper applies them.
  */
-export async function reportResults(
+export async function reportRedriveResults(
   results: readonly RedriveResult[],
   timeLeft: TimeLeft,
   table: DeadLetterTable,

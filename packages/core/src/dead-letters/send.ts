@@ -16,9 +16,9 @@ import { isDenied } from "../upgrades/old-role.ts";
 import { readFacts } from "../upgrades/stored-errors.ts";
 import { saveCopyIds } from "./copy-ids.ts";
 import {
+  computeFollowUpHash,
   decidesForCopies,
   type FirstRefusedIds,
-  followUpHashOf,
   readFirstRefusedIds,
   removeFirstRefusedIds,
   saveFirstRefusedIds,
@@ -174,7 +174,7 @@ export function createDeadLetters(
         const redriven = await readRedriven(events, timeLeft);
         const firstIds = await readFirstRefusedIds(events, timeLeft, table);
         const ids = events.map((event) =>
-          mayHaveOwnRow(event) || firstIds.has(followUpHashOf(event) ?? "")
+          mayHaveOwnRow(event) || firstIds.has(computeFollowUpHash(event) ?? "")
             ? chooseSharedRow(event, { redriven, firstIds }).id
             : undefined,
         );
@@ -211,14 +211,14 @@ export function createDeadLetters(
 
 /** Whether the event may have a dead letter already. An ordinary first delivery cannot. */
 export const mayHaveDeadLetter = (event: EventInMessage): boolean =>
-  mayHaveOwnRow(event) || followUpHashOf(event) !== undefined;
+  mayHaveOwnRow(event) || computeFollowUpHash(event) !== undefined;
 
 const mayHaveOwnRow = (event: EventInMessage): boolean =>
   receiveCount(event.record) > 1 || findRedrivenWholeId(event) !== undefined;
 
 function toEarlierRefusal(row: DeadLetterRow, event: EventInMessage): EarlierRefusal | undefined {
   if (!belongsTo(row, event))
-    return followUpHashOf(event) && stopsCopies(row) ? "settled" : undefined;
+    return computeFollowUpHash(event) && stopsCopies(row) ? "settled" : undefined;
   if (row.status === "resolved") return "settled";
   const reason = deadLetterReasons.find((knownReason) => knownReason === row.reason);
   const facts = readFacts(row, row.detail);
@@ -293,7 +293,7 @@ interface Known {
 
 /** As {@link rowOf}. All copies of a follow-up have the row of the first one that was refused. */
 function chooseSharedRow(event: EventInMessage, { redriven, firstIds }: Known) {
-  const messageId = firstIds.get(followUpHashOf(event) ?? "");
+  const messageId = firstIds.get(computeFollowUpHash(event) ?? "");
   if (messageId === undefined) return rowOf(event, redriven);
   return rowOf({ ...event, record: { ...event.record, messageId } }, redriven);
 }

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { defineEvent, NotYet } from "@todoke/core";
 import { processBatch } from "@todoke/core/consumer/process";
-import { followUpHashOf } from "@todoke/core/dead-letters/follow-ups";
+import { computeFollowUpHash } from "@todoke/core/dead-letters/follow-ups";
 import { packMessage } from "@todoke/core/dead-letters/items";
 import { closed, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { updateDeadLetters } from "@todoke/core/dead-letters/table";
@@ -66,7 +66,7 @@ test.each([undefined, 2, "unknown"])(
   (depth) => {
     const todoke_caused_by = JSON.stringify({ event_id: "O-1", event_type: "ordered", depth });
     const record = queueRecord("{}", { attributes: { todoke_caused_by } });
-    expect(followUpHashOf({ record, body: "{}" })).toBe(
+    expect(computeFollowUpHash({ record, body: "{}" })).toBe(
       "81a43839e4f1776e79fabceff165599add21b08bec83770f8619432f77626a99",
     );
   },
