@@ -13,7 +13,7 @@ import { type Json, type JsonObject, parseJson } from "../base/json.ts";
 import { asObject } from "../base/object.ts";
 import { isoTime } from "../base/time.ts";
 import type { EventType, ReadPayload, Registry } from "../definition/event.ts";
-import { eventIdFault, toEventId } from "../definition/event-id.ts";
+import { findEventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventContext } from "../definition/options.ts";
 import { definitionErrorText, type Quoting, redact } from "../diagnostics/redact.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
@@ -194,7 +194,7 @@ function identifyRefused(type: EventType, run: Run): IdentifiedEvent | undefined
   const { payload, message } = run.reading;
   try {
     const eventId = run.eventId ?? toEventId(type.uncheckedId?.(payload, message));
-    if (eventIdFault(eventId) !== undefined) return undefined;
+    if (findEventIdFault(eventId) !== undefined) return undefined;
     const { mismatch } = (run.compare ?? createContentComparer(type, run, ""))(new Map(), true);
     return {
       eventId,

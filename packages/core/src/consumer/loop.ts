@@ -3,7 +3,7 @@
 // back.
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
-import { type Guard, hasChanged } from "../definition/guard.ts";
+import { type Guard, hasRowChanged } from "../definition/guard.ts";
 import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
 import {
   before,
@@ -298,7 +298,7 @@ function mayBeMisread(guards: readonly Guard[], earlier: Entry["refusedWith"]): 
   return (
     last === undefined ||
     guards.some((guard) =>
-      last.some(({ rowId, stored }) => rowId === guard.rowId && hasChanged(guard, stored)),
+      last.some(({ rowId, stored }) => rowId === guard.rowId && hasRowChanged(guard, stored)),
     )
   );
 }

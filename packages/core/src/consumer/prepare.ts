@@ -1,8 +1,8 @@
 // From an SQS message to its events: unwrap, find each one's definition, validate it and name it.
 import { escapeForQueue, type Json, parseJson } from "../base/json.ts";
 import type { EventType } from "../definition/event.ts";
-import { eventIdFault, toEventId } from "../definition/event-id.ts";
-import { identityWarnings } from "../definition/identity-warnings.ts";
+import { findEventIdFault, toEventId } from "../definition/event-id.ts";
+import { findIdentityWarnings } from "../definition/identity-warnings.ts";
 import { shareValues } from "../diagnostics/payload-values.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
@@ -187,7 +187,7 @@ function identify(type: EventType, run: Run): Identified | RefusedEvent {
   const read = type.read(payload, message);
   if (read.kind === "invalid") return refuseEvent("schema_failed", read.detail, run);
   const eventId = toEventId(read.eventId);
-  const idFault = eventIdFault(eventId);
+  const idFault = findEventIdFault(eventId);
   if (idFault !== undefined) return refuseEvent("invalid_event_id", idFault, run);
   run.eventId = eventId;
 
@@ -198,7 +198,7 @@ function identify(type: EventType, run: Run): Identified | RefusedEvent {
   run.compare = createContentComparer(type, run, hashed.sha256, identity);
 
   if (run.warn) {
-    for (const warning of identityWarnings(type, run, eventId, identity)) warn(warning);
+    for (const warning of findIdentityWarnings(type, run, eventId, identity)) warn(warning);
   }
   return { ...read, type, eventId, compare: run.compare };
 }

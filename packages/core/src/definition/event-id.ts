@@ -15,7 +15,7 @@ const PLACEHOLDER =
   /undefined|\[object \w+\]|Invalid Date|(?<![a-zA-Z\d])(?:null|NaN)(?![a-zA-Z\d])/;
 
 /** Why the id is refused, if it is. */
-export function eventIdFault(eventId: string): string | undefined {
+export function findEventIdFault(eventId: string): string | undefined {
   if (eventId === "")
     return "eventId() returned no text or integer. Return the producer's id of the event, without async";
   if (["null", "undefined", "NaN", "[object Object]"].includes(eventId)) {
@@ -29,7 +29,7 @@ export function eventIdFault(eventId: string): string | undefined {
   return fault === undefined ? undefined : `The event id ${fault}`;
 }
 
-export function eventIdWarning(eventId: string): Warning | undefined {
+export function findEventIdWarning(eventId: string): Warning | undefined {
   const found = PLACEHOLDER.exec(eventId)?.[0];
   return found ? { code: "placeholder_in_id", found } : undefined;
 }

@@ -12,7 +12,7 @@ import { copyOf } from "../values/copy.ts";
 import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
 import type { NotificationContent } from "./notification.ts";
 import type { EventContext, EventOptions, LoadContext, WithAttempt } from "./options.ts";
-import { isStandardSchema, notStandardSchema } from "./standard-schema.ts";
+import { describeNonStandardSchema, isStandardSchema } from "./standard-schema.ts";
 
 export { type BusinessWrite, unlessSuperseded } from "./business-write.ts";
 export type { EventContext, EventDefinition } from "./options.ts";
@@ -170,7 +170,7 @@ export function defineEvent<
     read(payload, message) {
       // This is checked here, and not when the event is defined, because the consumer must still
       // start and handle its other types.
-      if (!isStandardSchema(schema)) throw new DefinitionFault(notStandardSchema(type));
+      if (!isStandardSchema(schema)) throw new DefinitionFault(describeNonStandardSchema(type));
       const result = schema["~standard"].validate(payload);
       if ("then" in result) {
         result.then(undefined, () => {});

@@ -25,7 +25,7 @@ import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
 import { TABLE_NAME_ADVICE } from "../dynamodb/transaction.ts";
 import type { Guard } from "./guard.ts";
 import { watchRow } from "./schema-names.ts";
-import { isStandardSchema, notStandardSchema } from "./standard-schema.ts";
+import { describeNonStandardSchema, isStandardSchema } from "./standard-schema.ts";
 
 /**
  * Reads a row, strongly consistent. The event commits only if the row is still the same, or still
@@ -264,7 +264,7 @@ function toTableRequest(
   warn: Warn,
 ): Request {
   if (!isJsonObject(key) || !schema) throw new DefinitionFault(USAGE);
-  if (!isStandardSchema(schema)) throw new DefinitionFault(notStandardSchema("get()"));
+  if (!isStandardSchema(schema)) throw new DefinitionFault(describeNonStandardSchema("get()"));
   const { wrapNumbers = false } = options ?? {};
   // The options are spread, so that a list or a text in their place also has keys, and gets a
   // warning.

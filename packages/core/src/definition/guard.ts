@@ -149,7 +149,7 @@ function parenthesize(condition: string): string {
 }
 
 /** Whether the guard fails for this row. Undefined means that there is no row. */
-export function hasChanged(guard: Guard, current: Item | undefined): boolean {
+export function hasRowChanged(guard: Guard, current: Item | undefined): boolean {
   // Sets become Sets, whose order does not count. Numbers keep all their digits.
   const toComparable = (item: Item | undefined, name: string) => {
     const value = attributeOf(item, name);

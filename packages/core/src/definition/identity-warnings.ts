@@ -4,10 +4,10 @@ import { waitOneMillisecond } from "../hooks/pause.ts";
 import type { Reading } from "../messages/message.ts";
 import { kindOf, opaqueName, partialLoss } from "../values/plain-data.ts";
 import type { EventType, Registry } from "./event.ts";
-import { eventIdWarning } from "./event-id.ts";
+import { findEventIdWarning } from "./event-id.ts";
 
 /** Finds signs that a definition takes new events for duplicates, or duplicates for new events. */
-export function identityWarnings(
+export function findIdentityWarnings(
   type: EventType,
   { registry, reading }: { readonly registry: Registry; readonly reading: Reading },
   eventId: string,
@@ -17,7 +17,7 @@ export function identityWarnings(
   const isUnstable = isWorthTesting(type, registry) && hasUnstableId(type, reading);
   if (isUnstable) stableTypes.get(registry)?.set(type, false);
   const warnings: (Warning | undefined)[] = [
-    eventIdWarning(eventId),
+    findEventIdWarning(eventId),
     identityWarning,
     isUnstable ? { code: "unstable_id" } : undefined,
   ];

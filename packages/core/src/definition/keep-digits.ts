@@ -6,7 +6,7 @@ import { normalizeNumber } from "../base/decimal.ts";
 import { type Item, isExact, toNumber, toPlain } from "../dynamodb/attribute-value.ts";
 import type { GuardedWrite } from "./guard.ts";
 
-export function keepDigits(write: GuardedWrite): GuardedWrite {
+export function keepStoredDigits(write: GuardedWrite): GuardedWrite {
   const rounded = write.guard?.rounded ?? {};
   if (Object.keys(rounded).length === 0) return write;
   const { Put, Update } = write.item;

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { readMergeable } from "./mergeable.ts";
+import { parseMergeable } from "./mergeable.ts";
 import { toWrite } from "./write.ts";
 
 /** Each value that the expression names is 1, unless it is given. */
@@ -7,7 +7,7 @@ function read(UpdateExpression: string, values: object = {}, ConditionExpression
   const named = (UpdateExpression.match(/:\w+/g) ?? []).map((name) => [name, 1]);
   const ExpressionAttributeValues = { ...Object.fromEntries(named), ...values };
   const update = { UpdateExpression, ConditionExpression, ExpressionAttributeValues };
-  const result = readMergeable(toWrite({ TableName: "T", Key: { id: "a" }, ...update }));
+  const result = parseMergeable(toWrite({ TableName: "T", Key: { id: "a" }, ...update }));
   return typeof result === "string" ? result : result.operands.map(({ keep }) => keep).join(" ");
 }
 

@@ -55,7 +55,7 @@ const CLAUSES: readonly { readonly form: RegExp; readonly keeps: readonly Operan
 const EXISTS = /^attribute_exists \( #?\w+ \)( AND attribute_exists \( #?\w+ \))*$/;
 
 /** @returns how the write is merged, or why it cannot be, as the end of a warning */
-export function readMergeable({ item: { Update }, guard }: GuardedWrite): Mergeable | string {
+export function parseMergeable({ item: { Update }, guard }: GuardedWrite): Mergeable | string {
   if (Update === undefined) return "it is not an update";
   if (guard) return "load() has read its row";
   const { ExpressionAttributeValues: values = {}, UpdateExpression = "", ...fields } = Update;

@@ -4,8 +4,8 @@ import { daysToSeconds, limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { type BusinessWrite, isMarkedMergeable } from "../definition/business-write.ts";
 import { type Guard, type GuardedWrite, withGuards } from "../definition/guard.ts";
-import { keepDigits } from "../definition/keep-digits.ts";
-import { type Mergeable, readMergeable } from "../definition/mergeable.ts";
+import { keepStoredDigits } from "../definition/keep-digits.ts";
+import { type Mergeable, parseMergeable } from "../definition/mergeable.ts";
 import { fromBusinessWrite, toWrite, type Write } from "../definition/write.ts";
 import type { Quoting } from "../diagnostics/redact.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
@@ -63,7 +63,7 @@ export function planWrites(
   if (appWrites.some((write) => isKeyedByTime(write, row))) warn({ code: "keyed_by_time" });
   const mergeableFlags = businessWrites.map(isMarkedMergeable);
   const guardedWrites = withGuards(appWrites, guards)
-    .map(keepDigits)
+    .map(keepStoredDigits)
     .map((write, index) => (mergeableFlags[index] ? withMergeable(write, index, warn) : write));
   const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
   const wrote = guardedWrites.flatMap(({ table, key, item }) =>
@@ -94,7 +94,7 @@ export function planWrites(
 }
 
 function withMergeable(write: GuardedWrite, index: number, warn: Warn): PlannedWrite {
-  const mergeable = readMergeable(write);
+  const mergeable = parseMergeable(write);
   if (typeof mergeable !== "string") return { ...write, mergeable };
   const name = `Write number ${index + 1} (table ${write.table})`;
   warn({ code: "not_mergeable", write: name, why: mergeable });

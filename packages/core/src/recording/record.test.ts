@@ -6,7 +6,7 @@ import {
   type TransactWriteItemsInput,
 } from "@aws-sdk/client-dynamodb";
 import { expect, test } from "vitest";
-import { readMergeable } from "../definition/mergeable.ts";
+import { parseMergeable } from "../definition/mergeable.ts";
 import { toWrite } from "../definition/write.ts";
 import { next, toSlot } from "./order.ts";
 import type { PreparedEvent } from "./prepared-event.ts";
@@ -205,7 +205,7 @@ function adding(eventId: string, changes: Changes = {}): PreparedEvent {
     UpdateExpression: "ADD yen :yen",
     ExpressionAttributeValues: { ":yen": 1 },
   });
-  const mergeable = readMergeable(write);
+  const mergeable = parseMergeable(write);
   if (typeof mergeable === "string") throw new Error(mergeable);
   const plain = event(eventId, { rows: [], ...changes });
   return { ...plain, writes: [...plain.writes, { ...write, mergeable }] };

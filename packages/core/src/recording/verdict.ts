@@ -2,7 +2,7 @@
 // that are stored under its id. A guard is a condition that a row which `load()` has read is
 // unchanged.
 import { isDeepStrictEqual } from "node:util";
-import { hasChanged } from "../definition/guard.ts";
+import { hasRowChanged } from "../definition/guard.ts";
 import type { Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
@@ -114,7 +114,7 @@ function checkGuards({ writes }: PlannedEvent, reasons: readonly Reason[]): Verd
     if (guard === undefined || reason?.kind !== "condition-failed") continue;
     // A joined write has one condition: the app's own AND the guard. DynamoDB does not say which
     // half failed, so the row that it returns is compared with the one that load() has read.
-    if (!guard.isJoined || hasChanged(guard, reason.item)) return ROW_CHANGED;
+    if (!guard.isJoined || hasRowChanged(guard, reason.item)) return ROW_CHANGED;
   }
   return unchecked;
 }

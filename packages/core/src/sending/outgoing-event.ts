@@ -9,9 +9,9 @@ import { asObject } from "../base/object.ts";
 import { findQuotedPieces, markAsOwnError } from "../base/quoting.ts";
 import { printable, textFault } from "../base/text.ts";
 import { defineEvent, type EventType } from "../definition/event.ts";
-import { eventIdFault, toEventId } from "../definition/event-id.ts";
+import { findEventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventOptions } from "../definition/options.ts";
-import { isStandardSchema, notStandardSchema } from "../definition/standard-schema.ts";
+import { describeNonStandardSchema, isStandardSchema } from "../definition/standard-schema.ts";
 import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
@@ -178,7 +178,8 @@ function toDefinition(definitionOrShape: unknown): EventType {
   // Only a result of defineEvent() has `read`.
   if (typeof read === "function") return definitionOrShape as EventType;
   if (typeof type === "string" && schema && typeof eventId === "function") {
-    if (!isStandardSchema(schema)) throw markAsOwnError(new SendRefused(notStandardSchema(type)));
+    if (!isStandardSchema(schema))
+      throw markAsOwnError(new SendRefused(describeNonStandardSchema(type)));
     // The signature of send() has the types of these functions, which no check can see.
     return defineEvent({ type, schema, eventId, identity } as Parameters<typeof defineEvent>[0]);
   }
@@ -235,7 +236,7 @@ function toOutgoingEvent<Payload>(
       read.detail,
     );
   const eventId = toEventId(read.eventId);
-  const idFault = eventIdFault(eventId);
+  const idFault = findEventIdFault(eventId);
   if (idFault !== undefined) {
     throw markAsOwnError(
       new SendRefused(

@@ -1,7 +1,7 @@
 // Turns the file that a user gives to `todoke mark-applied` into event ids. If an id is wrong, the
 // real event is not marked, and is applied a second time. So a value that may be damaged is
 // refused, and never repaired.
-import { eventIdFault } from "@todoke/core/definition/event-id";
+import { findEventIdFault } from "@todoke/core/definition/event-id";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { type Cell, Doubt, LineFault, quoted } from "./cell.ts";
 import { cellsOfJson } from "./json.ts";
@@ -96,7 +96,7 @@ function toId({ line, text }: Cell, { prefix = "", exact }: ListOptions): string
   if (doubt !== undefined) {
     throw new Doubt(line, `${quoted(value)} ${doubt}. If it is the id, add --exact`);
   }
-  const fault = eventIdFault(value) ?? eventIdFault(prefix + value);
+  const fault = findEventIdFault(value) ?? findEventIdFault(prefix + value);
   if (fault !== undefined) throw new LineFault(line, `${quoted(value)} is not valid. ${fault}`);
   return prefix + value;
 }
