@@ -1,5 +1,5 @@
 import { WORKING_DRIVER } from "@todoke/core/diagnostics/warning-table";
-import { warningText } from "@todoke/core/diagnostics/warnings";
+import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { PRISMA_8_RECIPE } from "./prisma-8.ts";
 
 /**
@@ -20,7 +20,7 @@ export const mistakes = {
     "The function has ended its transaction itself, so some of its rows may be committed. " +
     "Check them before you redrive this event. Remove COMMIT and ROLLBACK from the function",
   late: "The transaction has ended. Await every query",
-  outside: warningText({ code: "sql_outside_transaction" }),
+  outside: formatWarning({ code: "sql_outside_transaction" }),
   blocked:
     "The function waits, but not for `tx`. It probably uses `db` instead of `tx` and waits for a " +
     "second connection. Use `tx` for every query, and check whether that query has written a row",

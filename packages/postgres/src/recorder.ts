@@ -7,7 +7,7 @@ import { parseThrownFacts } from "@todoke/core/base/error-facts";
 import { assertNotReturned, NotYet, RetryAfter } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
 import { backoffMilliseconds, type TimeLeft } from "@todoke/core/base/time";
-import { unknownOptionsOfError } from "@todoke/core/diagnostics/unknown-options";
+import { findUnknownErrorOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { getItems } from "@todoke/core/dynamodb/get-items";
 import { receiptKey } from "@todoke/core/inbox/receipt";
@@ -222,7 +222,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         return settleSlot(createPostgresRetry(failure.error));
       case "refused": {
         const { reason, error } = failure;
-        for (const warning of unknownOptionsOfError(error)) sql.warn(warning);
+        for (const warning of findUnknownErrorOptions(error)) sql.warn(warning);
         if (error instanceof NotYet) {
           const { waitSeconds } = error;
           return settleSlot({

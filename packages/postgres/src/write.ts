@@ -1,7 +1,7 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { BusinessWrite } from "@todoke/core/definition/event";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { type Call, unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import { type Call, findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { noteTransactionBuilt, watchAwait } from "@todoke/core/hooks/unused-transactions";
 import { currentCaller } from "./attempt.ts";
 import { type Database, ISOLATION_LEVELS, type IsolationLevel } from "./database.ts";
@@ -59,7 +59,7 @@ export function sqlWrite<Result>(
     database,
     writeRows,
     isolationLevel,
-    warnings: options && unknownOptions({ name: "transaction", callee }, options, OPTIONS),
+    warnings: options && findUnknownOptions({ name: "transaction", callee }, options, OPTIONS),
     endingWith: (error) => ({
       ...write,
       async writeRows(tx: never) {

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { defineEvent, type EventType, NotYet, RetryAfter } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
-import { warningText } from "@todoke/core/diagnostics/warnings";
+import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { block } from "@todoke/testing/manual";
 import { queueRecord } from "@todoke/testing/queue-record";
@@ -71,7 +71,7 @@ function consumer(event: EventType, host: object = {}) {
     ...world.inbox,
     ...host,
     registry: createRegistry([event]),
-    warn: (warning) => warnings.push(warningText(warning)),
+    warn: (warning) => warnings.push(formatWarning(warning)),
   });
   const deliver = async (...ids: string[]) => {
     const records = ids.map((id) => queueRecord({ type: "t", id }, { messageId: randomUUID() }));

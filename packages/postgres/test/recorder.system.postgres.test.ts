@@ -1,7 +1,7 @@
 import { GiveUp, NotYet, RetryAfter, WriteRefused } from "@todoke/core/base/errors";
 import { processBatch } from "@todoke/core/consumer/process";
 import { mergeable } from "@todoke/core/definition/business-write";
-import { warningText } from "@todoke/core/diagnostics/warnings";
+import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { currentHandlerRun } from "@todoke/core/sending/follow-up";
@@ -520,7 +520,7 @@ describe("a subscriber's once()", () => {
       name,
       recorder,
       clock: Date.now,
-      warn: (warning) => warned.push(warningText(warning)),
+      warn: (warning) => warned.push(formatWarning(warning)),
     });
   }
   const pay: NoticeHandler = (_, { once }) => once(client.pay(invoice()));

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import type { Outcome } from "@todoke/core/consumer/result";
 import { createRegistry, type EventType } from "@todoke/core/definition/event";
-import { warningText } from "@todoke/core/diagnostics/warnings";
+import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { now } from "./domain.ts";
 import { queueRecord, type RecordOptions } from "./queue-record.ts";
@@ -35,7 +35,7 @@ export async function startLoadWorld(options: WorldOptions = {}) {
       sleep: async (pause) => {
         slept += pause;
       },
-      warn: (warning) => warnings.push(warningText(warning)),
+      warn: (warning) => warnings.push(formatWarning(warning)),
     });
     /** A payload without `type` is for the first definition. */
     async function deliver(payloads: readonly object[], options: RecordOptions = {}) {

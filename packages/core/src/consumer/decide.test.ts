@@ -5,7 +5,7 @@ import * as z from "zod";
 import { type App, eventOf, resultsOf } from "../../test/receive.ts";
 import { NotYet } from "../base/errors.ts";
 import { unlessSuperseded } from "../definition/business-write.ts";
-import { createWarnings, warningText } from "../diagnostics/warnings.ts";
+import { createWarnings, formatWarning } from "../diagnostics/warnings.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 
 const event = { type: "t", data: { n: 1 } };
@@ -180,7 +180,10 @@ describe("warnings", () => {
   test("split() deletes a message of a registered type", () => {
     const warnings: string[] = [];
     expect(
-      resultsOf({ split: () => [], warn: (warning) => warnings.push(warningText(warning)) }, event),
+      resultsOf(
+        { split: () => [], warn: (warning) => warnings.push(formatWarning(warning)) },
+        event,
+      ),
     ).toEqual(["ignored"]);
     expect(warnings).toEqual([expect.stringContaining("empty array")]);
   });

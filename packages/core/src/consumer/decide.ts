@@ -14,7 +14,7 @@ import {
 } from "../definition/notification.ts";
 import type { EventContext } from "../definition/options.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
-import { unknownOptionsOfError } from "../diagnostics/unknown-options.ts";
+import { findUnknownErrorOptions } from "../diagnostics/unknown-options.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
 import { keepCatching } from "../hooks/background-errors.ts";
 import { watchPromises } from "../hooks/promises.ts";
@@ -94,7 +94,7 @@ async function loadAndDecide(
     return toDecision(await fitTopic(content, run.sizeLimit));
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
-    for (const warning of unknownOptionsOfError(cause)) createEventWarner(run)(warning);
+    for (const warning of findUnknownErrorOptions(cause)) createEventWarner(run)(warning);
     if (!run.watchesMessage || !failedOnProxy(cause))
       return toDecision(classifyLoadError(error, cause, run));
     const unwatched = { ...run, watchesMessage: false };

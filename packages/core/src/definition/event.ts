@@ -3,7 +3,11 @@ import { DefinitionFault, errorText } from "../base/errors.ts";
 import type { AllowUndefined, InCall } from "../base/in-call.ts";
 import type { Json } from "../base/json.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
-import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
+import {
+  findUnknownNames,
+  type KnownNames,
+  withNearestNames,
+} from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import type { Decode } from "../messages/decode.ts";
 import type { Message, Split } from "../messages/message.ts";
@@ -148,7 +152,7 @@ export function defineEvent<
     keepForever = false,
     aliases,
   } = definition;
-  const unknownKeys = unknownNames(definition, DEFINITION_KEYS).map((key) =>
+  const unknownKeys = findUnknownNames(definition, DEFINITION_KEYS).map((key) =>
     withNearestNames([key], DEFINITION_KEYS),
   );
   const misspelledWrite = write

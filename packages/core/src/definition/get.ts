@@ -9,7 +9,11 @@ import type { Json } from "../base/json.ts";
 import { isJsonObject } from "../base/json.ts";
 import { markAsOwnError } from "../base/quoting.ts";
 import { describeIssues } from "../diagnostics/redact.ts";
-import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
+import {
+  findUnknownNames,
+  type KnownNames,
+  withNearestNames,
+} from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import {
   type Item,
@@ -268,7 +272,7 @@ function toTableRequest(
   const { wrapNumbers = false } = options ?? {};
   // The options are spread, so that a list or a text in their place also has keys, and gets a
   // warning.
-  for (const name of unknownNames({ ...options }, OPTIONS))
+  for (const name of findUnknownNames({ ...options }, OPTIONS))
     warn({ code: "unknown_get_option", name: withNearestNames([name], OPTIONS) });
   return {
     table,

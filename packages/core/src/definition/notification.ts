@@ -4,7 +4,11 @@ import { DefinitionFault, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { codePoint, lineFault, textFault, utf8Bytes } from "../base/text.ts";
 import type { Quoting } from "../diagnostics/redact.ts";
-import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
+import {
+  findUnknownNames,
+  type KnownNames,
+  withNearestNames,
+} from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES } from "../messages/attributes.ts";
 import { DEPTH_ATTRIBUTE, type Depth, FIRST } from "../messages/depth.ts";
@@ -67,7 +71,7 @@ export function buildNotification(
     warn?.({ code: "notify_returned_no_object" });
   } else assertHasFields(content, "its result");
   const { subject, body, attributes } = content;
-  const unknownKeys = unknownNames(content, CONTENT_KEYS);
+  const unknownKeys = findUnknownNames(content, CONTENT_KEYS);
   if (unknownKeys.length > 0) {
     warn?.({
       code: "unknown_notification_keys",

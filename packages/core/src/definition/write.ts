@@ -3,7 +3,7 @@ import type { TransactWriteItem, Update } from "@aws-sdk/client-dynamodb";
 import { DefinitionFault } from "../base/errors.ts";
 import { isJsonObject } from "../base/json.ts";
 import { markAsOwnError } from "../base/quoting.ts";
-import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
+import { formatWarning, type Warn, type Warning } from "../diagnostics/warnings.ts";
 import {
   faultAt,
   type Item,
@@ -117,7 +117,7 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
     const unknownField: Warning = { code: "unknown_write_field", action, table, field };
     // An item such as `{ Put: … }` is refused. Released versions accept an app's own params() with
     // such a field, so those only get a warning.
-    if (isItem) throw markAsOwnError(new DefinitionFault(warningText(unknownField)), field);
+    if (isItem) throw markAsOwnError(new DefinitionFault(formatWarning(unknownField)), field);
     warn?.(unknownField);
   }
   const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);
@@ -132,11 +132,11 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
   const marshalled: Warning = { code: "marshalled_values", action, table };
   // The app has written { S: "a" } where "a" belongs. In a key or a whole item that is always a
   // mistake, because a key is never a map. An expression's value may really be such a map.
-  if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(warningText(marshalled));
+  if (isMarshalled(params.Item ?? params.Key)) throw new DefinitionFault(formatWarning(marshalled));
   if (!isMarshalled(params.ExpressionAttributeValues)) return;
   // With marshalled values the condition would always fail. In unlessSuperseded(), each event would
   // then get a receipt as superseded, and could not be applied after the fix.
-  if (params[SUPERSEDABLE]) throw new DefinitionFault(warningText(marshalled));
+  if (params[SUPERSEDABLE]) throw new DefinitionFault(formatWarning(marshalled));
   warn?.(marshalled);
 }
 

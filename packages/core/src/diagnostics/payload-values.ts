@@ -83,7 +83,7 @@ const COMMON_WORDS: ReadonlySet<string> = new Set(
 const isPersonalKey = (key: string): boolean => /.@./.test(key);
 
 /** A field's name, as an error or a warning may show it. */
-export const shownKey = (key: string): string => (isPersonalKey(key) ? "…" : key);
+export const redactKey = (key: string): string => (isPersonalKey(key) ? "…" : key);
 
 /**
  * All strings and numbers. Not recursive, because JSON can be nested deeper than the stack.

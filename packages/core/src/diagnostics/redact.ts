@@ -12,7 +12,7 @@ import {
 import { isJsonObject, type Json } from "../base/json.ts";
 import { findQuotedPieces } from "../base/quoting.ts";
 import { printable } from "../base/text.ts";
-import { shareValues, shownKey, withoutPayload } from "./payload-values.ts";
+import { redactKey, shareValues, withoutPayload } from "./payload-values.ts";
 import { sourceLocation } from "./source-location.ts";
 
 /**
@@ -145,7 +145,7 @@ function getUnionOptions(issue: UnionIssue): readonly (readonly Issue[])[] {
  */
 function describeIssue(issue: Issue, payload: Json, values: Json): string {
   const path = (issue.path ?? []).map((part) => (typeof part === "object" ? part.key : part));
-  const names = path.map(String).map(shownKey);
+  const names = path.map(String).map(redactKey);
   const place = path.length === 0 ? "the payload" : names.join(".");
   const code = "code" in issue ? String(issue.code) : "";
   if (code === "invalid_type" && "expected" in issue) {

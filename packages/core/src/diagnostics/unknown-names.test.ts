@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { nearestName, unknownNames, withNearestNames } from "./unknown-names.ts";
+import { findNearestName, findUnknownNames, withNearestNames } from "./unknown-names.ts";
 
 const known = ["fifo", "onCall", "maxAttempts", "maximumConcurrency", "delaySeconds", "to", "tx"];
 
@@ -15,12 +15,13 @@ test.each([
   ["colour", undefined],
   ["id", undefined],
 ])("the nearest name of %s is %s", (name, nearest) => {
-  expect(nearestName(name, known)).toBe(nearest);
+  expect(findNearestName(name, known)).toBe(nearest);
 });
 
 test("a name of Object's prototype is not known, and only objects have names", () => {
-  expect(unknownNames({ fifo: 1, constructor: 1 }, { fifo: true })).toEqual(["constructor"]);
-  for (const given of [undefined, null, "text", ["a"]]) expect(unknownNames(given, {})).toEqual([]);
+  expect(findUnknownNames({ fifo: 1, constructor: 1 }, { fifo: true })).toEqual(["constructor"]);
+  for (const given of [undefined, null, "text", ["a"]])
+    expect(findUnknownNames(given, {})).toEqual([]);
 });
 
 test("a list has each name, with its nearest one", () => {

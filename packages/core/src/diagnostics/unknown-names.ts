@@ -10,7 +10,7 @@ import { printable } from "../base/text.ts";
 export type KnownNames<Type> = { readonly [Name in keyof Required<Type>]: true };
 
 /** @returns the known name that a typing error could have turned into `name`, if there is one */
-export function nearestName(name: string, known: readonly string[]): string | undefined {
+export function findNearestName(name: string, known: readonly string[]): string | undefined {
   const typed = name.toLowerCase();
   const near = known.flatMap((knownName) => {
     const other = knownName.toLowerCase();
@@ -25,7 +25,7 @@ export function nearestName(name: string, known: readonly string[]): string | un
 }
 
 /** The names in `options` that `known` lacks. A value that is not an object has none. */
-export const unknownNames = (options: unknown, known: object): string[] =>
+export const findUnknownNames = (options: unknown, known: object): string[] =>
   typeof options === "object" && options !== null && !Array.isArray(options)
     ? Object.keys(options).filter((name) => !Object.hasOwn(known, name))
     : [];
@@ -33,7 +33,7 @@ export const unknownNames = (options: unknown, known: object): string[] =>
 /** For a warning: `fifi (did you mean fifo?), colour`. */
 export function withNearestNames(names: readonly string[], known: object): string {
   const described = names.map((name) => {
-    const nearest = nearestName(name, Object.keys(known));
+    const nearest = findNearestName(name, Object.keys(known));
     return `${printable(name, 60)}${nearest === undefined ? "" : ` (did you mean ${nearest}?)`}`;
   });
   return printable(described.join(", "), 300);

@@ -1,7 +1,7 @@
 // Warnings for options that a public function or error does not know, with the place of the app's
 // call.
 import { NotYet, optionsOfErrors, WriteRefused } from "../base/errors.ts";
-import { type KnownNames, unknownNames, withNearestNames } from "./unknown-names.ts";
+import { findUnknownNames, type KnownNames, withNearestNames } from "./unknown-names.ts";
 import type { Warning } from "./warnings.ts";
 
 /** A public function that takes options. */
@@ -13,7 +13,7 @@ export interface Call {
 }
 
 /** An error whose stack starts at the app's call of `callee`. It is never thrown. */
-export function callSiteOf(callee: Call["callee"]): Error {
+export function captureCallSite(callee: Call["callee"]): Error {
   const site = new Error();
   Error.captureStackTrace(site, callee);
   return site;
@@ -25,13 +25,13 @@ export function callSiteOf(callee: Call["callee"]): Error {
  * @param names the options that have no effect, if not all that `known` lacks
  * @returns one warning, or none
  */
-export function unknownOptions(
+export function findUnknownOptions(
   { name, callee }: Call,
   options: unknown,
   known: object,
-  names: readonly string[] = unknownNames(options, known),
+  names: readonly string[] = findUnknownNames(options, known),
 ): Warning[] {
-  return names.length === 0 ? [] : [createWarning(name, names, known, callSiteOf(callee))];
+  return names.length === 0 ? [] : [createWarning(name, names, known, captureCallSite(callee))];
 }
 
 const createWarning = (
@@ -53,9 +53,9 @@ const WRITE_REFUSED = { isFinal: true, reason: true, cause: true } satisfies Kno
  * Checks the options of a `NotYet` or a `WriteRefused` that the app has thrown. Their constructors
  * cannot warn, because they have no logger.
  */
-export function unknownOptionsOfError(error: unknown): Warning[] {
+export function findUnknownErrorOptions(error: unknown): Warning[] {
   if (!(error instanceof NotYet || error instanceof WriteRefused)) return [];
   const known = error instanceof NotYet ? NOT_YET : WRITE_REFUSED;
-  const names = unknownNames(optionsOfErrors.get(error), known);
+  const names = findUnknownNames(optionsOfErrors.get(error), known);
   return names.length === 0 ? [] : [createWarning(error.name, names, known, error)];
 }

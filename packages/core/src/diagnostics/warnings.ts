@@ -24,7 +24,7 @@ type PartsOf<Code extends WarningCode> = (typeof WARNING_TEXTS)[Code] extends (
 /** Reports code that is suspicious but may be intended. */
 export type Warn = (warning: Warning) => void;
 
-export function warningText(warning: Warning): string {
+export function formatWarning(warning: Warning): string {
   // The type `Warning` pairs each code with the parts that its text needs.
   return WARNING_TEXTS[warning.code](warning as never);
 }
@@ -54,18 +54,18 @@ const MAX_WARNINGS_PER_TYPE = 20;
 export function createWarnings(report: (warning: ReportedWarning) => void): Warnings {
   const byType = new Map<string, Set<string>>();
   return (warning, source) => {
-    const text = warningText(warning);
+    const text = formatWarning(warning);
     const key = `${warning.code} ${source?.type}`;
     const seen = byType.get(key) ?? new Set();
     if (seen.has(text) || seen.size >= MAX_WARNINGS_PER_TYPE) return;
     byType.set(key, seen.add(text));
     const start = source?.type === undefined ? "" : `${source.type}: `;
-    report({ code: warning.code, text: start + text + locationOf(warning, source) });
+    report({ code: warning.code, text: start + text + formatWarningLocation(warning, source) });
   };
 }
 
 /** @returns ` (at FILE:LINE)`, or "" if that is unknown */
-export function locationOf(warning: Warning, source: WarningSource | undefined): string {
+export function formatWarningLocation(warning: Warning, source: WarningSource | undefined): string {
   const location = sourceLocation(warning.calledAt ?? source?.definedAt);
   return location ? ` (at ${location})` : "";
 }

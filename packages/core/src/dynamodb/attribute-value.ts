@@ -7,7 +7,7 @@ import { limits } from "../base/limits.ts";
 import { asObject } from "../base/object.ts";
 import { markAsOwnError } from "../base/quoting.ts";
 import { utf8Bytes } from "../base/text.ts";
-import { shownKey } from "../diagnostics/payload-values.ts";
+import { redactKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { checkOwnFields, classOf, isReadAsBigint, kindOf } from "../values/plain-data.ts";
 
@@ -28,7 +28,7 @@ export function toItem(values: object, place: string, warn?: Warn, depth = 0): I
   return Object.fromEntries(
     Object.entries(values)
       .filter(([, value]) => value !== undefined)
-      .map(([name, value]) => [name, toValue(value, `${place}.${shownKey(name)}`, warn, depth)]),
+      .map(([name, value]) => [name, toValue(value, `${place}.${redactKey(name)}`, warn, depth)]),
   );
 }
 

@@ -12,7 +12,11 @@ import { defineEvent, type EventType } from "../definition/event.ts";
 import { findEventIdFault, toEventId } from "../definition/event-id.ts";
 import type { EventOptions } from "../definition/options.ts";
 import { describeNonStandardSchema, isStandardSchema } from "../definition/standard-schema.ts";
-import { type KnownNames, unknownNames, withNearestNames } from "../diagnostics/unknown-names.ts";
+import {
+  findUnknownNames,
+  type KnownNames,
+  withNearestNames,
+} from "../diagnostics/unknown-names.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
@@ -138,7 +142,7 @@ export function toOutgoingEvents<Payload, Output>(
 ): OutgoingEvent[] {
   const definition = toDefinition(definitionOrShape);
   // The copy also has keys if a list or a text stands in place of the options.
-  const unknownOptions = unknownNames({ ...options }, OPTIONS);
+  const unknownOptions = findUnknownNames({ ...options }, OPTIONS);
   if (unknownOptions.length > 0) {
     warn?.({ code: "unknown_send_options", names: withNearestNames(unknownOptions, OPTIONS) });
   }

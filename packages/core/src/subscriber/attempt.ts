@@ -4,7 +4,7 @@ import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../base/errors.ts";
 import { markAsOwnError } from "../base/quoting.ts";
-import { type Warn, type Warning, warningText } from "../diagnostics/warnings.ts";
+import { formatWarning, type Warn, type Warning } from "../diagnostics/warnings.ts";
 import { isInsideRemember } from "../hooks/inside-remember.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
 import type { NotificationClaim } from "./claim.ts";
@@ -273,7 +273,7 @@ export class Attempt {
 
   #forbid(warning: Warning): never {
     this.warn(warning);
-    throw markAsOwnError(new StepForbidden(warningText(warning)));
+    throw markAsOwnError(new StepForbidden(formatWarning(warning)));
   }
 
   /** Waits in a loop, because the end of one step can start another. */

@@ -11,7 +11,7 @@ import {
   type WriteInput,
 } from "../definition/business-write.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
-import { type Warning, warningText } from "../diagnostics/warnings.ts";
+import { formatWarning, type Warning } from "../diagnostics/warnings.ts";
 import { isOpen, needsSql, type Slot, type SlotOutcome, toSlot } from "../recording/order.ts";
 import { type Refused, retry } from "../recording/outcome.ts";
 import { type PlanOptions, repeatedRowRefusal } from "../recording/plan.ts";
@@ -182,7 +182,7 @@ export function createOnce(
             ? { code: "once_repeated" }
             : { code: "once_taken_over" };
         warn(warning);
-        throw markAsOwnError(new OnceInterrupted(retry("unavailable", warningText(warning))));
+        throw markAsOwnError(new OnceInterrupted(retry("unavailable", formatWarning(warning))));
       }
       case "given-back": {
         const error = outcome.thrown?.error;

@@ -7,11 +7,11 @@ import { isoTime, type TimeLeft } from "../base/time.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { LOST_WORK } from "../diagnostics/warning-table.ts";
 import {
-  locationOf,
+  formatWarning,
+  formatWarningLocation,
   type Warning,
   type WarningSource,
   type Warnings,
-  warningText,
 } from "../diagnostics/warnings.ts";
 import { kinds } from "../ops/kinds.ts";
 import { addWarnings, ID_BYTES, MOST_IDS, type NewWarnings } from "./lost-work-row.ts";
@@ -143,7 +143,7 @@ function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarning
   return {
     code,
     parts: Object.fromEntries(parts),
-    text: printable(warningText(shown).trim() + locationOf(warning, source), 500),
+    text: printable(formatWarning(shown).trim() + formatWarningLocation(warning, source), 500),
     error: error && printable(error, 500),
     subscriber,
     event_type: source.type && typeLabel(source.type),

@@ -2,7 +2,7 @@
 import { types } from "node:util";
 import { type JsonEntry, stringifyJson } from "../base/json.ts";
 import { printable } from "../base/text.ts";
-import { shownKey } from "../diagnostics/payload-values.ts";
+import { redactKey } from "../diagnostics/payload-values.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
 import { checkOwnFields, kindOf } from "./plain-data.ts";
 
@@ -41,7 +41,7 @@ export const toJsonText = (
  */
 function describePlace({ key, isElement }: JsonEntry, name: string): string {
   if (isElement) return `An element of an array in ${name}`;
-  return key === "" ? name : `"${printable(shownKey(key), 50)}" in ${name}`;
+  return key === "" ? name : `"${printable(redactKey(key), 50)}" in ${name}`;
 }
 
 const findChange: ChangeOf = ({ value, original, isElement }) => {

@@ -7,7 +7,7 @@ import { defineEvent } from "../definition/event.ts";
 import { createGetter } from "../definition/get.ts";
 import { buildNotification } from "../definition/notification.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
-import { type Warn, warningText } from "../diagnostics/warnings.ts";
+import { formatWarning, type Warn } from "../diagnostics/warnings.ts";
 import { toUnrounded } from "../dynamodb/attribute-value.ts";
 import { payloadOf, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import { Attempt } from "../subscriber/attempt.ts";
@@ -192,7 +192,7 @@ describe.each(boundaries)("%s", (_, cross, forms) => {
   async function tryValue(value: unknown) {
     const told: string[] = [];
     try {
-      const arrived = await cross(value, (warning) => told.push(warningText(warning)));
+      const arrived = await cross(value, (warning) => told.push(formatWarning(warning)));
       return {
         told,
         isUnchanged: isDeepStrictEqual(observe(arrived, forms), observe(value, forms)),
@@ -223,9 +223,9 @@ describe.each(boundaries)("%s", (_, cross, forms) => {
 test("a long list uses up only one warning", () => {
   const warnings = new Set<string>();
   const parcels = [new Parcel(1), new Parcel(2)];
-  store(parcels, (warning) => warnings.add(warningText(warning)));
+  store(parcels, (warning) => warnings.add(formatWarning(warning)));
   toOutgoingEvents(event, { id: "1", parcels }, {}, (warning) =>
-    warnings.add(warningText(warning)),
+    warnings.add(formatWarning(warning)),
   );
   expect([...warnings]).toEqual([
     expect.stringMatching(/^Scales\.value\[\] is an instance of Parcel\./),
@@ -235,7 +235,7 @@ test("a long list uses up only one warning", () => {
 
 test("a body, attributes and a whole row that are instances get a warning", () => {
   const warnings: string[] = [];
-  const warn: Warn = (warning) => warnings.push(warningText(warning).replace(/\..*/, ""));
+  const warn: Warn = (warning) => warnings.push(formatWarning(warning).replace(/\..*/, ""));
   const attributes = Object(new Fee(1));
   buildNotification({ eventId: "1", eventType: "t" }, { body: new Fee(1), attributes }, warn);
   fromBusinessWrite({ params: () => ({ TableName: "Fees", Item: new Fee(1) }) }, {}, warn);
@@ -282,7 +282,7 @@ test("an object that appears twice gets two copies", () => {
 
 test("no warning or refusal has an email address that is used as a key", () => {
   const texts: string[] = [];
-  const warn: Warn = (warning) => texts.push(warningText(warning));
+  const warn: Warn = (warning) => texts.push(formatWarning(warning));
   const parcels = { "aiko@example.com": new Parcel(1) };
   store(parcels, warn);
   toOutgoingEvents(event, { id: "1", parcels }, {}, warn);
@@ -298,8 +298,10 @@ test.each([
   ["is an array with named fields", Object.assign([1, 2], { total: 3 })],
 ])("a row and send() warn of a value that %s", (text, value) => {
   const warnings: string[] = [];
-  store(value, (warning) => warnings.push(warningText(warning)));
-  toOutgoingEvents(event, { id: "1", value }, {}, (warning) => warnings.push(warningText(warning)));
+  store(value, (warning) => warnings.push(formatWarning(warning)));
+  toOutgoingEvents(event, { id: "1", value }, {}, (warning) =>
+    warnings.push(formatWarning(warning)),
+  );
   expect(warnings).toEqual(Array(2).fill(expect.stringContaining(text)));
 });
 

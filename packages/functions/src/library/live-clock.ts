@@ -4,7 +4,7 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
 import type { InvocationTime, TimeLeft } from "@todoke/core/base/time";
-import { type Warn, warningText } from "@todoke/core/diagnostics/warnings";
+import { formatWarning, type Warn } from "@todoke/core/diagnostics/warnings";
 import type { Context } from "aws-lambda";
 import { updateWithoutEffect } from "./reach.ts";
 
@@ -54,7 +54,7 @@ export async function invocationTime(
   return {
     timeLeft: countDown(RETRY_MILLISECONDS),
     // Viewers get only the class of an error.
-    clockError: `WrongClockError: ${warningText(warning)}`,
+    clockError: `WrongClockError: ${formatWarning(warning)}`,
   };
 }
 

@@ -1,10 +1,10 @@
 import { version } from "@todoke/core/base/version";
 import {
   createWarnings,
+  formatWarning,
   type ReportedWarning,
   type Warning,
   type Warnings,
-  warningText,
 } from "@todoke/core/diagnostics/warnings";
 
 // Lines have the fields of Powertools' logger and obey its level variables. The library itself is
@@ -71,7 +71,7 @@ export function detailFields(details: {
 }): object {
   const { warning } = details;
   if (warning === undefined) return details;
-  return { ...details, ...toWarningFields({ code: warning.code, text: warningText(warning) }) };
+  return { ...details, ...toWarningFields({ code: warning.code, text: formatWarning(warning) }) };
 }
 
 /** Logs each warning once in a function instance. */

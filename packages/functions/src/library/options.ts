@@ -7,12 +7,16 @@ import type { SenderDatabase } from "@todoke/core/consumer/commits";
 import type { EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { OnError } from "@todoke/core/diagnostics/on-error";
 import {
+  findNearestName,
+  findUnknownNames,
   type KnownNames,
-  nearestName,
-  unknownNames,
   withNearestNames,
 } from "@todoke/core/diagnostics/unknown-names";
-import { type Call, callSiteOf, unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import {
+  type Call,
+  captureCallSite,
+  findUnknownOptions,
+} from "@todoke/core/diagnostics/unknown-options";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import type {
   HandlerContext,
@@ -94,7 +98,7 @@ export function checkConsumerOptions(call: Call, options: unknown): Warning[] {
       `events[${index}] of ${call.name}() is ${events[index]}. Check its import, and that no two files import each other`,
     );
   }
-  return unknownOptions(call, options, CONSUMER, findSuspiciousNames(options, CONSUMER));
+  return findUnknownOptions(call, options, CONSUMER, findSuspiciousNames(options, CONSUMER));
 }
 
 /**
@@ -117,7 +121,7 @@ export function checkSubscriberOptions(
       options,
       SUBSCRIBER,
     );
-  const warnings = unknownOptions(
+  const warnings = findUnknownOptions(
     call,
     options,
     SUBSCRIBER,
@@ -125,9 +129,9 @@ export function checkSubscriberOptions(
   );
   if (isUnnamed(options)) return warnings;
   if (name === undefined)
-    warnings.push({ code: "subscriber_without_name", calledAt: callSiteOf(call.callee) });
+    warnings.push({ code: "subscriber_without_name", calledAt: captureCallSite(call.callee) });
   if (needsInbox && (typeof inbox !== "string" || inbox === ""))
-    warnings.push({ code: "subscriber_without_inbox", calledAt: callSiteOf(call.callee) });
+    warnings.push({ code: "subscriber_without_inbox", calledAt: captureCallSite(call.callee) });
   return warnings;
 }
 
@@ -149,11 +153,11 @@ function createMissingOptionError(
  * `events`.
  */
 function findSuspiciousNames(appOptions: unknown, knownNames: object): string[] {
-  const names = unknownNames(appOptions, knownNames);
+  const names = findUnknownNames(appOptions, knownNames);
   const options = asObject(appOptions);
   if (!isModule(options)) return names;
   const absent = Object.keys(knownNames).filter((name) => !(name in options));
-  return names.filter((name) => nearestName(name, absent) !== undefined);
+  return names.filter((name) => findNearestName(name, absent) !== undefined);
 }
 
 /** In a bundle of esbuild, a module is a plain object whose exports are getters. */

@@ -1,5 +1,5 @@
-import { type Call, callSiteOf } from "@todoke/core/diagnostics/unknown-options";
-import { type Warning, type Warnings, warningText } from "@todoke/core/diagnostics/warnings";
+import { type Call, captureCallSite } from "@todoke/core/diagnostics/unknown-options";
+import { formatWarning, type Warning, type Warnings } from "@todoke/core/diagnostics/warnings";
 
 /**
  * Makes the invocation fail if an app has written `export const handler = async () =>
@@ -15,12 +15,16 @@ export function failIfReturned<Handler extends object>(
   { name, callee }: Call,
   warn: Warnings,
 ): Handler {
-  const warning: Warning = { code: "handler_returned", call: name, calledAt: callSiteOf(callee) };
+  const warning: Warning = {
+    code: "handler_returned",
+    call: name,
+    calledAt: captureCallSite(callee),
+  };
   // The key is "" only for the whole value. An app may log an object that holds its handler.
   const toJSON = (key: unknown) => {
     if (key !== "" || !process.env.AWS_LAMBDA_FUNCTION_NAME) return handler;
     warn(warning);
-    throw new TypeError(warningText(warning));
+    throw new TypeError(formatWarning(warning));
   };
   return Object.defineProperty(handler, "toJSON", {
     value: toJSON,

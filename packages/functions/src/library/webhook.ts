@@ -1,6 +1,6 @@
 import type { OrInCall } from "@todoke/core/base/in-call";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import {
   type EndpointOptions,
@@ -57,7 +57,11 @@ export function webhook<Use extends string = "call">(
 ): (request: Request) => Promise<Response> {
   const knownNames = { ...endpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.
-  for (const warning of unknownOptions({ name: "webhook", callee: webhook }, options, knownNames))
+  for (const warning of findUnknownOptions(
+    { name: "webhook", callee: webhook },
+    options,
+    knownNames,
+  ))
     warn(warning);
   const endpoint = toEndpoint(name, options);
   const { to } = options;

@@ -3,8 +3,8 @@
 
 import { asObject } from "@todoke/core/base/object";
 import {
-  nearestName,
-  unknownNames,
+  findNearestName,
+  findUnknownNames,
   withNearestNames,
 } from "@todoke/core/diagnostics/unknown-names";
 import { quickRetriesFault } from "@todoke/core/subscriber/delivery";
@@ -93,7 +93,7 @@ function listUnknownArguments(args: unknown, shape: Shape): string[] {
       (parent, step) => (isPlain(parent) ? parent[step] : undefined),
       args,
     );
-    return (isPlain(nested) ? unknownNames(nested, known) : []).map((name) => {
+    return (isPlain(nested) ? findUnknownNames(nested, known) : []).map((name) => {
       const place = shape === COMPONENT ? findRightPlace(path, name) : undefined;
       const prefix = steps.map((step) => `${step}.`).join("");
       return place === undefined
@@ -112,8 +112,8 @@ export const subscriberWarnings = (args: unknown): string[] =>
  * misses count.
  */
 export const functionWarnings = (args: unknown): string[] =>
-  unknownNames(args, knownNames.function)
-    .filter((name) => nearestName(name, Object.keys(knownNames.function)) !== undefined)
+  findUnknownNames(args, knownNames.function)
+    .filter((name) => findNearestName(name, Object.keys(knownNames.function)) !== undefined)
     .map((name) => `unknown argument ${withNearestNames([name], knownNames.function)}`);
 
 const findTablesFault = (tables: unknown): string | undefined =>

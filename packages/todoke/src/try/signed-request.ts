@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import type { OrInCall } from "@todoke/core/base/in-call";
 import { stringifyJson } from "@todoke/core/base/json";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import {
   type EndpointOptions,
   endpointOptionNames,
@@ -106,7 +106,9 @@ export function signedRequest<Use extends string = "call">(
   >,
 ): Request {
   const names = { ...endpointOptionNames(options), ...OPTIONS };
-  collectWarnings(unknownOptions({ name: "signedRequest", callee: signedRequest }, options, names));
+  collectWarnings(
+    findUnknownOptions({ name: "signedRequest", callee: signedRequest }, options, names),
+  );
   const endpoint = toEndpoint(name, options);
   const { url = "http://localhost/", id = randomUUID(), type, now = new Date(), headers } = options;
   const chosen = options.provider ?? name;

@@ -19,7 +19,7 @@ import {
 import { messageAttributes } from "@todoke/core/definition/notification";
 import type { OnError } from "@todoke/core/diagnostics/on-error";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Warning, Warnings } from "@todoke/core/diagnostics/warnings";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import type { QueueRecord } from "@todoke/core/messages/message";
@@ -180,7 +180,7 @@ export async function tryEvent<Event extends EventType, Use extends string = "ca
     },
     attributes,
   }));
-  const optionWarnings = unknownOptions(
+  const optionWarnings = findUnknownOptions(
     { name: "tryEvent", callee: tryEvent },
     options,
     EVENT_OPTIONS,
@@ -216,7 +216,7 @@ export async function tryConsumer<Event extends EventType, Use extends string = 
   const call = { name: "tryConsumer", callee: tryConsumer };
   const optionWarnings = [
     ...checkConsumerOptions(call, consumer),
-    ...unknownOptions(call, options, OPTIONS),
+    ...findUnknownOptions(call, options, OPTIONS),
   ];
   return deliver(consumer, messages, options, optionWarnings);
 }

@@ -6,7 +6,7 @@ import { sleep } from "@todoke/core/base/time";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import type { EventType } from "@todoke/core/definition/event";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { unknownOptions } from "@todoke/core/diagnostics/unknown-options";
+import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
@@ -122,7 +122,7 @@ export async function trySubscriber<
   const { warn, warnings } = collectWarnings([
     ...(optionsOfHandlers.get(subscriber)?.warnings ??
       checkSubscriberOptions(call, subscriberOptions, { needsInbox: false })),
-    ...unknownOptions(call, options, OPTIONS),
+    ...findUnknownOptions(call, options, OPTIONS),
   ]);
   const handler = handlerOf(subscriberOptions.on, notification.eventType);
   if (handler === undefined) {
