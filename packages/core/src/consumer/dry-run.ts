@@ -1,6 +1,6 @@
 import { printable } from "../base/text.ts";
 import type { Clock, TimeLeft } from "../base/time.ts";
-import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
+import { createBatchedRowReader, type RowReading } from "../dynamodb/read-row.ts";
 import { type QueueMessage, withLabel } from "../messages/attributes.ts";
 import type { Recorder } from "../recording/record.ts";
 import { type Preparing, prepare } from "./prepare.ts";
@@ -51,7 +51,7 @@ const LOAD_MILLISECONDS = 3_000;
  * be retried counts as valid.
  */
 function checkMessage(message: QueueMessage, timeLeft: TimeLeft, consumer: Consumer) {
-  const readRow = shareReads(consumer, timeLeft);
+  const readRow = createBatchedRowReader(consumer, timeLeft);
   const events = prepareEvents(message, consumer).map(async (content) => {
     if (content.kind === "ignored") return { result: "ignored" };
     const { eventId, eventType } = "event" in content ? content.event : content;

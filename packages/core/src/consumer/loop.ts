@@ -4,7 +4,7 @@
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import { type Guard, hasRowChanged } from "../definition/guard.ts";
-import { type RowReading, shareReads } from "../dynamodb/read-row.ts";
+import { createBatchedRowReader, type RowReading } from "../dynamodb/read-row.ts";
 import {
   before,
   type Groups,
@@ -210,7 +210,7 @@ async function lookUp(
  */
 async function runLoads(entries: readonly Entry[], context: LoopContext): Promise<void> {
   const { timeLeft } = context;
-  const readRow = shareReads(context, timeLeft);
+  const readRow = createBatchedRowReader(context, timeLeft);
   const timeoutMilliseconds = Math.min(
     limits.loadTimeoutMilliseconds,
     timeLeft() - RESERVE_MILLISECONDS,

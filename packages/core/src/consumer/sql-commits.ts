@@ -1,7 +1,7 @@
 import { limits } from "../base/limits.ts";
 import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
-import { shareReads } from "../dynamodb/read-row.ts";
+import { createBatchedRowReader } from "../dynamodb/read-row.ts";
 import { kinds } from "../ops/kinds.ts";
 import { opsItem, opsKey, putOpsItem } from "../ops/store.ts";
 import { opsTableOf } from "../ops/table.ts";
@@ -29,7 +29,7 @@ export interface SqlCommits {
 
 export function createSqlCommits(ops: TableClient, clock: Clock, timeLeft: TimeLeft): SqlCommits {
   const table = opsTableOf(ops.dynamodb, ops.tableName);
-  const readRow = shareReads(ops, timeLeft);
+  const readRow = createBatchedRowReader(ops, timeLeft);
   return {
     add(eventId) {
       const abortSignal = abortBefore(timeLeft, limits.publishReserveMilliseconds);

@@ -1,7 +1,7 @@
 import { gunzipSync, gzipSync } from "node:zlib";
 import type { TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
-import { addToCount, bind } from "../dynamodb/expressions.ts";
+import { addToCount, bindPlaceholders } from "../dynamodb/expressions.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { JobResultColumns } from "../ops/columns.ts";
@@ -195,7 +195,7 @@ export function counterWrites(
       if (stored && stored.count + delta === 0) {
         const condition = {
           ConditionExpression: "#count = :count",
-          ...bind({ count: stored.count }),
+          ...bindPlaceholders({ count: stored.count }),
         };
         return [{ Delete: { TableName, Key, ...condition } }];
       }

@@ -24,7 +24,7 @@ import {
   toPlain,
 } from "../dynamodb/attribute-value.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
-import { rowIdOf } from "../dynamodb/row-id.ts";
+import { computeRowId } from "../dynamodb/row-id.ts";
 import { type TableKeys, tableWithKey } from "../dynamodb/tables.ts";
 import { TABLE_NAME_ADVICE } from "../dynamodb/transaction.ts";
 import type { Guard } from "./guard.ts";
@@ -203,7 +203,7 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
       faults.push(error);
       throw error;
     }
-    const rowId = rowIdOf(request.table, request.key);
+    const rowId = computeRowId(request.table, request.key);
     // A second get() of a row returns the first read, because the row can have only one guard.
     const reading = reads.get(rowId) ?? read(request, rowId);
     reads.set(rowId, reading);

@@ -7,7 +7,7 @@ import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { type Item, itemBytes, toPlain } from "../dynamodb/attribute-value.ts";
 import { countOperators } from "../dynamodb/operators.ts";
-import { rowIdOf } from "../dynamodb/row-id.ts";
+import { computeRowId } from "../dynamodb/row-id.ts";
 import type { Write } from "./write.ts";
 
 /** A row that was read with `get`. */
@@ -59,7 +59,7 @@ export function withGuards(writes: readonly Write[], guards: readonly Guard[]): 
  */
 function isSameRow({ table, item, rowId }: Write, guard: Guard): boolean {
   const put = item.Put?.Item;
-  return (put ? rowIdOf(table, put, Object.keys(guard.key)) : rowId) === guard.rowId;
+  return (put ? computeRowId(table, put, Object.keys(guard.key)) : rowId) === guard.rowId;
 }
 
 function toConditionCheck({ table, key, rowId }: Guard): Write {

@@ -12,7 +12,7 @@ import {
   toSet,
   toValue,
 } from "../dynamodb/attribute-value.ts";
-import { rowIdOf } from "../dynamodb/row-id.ts";
+import { computeRowId } from "../dynamodb/row-id.ts";
 import type { TableKeys } from "../dynamodb/tables.ts";
 import {
   ACTION,
@@ -243,7 +243,7 @@ export function toWrite(params: unknown, keyNames?: readonly string[], warn?: Wa
     const row = toItem(Item, table, warn);
     const key = keyNames && Object.fromEntries(keyNames.map((name) => [name, Item[name]]));
     const item = { Put: { ...common, Item: row } };
-    const rowId = rowIdOf(table, row, keyNames);
+    const rowId = computeRowId(table, row, keyNames);
     return { item, table, key, rowId, bytes: itemBytes(row), supersedable };
   }
   const Key = toItem(params.Key ?? {}, table, warn);
@@ -253,7 +253,7 @@ export function toWrite(params: unknown, keyNames?: readonly string[], warn?: Wa
   else if (params[ACTION] === "ConditionCheck") item = { ConditionCheck: { ...common, Key } };
   else throw new DefinitionFault(NOT_A_WRITE);
   const bytes = itemBytes({ ...Key, ...common.ExpressionAttributeValues });
-  return { item, table, key: params.Key, rowId: rowIdOf(table, Key), bytes, supersedable };
+  return { item, table, key: params.Key, rowId: computeRowId(table, Key), bytes, supersedable };
 }
 
 function assertParams(value: unknown): asserts value is Params {

@@ -8,12 +8,12 @@ export function addToCount(delta: number, columns: object) {
   const assignments = defined.map(([name]) => `#${name} = :${name}`).join(", ");
   return {
     UpdateExpression: `ADD #count :count SET ${assignments}`,
-    ...bind({ ...Object.fromEntries(defined), count: delta }),
+    ...bindPlaceholders({ ...Object.fromEntries(defined), count: delta }),
   };
 }
 
 /** Declares `#name` and `:name` for each value. */
-export function bind(values: Readonly<Record<string, unknown>>) {
+export function bindPlaceholders(values: Readonly<Record<string, unknown>>) {
   const entries = Object.entries(values);
   return {
     ExpressionAttributeNames: Object.fromEntries(entries.map(([name]) => [`#${name}`, name])),

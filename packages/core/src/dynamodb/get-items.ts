@@ -10,7 +10,7 @@ import {
   type TimeLeft,
 } from "../base/time.ts";
 import type { Item } from "./attribute-value.ts";
-import { rowIdOf } from "./row-id.ts";
+import { computeRowId } from "./row-id.ts";
 
 /** A table, and what is needed to call it with retries. */
 export interface TableClient {
@@ -68,7 +68,7 @@ export async function batchGet(
     return read(unprocessed, stalls + 1);
   };
   // BatchGetItem refuses a key that is given twice.
-  const distinct = [...new Map(keys.map((key) => [rowIdOf(tableName, key), key])).values()];
+  const distinct = [...new Map(keys.map((key) => [computeRowId(tableName, key), key])).values()];
   const batches = inBatches(distinct, { maxEntries: limits.batchGetKeys });
   return (
     await pMap(batches, (batch) => read(batch, 0), { concurrency: limits.concurrency })

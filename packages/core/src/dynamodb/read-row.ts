@@ -2,7 +2,7 @@ import { errorName } from "../base/errors.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import type { Item } from "./attribute-value.ts";
 import { batchGet, type TableClient } from "./get-items.ts";
-import { rowIdOf } from "./row-id.ts";
+import { computeRowId } from "./row-id.ts";
 
 /**
  * Reads one row of any table, strongly consistent.
@@ -15,7 +15,7 @@ export type ReadRow = (table: string, key: Item) => Promise<Item | undefined>;
 export type RowReading = Omit<TableClient, "tableName">;
 
 /** Reads that start together share one BatchGetItem for each table. Nothing is cached. */
-export function shareReads(client: RowReading, timeLeft: TimeLeft): ReadRow {
+export function createBatchedRowReader(client: RowReading, timeLeft: TimeLeft): ReadRow {
   const read = (tableName: string, keys: readonly Item[]) =>
     batchGet({ ...client, tableName }, keys, { abort: () => abortBefore(timeLeft, 1_000) });
   const openCalls = new Map<string, { readonly keys: Item[]; readonly items: Promise<Item[]> }>();
@@ -38,8 +38,8 @@ export function shareReads(client: RowReading, timeLeft: TimeLeft): ReadRow {
       if (keys.length > 1 && errorName(error) === "ValidationException") return read(table, [key]);
       throw error;
     });
-    const wanted = rowIdOf(table, key);
-    return rows.find((item) => rowIdOf(table, item, Object.keys(key)) === wanted);
+    const wanted = computeRowId(table, key);
+    return rows.find((item) => computeRowId(table, item, Object.keys(key)) === wanted);
   };
 }
 

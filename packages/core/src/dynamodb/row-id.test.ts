@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { rowIdOf } from "./row-id.ts";
+import { computeRowId } from "./row-id.ts";
 
 test("all spellings of a number name one row, and different numbers different rows", () => {
   const spellings = [
@@ -11,7 +11,7 @@ test("all spellings of a number name one row, and different numbers different ro
     ["120", "1.2e2", "0120.0"],
     ["12"],
   ];
-  const ids = spellings.map((all) => new Set(all.map((N) => rowIdOf("T", { id: { N } }))));
+  const ids = spellings.map((all) => new Set(all.map((N) => computeRowId("T", { id: { N } }))));
   expect(ids.map(({ size }) => size)).toEqual([1, 1, 1, 1, 1, 1, 1]);
   expect(new Set(ids.flatMap((one) => [...one])).size).toBe(7);
 });

@@ -7,7 +7,7 @@ import type { Item } from "./attribute-value.ts";
  * Without key names the whole row is compared. Different rows then still never look equal, and
  * DynamoDB itself refuses two different writes of one row.
  */
-export function rowIdOf(
+export function computeRowId(
   table: string,
   row: Item,
   names: readonly string[] = Object.keys(row),

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { normalizeError } from "../dead-letters/text.ts";
 import { withGuards } from "../definition/guard.ts";
 import { toWrite } from "../definition/write.ts";
-import { rowIdOf } from "../dynamodb/row-id.ts";
+import { computeRowId } from "../dynamodb/row-id.ts";
 import type { Reason } from "../dynamodb/transaction.ts";
 import { verdictOf } from "./verdict.ts";
 
@@ -10,7 +10,7 @@ const key = { pk: { S: "read" } };
 const guard = {
   table: "T",
   key,
-  rowId: rowIdOf("T", key),
+  rowId: computeRowId("T", key),
   stored: key,
   declared: new Set<string>(),
 };

@@ -3,7 +3,7 @@ import { GiveUp, WriteRefused } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import { markAsOwnError } from "../base/quoting.ts";
 import type { Write } from "../definition/write.ts";
-import { rowIdOf } from "../dynamodb/row-id.ts";
+import { computeRowId } from "../dynamodb/row-id.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { FailedCondition } from "../recording/outcome.ts";
 import { missingWriteOfOldText, reasonOfOldText } from "../upgrades/stored-refusals.ts";
@@ -121,7 +121,7 @@ export const isRowFound = (
 ): boolean =>
   failed.some(({ write, stored }) =>
     missing.some(
-      ({ key, hash }) => stored && hashRowId(rowIdOf(write.table, stored, key)) === hash,
+      ({ key, hash }) => stored && hashRowId(computeRowId(write.table, stored, key)) === hash,
     ),
   );
 
