@@ -16,7 +16,7 @@ import type { EventContext } from "../definition/options.ts";
 import { sourceLocation } from "../diagnostics/source-location.ts";
 import { findUnknownErrorOptions } from "../diagnostics/unknown-options.ts";
 import type { ReadRow } from "../dynamodb/read-row.ts";
-import { keepCatching } from "../hooks/background-errors.ts";
+import { keepCatchingErrors } from "../hooks/background-errors.ts";
 import { watchPromises } from "../hooks/promises.ts";
 import { watchTransactions } from "../hooks/unused-transactions.ts";
 import { newRow } from "../inbox/new-row.ts";
@@ -62,7 +62,7 @@ export function toUnloaded(identified: Identified, run: Run): Unloaded {
   return {
     kind: "unloaded",
     event: { eventId, eventType: type.type, mismatch: compare(new Map(), true).mismatch },
-    load: keepCatching(async (readRow: ReadRow, timeoutMilliseconds: number) => {
+    load: keepCatchingErrors(async (readRow: ReadRow, timeoutMilliseconds: number) => {
       const decision = await loadAndDecide(identified, run, readRow, timeoutMilliseconds);
       return checkEarlierCommit(eventId, decision, run);
     }),

@@ -7,7 +7,7 @@ import type { EventType } from "../definition/event.ts";
 import type { Guard } from "../definition/guard.ts";
 import type { Notification } from "../definition/notification.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
-import { keepCatching } from "../hooks/background-errors.ts";
+import { keepCatchingErrors } from "../hooks/background-errors.ts";
 import { type NotRecorded, type Refused, refused, retryAfterError } from "../recording/outcome.ts";
 import type { Prepared, PreparedEvent, SqlPart, SqlResult } from "../recording/prepared-event.ts";
 import type { SqlWrite } from "../recording/sql.ts";
@@ -93,12 +93,12 @@ export function withSqlPart(
     warn: createEventWarner(run),
     storesNotification: notifyAfter !== undefined,
     watchesMessage: run.watchesMessage,
-    finish: keepCatching(finish),
+    finish: keepCatchingErrors(finish),
     resume: ({ digest, notification }) =>
       notification === undefined
         ? withDigest(digest)
         : withNotification(notification ?? undefined, digest),
-    nextAttempt: keepCatching((options?: { readonly watchesMessage: false }) => {
+    nextAttempt: keepCatchingErrors((options?: { readonly watchesMessage: false }) => {
       const content = decideAgain(options);
       return content.kind === "prepared" ? content.event : undefined;
     }),

@@ -22,7 +22,7 @@ export function catchBackgroundErrors<Result>(run: () => Result, onError: OnErro
  * For a function that is created inside {@link catchBackgroundErrors} and called later, such as the
  * one that runs `load()`. Its background errors go to the same `onError`, wherever it is called.
  */
-export const keepCatching = <Args extends unknown[], Result>(
+export const keepCatchingErrors = <Args extends unknown[], Result>(
   later: (...args: Args) => Result,
 ): ((...args: Args) => Result) => AsyncLocalStorage.bind(later);
 
@@ -55,7 +55,7 @@ function interceptErrors(): AsyncLocalStorage<OnError> {
  * that invocation has a failure. The first invocation of a process always returns its response, so
  * a message that throws each time cannot keep the others of its batch in the queue.
  */
-export const mayBeBroken = (): boolean => hasCaughtException;
+export const mayProcessBeBroken = (): boolean => hasCaughtException;
 
 /**
  * Throws an uncaught exception, after which Lambda's runtime starts a new process. Call it when no

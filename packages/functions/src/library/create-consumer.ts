@@ -5,7 +5,7 @@ import type { EventResult } from "@todoke/core/consumer/result";
 import { isIgnoredOnlyByWildcard } from "@todoke/core/consumer/wildcard";
 import { createRegistry } from "@todoke/core/definition/event";
 import { assertOnError } from "@todoke/core/diagnostics/on-error";
-import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
+import { endProcess, mayProcessBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { definedTypesOf } from "@todoke/core/subscriber/mismatches";
 import { createDefinitionsReporter } from "@todoke/core/telemetry/definitions";
@@ -121,7 +121,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     }
     // An uncaught exception in an earlier invocation may have broken a client of the app. If this
     // batch fails too, the process ends below, and Lambda starts a new one.
-    const wasSuspect = mayBeBroken();
+    const wasSuspect = mayProcessBeBroken();
     // The definitions are reported beside the batch and not after it, so that the subscribers'
     // reports are newer than the definitions.
     const [result] = await Promise.all([

@@ -5,7 +5,7 @@ import type { EventType } from "@todoke/core/definition/event";
 import { assertOnError, reportErrors } from "@todoke/core/diagnostics/on-error";
 import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { warnAtExit } from "@todoke/core/hooks/at-exit";
-import { endProcess, mayBeBroken } from "@todoke/core/hooks/background-errors";
+import { endProcess, mayProcessBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
@@ -195,7 +195,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
     }
     if (lacksSubscribe) warnOfMissingNames();
     const time = await invocationTime(context, { dynamodb, tableName, keys: ["event_id"] }, warn);
-    const wasSuspect = mayBeBroken();
+    const wasSuspect = mayProcessBeBroken();
     const records: readonly (SQSRecord | SNSEventRecord)[] = event.Records;
     assertTextBodies(records.map((record) => ("Sns" in record ? record.Sns.Message : record.body)));
     for (const record of records.filter((record) => "Sns" in record))
