@@ -19,7 +19,7 @@ import type { ReadRow } from "../dynamodb/read-row.ts";
 import { keepCatchingErrors } from "../hooks/background-errors.ts";
 import { watchPromises } from "../hooks/promises.ts";
 import { watchTransactions } from "../hooks/unused-transactions.ts";
-import { newRow } from "../inbox/new-row.ts";
+import { createInboxRow } from "../inbox/new-row.ts";
 import { type FieldReads, failedOnProxy } from "../messages/field-reads.ts";
 import { receiveCount } from "../messages/message.ts";
 import { readTrace } from "../messages/trace.ts";
@@ -286,7 +286,7 @@ function createPlanner(
   return (notification: Notification | undefined, storedDigest?: string) => {
     const content = compare(reads, readsLater);
     const event = { eventId, notification, ...content, digest: storedDigest ?? content.digest };
-    const row = newRow(event, reading.message.envelope, arrival);
+    const row = createInboxRow(event, reading.message.envelope, arrival);
     const plan = recorder.plan(
       sqlWrite ? { ...row, wrote_more: true } : row,
       business,

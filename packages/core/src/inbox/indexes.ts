@@ -25,7 +25,7 @@ export type IndexRange = { readonly partition: string } & (
 );
 
 /** The events of one shard that were recorded in a period. */
-export const timelineOf = (shard: string, period: Period = {}): IndexRange => ({
+export const toTimelineRange = (shard: string, period: Period = {}): IndexRange => ({
   index: "timeline",
   partition: shard,
   period,
@@ -116,7 +116,7 @@ export async function queryWholeRange(inbox: NamedTable, range: IndexRange): Pro
 }
 
 /** The `startKey` of the page that follows this entry. */
-export function keyOfEntry({ index, partition }: IndexRange, { id, time }: IndexEntry): Item {
+export function toStartKey({ index, partition }: IndexRange, { id, time }: IndexEntry): Item {
   const { pk, sk } = Inbox.schema.indexes[index];
   return { [pk.field]: { S: partition }, event_id: { S: id }, [sk.field]: { S: time } };
 }

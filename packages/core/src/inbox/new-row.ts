@@ -25,7 +25,7 @@ interface NewEvent extends Omit<Fingerprinted, "mismatch"> {
  * A new inbox row is pending. The consumer is about to publish it, so it is due for the sweeper only
  * after that consumer must have ended. Without a notification, the row is final at once.
  */
-export function newRow(
+export function createInboxRow(
   event: NewEvent,
   envelope: string,
   { record, position, now }: Arrival,

@@ -15,7 +15,7 @@ import { type InboxRow, readRow } from "./row.ts";
 const { toKeys } = createConversions(Inbox).byAccessPattern.byId.fromComposite;
 
 /** Ends each call of a batch half a second before the time is over. */
-export const readOptions = (timeLeft: TimeLeft): ReadOptions => ({
+export const createReadOptions = (timeLeft: TimeLeft): ReadOptions => ({
   abort: () => abortBefore(timeLeft, 500),
 });
 

@@ -34,7 +34,7 @@ async function scanPage(
 }
 
 /** The keys of any few items. */
-export const sampleKeys = async (inbox: NamedTable, Limit: number): Promise<string[]> =>
+export const scanSampleKeys = async (inbox: NamedTable, Limit: number): Promise<string[]> =>
   (await scanPage(inbox, SubscriberItems.scan, { ...KEYS_ONLY, Limit })).keys;
 
 /** Reads one megabyte, strongly consistent. @returns the items that have a result of `remember` or refusals */

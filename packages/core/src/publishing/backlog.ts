@@ -5,7 +5,7 @@ import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { type DueTimes, type PageOptions, queryIndex } from "../inbox/indexes.ts";
-import { findItems, readOptions } from "../inbox/reads.ts";
+import { createReadOptions, findItems } from "../inbox/reads.ts";
 import { type InboxRow, readRow, shardOf, stoppedPartition } from "../inbox/row.ts";
 import {
   abort,
@@ -134,7 +134,7 @@ export function createBacklog(options: BacklogOptions): Backlog {
     async load(keys, timeLeft) {
       // The index lists a row twice if its due time changed between two pages.
       const shards = new Map(keys.map(({ eventId, shard }) => [eventId, shard]));
-      const items = await findItems(options, [...shards.keys()], readOptions(timeLeft));
+      const items = await findItems(options, [...shards.keys()], createReadOptions(timeLeft));
       return [...shards].flatMap(([eventId, shard]) => {
         const item = items.get(eventId);
         const row = item && readRow(item);

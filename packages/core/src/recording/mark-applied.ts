@@ -10,7 +10,7 @@ import { backoffMilliseconds } from "../base/time.ts";
 import { KeysUnread, type TableClient } from "../dynamodb/get-items.ts";
 import { transact } from "../dynamodb/transaction.ts";
 import { markApplied } from "../inbox/changes.ts";
-import { findItems, readOptions } from "../inbox/reads.ts";
+import { createReadOptions, findItems } from "../inbox/reads.ts";
 import { readReceipt, receiptKey } from "../inbox/receipt.ts";
 
 /**
@@ -133,7 +133,7 @@ async function readStates(
 async function readWithRetries(keys: readonly string[], marking: Marking) {
   for (let attempt = 1; ; attempt++) {
     try {
-      return await findItems(marking, keys, readOptions(timeLeft));
+      return await findItems(marking, keys, createReadOptions(timeLeft));
     } catch (error) {
       if (!isTransient(error)) throw new Error(errorText(error));
       await pauseOrGiveUp(errorText(error), attempt, marking);

@@ -13,8 +13,8 @@ import {
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
 import { addReceipt } from "../inbox/changes.ts";
-import { queryIndex, timelineOf } from "../inbox/indexes.ts";
-import { findItems, findReceipts, readOptions } from "../inbox/reads.ts";
+import { queryIndex, toTimelineRange } from "../inbox/indexes.ts";
+import { createReadOptions, findItems, findReceipts } from "../inbox/reads.ts";
 import { allShards, readRow } from "../inbox/row.ts";
 import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
@@ -115,7 +115,7 @@ async function migrateInbox(run: Run): Promise<void> {
         ? [...buildRanges(now - EXPIRING_AGE, now + MINUTE), ...buildRanges(0, now - EXPIRING_AGE)]
         : buildRanges(previous - OVERLAP, now + MINUTE),
     async step(range) {
-      const timeline = timelineOf(range.shard, range);
+      const timeline = toTimelineRange(range.shard, range);
       const page = { startKey: range.lastKey, limit: limits.batchGetKeys };
       const { entries, lastKey } = await queryIndex(inbox, timeline, page, createAbortOptions(run));
       await addMissingReceipts(
@@ -133,10 +133,10 @@ async function migrateInbox(run: Run): Promise<void> {
  */
 async function addMissingReceipts(eventIds: readonly string[], run: Run): Promise<void> {
   const inbox = { ...run, tableName: run.inbox };
-  const receipts = await findReceipts(inbox, eventIds, readOptions(run.timeLeft));
+  const receipts = await findReceipts(inbox, eventIds, createReadOptions(run.timeLeft));
   const missing = eventIds.filter((id) => !receipts.has(id));
   for (const ids of inBatches(missing, { maxEntries: limits.batchWriteItems })) {
-    const rows = await findItems(inbox, ids, readOptions(run.timeLeft));
+    const rows = await findItems(inbox, ids, createReadOptions(run.timeLeft));
     let unwritten = [...rows.values()].map((row) => addReceipt(run.inbox, readRow(row)));
     for (let attempt = 0; unwritten.length > 0; attempt++) {
       if (attempt > 0) {

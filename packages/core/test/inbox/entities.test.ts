@@ -5,7 +5,7 @@ import { scanItems } from "@todoke/core/dynamodb/pages";
 import { transact } from "@todoke/core/dynamodb/transaction";
 import { eraseContent, markApplied } from "@todoke/core/inbox/changes";
 import { Inbox, Receipts, SubscriberItems } from "@todoke/core/inbox/entity";
-import { queryWholeRange, timelineOf } from "@todoke/core/inbox/indexes";
+import { queryWholeRange, toTimelineRange } from "@todoke/core/inbox/indexes";
 import { findRows } from "@todoke/core/inbox/reads";
 import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
 import { claimNotification } from "@todoke/core/subscriber/claim";
@@ -65,7 +65,9 @@ test("the entities read every column that the batch and PartiQL write, in each s
   await world.consumer([loud])([{ id, pk: "a" }]);
   await expectRow(id, { status: "pending", attempts: 1 });
   await expectReceipt(id, { event_type: "noted" });
-  expect(await queryWholeRange(inbox(), timelineOf(shard))).toEqual([{ id, time: recordedAt }]);
+  expect(await queryWholeRange(inbox(), toTimelineRange(shard))).toEqual([
+    { id, time: recordedAt },
+  ]);
 
   const row = (await findRows(inbox(), [id])).get(id);
   assert(row);

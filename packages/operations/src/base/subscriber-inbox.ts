@@ -2,7 +2,7 @@
 // there means that its handler has started, and a receipt that it has finished.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
-import { sampleKeys } from "@todoke/core/inbox/subscriber-items";
+import { scanSampleKeys } from "@todoke/core/inbox/subscriber-items";
 import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
@@ -78,7 +78,7 @@ const simplify = (name: string): string => name.toLowerCase().replace(/[-_. ]/g,
  */
 async function sampleNames(table: string, context: OperationsContext) {
   try {
-    const keys = await sampleKeys(inboxOf(context, table), 10);
+    const keys = await scanSampleKeys(inboxOf(context, table), 10);
     return [...new Set(keys.map((key) => key.split("/")[0] ?? ""))];
   } catch (error) {
     if (!isDenied(error)) throw error;

@@ -5,7 +5,7 @@ import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { countMatches, queryRows } from "@todoke/core/dead-letters/queries";
 import { bodyTtl, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
-import { findReceipts, readOptions } from "@todoke/core/inbox/reads";
+import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import { listDeploys } from "@todoke/core/ops/deploys";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
 import { deployBefore } from "../activity/deploys.ts";
@@ -26,7 +26,7 @@ interface RecordedEvent {
 
 /** Looks up which of these event ids are recorded. An expired event has only its receipt. */
 export async function findRecorded(eventIds: readonly string[], context: OperationsContext) {
-  const options = readOptions(() => limits.callTimeoutMilliseconds);
+  const options = createReadOptions(() => limits.callTimeoutMilliseconds);
   const [rows, receipts] = await Promise.all([
     readRows(eventIds, context),
     findReceipts(inboxOf(context), eventIds, options),

@@ -4,7 +4,7 @@ import { parseForCopy } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { type IndexRange, keyOfEntry, queryIndex } from "@todoke/core/inbox/indexes";
+import { type IndexRange, queryIndex, toStartKey } from "@todoke/core/inbox/indexes";
 import { findReceipts, findRows, findStoredRow } from "@todoke/core/inbox/reads";
 import { allShards, type InboxRow, stoppedPartition } from "@todoke/core/inbox/row";
 import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
@@ -99,7 +99,7 @@ export async function readKeys(
   const isPassed = filter.state === "on_time" && after !== undefined && after[1] <= isoTime(now);
   const start = isPassed ? undefined : after;
   const { entries, count, last } = await queryIndex(inboxOf(context), range, {
-    startKey: start && keyOfEntry(range, { id: start[0], time: start[1] }),
+    startKey: start && toStartKey(range, { id: start[0], time: start[1] }),
     limit: options.Limit,
     isCount: options.Select === "COUNT",
     isNewestFirst: !chooseIndex(filter).isAscending,

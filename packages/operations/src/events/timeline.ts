@@ -1,6 +1,11 @@
 // Reads all events of a period in the order of their recording.
 import { isoTime } from "@todoke/core/base/time";
-import { type Period, queryIndex, queryWholeRange, timelineOf } from "@todoke/core/inbox/indexes";
+import {
+  type Period,
+  queryIndex,
+  queryWholeRange,
+  toTimelineRange,
+} from "@todoke/core/inbox/indexes";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import type { OperationsContext } from "../base/context.ts";
@@ -41,7 +46,7 @@ export async function readTimeline(
   const firsts = await queryShards({ from, to }, keysPerShard, context);
   const [end] = firsts.flatMap(({ last }) => last?.time ?? []).toSorted();
   const readUpToEnd = (shard: string) =>
-    queryWholeRange(inboxOf(context), timelineOf(shard, { from, to: end }));
+    queryWholeRange(inboxOf(context), toTimelineRange(shard, { from, to: end }));
   const shards = end
     ? await Promise.all(allShards().map(readUpToEnd))
     : firsts.map(({ entries }) => entries);
@@ -51,5 +56,7 @@ export async function readTimeline(
 /** The oldest keys of each shard of the timeline. */
 export const queryShards = (period: Period, limit: number, context: OperationsContext) =>
   Promise.all(
-    allShards().map((shard) => queryIndex(inboxOf(context), timelineOf(shard, period), { limit })),
+    allShards().map((shard) =>
+      queryIndex(inboxOf(context), toTimelineRange(shard, period), { limit }),
+    ),
   );

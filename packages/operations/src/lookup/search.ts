@@ -2,8 +2,8 @@ import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import { toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { queryIndex, timelineOf } from "@todoke/core/inbox/indexes";
-import { findReceipts, readOptions } from "@todoke/core/inbox/reads";
+import { queryIndex, toTimelineRange } from "@todoke/core/inbox/indexes";
+import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import type { Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { DEPTH_ATTRIBUTE } from "@todoke/core/messages/depth";
@@ -87,7 +87,7 @@ const loadEventMarks = async (
 ): Promise<c.Event[]> => withRetries(await withUndelivered(events, context), context);
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
-  const options = readOptions(() => limits.callTimeoutMilliseconds);
+  const options = createReadOptions(() => limits.callTimeoutMilliseconds);
   return [...(await findReceipts(inboxOf(context), ids, options)).values()];
 }
 
@@ -101,7 +101,7 @@ async function queryIdsByPrefix(terms: readonly string[], context: OperationsCon
   // The value of "order 10532" may stand anywhere in the id, as in `order-10532`.
   const page = { idTerms: terms, isNewestFirst: true };
   const pages = await Promise.all(
-    allShards().map((shard) => queryIndex(inboxOf(context), timelineOf(shard), page)),
+    allShards().map((shard) => queryIndex(inboxOf(context), toTimelineRange(shard), page)),
   );
   const newest = pages
     .flatMap(({ entries }) => entries.slice(0, MAX_LOOKUP_HITS))

@@ -3,7 +3,7 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime, sleep } from "@todoke/core/base/time";
 import { scanItems } from "@todoke/core/dynamodb/pages";
-import { findItems, readOptions } from "@todoke/core/inbox/reads";
+import { createReadOptions, findItems } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
@@ -171,5 +171,5 @@ const fetchItems = (tableName: string, keys: readonly string[], { dynamodb }: Se
   findItems(
     { dynamodb, tableName, sleep, random: Math.random },
     keys,
-    readOptions(() => 60_000),
+    createReadOptions(() => 60_000),
   );

@@ -6,7 +6,7 @@ import {
 import { sleep } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { scanItems } from "@todoke/core/dynamodb/pages";
-import { findItems, readOptions } from "@todoke/core/inbox/reads";
+import { createReadOptions, findItems } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
 import { eventIdOf } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
@@ -62,7 +62,7 @@ export async function findMissing(
     const restoredItems = await findItems(
       copy,
       keys,
-      readOptions(() => 60_000),
+      createReadOptions(() => 60_000),
     );
     const isProof = (key: string) => asProof(restoredItems.get(key) ?? {}) !== undefined;
     missing.push(...proofs.filter((proof) => !proof.keys.some(isProof)));
