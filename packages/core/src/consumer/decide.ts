@@ -22,7 +22,7 @@ import { watchTransactions } from "../hooks/unused-transactions.ts";
 import { createInboxRow } from "../inbox/new-row.ts";
 import { type FieldReads, failedOnProxy } from "../messages/field-reads.ts";
 import { receiveCount } from "../messages/message.ts";
-import { readTrace } from "../messages/trace.ts";
+import { parseTrace } from "../messages/trace.ts";
 import { type NotRecorded, refused, retry } from "../recording/outcome.ts";
 import { type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { copyOf } from "../values/copy.ts";
@@ -207,7 +207,7 @@ function runNotifyAndWrite(
   const warn = createEventWarner(run);
   const { context, reads } = createEventContext(eventId, run, loaded?.reads);
   const { message, payload } = run.reading;
-  const trace = readTrace(message.attributes, message.body, payload);
+  const trace = parseTrace(message.attributes, message.body, payload);
   const passedOn = { trace, depth: getChainDepth(run) };
   let hasUsedLoaded = false;
   // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().

@@ -7,7 +7,7 @@ import {
   type Reading,
   type UnwrappedEvent,
 } from "../messages/message.ts";
-import { unreadableWebhookDetail } from "../messages/unreadable-webhook.ts";
+import { describeUnreadableWebhook } from "../messages/unreadable-webhook.ts";
 import { kindOf } from "../values/plain-data.ts";
 import type { EventContent } from "./content.ts";
 import { type Run, refuseEvent } from "./definition-run.ts";
@@ -23,7 +23,7 @@ export function findEventType(run: Run): EventType | EventContent {
   const { registry, unwrapped } = run;
   // This check runs before the app's functions, because `ignore` must not drop a signed webhook
   // request that could not be read.
-  const unreadable = unreadableWebhookDetail(unwrapped);
+  const unreadable = describeUnreadableWebhook(unwrapped);
   if (unreadable !== undefined) return refuseEvent("unreadable_envelope", unreadable, run);
   const { ignore = [], overrideType, typeOf } = registry;
   const isIgnored: unknown =

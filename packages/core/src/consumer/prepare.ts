@@ -8,7 +8,7 @@ import { definitionErrorText } from "../diagnostics/redact.ts";
 import { catchBackgroundErrors } from "../hooks/background-errors.ts";
 import { failedOnProxy } from "../messages/field-reads.ts";
 import { fingerprint, withoutTracing } from "../messages/fingerprint.ts";
-import { freshEvents } from "../messages/fresh-events.ts";
+import { createFreshEventReader } from "../messages/fresh-events.ts";
 import {
   type QueueRecord,
   type Split,
@@ -65,7 +65,7 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
     });
   const message = parse();
   if (message.kind !== "events") return [{ record, body: record.body, content: message }];
-  const freshEvent = freshEvents(parse);
+  const freshEvent = createFreshEventReader(parse);
   const events = message.events.map((unwrapped, position) => {
     const parseAgain = () => freshEvent(position) ?? unwrapped;
     const arrival = { record, position, now };

@@ -8,10 +8,10 @@ import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { batchGet } from "../dynamodb/get-items.ts";
 import { originalMessage, readLabel } from "../messages/attributes.ts";
-import { CAUSED_BY_ATTRIBUTE, causedByOf, withoutDepth } from "../messages/caused-by.ts";
+import { CAUSED_BY_ATTRIBUTE, findCausedByText, withoutDepth } from "../messages/caused-by.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
-import { readStamp } from "../messages/stamp.ts";
+import { parseStamp } from "../messages/stamp.ts";
 import { kinds } from "../ops/kinds.ts";
 import { opsKey, opsTtl } from "../ops/store.ts";
 import type { DeadLetterRow } from "./row.ts";
@@ -72,9 +72,10 @@ const OF_A_TRACER =
   /^(traceparent|tracestate|baggage|_datadog|sentry-trace|newrelic|x-amzn-trace-id|b3|x-b3-.+)$/i;
 
 function computeContent(record: QueueRecord): Content | undefined {
-  if (causedByOf(record) === undefined || readLabel(record.messageAttributes)) return undefined;
+  if (findCausedByText(record) === undefined || readLabel(record.messageAttributes))
+    return undefined;
   const { body, messageAttributes } = originalMessage(record);
-  const stamped = readStamp(body);
+  const stamped = parseStamp(body);
   const attributes = Object.entries(messageAttributes)
     .filter(([name]) => !OF_A_TRACER.test(name))
     .toSorted(([a], [b]) => (a < b ? -1 : 1))

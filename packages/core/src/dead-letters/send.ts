@@ -7,7 +7,7 @@ import { type DeadLetterReason, deadLetterReasons, thrownReasons } from "../base
 import type { TimeLeft } from "../base/time.ts";
 import { version } from "../base/version.ts";
 import { isReference, originalMessage, readLabel } from "../messages/attributes.ts";
-import { senderOf } from "../messages/caused-by.ts";
+import { findFollowUpSender } from "../messages/caused-by.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { SendOutcome } from "../messages/queue.ts";
@@ -308,7 +308,7 @@ const SENDER_REASONS: readonly DeadLetterReason[] = [
 
 function collectErrorFacts({ record, reason, detail, facts }: DeadLetter): ErrorFacts {
   const errorFacts = facts ?? (thrownReasons.includes(reason) ? parseThrownFacts(detail) : {});
-  const sender = SENDER_REASONS.includes(reason) && senderOf(record);
+  const sender = SENDER_REASONS.includes(reason) && findFollowUpSender(record);
   return sender ? { ...errorFacts, sender } : errorFacts;
 }
 

@@ -12,7 +12,7 @@ import {
 import type { Warn } from "../diagnostics/warnings.ts";
 import { MAX_ATTRIBUTES } from "../messages/attributes.ts";
 import { DEPTH_ATTRIBUTE, type Depth, FIRST } from "../messages/depth.ts";
-import { type Trace, traceAttributes } from "../messages/trace.ts";
+import { buildTraceAttributes, type Trace } from "../messages/trace.ts";
 import { type ChangeOf, toJsonText } from "../values/json-text.ts";
 import { checkOwnFields, isReadAsBigint } from "../values/plain-data.ts";
 
@@ -190,7 +190,7 @@ export function withPassedOn(
     return Object.keys(added).length > 0 && fits ? larger : current;
   };
   const { attributes = {} } = notification;
-  const traceFields = traceAttributes(trace, attributes, countFreeAttributes(notification));
+  const traceFields = buildTraceAttributes(trace, attributes, countFreeAttributes(notification));
   const traced = add(notification, traceFields, limits.notificationBytes);
   // If all attributes are taken, there is no warning here. The subscriber can see that case, and
   // warns if it sends a follow-up.

@@ -1,7 +1,7 @@
 import { limits } from "../base/limits.ts";
 import { isoTime } from "../base/time.ts";
 import type { Notification } from "../definition/notification.ts";
-import { causedByOf } from "../messages/caused-by.ts";
+import { findCausedByText } from "../messages/caused-by.ts";
 import type { Fingerprinted } from "../messages/fingerprint.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { NewRow } from "./entity.ts";
@@ -31,7 +31,7 @@ export function createInboxRow(
   { record, position, now }: Arrival,
 ): NewRow {
   const received_at = receivedAtOf(record);
-  const caused_by = causedByOf(record);
+  const caused_by = findCausedByText(record);
   const shard = shardOf(event.eventId);
   const { MessageGroupId, SequenceNumber, AWSTraceHeader } = record.attributes;
   return {

@@ -16,7 +16,7 @@ export interface CausedBy {
 }
 
 /** @param depth the depth of the follow-up, and not of its cause */
-export const writeCausedBy = (
+export const formatCausedBy = (
   { event_id, event_type }: CausedBy,
   depth?: Depth,
   sender?: string,
@@ -42,14 +42,14 @@ function parseDepth(text: string): Depth | undefined {
 }
 
 /** Subscribers up to version 0.6 send no depth. Their follow-up is at least the second event. */
-export function placeOfFollowUp(text: string | undefined): PlaceInChain | undefined {
+export function findFollowUpPlace(text: string | undefined): PlaceInChain | undefined {
   const causedBy = readCausedBy(text);
   if (text === undefined || causedBy === undefined) return undefined;
   return { depth: parseDepth(text) ?? nextDepth(FIRST), causeType: causedBy.event_type };
 }
 
 /** @returns the `name` of the subscriber that has sent a follow-up. Versions up to 0.6 send none. */
-export function senderOf({
+export function findFollowUpSender({
   messageAttributes,
 }: Pick<QueueMessage, "messageAttributes">): string | undefined {
   const text = producersAttributes(messageAttributes)[CAUSED_BY_ATTRIBUTE]?.stringValue;
@@ -60,14 +60,14 @@ export function senderOf({
 /** The attribute as version 0.6 sends it. */
 export function withoutDepth(text: string): string {
   const causedBy = readCausedBy(text);
-  return causedBy && parseDepth(text) !== undefined ? writeCausedBy(causedBy) : text;
+  return causedBy && parseDepth(text) !== undefined ? formatCausedBy(causedBy) : text;
 }
 
 /** @returns the text for a row, if the message names a valid cause */
-export function causedByOf({
+export function findCausedByText({
   messageAttributes,
 }: Pick<QueueMessage, "messageAttributes">): string | undefined {
   const attribute = producersAttributes(messageAttributes)[CAUSED_BY_ATTRIBUTE];
   const causedBy = readCausedBy(attribute?.stringValue);
-  return causedBy && writeCausedBy(causedBy);
+  return causedBy && formatCausedBy(causedBy);
 }

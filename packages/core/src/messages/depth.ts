@@ -40,7 +40,7 @@ export interface PlaceInChain {
 type Texts = Readonly<Record<string, string | undefined>>;
 
 /** A notification that has room for the depth, and does not have it, is the first of its chain. */
-export const depthOfNotification = (body: string, attributes: Texts): Depth =>
+export const findNotificationDepth = (body: string, attributes: Texts): Depth =>
   readDepth(attributes[DEPTH_ATTRIBUTE]) ?? (hadRoom(body, attributes) ? FIRST : "unknown");
 
 /** The room needed for the depth's attribute, and for a subject, which raw delivery leaves out. */
@@ -62,10 +62,13 @@ function hadRoom(body: string, attributes: Texts): boolean {
  *
  * @returns undefined if nothing shows that Todoke has published the message
  */
-export function placeAfterNotification(body: string, attributes: Texts): PlaceInChain | undefined {
+export function findPlaceAfterNotification(
+  body: string,
+  attributes: Texts,
+): PlaceInChain | undefined {
   const { event_id, event_type } = attributes;
   if (event_id === undefined || event_type === undefined) return undefined;
   // Other producers use these two attributes as well.
   if (!(DEPTH_ATTRIBUTE in attributes) && !body.startsWith('{"event_id":')) return undefined;
-  return { depth: nextDepth(depthOfNotification(body, attributes)), causeType: event_type };
+  return { depth: nextDepth(findNotificationDepth(body, attributes)), causeType: event_type };
 }

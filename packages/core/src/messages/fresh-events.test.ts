@@ -1,18 +1,20 @@
 import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test, vi } from "vitest";
-import { freshEvents } from "./fresh-events.ts";
+import { createFreshEventReader } from "./fresh-events.ts";
 import { unwrap } from "./message.ts";
 
 const parser = () => vi.fn(() => unwrap(queueRecord([{ n: 0 }, { n: 1 }, { n: 2 }])));
 
 test("two further attempts of each event take two parses of their message", () => {
   const parse = parser();
-  const payloads = [0, 0, 1, 1, 2, 2].map(freshEvents(parse)).map((event) => event?.payload);
+  const payloads = [0, 0, 1, 1, 2, 2]
+    .map(createFreshEventReader(parse))
+    .map((event) => event?.payload);
   expect(payloads).toEqual([{ n: 0 }, { n: 0 }, { n: 1 }, { n: 1 }, { n: 2 }, { n: 2 }]);
   expect(parse).toHaveBeenCalledTimes(2);
 });
 
 test("no attempt gets the payload of an earlier one", () => {
-  const fresh = freshEvents(parser());
+  const fresh = createFreshEventReader(parser());
   expect(new Set(Array.from({ length: 7 }, () => fresh(1)?.payload)).size).toBe(7);
 });

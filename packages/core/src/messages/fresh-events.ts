@@ -12,7 +12,7 @@ const KEPT_PARSES = 4;
  *
  * @returns a function that never gives the same object twice
  */
-export function freshEvents(
+export function createFreshEventReader(
   parse: () => Unwrapped,
 ): (position: number) => UnwrappedEvent | undefined {
   const parses: Unwrapped[] = [];

@@ -25,17 +25,17 @@ import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
 import { kindOf } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
-import { CAUSED_BY_ATTRIBUTE, placeOfFollowUp } from "./caused-by.ts";
+import { CAUSED_BY_ATTRIBUTE, findFollowUpPlace } from "./caused-by.ts";
 import { type Decode, decodeBody } from "./decode.ts";
-import { DEPTH_ATTRIBUTE, type PlaceInChain, placeAfterNotification } from "./depth.ts";
+import { DEPTH_ATTRIBUTE, findPlaceAfterNotification, type PlaceInChain } from "./depth.ts";
 import {
   isSnsEnvelope,
+  parseSnsFields,
   type SnsEnvelope,
   type SnsFields,
-  snsFieldsOf,
   withUnlistedSns,
 } from "./sns.ts";
-import { readStamp, type Stamp } from "./stamp.ts";
+import { parseStamp, type Stamp } from "./stamp.ts";
 
 /** The fields that Todoke uses of an SQS message, as Lambda delivers it. */
 export interface QueueRecord {
@@ -188,10 +188,10 @@ export function unwrap(
   // change the digest of the attributes, and an id that the app hashes from them.
   const { [CAUSED_BY_ATTRIBUTE]: causedBy, [DEPTH_ATTRIBUTE]: _, ...attributes } = textAttributes;
   try {
-    const stamped = readStamp(body);
+    const stamped = parseStamp(body);
     const unwrapped = withPlace(
       unwrapText(stamped?.body ?? body, { attributes }, readers),
-      placeOfFollowUp(causedBy) ?? placeAfterNotification(body, textAttributes),
+      findFollowUpPlace(causedBy) ?? findPlaceAfterNotification(body, textAttributes),
     );
     if (!stamped) return unwrapped;
     // The stamp names the producer's transaction. A dead letter stores the body with its stamp, so that
@@ -449,7 +449,7 @@ function unwrapSns(
 ): Unwrapped {
   const snsAttributes = readSnsAttributes(sns);
   const { [DEPTH_ATTRIBUTE]: _, ...publisherAttributes } = snsAttributes;
-  const fields = snsFieldsOf(sns);
+  const fields = parseSnsFields(sns);
   const inner = unwrapText(
     sns.Message,
     { attributes: { ...publisherAttributes, ...attributes }, sns: fields },
@@ -485,7 +485,7 @@ function unwrapSns(
     })),
     others: inner.others.map((other) => ({ ...other, ...wrapInEnvelope(other) })),
   };
-  return withPlace(unwrapped, placeAfterNotification(sns.Message, snsAttributes));
+  return withPlace(unwrapped, findPlaceAfterNotification(sns.Message, snsAttributes));
 }
 
 function readSnsAttributes({ MessageAttributes }: SnsEnvelope): Record<string, string> {

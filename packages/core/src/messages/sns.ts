@@ -30,7 +30,7 @@ export const isSnsEnvelope = (json: JsonObject): json is SnsEnvelope =>
  * The result is frozen, because all events of the message share it. In a Lambda record, a missing
  * subject is null.
  */
-export const snsFieldsOf = (envelope: SnsEnvelope): SnsFields =>
+export const parseSnsFields = (envelope: SnsEnvelope): SnsFields =>
   Object.freeze({
     subject: asString(envelope.Subject),
     topicArn: envelope.TopicArn,

@@ -1,7 +1,7 @@
 import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { unwrap } from "./message.ts";
-import { readStamp, withStamp } from "./stamp.ts";
+import { parseStamp, withStamp } from "./stamp.ts";
 
 const key = "0b9e0a52-6f5e-4c58-9d0e-3f1c2a7b8c9d";
 const stamp = { key, origin: { table: "a1", transaction: "7", at: "2026-05-20T17:23:00.000Z" } };
@@ -30,7 +30,7 @@ test.each([
 
 test("a stamp of version 0.4 has no origin, and a damaged origin is not taken for none", () => {
   const read = (more: string) =>
-    readStamp(`{"Records":[],"todoke_tx":"${key}",${more}"event":{}}`)?.stamp.origin;
+    parseStamp(`{"Records":[],"todoke_tx":"${key}",${more}"event":{}}`)?.stamp.origin;
   expect(read("")).toBeUndefined();
   expect(read('"todoke_origin":null,')).toEqual({ table: "", transaction: "", at: "" });
 });

@@ -38,7 +38,7 @@ export function withStamp(body: string, { key, origin }: Stamp): string {
 }
 
 /** @returns the stamp and the body without it, or undefined if the text has none */
-export function readStamp(text: string): { stamp: Stamp; body: string } | undefined {
+export function parseStamp(text: string): { stamp: Stamp; body: string } | undefined {
   // The text is parsed, and not cut at fixed positions, because an operator may have corrected the
   // body of a dead letter.
   const json = text.includes('"todoke_tx"') ? parseForCopy(text) : undefined;

@@ -2,7 +2,7 @@ import { defaultTextMapGetter, ROOT_CONTEXT, trace } from "@opentelemetry/api";
 import { W3CTraceContextPropagator } from "@opentelemetry/core";
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { readTrace } from "./trace.ts";
+import { parseTrace } from "./trace.ts";
 
 const traceparent = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
 
@@ -42,7 +42,7 @@ test("a traceparent is valid if and only if OpenTelemetry accepts it", () => {
     );
     const isValid = trace.getSpanContext(context) !== undefined;
     seen.add(isValid);
-    expect(readTrace(carrier) !== undefined).toBe(isValid);
+    expect(parseTrace(carrier) !== undefined).toBe(isValid);
   };
   fc.assert(fc.property(text, agrees), { seed: 1, numRuns: 2_000 });
   expect(seen.size).toBe(2);
@@ -55,12 +55,12 @@ test("the first valid carrier counts, with its own tracestate", () => {
     { traceparent: 1, tracestate: "a=1" },
     { Traceparent: traceparent },
   ];
-  expect(readTrace(...carriers, { traceparent, tracestate: "b=2" })).toEqual({ traceparent });
+  expect(parseTrace(...carriers, { traceparent, tracestate: "b=2" })).toEqual({ traceparent });
 });
 
 test.each(["", "a=1\nb=2", "a=𠮷", "a".repeat(513)])(
   "a tracestate that could be refused is dropped (%#)",
   (tracestate) => {
-    expect(readTrace({ traceparent, tracestate })).toEqual({ traceparent });
+    expect(parseTrace({ traceparent, tracestate })).toEqual({ traceparent });
   },
 );

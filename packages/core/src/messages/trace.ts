@@ -26,7 +26,7 @@ function findTraceField(carrier: object, name: keyof Trace): string {
 }
 
 /** @returns the trace of the first carrier that has a valid `traceparent` */
-export function readTrace(...carriers: readonly unknown[]): Trace | undefined {
+export function parseTrace(...carriers: readonly unknown[]): Trace | undefined {
   for (const carrier of carriers.filter(isJsonObject)) {
     const traceparent = findTraceField(carrier, "traceparent");
     if (!TRACEPARENT.test(traceparent)) continue;
@@ -36,15 +36,15 @@ export function readTrace(...carriers: readonly unknown[]): Trace | undefined {
   return undefined;
 }
 
-export const traceIdOf = (carrier: unknown): string | undefined =>
-  readTrace(carrier)?.traceparent.split("-")[1];
+export const parseTraceId = (carrier: unknown): string | undefined =>
+  parseTrace(carrier)?.traceparent.split("-")[1];
 
 /**
  * @param attributes what the app has set. If it has set a part of a trace, that stays.
  * @param room how many more attributes the message can have
  * @returns the attributes to add
  */
-export function traceAttributes(
+export function buildTraceAttributes(
   trace: Trace | undefined,
   attributes: object,
   room: number,

@@ -10,7 +10,7 @@ import type { Reading } from "./message.ts";
 export const UNREADABLE_WEBHOOK = "todoke.unreadable_webhook";
 
 /** @returns the detail of the dead letter, or undefined for any other message */
-export function unreadableWebhookDetail({ message, payload }: Reading): string | undefined {
+export function describeUnreadableWebhook({ message, payload }: Reading): string | undefined {
   if (message.type !== UNREADABLE_WEBHOOK) return undefined;
   const why = isJsonObject(payload) ? payload.why : undefined;
   return typeof why === "string" ? printable(why, 1_000) : "A webhook's request is unreadable";

@@ -5,7 +5,7 @@ import type { ErrorFacts } from "../base/error-facts.ts";
 import { NotYet, RetryAfter, requestedPauseOf, type Thrown } from "../base/errors.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { readLabel } from "../messages/attributes.ts";
-import { causedByOf } from "../messages/caused-by.ts";
+import { findCausedByText } from "../messages/caused-by.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
@@ -94,7 +94,7 @@ function toUpdate(
     event_id: event.eventId,
     event_type: event.eventType,
     wanted_by: event.wantedBy,
-    caused_by: causedByOf(record),
+    caused_by: findCausedByText(record),
     redriven: readLabel(record.messageAttributes) !== undefined || undefined,
     message_group_id: messageGroupOf(record),
     reason,

@@ -4,9 +4,9 @@ import { limits } from "../base/limits.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { trackHandlers } from "../hooks/current-handler.ts";
 import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/attributes.ts";
-import { CAUSED_BY_ATTRIBUTE, type CausedBy, writeCausedBy } from "../messages/caused-by.ts";
+import { CAUSED_BY_ATTRIBUTE, type CausedBy, formatCausedBy } from "../messages/caused-by.ts";
 import { type Depth, nextDepth } from "../messages/depth.ts";
-import { type Trace, traceAttributes } from "../messages/trace.ts";
+import { buildTraceAttributes, type Trace } from "../messages/trace.ts";
 
 export interface FollowUp {
   readonly event_id: string;
@@ -60,8 +60,8 @@ export function followUpAttributes(
 ): QueueMessage["messageAttributes"] | undefined {
   const room = MAX_ATTRIBUTES - Object.keys(appAttributes).length;
   const added = Object.entries({
-    [CAUSED_BY_ATTRIBUTE]: writeCausedBy(causedBy, nextDepth(depth), sender),
-    ...traceAttributes(trace, appAttributes, room - 1),
+    [CAUSED_BY_ATTRIBUTE]: formatCausedBy(causedBy, nextDepth(depth), sender),
+    ...buildTraceAttributes(trace, appAttributes, room - 1),
   }).map(([name, stringValue]) => [name, { dataType: "String", stringValue }] as const);
   const messageAttributes = { ...appAttributes, ...Object.fromEntries(added) };
   const fits = room > 0 && messageBytes({ body, messageAttributes }) <= limits.queueMessageBytes;

@@ -4,8 +4,8 @@ import { WriteRefused } from "../base/errors.ts";
 import { isJsonObject, type Json, parseStructure } from "../base/json.ts";
 import type { Sleep, TimeLeft } from "../base/time.ts";
 import type { Warn, Warnings } from "../diagnostics/warnings.ts";
-import { type Depth, depthOfNotification, FIRST } from "../messages/depth.ts";
-import { readTrace } from "../messages/trace.ts";
+import { type Depth, FIRST, findNotificationDepth } from "../messages/depth.ts";
+import { parseTrace } from "../messages/trace.ts";
 import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { Attempt } from "./attempt.ts";
 import { claimErrorText, claimNotification, type Inbox, type NotificationClaim } from "./claim.ts";
@@ -153,7 +153,7 @@ export function readWithDepth(
     if (event_id === undefined || inner?.notification.eventId === decode(event_id)) return inner;
   }
   if (event_id === undefined || event_type === undefined) return undefined;
-  const trace = readTrace(attributes);
+  const trace = parseTrace(attributes);
   const notification = {
     eventId: decode(event_id),
     eventType: decode(event_type),
@@ -161,7 +161,7 @@ export function readWithDepth(
     body: json ?? text,
     ...(trace && { trace }),
   };
-  return { notification, depth: depthOfNotification(text, attributes) };
+  return { notification, depth: findNotificationDepth(text, attributes) };
 }
 
 /** notification.ts percent-encodes these values. Another publisher may not. */

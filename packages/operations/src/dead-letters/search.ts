@@ -13,7 +13,7 @@ import { type DeadLetterRow, deadLetterKinds } from "@todoke/core/dead-letters/r
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { foldText, searchableText } from "@todoke/core/dead-letters/text";
 import type { QueueMessage } from "@todoke/core/messages/attributes";
-import { traceIdOf } from "@todoke/core/messages/trace";
+import { parseTraceId } from "@todoke/core/messages/trace";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -155,7 +155,7 @@ async function searchPartition(
 function matchesMessage(terms: readonly string[], message: QueueMessage | undefined): boolean {
   if (message === undefined) return false;
   const attributes = Object.entries(message.messageAttributes);
-  const traceId = traceIdOf(
+  const traceId = parseTraceId(
     Object.fromEntries(attributes.map(([name, { stringValue }]) => [name, stringValue])),
   );
   const values = searchableText(message.body);

@@ -5,7 +5,7 @@ import { queryByEvent } from "@todoke/core/dead-letters/queries";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { findReceipts } from "@todoke/core/inbox/reads";
-import { causedByOf } from "@todoke/core/messages/caused-by";
+import { findCausedByText } from "@todoke/core/messages/caused-by";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
@@ -125,5 +125,5 @@ export async function readCauseOf(
   if (caused_by !== undefined || deadLetter === undefined) return caused_by;
   // A correction can lack the attribute.
   const [message] = (await readMessages([deadLetter], context, (row) => row.original)).values();
-  return message && causedByOf(message);
+  return message && findCausedByText(message);
 }

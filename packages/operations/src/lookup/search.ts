@@ -7,7 +7,7 @@ import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import type { Receipt } from "@todoke/core/inbox/receipt";
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { DEPTH_ATTRIBUTE } from "@todoke/core/messages/depth";
-import { traceIdOf } from "@todoke/core/messages/trace";
+import { parseTraceId } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
@@ -196,7 +196,7 @@ export async function searchEvents(
     for (const id of ids) {
       const row = rows.get(id);
       const values = buildSearchText(id, row);
-      const traceId = traceIdOf(row?.notification?.attributes);
+      const traceId = parseTraceId(row?.notification?.attributes);
       if (terms.some((term) => values.includes(term) || term === traceId)) hits.push(id);
       else if (row) for (const gap of listSearchGaps(row)) unsearched[gap] += 1;
       characters += row?.notification?.body.length ?? 0;
