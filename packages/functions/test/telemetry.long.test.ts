@@ -1,8 +1,8 @@
 import { join } from "node:path";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
 import { flags } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsKey, putOpsItem } from "@todoke/core/ops/store";
-import { opsTableOf } from "@todoke/core/ops/table";
+import { getOpsRow, putOpsItem, toOpsKey } from "@todoke/core/ops/store";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { createDefinitionsReporter } from "@todoke/core/telemetry/definitions";
 import { probeEvent } from "@todoke/core/telemetry/probe";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
@@ -172,7 +172,7 @@ test.each(["WARN", "ERROR", "FATAL"])("metrics arrive at Lambda's log level %s",
     .toMatchObject([{ _aws: { CloudWatchMetrics: [{ Namespace: "Todoke" }] }, Recorded: 1 }]);
 });
 
-const ops = () => opsTableOf(world.direct, world.host.tables.Ops);
+const ops = () => toOpsTable(world.direct, world.host.tables.Ops);
 const storedTypes = async () => (await getOpsRow(flags.definitions, ops()))?.types;
 
 test("the first batch replaces the stored definitions, and an unchanged one keeps its time", async () => {
@@ -180,7 +180,7 @@ test("the first batch replaces the stored definitions, and an unchanged one keep
   const kept = { type: "season.planned", aliases: [], has_notification: true, since };
   // As version 0.6 stores them.
   const columns = { deployed_at: since, types: [kept, { ...kept, type: "removed" }] };
-  await putOpsItem({ ...opsKey(flags.definitions), ...toItem(columns, "Ops") }, ops());
+  await putOpsItem({ ...toOpsKey(flags.definitions), ...toItem(columns, "Ops") }, ops());
   const consumer = await startConsumer({}, "gifts");
   await consumer.process({ type: "season.opened", data: { id: "defined" } });
   const types = await storedTypes();

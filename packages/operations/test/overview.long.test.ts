@@ -14,7 +14,7 @@ import { withStamp } from "@todoke/core/messages/stamp";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { kinds } from "@todoke/core/ops/kinds";
-import { opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { putOpsItem, toOpsItem } from "@todoke/core/ops/store";
 import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { SUBSCRIBER_TAG } from "@todoke/operations/base/subscriptions";
@@ -320,7 +320,7 @@ test("a deploy does not ignore all events if the others fail or wait", async () 
   await retry("consumer", "waited before", { reason: "not_yet" }, 3_600);
   const deployedAt = isoTime(world.clock());
   const deploy = { at: deployedAt, code_sha256: "" };
-  await putOpsItem(opsItem(kinds.deploy.row(deployedAt), deploy, world.clock()), world.owner);
+  await putOpsItem(toOpsItem(kinds.deploy.row(deployedAt), deploy, world.clock()), world.owner);
   await leaveInFlight(1);
   const ignoresSince = async () =>
     (await overview()).causes.find(({ code }: { code: string }) => code === "all_ignored")?.since;

@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { gunzipSync } from "node:zlib";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import { flags, kinds } from "@todoke/core/ops/kinds";
-import { getOpsRow, opsItem, putOpsItem } from "@todoke/core/ops/store";
+import { getOpsRow, putOpsItem, toOpsItem } from "@todoke/core/ops/store";
 import { createRetryRows, type RetryUpdate, retryKinds } from "@todoke/core/retrying/rows";
 import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
@@ -151,7 +151,7 @@ test.each([
     await add(100, WAIT, 0);
     for (let poll = 0; poll < 3; poll++) {
       seconds(3);
-      const report = opsItem(flags.consumerProgress, { finished_at: world.clock() }, 0);
+      const report = toOpsItem(flags.consumerProgress, { finished_at: world.clock() }, 0);
       if (hasProgress) await putOpsItem(report, world.owner);
       await overview();
     }
@@ -191,7 +191,7 @@ test.each<[string, () => unknown]>([
     async () => {
       const part = kinds.retrySnapshot(kinds.retry("consumer", 2));
       const stored = (await getOpsRow(part, world.owner)) ?? expect.fail("no part");
-      await putOpsItem(opsItem(part, { ...stored, read_at: 1 }, world.clock()), world.owner);
+      await putOpsItem(toOpsItem(part, { ...stored, read_at: 1 }, world.clock()), world.owner);
     },
   ],
   ["many events have begun to fail", () => add(500, {}, 0)],

@@ -16,7 +16,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { scanItems } from "@todoke/core/dynamodb/pages";
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
-import { opsTableOf } from "@todoke/core/ops/table";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { readWebhookRefusals } from "@todoke/core/ops/webhook-refusals";
 import * as z from "zod";
 import { type Component, type PlannedEvent, payloadOf } from "./plan.ts";
@@ -177,7 +177,7 @@ export function openStage(
     },
 
     async readTaskFailures(component: Component): Promise<TaskFailure[]> {
-      const table = opsTableOf(dynamodb, outputs[component].ops);
+      const table = toOpsTable(dynamodb, outputs[component].ops);
       const { failed_tasks = {} } = (await readSweeperState(table, createCallOptions())) ?? {};
       // This task keeps an error of CloudWatch in its own row, until a run succeeds.
       const { failure } = (await readWebhookRefusals(table, createCallOptions())) ?? {};

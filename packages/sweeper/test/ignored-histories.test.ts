@@ -6,7 +6,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { IgnoredColumns } from "@todoke/core/ops/columns";
 import { flags } from "@todoke/core/ops/kinds";
-import { readOpsItem } from "@todoke/core/ops/store";
+import { parseOpsItem } from "@todoke/core/ops/store";
 import {
   addIgnored,
   type Change,
@@ -46,7 +46,7 @@ function startSystem() {
     [...rows].flatMap(([id, row]) => (row.kind?.S === kind && id >= from ? [row] : []));
   async function send(command: unknown) {
     if (command instanceof PutItemCommand)
-      flag = readOpsItem(flags.ignoredTypes, command.input.Item ?? {});
+      flag = parseOpsItem(flags.ignoredTypes, command.input.Item ?? {});
     if (!(command instanceof QueryCommand)) return {};
     // As on a busy stage, the inbox has too many rows to be read.
     if (command.input.TableName !== "Ops") return { LastEvaluatedKey: {} };

@@ -6,8 +6,8 @@ import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import { kinds } from "../ops/kinds.ts";
-import { deleteOpsRow, opsItem, opsKey, putOpsItem, readOpsItem } from "../ops/store.ts";
-import { opsTableOf } from "../ops/table.ts";
+import { deleteOpsRow, parseOpsItem, putOpsItem, toOpsItem, toOpsKey } from "../ops/store.ts";
+import { toOpsTable } from "../ops/table.ts";
 
 /**
  * Processes a batch so that a message which crashes the process cannot block the others.
@@ -110,7 +110,7 @@ export interface Crashes {
 
 export function createCrashes(ops: TableClient, clock: Clock): Crashes {
   const { dynamodb, tableName } = ops;
-  const table = opsTableOf(dynamodb, tableName);
+  const table = toOpsTable(dynamodb, tableName);
   const createAbortOptions = (timeLeft: TimeLeft) => ({
     abortSignal: abortBefore(timeLeft, 1_000),
   });
@@ -124,15 +124,15 @@ export function createCrashes(ops: TableClient, clock: Clock): Crashes {
   };
   const markInProgress: Crashes["markInProgress"] = (messages, timeLeft) =>
     forEachIgnoringErrors(messages, ([id, crashes]) => {
-      const item = opsItem(kinds.crash.row(id), { crashes: crashes + 1 }, clock());
+      const item = toOpsItem(kinds.crash.row(id), { crashes: crashes + 1 }, clock());
       return putOpsItem(item, table, createAbortOptions(timeLeft));
     });
   return {
     async countCrashes(messageIds, timeLeft) {
-      const keys = messageIds.map((id) => opsKey(kinds.crash.row(id)));
+      const keys = messageIds.map((id) => toOpsKey(kinds.crash.row(id)));
       const options = { abort: () => createAbortOptions(timeLeft).abortSignal };
       const items = await batchGet(ops, keys, options).catch(() => []);
-      const rows = items.map((item) => readOpsItem(kinds.crash, item));
+      const rows = items.map((item) => parseOpsItem(kinds.crash, item));
       return new Map(rows.map(({ id, crashes }) => [id, crashes]));
     },
     markInProgress,
@@ -140,7 +140,7 @@ export function createCrashes(ops: TableClient, clock: Clock): Crashes {
       const row = kinds.crashProgress.row(messageId);
       const putIfMoreFinished = new PutItemCommand({
         TableName: tableName,
-        Item: opsItem(row, { finished: finishedEvents }, clock()),
+        Item: toOpsItem(row, { finished: finishedEvents }, clock()),
         ConditionExpression: "attribute_not_exists(finished) OR finished < :finished",
         ExpressionAttributeValues: { ":finished": { N: String(finishedEvents) } },
       });

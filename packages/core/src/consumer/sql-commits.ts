@@ -3,8 +3,8 @@ import { abortBefore, type Clock, type TimeLeft } from "../base/time.ts";
 import type { TableClient } from "../dynamodb/get-items.ts";
 import { createBatchedRowReader } from "../dynamodb/read-row.ts";
 import { kinds } from "../ops/kinds.ts";
-import { opsItem, opsKey, putOpsItem } from "../ops/store.ts";
-import { opsTableOf } from "../ops/table.ts";
+import { putOpsItem, toOpsItem, toOpsKey } from "../ops/store.ts";
+import { toOpsTable } from "../ops/table.ts";
 
 /**
  * A note in the Ops table for each event with `load` that is about to commit a stored notification
@@ -28,15 +28,15 @@ export interface SqlCommits {
 }
 
 export function createSqlCommits(ops: TableClient, clock: Clock, timeLeft: TimeLeft): SqlCommits {
-  const table = opsTableOf(ops.dynamodb, ops.tableName);
+  const table = toOpsTable(ops.dynamodb, ops.tableName);
   const readRow = createBatchedRowReader(ops, timeLeft);
   return {
     add(eventId) {
       const abortSignal = abortBefore(timeLeft, limits.publishReserveMilliseconds);
-      return putOpsItem(opsItem(kinds.sqlCommit(eventId), {}, clock()), table, { abortSignal });
+      return putOpsItem(toOpsItem(kinds.sqlCommit(eventId), {}, clock()), table, { abortSignal });
     },
     async has(eventId) {
-      const key = opsKey(kinds.sqlCommit(eventId));
+      const key = toOpsKey(kinds.sqlCommit(eventId));
       return (await readRow(ops.tableName, key)) !== undefined;
     },
   };

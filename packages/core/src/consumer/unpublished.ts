@@ -7,7 +7,7 @@ import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { receiveCount } from "../messages/message.ts";
 import { isFifo } from "../messages/message-group.ts";
-import { opsKey } from "../ops/store.ts";
+import { toOpsKey } from "../ops/store.ts";
 import { settle } from "../recording/order.ts";
 import { retryAfterError } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
@@ -61,7 +61,7 @@ interface Named {
 
 async function readIds(entries: readonly Entry[], { ops, timeLeft }: Context): Promise<Named[]> {
   const rows = entries.map((entry) => ({ entry, row: retryRow("consumer", retryIdOf(entry)) }));
-  const keys = rows.map(({ row }) => opsKey(row));
+  const keys = rows.map(({ row }) => toOpsKey(row));
   const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
   const items = await batchGet(ops, keys, { abort, columns: ["id", "event_id"] });
   const ids = new Map(items.map(({ id, event_id }) => [id?.S, event_id?.S]));

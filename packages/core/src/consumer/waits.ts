@@ -10,8 +10,8 @@ import type { EventInMessage } from "../dead-letters/send.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
-import { eventInMessage, kinds, type OpsRow } from "../ops/kinds.ts";
-import { opsKey, readOpsItem } from "../ops/store.ts";
+import { kinds, type OpsRow, toEventInMessageId } from "../ops/kinds.ts";
+import { parseOpsItem, toOpsKey } from "../ops/store.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
 import { retryRow } from "../retrying/rows.ts";
 
@@ -50,7 +50,7 @@ export interface Waits {
  * waits. With one count for both, the first would use up the tries of the second.
  */
 export const retryIdOf = ({ record, body, idBody, occurrence }: EventInMessage): string =>
-  eventInMessage(
+  toEventInMessageId(
     record.messageId,
     occurrence === undefined ? undefined : { occurrence, hash: sha256Hex(idBody ?? body) },
   );
@@ -63,14 +63,14 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
         one: waitingEvent,
         ...toWaitRows(waitingEvent),
       }));
-      const keys = places.flatMap(({ row, oldRow }) => [row, oldRow].map(opsKey));
+      const keys = places.flatMap(({ row, oldRow }) => [row, oldRow].map(toOpsKey));
       const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
       const items = await batchGet(ops, keys, { abort }).catch(() => undefined);
       if (items === undefined) return [];
       const byKey = new Map(items.map((item) => [`${item.kind?.S} ${item.id?.S}`, item]));
       const read = <Columns>(row: OpsRow<Columns>) => {
         const item = byKey.get(`${row.kind} ${row.id}`);
-        return item && readOpsItem(row, item);
+        return item && parseOpsItem(row, item);
       };
       const time = { now, clockAhead: clockAhead() };
       return places.map(({ one: waitingEvent, row, oldRow }) => {

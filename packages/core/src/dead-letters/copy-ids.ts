@@ -3,7 +3,7 @@ import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { batchGet } from "../dynamodb/get-items.ts";
 import { kinds } from "../ops/kinds.ts";
-import { opsItem, opsKey, putOpsItem } from "../ops/store.ts";
+import { putOpsItem, toOpsItem, toOpsKey } from "../ops/store.ts";
 import type { DeadLetterRow } from "./row.ts";
 import { type DeadLetterTable, readDeadLetters } from "./table.ts";
 
@@ -23,7 +23,7 @@ export async function saveCopyIds(
   await pMap(
     ids,
     ([copy_id, row_id]) => {
-      const item = opsItem(kinds.copy(copy_id), { copy_id, row_id }, now);
+      const item = toOpsItem(kinds.copy(copy_id), { copy_id, row_id }, now);
       return putOpsItem(item, table, { abortSignal: abortBefore(timeLeft, 1_000) });
     },
     { concurrency: limits.concurrency },
@@ -35,7 +35,7 @@ export async function readCopyIds(
   ids: readonly string[],
   table: DeadLetterTable,
 ): Promise<Map<string, string>> {
-  const keys = ids.map((id) => opsKey(kinds.copy(id)));
+  const keys = ids.map((id) => toOpsKey(kinds.copy(id)));
   const items = await batchGet({ ...table, tableName: table.tables.Ops }, keys);
   return new Map(items.map(({ copy_id, row_id }) => [copy_id?.S ?? "", row_id?.S ?? ""]));
 }

@@ -13,7 +13,7 @@ import { sha256Hex } from "../messages/fingerprint.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { parseStamp } from "../messages/stamp.ts";
 import { kinds } from "../ops/kinds.ts";
-import { opsKey, opsTtl } from "../ops/store.ts";
+import { computeOpsTtl, toOpsKey } from "../ops/store.ts";
 import type { DeadLetterRow } from "./row.ts";
 import type { DeadLetterTable } from "./table.ts";
 
@@ -98,7 +98,7 @@ export async function readFirstRefusedIds(
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<FirstRefusedIds> {
-  const keys = [...indexByHash(copies).keys()].map((hash) => opsKey(kinds.refusedFollowUp(hash)));
+  const keys = [...indexByHash(copies).keys()].map((hash) => toOpsKey(kinds.refusedFollowUp(hash)));
   const items = await batchGet({ ...table, tableName: table.tables.Ops }, keys, {
     abort: () => abortBefore(timeLeft, 1_000),
   });
@@ -124,14 +124,14 @@ export async function saveFirstRefusedIds(
     const row = kinds.refusedFollowUp(hash);
     const command = new UpdateItemCommand({
       TableName: tables.Ops,
-      Key: opsKey(row),
+      Key: toOpsKey(row),
       UpdateExpression:
         "SET message_id = if_not_exists(message_id, :id), follow_up = :hash, #ttl = :ttl",
       ExpressionAttributeNames: { "#ttl": "ttl" },
       ExpressionAttributeValues: {
         ":id": { S: messageId },
         ":hash": { S: hash },
-        ":ttl": { N: String(opsTtl(row, clock())) },
+        ":ttl": { N: String(computeOpsTtl(row, clock())) },
       },
       ReturnValues: "ALL_NEW",
     });
@@ -159,7 +159,7 @@ export async function removeFirstRefusedIds(
   async function remove(hash: string) {
     const command = new UpdateItemCommand({
       TableName: tables.Ops,
-      Key: opsKey(kinds.refusedFollowUp(hash)),
+      Key: toOpsKey(kinds.refusedFollowUp(hash)),
       UpdateExpression: "REMOVE message_id",
       ConditionExpression: "message_id = :id",
       ExpressionAttributeValues: { ":id": { S: firstRefusedIds.get(hash) ?? "" } },

@@ -6,9 +6,9 @@ import { flags } from "../ops/kinds.ts";
 import {
   findOpsItems,
   getOpsRow,
-  opsKey,
+  parseOpsItem,
   putFlag,
-  readOpsItem,
+  toOpsKey,
   updateOpsRow,
 } from "../ops/store.ts";
 import type { OpsClient, OpsTable } from "../ops/table.ts";
@@ -17,8 +17,8 @@ import type { DeadLetterKind } from "./row.ts";
 /** @returns an empty object before the first import */
 export async function readLastImport(kind: DeadLetterKind, table: OpsClient): Promise<LastImport> {
   const flag = flags.lastImport(kind);
-  const [item = {}] = await findOpsItems([opsKey(flag)], table);
-  return readOpsItem(flag, item);
+  const [item = {}] = await findOpsItems([toOpsKey(flag)], table);
+  return parseOpsItem(flag, item);
 }
 
 export const saveLastImport = (

@@ -7,7 +7,7 @@ import { sha256Hex } from "../messages/fingerprint.ts";
 import type { JobResultColumns } from "../ops/columns.ts";
 import { outcomeWrites } from "../ops/job-results.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
-import { opsItem } from "../ops/store.ts";
+import { toOpsItem } from "../ops/store.ts";
 import { readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
 import {
   bodyTtl,
@@ -257,7 +257,7 @@ export interface Report {
 }
 
 export const resultItem = (report: Report): Item =>
-  opsItem(report.place, resultColumns(report), Date.parse(report.job.at));
+  toOpsItem(report.place, resultColumns(report), Date.parse(report.job.at));
 
 export function resultColumns({ job, message_id, row }: Omit<Report, "place">): JobResultColumns {
   const { id: job_id, ...result } = job;

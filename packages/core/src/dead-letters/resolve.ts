@@ -4,7 +4,7 @@ import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import type { RedriveResultColumns } from "../ops/columns.ts";
 import { kinds } from "../ops/kinds.ts";
-import { deleteOpsRow, opsItem, putOpsItem, queryOpsRows } from "../ops/store.ts";
+import { deleteOpsRow, putOpsItem, queryOpsRows, toOpsItem } from "../ops/store.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { bodiesOf } from "./items.ts";
 import { closed, currentBody, type DeadLetterRow, type Resolution, withResult } from "./row.ts";
@@ -66,7 +66,7 @@ export async function reportRedriveResults(
   table: DeadLetterTable,
 ): Promise<void> {
   const save = (result: RedriveResult) => {
-    const item = opsItem(toOpsRow(result), { result }, table.clock());
+    const item = toOpsItem(toOpsRow(result), { result }, table.clock());
     return putOpsItem(item, table, { abortSignal: abortBefore(timeLeft, 1_000) });
   };
   try {

@@ -8,7 +8,7 @@ import type { DeadLetterRow } from "../dead-letters/row.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { findRetryItemsOfEvent } from "../ops/by-event.ts";
 import { isRetryKind, kinds, type OpsRow } from "../ops/kinds.ts";
-import { findOpsItems, opsKey } from "../ops/store.ts";
+import { findOpsItems, toOpsKey } from "../ops/store.ts";
 import type { OpsClient, OpsTable } from "../ops/table.ts";
 import { mayHaveGuessedId } from "../upgrades/queued-dead-letters.ts";
 
@@ -60,14 +60,14 @@ export async function scanNotes(
   const scan = new ScanCommand({
     TableName: tables.Ops,
     ConsistentRead: true,
-    ExclusiveStartKey: after && opsKey(after),
+    ExclusiveStartKey: after && toOpsKey(after),
   });
   const { Items = [], LastEvaluatedKey } = await dynamodb.send(scan);
   return { notes: Items, next: LastEvaluatedKey && toNoteKey(LastEvaluatedKey) };
 }
 
 export const findNote = async (key: NoteKey, table: OpsClient): Promise<Item | undefined> =>
-  (await findOpsItems([opsKey(key)], table))[0];
+  (await findOpsItems([toOpsKey(key)], table))[0];
 
 /** The rows of Ops that can hold content of this dead letter. */
 export const findNotesOfDeadLetter = async (
@@ -88,7 +88,7 @@ function listNoteKeys(row: DeadLetterRow): Item[] {
   const failures = [row.source_message_id, row.last_message_id]
     .filter(Boolean)
     .map((id) => kinds.subscriberFailure.row(id));
-  return [...results, ...failures].map(opsKey);
+  return [...results, ...failures].map(toOpsKey);
 }
 
 /** A retry row stays stored if SQS has given up on its message, or if its removal has failed. */
@@ -125,7 +125,7 @@ export function eraseNote(
   ];
   const Update = {
     TableName,
-    Key: opsKey(toNoteKey(note)),
+    Key: toOpsKey(toNoteKey(note)),
     UpdateExpression: clauses.join(" "),
     ConditionExpression: paths.map((path, index) => `${path} = :seen${index}`).join(" AND "),
     ExpressionAttributeNames: Object.fromEntries(names.map((name) => [`#${name}`, name])),

@@ -9,7 +9,7 @@ import type { InboxRow } from "../inbox/row.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import { countAll, keyOfKind, queryNewest, type Row, withoutUndefined } from "./entities.ts";
 import { kinds } from "./kinds.ts";
-import { opsItem, putIfNew, ttlAfter } from "./store.ts";
+import { computeTtl, putIfNew, toOpsItem } from "./store.ts";
 import type { OpsTable, Page, Paging } from "./table.ts";
 
 export const AuditEntity = new Entity({
@@ -38,7 +38,7 @@ export const AuditEntity = new Entity({
 export type AuditEntry = Row<EntityItem<typeof AuditEntity>>;
 
 const withTtl = (entry: AuditEntry) =>
-  withoutUndefined({ ...entry, ttl: ttlAfter(limits.auditTtlDays, Date.parse(entry.at)) });
+  withoutUndefined({ ...entry, ttl: computeTtl(limits.auditTtlDays, Date.parse(entry.at)) });
 
 /**
  * A write that fails if the entry exists. That failure shows that an earlier attempt has succeeded,
@@ -65,7 +65,7 @@ export function useIdempotencyKey(
   now: number,
 ): TransactWriteItem {
   const row = kinds.request.row(sha256Hex(JSON.stringify([actor, key])));
-  return putIfNew(table, opsItem(row, {}, now));
+  return putIfNew(table, toOpsItem(row, {}, now));
 }
 
 /** Newest first. */

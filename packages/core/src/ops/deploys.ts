@@ -3,7 +3,7 @@
 import type { CallOptions } from "../dynamodb/requests.ts";
 import type { DeployColumns } from "./columns.ts";
 import { kinds } from "./kinds.ts";
-import { opsItem, putOpsItem, queryOpsRows } from "./store.ts";
+import { putOpsItem, queryOpsRows, toOpsItem } from "./store.ts";
 import type { OpsTable } from "./table.ts";
 
 /** The last 200, newest first. */
@@ -19,5 +19,5 @@ export async function saveDeploy(
   table: OpsTable,
   options?: CallOptions,
 ): Promise<void> {
-  await putOpsItem(opsItem(kinds.deploy.row(deploy.at), deploy, now), table, options);
+  await putOpsItem(toOpsItem(kinds.deploy.row(deploy.at), deploy, now), table, options);
 }

@@ -9,13 +9,13 @@ import { transact } from "../dynamodb/transaction.ts";
 import type { JobResultColumns, OutcomeCount } from "./columns.ts";
 import { kinds } from "./kinds.ts";
 import {
+  computeOpsTtl,
   findOpsItems,
-  opsItem,
-  opsKey,
-  opsTtl,
   putIfNew,
   queryAllOpsRows,
   queryOpsRows,
+  toOpsItem,
+  toOpsKey,
   updateOpsRow,
 } from "./store.ts";
 import type { OpsClient, OpsTable, Page, Paging, Stored } from "./table.ts";
@@ -30,7 +30,7 @@ export const jobResultId = (jobId: string, at: string, position: string): string
   kinds.jobResult(jobId).row(at, position).id;
 
 const toResultItem = (result: JobResultRow): Item =>
-  opsItem(kinds.jobResult(result.job_id).row(result.id), result, Date.parse(result.at));
+  toOpsItem(kinds.jobResult(result.job_id).row(result.id), result, Date.parse(result.at));
 
 /** A write that fails if the result exists. */
 export const addJobResult = (table: string, result: JobResultRow): TransactWriteItem =>
@@ -77,8 +77,12 @@ export function outcomeWrites(
   return Array.from(counts.values(), ({ job, delta }) => {
     const { id, outcome, detail } = job;
     const row = kinds.jobOutcome(id).row(shard, outcome, detail);
-    const update = addToCount(delta, { outcome, detail, ttl: opsTtl(row, Date.parse(job.at)) });
-    return { Update: { TableName, Key: opsKey(row), ...update } };
+    const update = addToCount(delta, {
+      outcome,
+      detail,
+      ttl: computeOpsTtl(row, Date.parse(job.at)),
+    });
+    return { Update: { TableName, Key: toOpsKey(row), ...update } };
   });
 }
 
@@ -88,7 +92,7 @@ export async function findJobResultIds(
   ids: readonly string[],
   table: OpsClient,
 ): Promise<Set<string>> {
-  const keys = ids.map((id) => opsKey(kinds.jobResult(jobId).row(id)));
+  const keys = ids.map((id) => toOpsKey(kinds.jobResult(jobId).row(id)));
   const items = await findOpsItems(keys, table, { columns: ["id"] });
   return new Set(items.flatMap(({ id }) => id?.S ?? []));
 }

@@ -22,7 +22,7 @@ import {
   withoutUndefined,
 } from "./entities.ts";
 import { kinds } from "./kinds.ts";
-import { findOpsItems, opsItem, opsKey, ttlAfter } from "./store.ts";
+import { computeTtl, findOpsItems, toOpsItem, toOpsKey } from "./store.ts";
 import type { GetOptions, OpsClient, OpsTable, Page, Paging } from "./table.ts";
 
 interface SearchPosition {
@@ -82,10 +82,10 @@ export function addJob(
   request: { readonly action: string },
 ): TransactWriteItem[] {
   const now = Date.parse(job.created_at);
-  const ttl = ttlAfter(limits.auditTtlDays, now);
+  const ttl = computeTtl(limits.auditTtlDays, now);
   return [
     { Put: toPut(JobEntity.put(withoutUndefined({ ...job, ttl })), table) },
-    { Put: { TableName: table, Item: opsItem(kinds.jobRequest.row(job.id), request, now) } },
+    { Put: { TableName: table, Item: toOpsItem(kinds.jobRequest.row(job.id), request, now) } },
     { Update: toInput(OpenJobsEntity.update({}).add({ open: [job.id] }), table) },
   ];
 }
@@ -187,7 +187,7 @@ export async function readJobRequest(
   id: string,
   table: OpsClient,
 ): Promise<Record<string, unknown>> {
-  const [item = {}] = await findOpsItems([opsKey(kinds.jobRequest.row(id))], table);
+  const [item = {}] = await findOpsItems([toOpsKey(kinds.jobRequest.row(id))], table);
   return toPlain(item);
 }
 

@@ -1,8 +1,8 @@
 import { globSync, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { expect, test } from "vitest";
-import { eventInMessage, flags, kinds, type OpsRow } from "./kinds.ts";
-import { opsItem, readOpsItem } from "./store.ts";
+import { flags, kinds, type OpsRow, toEventInMessageId } from "./kinds.ts";
+import { parseOpsItem, toOpsItem } from "./store.ts";
 
 const root = resolve(import.meta.dirname, "../../../..");
 const read = (path: string) => readFileSync(resolve(root, path), "utf8");
@@ -79,7 +79,7 @@ const expected: Record<keyof typeof kinds | keyof typeof flags, Expected> = {
 
 test.each(Object.entries(expected))("%s keeps its key and TTL", (_, [row, kind, id, days]) => {
   const ttl = days && { ttl: { N: TTL[days] } };
-  expect(opsItem({ ...row, columns: {} }, {}, NOW)).toStrictEqual({
+  expect(toOpsItem({ ...row, columns: {} }, {}, NOW)).toStrictEqual({
     kind: { S: kind },
     id: { S: id },
     ...ttl,
@@ -87,8 +87,8 @@ test.each(Object.entries(expected))("%s keeps its key and TTL", (_, [row, kind, 
 });
 
 test.each([
-  [kinds.missingRow.row(eventInMessage("m", { occurrence: 0, hash: "h" })), "m 0 h"],
-  [kinds.notYet.row(eventInMessage("m", { occurrence: 2, hash: "h" })), "m 2 h"],
+  [kinds.missingRow.row(toEventInMessageId("m", { occurrence: 0, hash: "h" })), "m 0 h"],
+  [kinds.notYet.row(toEventInMessageId("m", { occurrence: 2, hash: "h" })), "m 2 h"],
   [kinds.minute.row("2026-05-20T17:23"), "2026-05-20T17:23"],
   [kinds.hour.row("2026-05-20T17", "x".repeat(201)), `2026-05-20T17#${"x".repeat(200)}`],
   [kinds.jobResult("j").row("t"), "t"],
@@ -104,9 +104,9 @@ test("a subscriber's retries have a kind that its role may write", () => {
 });
 
 test("a row is read with its columns and id, and without its kind and TTL", () => {
-  const item = opsItem(kinds.crash.row("m"), { crashes: 2 }, NOW);
+  const item = toOpsItem(kinds.crash.row("m"), { crashes: 2 }, NOW);
   expect(item.crashes).toEqual({ N: "2" });
-  expect(readOpsItem(kinds.crash, item)).toEqual({ id: "m", crashes: 2 });
+  expect(parseOpsItem(kinds.crash, item)).toEqual({ id: "m", crashes: 2 });
 });
 
 test("no other source file spells a key of Ops", () => {

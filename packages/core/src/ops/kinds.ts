@@ -52,7 +52,7 @@ function defineKind<Columns, Parts extends unknown[]>({
 }
 
 /** @param element tells apart the events of a message that has several */
-export const eventInMessage = (
+export const toEventInMessageId = (
   messageId: string,
   element?: { occurrence: number; hash: string },
 ) => (element ? `${messageId} ${element.occurrence} ${element.hash}` : messageId);

@@ -5,7 +5,7 @@ import { type Alerts, AlertsEntity } from "./alerts.ts";
 import { type ConsumerPause, ConsumerPauseEntity } from "./consumer-pause.ts";
 import { toKey, toRow } from "./entities.ts";
 import { flags } from "./kinds.ts";
-import { findOpsItems, opsKey, pickOpsRow } from "./store.ts";
+import { findOpsItems, pickOpsRow, toOpsKey } from "./store.ts";
 import { type SweeperState, SweeperStateEntity } from "./sweeper-state.ts";
 import type { OpsClient } from "./table.ts";
 
@@ -23,7 +23,7 @@ export async function readOverviewFlags(table: OpsClient) {
   };
   const { watch, consumerProgress, webhooks, ignoredTypes, rollbacks, definitions } = flags;
   const flagRows = [watch, consumerProgress, webhooks, ignoredTypes, rollbacks, definitions];
-  const items = await findOpsItems([...Object.values(keys), ...flagRows.map(opsKey)], table);
+  const items = await findOpsItems([...Object.values(keys), ...flagRows.map(toOpsKey)], table);
   const pick = <Columns>(key: Item) => {
     const item = items.find(({ id }) => id?.S === key.id?.S);
     return item && toRow<Columns>(item);

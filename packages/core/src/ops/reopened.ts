@@ -5,7 +5,7 @@ import { isoTime } from "../base/time.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { ReopenedColumns } from "./columns.ts";
 import { kinds } from "./kinds.ts";
-import { deleteOpsRow, opsItem, putOpsItem, queryOpsRows } from "./store.ts";
+import { deleteOpsRow, putOpsItem, queryOpsRows, toOpsItem } from "./store.ts";
 import type { OpsTable, Paging, Stored } from "./table.ts";
 
 export type ReopenedBatch = Stored<ReopenedColumns>;
@@ -13,7 +13,7 @@ export type ReopenedBatch = Stored<ReopenedColumns>;
 export async function saveReopened(batch: ReopenedColumns, table: OpsTable): Promise<void> {
   const hash = sha256Hex(JSON.stringify(batch.events)).slice(0, 16);
   const row = kinds.reopened.row(batch.subscriber, isoTime(batch.at), hash);
-  await putOpsItem(opsItem(row, batch, batch.at), table);
+  await putOpsItem(toOpsItem(row, batch, batch.at), table);
 }
 
 /** By subscriber, and then oldest first. */

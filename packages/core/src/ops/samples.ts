@@ -4,7 +4,14 @@ import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { CallOptions } from "../dynamodb/requests.ts";
 import type { WaitingColumns } from "./columns.ts";
 import { flags, kinds } from "./kinds.ts";
-import { getOpsRow, opsItem, opsRangeQuery, putFlag, putOpsItem, readOpsItem } from "./store.ts";
+import {
+  buildOpsRangeQuery,
+  getOpsRow,
+  parseOpsItem,
+  putFlag,
+  putOpsItem,
+  toOpsItem,
+} from "./store.ts";
 import type { OpsTable, TimeRange } from "./table.ts";
 
 export const readLatestSamples = (table: OpsTable): Promise<{ stages: string } | undefined> =>
@@ -22,7 +29,7 @@ export async function addWaitingSample(
   options?: CallOptions,
 ): Promise<void> {
   await putOpsItem(
-    opsItem(kinds.waiting.row(sample.at), sample, Date.parse(sample.at)),
+    toOpsItem(kinds.waiting.row(sample.at), sample, Date.parse(sample.at)),
     table,
     options,
   );
@@ -35,10 +42,10 @@ export async function listWaitingSamples(
   table: OpsTable,
 ): Promise<WaitingColumns[]> {
   const query = {
-    ...opsRangeQuery(kinds.waiting, from, to, table),
+    ...buildOpsRangeQuery(kinds.waiting, from, to, table),
     ScanIndexForward: false,
     Limit: limit,
   };
   const { Items = [] } = await table.dynamodb.send(new QueryCommand(query));
-  return Items.map((item) => readOpsItem(kinds.waiting, item)).toReversed();
+  return Items.map((item) => parseOpsItem(kinds.waiting, item)).toReversed();
 }

@@ -16,38 +16,38 @@ import type { CallOptions } from "../dynamodb/requests.ts";
 import type { OpsKind, OpsRow } from "./kinds.ts";
 import type { GetOptions, OpsClient, OpsTable, Page, Paging, Stored } from "./table.ts";
 
-export const opsKey = ({ kind, id }: Pick<OpsRow, "kind" | "id">): Item => ({
+export const toOpsKey = ({ kind, id }: Pick<OpsRow, "kind" | "id">): Item => ({
   kind: { S: kind },
   id: { S: id },
 });
 
 /** @param now epoch milliseconds @returns epoch seconds */
-export const ttlAfter = (days: number, now: number): number =>
+export const computeTtl = (days: number, now: number): number =>
   Math.floor(now / 1_000) + daysToSeconds(days);
 
 /**
  * @param now epoch milliseconds, from which the lifetime counts
  * @returns epoch seconds, or undefined for a kind that never expires
  */
-export const opsTtl = ({ days }: OpsKind, now: number): number | undefined =>
-  days === undefined ? undefined : ttlAfter(days, now);
+export const computeOpsTtl = ({ days }: OpsKind, now: number): number | undefined =>
+  days === undefined ? undefined : computeTtl(days, now);
 
 /** A whole row with its key and TTL. Undefined columns are left out. @param now see {@link opsTtl} */
-export const opsItem = <Columns extends object>(
+export const toOpsItem = <Columns extends object>(
   row: OpsRow<Columns>,
   columns: NoInfer<Columns>,
   now: number,
-): Item => toItem({ ...columns, kind: row.kind, id: row.id, ttl: opsTtl(row, now) }, "Ops");
+): Item => toItem({ ...columns, kind: row.kind, id: row.id, ttl: computeOpsTtl(row, now) }, "Ops");
 
 /** @param _kind the kind that the item was read from. It gives the result its type. */
-export function readOpsItem<Columns>(_kind: OpsKind<Columns>, item: Item): Stored<Columns> {
+export function parseOpsItem<Columns>(_kind: OpsKind<Columns>, item: Item): Stored<Columns> {
   const { kind, ttl, ...columns } = item;
   // Only Todoke writes to Ops, and all rows of a kind have its columns.
   return toPlain(columns) as Stored<Columns>;
 }
 
 /** The input of a query for all rows of a kind, in the order of their ids. */
-export const opsQuery = ({ kind }: OpsKind, { tables }: OpsTable) => ({
+export const buildOpsQuery = ({ kind }: OpsKind, { tables }: OpsTable) => ({
   TableName: tables.Ops,
   KeyConditionExpression: "kind = :kind",
   ExpressionAttributeValues: { ":kind": { S: kind } },
@@ -58,14 +58,19 @@ export const opsQuery = ({ kind }: OpsKind, { tables }: OpsTable) => ({
  * The input of a query for the rows between two times, both included. It is eventually consistent.
  * An id is a time and a suffix, and `~` sorts after every suffix.
  */
-export const opsRangeQuery = ({ kind }: OpsKind, from: string, to: string, table: OpsTable) => ({
+export const buildOpsRangeQuery = (
+  { kind }: OpsKind,
+  from: string,
+  to: string,
+  table: OpsTable,
+) => ({
   TableName: table.tables.Ops,
   KeyConditionExpression: "kind = :kind AND id BETWEEN :from AND :to",
   ExpressionAttributeValues: { ":kind": { S: kind }, ":from": { S: from }, ":to": { S: `${to}~` } },
 });
 
 /** The input of a query for the keys of the retry rows that have begun to fail since a time. */
-export const opsFailingQuery = ({ kind }: OpsKind, since: string, { tables }: OpsTable) => ({
+export const buildFailingQuery = ({ kind }: OpsKind, since: string, { tables }: OpsTable) => ({
   TableName: tables.Ops,
   IndexName: "failing",
   KeyConditionExpression: "kind = :kind AND failing_since >= :since",
@@ -85,9 +90,9 @@ export async function getOpsRow<Columns>(
   { dynamodb, tables }: OpsTable,
   { isConsistent = true, ...options }: GetOptions = {},
 ): Promise<Stored<Columns> | undefined> {
-  const get = { TableName: tables.Ops, Key: opsKey(row), ConsistentRead: isConsistent };
+  const get = { TableName: tables.Ops, Key: toOpsKey(row), ConsistentRead: isConsistent };
   const { Item } = await dynamodb.send(new GetItemCommand(get), options);
-  return Item && readOpsItem(row, Item);
+  return Item && parseOpsItem(row, Item);
 }
 
 /** PutItem. @param Item from {@link opsItem} */
@@ -101,7 +106,7 @@ export async function putFlag<Columns extends object>(
   table: OpsTable,
   options?: CallOptions,
 ): Promise<void> {
-  await putOpsItem({ ...toItem(columns, "Ops"), ...opsKey(flag) }, table, options);
+  await putOpsItem({ ...toItem(columns, "Ops"), ...toOpsKey(flag) }, table, options);
 }
 
 /** UpdateItem. It creates the row, or keeps its other columns. @param now see {@link opsTtl} */
@@ -111,11 +116,11 @@ export async function updateOpsRow<Columns extends object>(
   now: number,
   { dynamodb, tables }: OpsTable,
 ): Promise<void> {
-  const values = toItem({ ...columns, ttl: opsTtl(row, now) }, "Ops");
+  const values = toItem({ ...columns, ttl: computeOpsTtl(row, now) }, "Ops");
   const entries = Object.entries(values);
   const update = new UpdateItemCommand({
     TableName: tables.Ops,
-    Key: opsKey(row),
+    Key: toOpsKey(row),
     UpdateExpression: `SET ${entries.map(([name]) => `#${name} = :${name}`).join(", ")}`,
     ExpressionAttributeNames: Object.fromEntries(entries.map(([name]) => [`#${name}`, name])),
     ExpressionAttributeValues: Object.fromEntries(
@@ -127,7 +132,7 @@ export async function updateOpsRow<Columns extends object>(
 
 /** DeleteItem. */
 export const deleteOpsRow = (row: OpsRow, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
-  dynamodb.send(new DeleteItemCommand({ TableName: tables.Ops, Key: opsKey(row) }), options);
+  dynamodb.send(new DeleteItemCommand({ TableName: tables.Ops, Key: toOpsKey(row) }), options);
 
 interface PageOptions extends Paging, GetOptions {
   readonly isDescending?: boolean;
@@ -140,14 +145,14 @@ export async function queryOpsRows<Columns>(
   { limit, cursor, isDescending = false, isConsistent = true, ...options }: PageOptions = {},
 ): Promise<Page<Stored<Columns>>> {
   const query = new QueryCommand({
-    ...opsQuery(kind, table),
+    ...buildOpsQuery(kind, table),
     ConsistentRead: isConsistent,
     ScanIndexForward: !isDescending,
     Limit: limit,
-    ExclusiveStartKey: cursor === undefined ? undefined : opsKey({ kind: kind.kind, id: cursor }),
+    ExclusiveStartKey: cursor === undefined ? undefined : toOpsKey({ kind: kind.kind, id: cursor }),
   });
   const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query, options);
-  const rows = Items.map((item) => readOpsItem(kind, item));
+  const rows = Items.map((item) => parseOpsItem(kind, item));
   return { rows, next_cursor: LastEvaluatedKey?.id?.S };
 }
 
@@ -158,8 +163,8 @@ export async function queryAllOpsRows<Columns>(
   kind: OpsKind<Columns>,
   table: OpsTable,
 ): Promise<Stored<Columns>[]> {
-  const { items } = await queryAll(opsQuery(kind, table), table.dynamodb);
-  return items.map((item) => readOpsItem(kind, item));
+  const { items } = await queryAll(buildOpsQuery(kind, table), table.dynamodb);
+  return items.map((item) => parseOpsItem(kind, item));
 }
 
 /** {@link batchGet} for Ops. */
@@ -175,5 +180,5 @@ export function pickOpsRow<Columns>(
   items: readonly Item[],
 ): Stored<Columns> | undefined {
   const item = items.find(({ kind, id }) => kind?.S === row.kind && id?.S === row.id);
-  return item && readOpsItem(row, item);
+  return item && parseOpsItem(row, item);
 }

@@ -5,11 +5,11 @@ import { kinds } from "./kinds.ts";
 import {
   deleteOpsRow,
   getOpsRow,
-  opsItem,
-  opsKey,
   putOpsItem,
   queryAllOpsRows,
   queryOpsRows,
+  toOpsItem,
+  toOpsKey,
 } from "./store.ts";
 import type { GetOptions, OpsTable, Stored } from "./table.ts";
 
@@ -28,7 +28,7 @@ export async function setSubscriberInboxes(
   for (const stored of await listSubscriberInboxes(table)) {
     if (!inboxes.includes(stored)) await deleteOpsRow(kinds.subscriberInbox.row(stored), table);
   }
-  for (const inbox of inboxes) await putOpsItem(opsKey(kinds.subscriberInbox.row(inbox)), table);
+  for (const inbox of inboxes) await putOpsItem(toOpsKey(kinds.subscriberInbox.row(inbox)), table);
 }
 
 export const readSubscriberReport = (
@@ -57,5 +57,5 @@ export async function saveResendTime(
   table: OpsTable,
 ): Promise<void> {
   const row = kinds.subscriberProgress.row(resendId(queueArn));
-  await putOpsItem(opsItem(row, { resent_at: now }, now), table);
+  await putOpsItem(toOpsItem(row, { resent_at: now }, now), table);
 }

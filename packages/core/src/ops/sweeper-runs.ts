@@ -6,7 +6,7 @@ import { limits } from "../base/limits.ts";
 import { queryAll } from "../dynamodb/pages.ts";
 import { type CallOptions, toInput } from "../dynamodb/requests.ts";
 import { countAll, keyOfKind, queryNewest, sendPut, toRow } from "./entities.ts";
-import { ttlAfter } from "./store.ts";
+import { computeTtl } from "./store.ts";
 import type { OpsTable, Page, Paging, TimeRange } from "./table.ts";
 
 /**
@@ -64,7 +64,7 @@ export function saveRun(
   table: OpsTable,
   options?: CallOptions,
 ): Promise<void> {
-  const ttl = ttlAfter(limits.sweepRunTtlDays, now);
+  const ttl = computeTtl(limits.sweepRunTtlDays, now);
   return sendPut(SweepRunEntity.put({ ...run, ttl }), table, options);
 }
 

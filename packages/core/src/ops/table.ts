@@ -12,7 +12,7 @@ export interface OpsTable {
 /** For a batch read, which retries the keys that DynamoDB leaves unread. */
 export interface OpsClient extends OpsTable, Pick<TableClient, "sleep" | "random"> {}
 
-export const opsTableOf = (dynamodb: DynamoDBClient, name: string): OpsTable => ({
+export const toOpsTable = (dynamodb: DynamoDBClient, name: string): OpsTable => ({
   dynamodb,
   tables: { Ops: name },
 });

@@ -5,7 +5,7 @@ import { DeleteItemCommand, QueryCommand } from "@aws-sdk/client-dynamodb";
 import { ignoreFailedCondition } from "../dynamodb/conditions.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type OpsRow } from "../ops/kinds.ts";
-import { deleteOpsRow, findOpsItems, opsKey, opsQuery, pickOpsRow } from "../ops/store.ts";
+import { buildOpsQuery, deleteOpsRow, findOpsItems, pickOpsRow, toOpsKey } from "../ops/store.ts";
 import type { OpsClient, OpsTable, Page, Paging } from "../ops/table.ts";
 
 export interface ExpiredRetry {
@@ -26,7 +26,7 @@ export async function listExpiredRetries(
   { limit, cursor }: Paging,
   table: OpsTable,
 ): Promise<Page<ExpiredRetry>> {
-  const shardQuery = opsQuery(shard, table);
+  const shardQuery = buildOpsQuery(shard, table);
   const query = new QueryCommand({
     ...shardQuery,
     ConsistentRead: false,
@@ -37,7 +37,7 @@ export async function listExpiredRetries(
       ":before": { S: before },
     },
     Limit: limit,
-    ExclusiveStartKey: cursor === undefined ? undefined : opsKey({ ...shard, id: cursor }),
+    ExclusiveStartKey: cursor === undefined ? undefined : toOpsKey({ ...shard, id: cursor }),
   });
   const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
   const rows = Items.map(({ id, waits }) => ({ id: id?.S ?? "", hasWaits: waits !== undefined }));
@@ -53,7 +53,7 @@ export async function deleteExpiredRetry(
 ): Promise<void> {
   const command = new DeleteItemCommand({
     TableName: tables.Ops,
-    Key: opsKey({ ...shard, id }),
+    Key: toOpsKey({ ...shard, id }),
     ConditionExpression: "expires_at < :before",
     ExpressionAttributeValues: { ":before": { S: before } },
   });
@@ -77,7 +77,7 @@ export async function findLastErrors(
   rows: readonly LastErrorRow[],
   table: OpsClient,
 ): Promise<(LastError | undefined)[]> {
-  const items = await findOpsItems(rows.map(opsKey), table);
+  const items = await findOpsItems(rows.map(toOpsKey), table);
   return rows.map((row) => pickOpsRow(row, items));
 }
 

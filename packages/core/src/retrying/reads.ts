@@ -6,12 +6,12 @@ import type { Item } from "../dynamodb/attribute-value.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type QueueReader } from "../ops/kinds.ts";
 import {
+  buildFailingQuery,
+  buildOpsQuery,
   findOpsItems,
-  opsFailingQuery,
-  opsKey,
-  opsQuery,
+  parseOpsItem,
   pickOpsRow,
-  readOpsItem,
+  toOpsKey,
 } from "../ops/store.ts";
 import type { OpsClient, OpsTable, Stored } from "../ops/table.ts";
 import { retryKinds, retryRow } from "./rows.ts";
@@ -66,7 +66,7 @@ async function readShard(kind: OpsKind<RetryColumns>, limit: number, table: OpsT
   let ExclusiveStartKey: Item | undefined;
   do {
     const query = new QueryCommand({
-      ...opsQuery(kind, table),
+      ...buildOpsQuery(kind, table),
       ConsistentRead: false,
       ProjectionExpression: COLUMNS.map((name) => `#${name}`).join(", "),
       ExpressionAttributeNames: Object.fromEntries(COLUMNS.map((name) => [`#${name}`, name])),
@@ -74,7 +74,7 @@ async function readShard(kind: OpsKind<RetryColumns>, limit: number, table: OpsT
       ExclusiveStartKey,
     });
     const { Items = [], LastEvaluatedKey } = await table.dynamodb.send(query);
-    rows.push(...Items.map((item) => readOpsItem(kind, sortColumns(item))));
+    rows.push(...Items.map((item) => parseOpsItem(kind, sortColumns(item))));
     ExclusiveStartKey = LastEvaluatedKey;
   } while (ExclusiveStartKey && rows.length < limit);
   return { rows, isCapped: ExclusiveStartKey !== undefined };
@@ -96,9 +96,9 @@ export async function findRetryRows(
   ids: readonly string[],
   table: OpsClient,
 ): Promise<StoredRetry[]> {
-  const keys = ids.map((id) => opsKey(retryRow(reader, id)));
+  const keys = ids.map((id) => toOpsKey(retryRow(reader, id)));
   const items = await findOpsItems(keys, table, { columns: COLUMNS });
-  return items.map((item) => readOpsItem(kinds.retry(reader, 0), item));
+  return items.map((item) => parseOpsItem(kinds.retry(reader, 0), item));
 }
 
 /** Reads all columns, for several readers at once. @returns a function that gives each row, if it exists */
@@ -106,7 +106,7 @@ export async function findWholeRetryRows(
   rowsToRead: readonly { readonly reader: QueueReader; readonly id: string }[],
   table: OpsClient,
 ): Promise<(reader: QueueReader, id: string) => Stored<RetryColumns> | undefined> {
-  const keys = rowsToRead.map(({ reader, id }) => opsKey(retryRow(reader, id)));
+  const keys = rowsToRead.map(({ reader, id }) => toOpsKey(retryRow(reader, id)));
   const items = await findOpsItems(keys, table);
   return (reader, id) => pickOpsRow(retryRow(reader, id), items);
 }
@@ -117,7 +117,7 @@ export const pickRetryRows = (
   items: readonly Item[],
 ): Stored<RetryColumns>[] =>
   retryKinds(reader).flatMap((kind) =>
-    items.filter((item) => item.kind?.S === kind.kind).map((item) => readOpsItem(kind, item)),
+    items.filter((item) => item.kind?.S === kind.kind).map((item) => parseOpsItem(kind, item)),
   );
 
 /**
@@ -133,7 +133,7 @@ export async function listNewFailureIds(
 ): Promise<string[] | undefined> {
   const pages = await Promise.all(
     retryKinds(reader).map((kind) => {
-      const query = { ...opsFailingQuery(kind, since, table), Limit: perShard };
+      const query = { ...buildFailingQuery(kind, since, table), Limit: perShard };
       return table.dynamodb.send(new QueryCommand(query));
     }),
   );

@@ -11,8 +11,8 @@ import { toItem } from "../dynamodb/attribute-value.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { RetryColumns } from "../ops/columns.ts";
 import { kinds, type OpsKind, type OpsRow, type QueueReader } from "../ops/kinds.ts";
-import { deleteOpsRow, opsKey, opsTtl } from "../ops/store.ts";
-import { opsTableOf } from "../ops/table.ts";
+import { computeOpsTtl, deleteOpsRow, toOpsKey } from "../ops/store.ts";
+import { toOpsTable } from "../ops/table.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import { toStoredFacts } from "../upgrades/stored-errors.ts";
 
@@ -84,7 +84,7 @@ const RESERVE_MILLISECONDS = 500;
 
 /** For one instance of a function. */
 export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): RetryRows {
-  const table = opsTableOf(dynamodb, tableName);
+  const table = toOpsTable(dynamodb, tableName);
   let budget = { minute: 0, writes: 0 };
   const mayWrite = ({ columns }: RetryUpdate): boolean => {
     // These rows ignore the budget. Without its count, a wait would never end. Without its row, a
@@ -119,7 +119,7 @@ export async function isWantedBy(
 ): Promise<boolean> {
   const command = new UpdateItemCommand({
     TableName: tableName,
-    Key: opsKey(row),
+    Key: toOpsKey(row),
     UpdateExpression: "SET wanted_by = :name",
     ConditionExpression: "wanted_by = :name",
     ExpressionAttributeValues: { ":name": { S: name } },
@@ -176,7 +176,7 @@ function toCommand({ row, columns, facts }: RetryUpdate, TableName: string): Upd
     error,
     error_facts: toStoredFacts(facts, error),
     waits_for: waits_for && printable(waits_for, 200),
-    ttl: opsTtl(row, Date.parse(last_at)),
+    ttl: computeOpsTtl(row, Date.parse(last_at)),
   }).filter(([, value]) => value !== undefined);
   const isFailure = !isWait(reason) && !isUntried(reason);
   const set = [
@@ -192,7 +192,7 @@ function toCommand({ row, columns, facts }: RetryUpdate, TableName: string): Upd
   ];
   return new UpdateItemCommand({
     TableName,
-    Key: opsKey(row),
+    Key: toOpsKey(row),
     UpdateExpression: `SET ${set.join(", ")}${remove.length > 0 ? ` REMOVE ${remove.join(", ")}` : ""}`,
     ExpressionAttributeNames: Object.fromEntries(
       definedColumns.map(([name]) => [`#${name}`, name]),

@@ -3,7 +3,7 @@
 import type { CallOptions } from "../dynamodb/requests.ts";
 import type { RetrySnapshotColumns } from "../ops/columns.ts";
 import { kinds, type OpsRow, type QueueReader } from "../ops/kinds.ts";
-import { getOpsRow, opsItem, putOpsItem } from "../ops/store.ts";
+import { getOpsRow, putOpsItem, toOpsItem } from "../ops/store.ts";
 import type { OpsTable } from "../ops/table.ts";
 import { retryKinds } from "./rows.ts";
 
@@ -22,7 +22,7 @@ export async function saveSnapshotPart(
   table: OpsTable,
   options?: CallOptions,
 ): Promise<void> {
-  await putOpsItem(opsItem(part, columns, columns.read_at), table, options);
+  await putOpsItem(toOpsItem(part, columns, columns.read_at), table, options);
 }
 
 /** An eventually consistent read. */

@@ -11,7 +11,7 @@ import {
   readSweeperState,
   setStoppedFlag,
 } from "../ops/sweeper-state.ts";
-import { opsTableOf } from "../ops/table.ts";
+import { toOpsTable } from "../ops/table.ts";
 import type { DueKey } from "../publishing/backlog.ts";
 
 // Users' clones of this repository import these from here.
@@ -43,7 +43,7 @@ export function createSweepRuns(dynamodb: DynamoDBClient, tableName: string): Sw
   const createAbortOptions = (timeLeft: TimeLeft) => ({
     abortSignal: abortBefore(timeLeft, RESERVE_MILLISECONDS),
   });
-  const table = opsTableOf(dynamodb, tableName);
+  const table = toOpsTable(dynamodb, tableName);
   return {
     async readFlags(timeLeft, now) {
       const stored = await readSweeperState(table, createAbortOptions(timeLeft));

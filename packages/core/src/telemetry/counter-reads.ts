@@ -3,7 +3,7 @@
 import { QueryCommand } from "@aws-sdk/client-dynamodb";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { kinds } from "../ops/kinds.ts";
-import { opsRangeQuery, queryOpsRows } from "../ops/store.ts";
+import { buildOpsRangeQuery, queryOpsRows } from "../ops/store.ts";
 import type { OpsTable } from "../ops/table.ts";
 import { STEPS, type Step } from "./counters.ts";
 
@@ -34,7 +34,7 @@ export async function readCounterItems(
   let pages = 0;
   do {
     const query = new QueryCommand({
-      ...opsRangeQuery(kinds[step], from, to, table),
+      ...buildOpsRangeQuery(kinds[step], from, to, table),
       ScanIndexForward: !isNewestFirst,
       Limit: rowsPerPage,
       ExclusiveStartKey,

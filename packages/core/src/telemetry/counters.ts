@@ -12,7 +12,7 @@ import { asObject } from "../base/object.ts";
 import { type Clock, isoTime, type TimeLeft } from "../base/time.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
-import { opsKey, opsTtl } from "../ops/store.ts";
+import { computeOpsTtl, toOpsKey } from "../ops/store.ts";
 import {
   addIgnored,
   type Change,
@@ -372,7 +372,7 @@ function buildUpdateCommand(
   // An update cannot keep the greater of two values. So a process that saves late can move a time
   // back, but not out of the row's period.
   const set = [
-    ["ttl", opsTtl(row, clock())] as const,
+    ["ttl", computeOpsTtl(row, clock())] as const,
     ...(finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : []),
     ...typeColumns(types, "recordedAt"),
   ];
@@ -393,7 +393,7 @@ function buildUpdateCommand(
   const condition = ignored.size > 0 && !fullRow ? HAS_ROOM : undefined;
   return new UpdateItemCommand({
     TableName: tableName,
-    Key: opsKey(row),
+    Key: toOpsKey(row),
     UpdateExpression: `ADD ${additions.join(",")} SET ${settings.join(",")}`,
     ConditionExpression: condition?.expression,
     ReturnValuesOnConditionCheckFailure: condition && "ALL_OLD",

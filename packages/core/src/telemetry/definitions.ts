@@ -5,7 +5,7 @@ import { isDeepStrictEqual } from "node:util";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { DefinedType, DefinitionsColumns } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
-import { getOpsRow, readOpsItem } from "../ops/store.ts";
+import { getOpsRow, parseOpsItem } from "../ops/store.ts";
 import type { GetOptions, OpsTable } from "../ops/table.ts";
 import {
   createThrottle,
@@ -71,7 +71,7 @@ async function saveDefinitions(
       ":types": types.map((definition) => ({ ...definition, since })),
     },
   );
-  const stored = readOpsItem(flags.definitions, Attributes).types;
+  const stored = parseOpsItem(flags.definitions, Attributes).types;
   // An unchanged definition keeps its `since`. With a new time, its open problem would seem to be
   // over.
   const updated = types.map(

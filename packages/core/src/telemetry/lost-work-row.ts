@@ -11,7 +11,7 @@ import { isoTime } from "../base/time.ts";
 import { queryAll } from "../dynamodb/pages.ts";
 import type { LostWorkColumns } from "../ops/columns.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
-import { getOpsRow, opsKey, opsQuery, opsTtl, readOpsItem } from "../ops/store.ts";
+import { buildOpsQuery, computeOpsTtl, getOpsRow, parseOpsItem, toOpsKey } from "../ops/store.ts";
 import type { OpsTable, Stored } from "../ops/table.ts";
 import { type ReportTable, updateReport } from "./reporting.ts";
 
@@ -64,7 +64,7 @@ export async function addWarnings(
 ): Promise<void> {
   const now = table.clock();
   const { count, first_sent_at } = warnings;
-  const columns = { ...warnings, first_saved_at: isoTime(now), ttl: opsTtl(row, now) };
+  const columns = { ...warnings, first_saved_at: isoTime(now), ttl: computeOpsTtl(row, now) };
   const definedColumns = Object.entries(columns).filter(([, value]) => value);
 
   /** @returns undefined if its condition fails */
@@ -134,9 +134,9 @@ export async function addWarnings(
 
 /** All rows, also those that are not open. It is eventually consistent. */
 export async function readLostWork(table: OpsTable): Promise<LostWorkRow[]> {
-  const query = { ...opsQuery(kinds.lostWork, table), ConsistentRead: false };
+  const query = { ...buildOpsQuery(kinds.lostWork, table), ConsistentRead: false };
   const { items } = await queryAll(query, table.dynamodb);
-  return items.map((item) => ({ ...readOpsItem(kinds.lostWork, item), ttl: Number(item.ttl?.N) }));
+  return items.map((item) => ({ ...parseOpsItem(kinds.lostWork, item), ttl: Number(item.ttl?.N) }));
 }
 
 export async function findLostWork(
@@ -160,7 +160,7 @@ export const markLostWorkFixed = (
 ): TransactWriteItem => ({
   Update: {
     TableName,
-    Key: opsKey({ ...kinds.lostWork, id }),
+    Key: toOpsKey({ ...kinds.lostWork, id }),
     UpdateExpression: "SET fixed_up_to = :time",
     ConditionExpression:
       "attribute_exists(id) AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < :time)",

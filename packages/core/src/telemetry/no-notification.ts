@@ -1,8 +1,8 @@
 import type { DynamoDBClient, TransactWriteItem } from "@aws-sdk/client-dynamodb";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { flags } from "../ops/kinds.ts";
-import { findOpsItems, opsKey, putOpsItem } from "../ops/store.ts";
-import { type OpsClient, opsTableOf } from "../ops/table.ts";
+import { findOpsItems, putOpsItem, toOpsKey } from "../ops/store.ts";
+import { type OpsClient, toOpsTable } from "../ops/table.ts";
 
 // A flag in Ops exists once the app has recorded an event without a notification. No index
 // distinguishes such events from sent ones, so the API must then read rows to count them. Other
@@ -10,12 +10,12 @@ import { type OpsClient, opsTableOf } from "../ops/table.ts";
 
 /** @returns a function that writes the flag, once in each process. It never throws. */
 export function createNoNotificationFlag(dynamodb: DynamoDBClient, opsTable: string) {
-  const table = opsTableOf(dynamodb, opsTable);
+  const table = toOpsTable(dynamodb, opsTable);
   let isWritten = false;
   return async (timeLeft: TimeLeft): Promise<void> => {
     if (isWritten) return;
     const abortSignal = abortBefore(timeLeft, 1_000);
-    isWritten = await putOpsItem(opsKey(flags.noNotification), table, { abortSignal }).then(
+    isWritten = await putOpsItem(toOpsKey(flags.noNotification), table, { abortSignal }).then(
       () => true,
       () => false,
     );
@@ -24,9 +24,9 @@ export function createNoNotificationFlag(dynamodb: DynamoDBClient, opsTable: str
 
 /** Whether the flag is set. */
 export const mayLackNotifications = async (table: OpsClient): Promise<boolean> =>
-  (await findOpsItems([opsKey(flags.noNotification)], table)).length > 0;
+  (await findOpsItems([toOpsKey(flags.noNotification)], table)).length > 0;
 
 /** The write that sets the flag, for the transaction that erases a pending event. */
 export const flagNoNotification = (TableName: string): TransactWriteItem => ({
-  Put: { TableName, Item: opsKey(flags.noNotification) },
+  Put: { TableName, Item: toOpsKey(flags.noNotification) },
 });

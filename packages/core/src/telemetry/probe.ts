@@ -8,8 +8,8 @@ import { errorText } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import type { DefinedType } from "../ops/columns.ts";
 import { flags } from "../ops/kinds.ts";
-import { getOpsRow, opsKey } from "../ops/store.ts";
-import { opsTableOf } from "../ops/table.ts";
+import { getOpsRow, toOpsKey } from "../ops/store.ts";
+import { toOpsTable } from "../ops/table.ts";
 
 // A probe is a test invocation of a Lambda function. The API invokes the consumer with a probe to
 // learn what no stored report can say: that the consumer cannot start, that DynamoDB refuses every
@@ -94,7 +94,7 @@ export function readProbe(event: unknown): Probe | undefined {
  * wrapper rejects counts for the alarm ConsumerErrors. It never throws.
  */
 export const needsRecord = (dynamodb: DynamoDBClient, opsTable: string): Promise<boolean> =>
-  getOpsRow(flags.probe, opsTableOf(dynamodb, opsTable), {
+  getOpsRow(flags.probe, toOpsTable(dynamodb, opsTable), {
     abortSignal: AbortSignal.timeout(PROBE_TIMEOUT_MILLISECONDS),
   })
     .then((flag) => flag?.needs_record === true)
@@ -111,7 +111,7 @@ export async function saveNeedsRecord(
 ): Promise<void> {
   const update = new UpdateItemCommand({
     TableName: opsTable,
-    Key: opsKey(flags.probe),
+    Key: toOpsKey(flags.probe),
     UpdateExpression: "SET needs_record = :value",
     ExpressionAttributeValues: { ":value": { BOOL: isNeeded } },
   });

@@ -7,7 +7,7 @@ import {
 import type { Clock, TimeLeft } from "../base/time.ts";
 import { toItem } from "../dynamodb/attribute-value.ts";
 import type { OpsRow } from "../ops/kinds.ts";
-import { opsKey } from "../ops/store.ts";
+import { toOpsKey } from "../ops/store.ts";
 
 export const TIMEOUT_MILLISECONDS = 1_000;
 
@@ -65,7 +65,7 @@ export const updateReport = (
   dynamodb.send(
     new UpdateItemCommand({
       TableName: tableName,
-      Key: opsKey(row),
+      Key: toOpsKey(row),
       ExpressionAttributeValues: values && toItem(values, "Ops"),
       ...input,
     }),

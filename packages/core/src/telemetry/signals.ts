@@ -6,7 +6,7 @@ import { printable } from "../base/text.ts";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { Signal } from "../ops/columns.ts";
 import { kinds } from "../ops/kinds.ts";
-import { getOpsRow, opsTtl } from "../ops/store.ts";
+import { computeOpsTtl, getOpsRow } from "../ops/store.ts";
 import type { OpsTable } from "../ops/table.ts";
 import {
   createThrottle,
@@ -33,7 +33,7 @@ async function saveSignal(error: string, now: number, table: ReportTable) {
   const values = {
     ":error": printable(error, 500),
     ":now": isoTime(now),
-    ":ttl": opsTtl(row, now),
+    ":ttl": computeOpsTtl(row, now),
   };
   const update = (since: string) =>
     updateReport(

@@ -7,7 +7,7 @@ import type { TimeLeft } from "../base/time.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
-import { readOpsItem } from "../ops/store.ts";
+import { parseOpsItem } from "../ops/store.ts";
 import {
   createThrottle,
   type ReportTable,
@@ -70,7 +70,7 @@ export function createNameReporter(name: SubscriberName, table: ReportTable) {
         ReturnValues: "ALL_OLD",
       });
       stored.add(row.id);
-      warning = created && findRenaming(readOpsItem(row, Attributes), created, name.inbox);
+      warning = created && findRenaming(parseOpsItem(row, Attributes), created, name.inbox);
     });
     return warning;
   };

@@ -18,9 +18,9 @@ import { createReadOptions, findItems, findReceipts } from "../inbox/reads.ts";
 import { allShards, readRow } from "../inbox/row.ts";
 import { makePermanent, scanExpiring } from "../inbox/subscriber-items.ts";
 import { kinds } from "../ops/kinds.ts";
-import { getOpsRow, opsItem, putOpsItem } from "../ops/store.ts";
+import { getOpsRow, putOpsItem, toOpsItem } from "../ops/store.ts";
 import { listSubscriberInboxes } from "../ops/subscribers.ts";
-import { opsTableOf } from "../ops/table.ts";
+import { toOpsTable } from "../ops/table.ts";
 
 /** All tables are given by their deployed names. */
 export interface MigrationOptions extends Omit<TableClient, "tableName"> {
@@ -93,7 +93,7 @@ const BACKOFF = { baseMilliseconds: 100, capMilliseconds: 1_000 };
 const CONCURRENCY = { concurrency: limits.concurrency };
 
 const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 2 * limits.stopStartingMilliseconds;
-const getOpsTable = ({ dynamodb, ops }: Run) => opsTableOf(dynamodb, ops);
+const getOpsTable = ({ dynamodb, ops }: Run) => toOpsTable(dynamodb, ops);
 const createAbortOptions = ({ timeLeft }: Run) => ({ abortSignal: abortBefore(timeLeft, 1_000) });
 
 /** A stretch of one shard of the `timeline` index. Times are ISO 8601. */
@@ -200,7 +200,7 @@ async function continuePass<Cursor>(
     ];
     const progress = { started_at: startedAt, cursors: JSON.stringify(cursors) };
     await putOpsItem(
-      opsItem(row, progress, run.clock()),
+      toOpsItem(row, progress, run.clock()),
       getOpsTable(run),
       createAbortOptions(run),
     );

@@ -2,7 +2,7 @@
 // simulated services hold.
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
-import { opsKey } from "@todoke/core/ops/store";
+import { toOpsKey } from "@todoke/core/ops/store";
 import { tables } from "../things.ts";
 import type { Row } from "./expression.ts";
 import { Postgres } from "./postgres.ts";
@@ -168,7 +168,7 @@ export class State {
       this.deadLetterQueue.send(message, START - movedBySqs.length + index);
     }
     // `subscribe()` deploys this item, through which the migration finds the subscriber's inbox.
-    const subscriber = opsKey(kinds.subscriberInbox.row("SubscriberInbox"));
+    const subscriber = toOpsKey(kinds.subscriberInbox.row("SubscriberInbox"));
     this.store.set("Ops", "subscriber_inbox|SubscriberInbox", subscriber, START);
     for (const row of INITIAL_THINGS) this.store.set("Things", row.id?.S ?? "", row, START);
   }

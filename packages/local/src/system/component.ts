@@ -3,7 +3,7 @@ import { TagQueueCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { setSubscriberInboxes } from "@todoke/core/ops/subscribers";
-import { opsTableOf } from "@todoke/core/ops/table";
+import { toOpsTable } from "@todoke/core/ops/table";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { deliveryOf } from "@todoke/core/subscriber/delivery";
 import { HIDDEN_TAG } from "@todoke/operations/base/subscriptions";
@@ -358,6 +358,6 @@ function shortenWaits(
 
 /** A deploy writes and deletes the same items. The sweeper and `todoke check` find subscribers by them. */
 export async function registerSubscriberInboxes({ component, aws, names }: ComponentParts) {
-  const table = opsTableOf(aws.clients.dynamodb, names.tables.Ops);
+  const table = toOpsTable(aws.clients.dynamodb, names.tables.Ops);
   await setSubscriberInboxes(Object.keys(component.subscribers).map(inboxOf), table);
 }

@@ -4,7 +4,7 @@ import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import type { Clock } from "@todoke/core/base/time";
 import { saveMissedCheck } from "@todoke/core/ops/missed-checks";
 import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
-import { opsTableOf } from "@todoke/core/ops/table";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { NAME_TAG } from "@todoke/operations/base/subscriptions";
 import { newCheck } from "@todoke/operations/missed/rule";
 import { type LocalNames, subscriberQueueName } from "../base/names.ts";
@@ -23,7 +23,7 @@ export async function restartMissedChecks(
   { tables }: LocalNames,
   clock: Clock,
 ): Promise<void> {
-  const table = opsTableOf(clients.dynamodb, tables.Ops);
+  const table = toOpsTable(clients.dynamodb, tables.Ops);
   const earlierInboxes = await listSubscriberInboxes(table);
   for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
     const inbox = inboxOf(name);

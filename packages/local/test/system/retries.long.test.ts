@@ -1,5 +1,5 @@
 import { queryOpsRows } from "@todoke/core/ops/store";
-import { opsTableOf } from "@todoke/core/ops/table";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { retryKinds } from "@todoke/core/retrying/rows";
 import { giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
@@ -56,7 +56,7 @@ test("a quick pause is kept, the moved clock ends it, and later pauses are the l
   async function pauseAfter(receive: number) {
     await expect.poll(() => receives.at(-1), { interval: 10 }).toBeGreaterThanOrEqual(receive);
     await messaging.withShortPolls(consumer.pause());
-    const ops = opsTableOf(clients.dynamodb, "Ops");
+    const ops = toOpsTable(clients.dynamodb, "Ops");
     const shards = await Promise.all(retryKinds("consumer").map((kind) => queryOpsRows(kind, ops)));
     const [row] = shards.flatMap(({ rows }) => rows);
     const stated = (Date.parse(row?.next_at ?? "") - Date.parse(row?.last_at ?? "")) / 1_000;

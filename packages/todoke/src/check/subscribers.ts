@@ -2,7 +2,7 @@
 import { GetSubscriptionAttributesCommand, type SNSClient } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
-import { opsTableOf } from "@todoke/core/ops/table";
+import { toOpsTable } from "@todoke/core/ops/table";
 import { isFilterOf } from "@todoke/core/subscriber/filter";
 import { listSubscriptions, type Subscription } from "@todoke/operations/base/subscriptions";
 import type { Clients } from "./clients.ts";
@@ -33,7 +33,7 @@ export async function findSubscribers(
   { ops, topic, queue, deadLetterQueue }: DeployedComponent,
   { dynamodb, sns, sqs }: Clients,
 ): Promise<{ readonly subscribers: Subscriber[]; readonly otherQueues: string[] }> {
-  const inboxes = await listSubscriberInboxes(opsTableOf(dynamodb, ops));
+  const inboxes = await listSubscriberInboxes(toOpsTable(dynamodb, ops));
   const queues = { events: queue, deadLetters: deadLetterQueue };
   const tables = { Ops: ops };
   const subscriptions = await listSubscriptions({
