@@ -8,9 +8,9 @@ import { type DueTimes, type PageOptions, queryIndex } from "../inbox/indexes.ts
 import { createReadOptions, findItems } from "../inbox/reads.ts";
 import { type InboxRow, readRow, shardOf, stoppedPartition } from "../inbox/row.ts";
 import {
-  abort,
   type BacklogOptions,
   type Change,
+  createAbortOptions,
   createMarks,
   createStatementRunner,
   type Mark,
@@ -101,7 +101,7 @@ export function createBacklog(options: BacklogOptions): Backlog {
   const runStatements = createStatementRunner(options);
 
   const query = (partition: string, due: DueTimes, page: PageOptions, timeLeft: TimeLeft) =>
-    queryIndex(options, { index: "pending", partition, due }, page, abort(timeLeft));
+    queryIndex(options, { index: "pending", partition, due }, page, createAbortOptions(timeLeft));
 
   const count = async (partition: string, times: DueTimes, timeLeft: TimeLeft, from?: Item) =>
     (await query(partition, times, { isCount: true, startKey: from }, timeLeft)).count;

@@ -52,7 +52,7 @@ const RETRY = { baseMilliseconds: 50, capMilliseconds: 500 };
 const TRIES = 3;
 const RESERVE_MILLISECONDS = 500;
 
-export const abort = (timeLeft: TimeLeft) => ({
+export const createAbortOptions = (timeLeft: TimeLeft) => ({
   abortSignal: abortBefore(timeLeft, RESERVE_MILLISECONDS),
 });
 
@@ -128,7 +128,7 @@ export function createStatementRunner({ dynamodb, sleep, random }: TableClient) 
   ): Promise<Change[]> {
     try {
       const command = new BatchExecuteStatementCommand({ Statements: [...statements] });
-      const { Responses = [] } = await dynamodb.send(command, abort(timeLeft));
+      const { Responses = [] } = await dynamodb.send(command, createAbortOptions(timeLeft));
       return statements.map((_, index): Change => {
         const response = Responses[index];
         if (response === undefined) return { kind: "failed", error: "DynamoDB gave no result" };
