@@ -16,17 +16,17 @@ import { failedOnProxy } from "@todoke/core/messages/field-reads";
 import {
   type Groups,
   needsSql,
-  next,
-  oneByOne,
   type PreparedSlot,
   type Slot,
+  selectNext,
   settle,
+  takeOneByOne,
 } from "@todoke/core/recording/order";
 import {
+  createRetry,
+  createRetryFromError,
   type NotRecorded,
   type Retry,
-  retry,
-  retryAfterError,
 } from "@todoke/core/recording/outcome";
 import type {
   Prepared,
@@ -121,11 +121,11 @@ async function commitSql(step: Step): Promise<void> {
   const notLookedUp = groups.flat().filter((slot) => needsSql(slot) && !step.lookedUp.has(slot));
   if (notLookedUp.length > 0) return lookUpInInbox(notLookedUp, step);
 
-  const due = next(groups, needsSql);
+  const due = selectNext(groups, needsSql);
   // Events without conflicts go first, so that a locked row cannot use up their time.
-  const untried = next(due, (slot) => !step.conflicts.has(slot));
+  const untried = selectNext(due, (slot) => !step.conflicts.has(slot));
   let committed = 0;
-  for (const slot of oneByOne(untried.length > 0 ? untried : due)) {
+  for (const slot of takeOneByOne(untried.length > 0 ? untried : due)) {
     await commitEvent(slot, step);
     if (slot.isSqlDone) committed += 1;
     if (committed === EVENTS_PER_STEP) return;
@@ -160,7 +160,7 @@ async function lookUpInInbox(slots: readonly PreparedSlot[], step: Step): Promis
       if (resumed?.kind === "prepared") slot.prepared = resumed.event;
     }
   } catch (error) {
-    settle(slots, retryAfterError(error));
+    settle(slots, createRetryFromError(error));
   }
 }
 
@@ -171,7 +171,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
   const earlierConflicts = conflicts.get(slot) ?? [];
   if (earlierConflicts.length > 0) {
     if (timeLeft() < CONFLICT_RESERVE_MILLISECONDS)
-      return settleSlot(retry("transaction_conflict", earlierConflicts.at(-1)));
+      return settleSlot(createRetry("transaction_conflict", earlierConflicts.at(-1)));
     await options.sleep(
       backoffMilliseconds(CONFLICT_BACKOFF, earlierConflicts.length, options.random),
     );
@@ -188,10 +188,10 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
     );
     if (outages.has(slot) || milliseconds < MIN_TRANSACTION_MILLISECONDS) {
       const error = outages.get(slot) ?? errors.at(-1);
-      return settleSlot(error ? createPostgresRetry(error) : retry("out_of_time"));
+      return settleSlot(error ? createPostgresRetry(error) : createRetry("out_of_time"));
     }
     if (started.has(slot) && sql.hasChangedInput?.())
-      return settleSlot(retry("transaction_conflict", CHANGED_INPUT));
+      return settleSlot(createRetry("transaction_conflict", CHANGED_INPUT));
 
     const result = await transact(slot, slot.prepared, milliseconds, step);
     if (result.kind === "prepared") {
@@ -226,7 +226,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         if (error instanceof NotYet) {
           const { waitSeconds } = error;
           return settleSlot({
-            ...retry("not_yet", sql.describeError(error)),
+            ...createRetry("not_yet", sql.describeError(error)),
             waitSeconds,
             thrown: { error },
           });
@@ -234,7 +234,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         if (error instanceof RetryAfter) {
           const text = sql.describeError(error);
           return settleSlot({
-            ...retry("load_failed", `transaction() failed: ${text}`),
+            ...createRetry("load_failed", `transaction() failed: ${text}`),
             facts: parseThrownFacts(text, "transaction()"),
             thrown: { error },
           });
@@ -268,7 +268,7 @@ function noteOutage(database: Database, error: string, { groups, outages }: Step
 }
 
 const createPostgresRetry = (error: string): Retry => ({
-  ...retry("unavailable", error),
+  ...createRetry("unavailable", error),
   dependency: "postgres",
 });
 

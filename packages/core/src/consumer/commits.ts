@@ -8,7 +8,7 @@ import type { DeadLetters } from "../dead-letters/send.ts";
 import { readLabel } from "../messages/attributes.ts";
 import type { Stamp } from "../messages/stamp.ts";
 import { type SlotOutcome, settle } from "../recording/order.ts";
-import { type Retry, refused, retry } from "../recording/outcome.ts";
+import { createRetry, type Retry, toRefused } from "../recording/outcome.ts";
 import type { Entry } from "./entry.ts";
 import type { TransactionState } from "./result.ts";
 
@@ -89,7 +89,10 @@ async function skipSeenCommits(
       if (seen.has(entry.stamp.key)) entry.committedStamp = entry.stamp.key;
     return stamped.filter(({ committedStamp }) => committedStamp === undefined);
   } catch (cause) {
-    settle(redrives, retry("unavailable", `Dead letters could not be read: ${errorText(cause)}`));
+    settle(
+      redrives,
+      createRetry("unavailable", `Dead letters could not be read: ${errorText(cause)}`),
+    );
     return stamped.filter((entry) => !isRedrive(entry));
   }
 }
@@ -98,15 +101,15 @@ async function readStates(
   stamps: readonly Stamp[],
   { database, timeLeft }: Context,
 ): Promise<ReadonlyMap<string, TransactionState> | Retry> {
-  if (database === undefined) return retry("no_database", NO_DATABASE);
+  if (database === undefined) return createRetry("no_database", NO_DATABASE);
   const milliseconds = Math.min(
     timeLeft() - limits.publishReserveMilliseconds,
     limits.callTimeoutMilliseconds,
   );
-  if (milliseconds < MIN_MILLISECONDS) return retry("out_of_time");
+  if (milliseconds < MIN_MILLISECONDS) return createRetry("out_of_time");
   const states = await database.readStates(stamps, milliseconds);
   return "error" in states
-    ? { ...retry("unavailable", states.error), dependency: "postgres" }
+    ? { ...createRetry("unavailable", states.error), dependency: "postgres" }
     : states;
 }
 
@@ -115,17 +118,20 @@ function chooseOutcome(state: TransactionState, entry: Entry): SlotOutcome | und
     case "committed":
       return undefined;
     case "rolled_back":
-      return refused({ reason: "rolled_back", detail: ROLLED_BACK });
+      return toRefused({ reason: "rolled_back", detail: ROLLED_BACK });
     case "open":
-      return retry("not_committed");
+      return createRetry("not_committed");
     case "other_table":
       // A redrive has lost its place in the order, so a wait would only hold back its FIFO group.
-      if (isRedrive(entry)) return refused({ reason: "commit_unknown", detail: OTHER_TABLE });
+      if (isRedrive(entry)) return toRefused({ reason: "commit_unknown", detail: OTHER_TABLE });
       // A deploy can still point the consumer to the right table. On FIFO, the group then keeps its
       // order.
-      return { ...retry("commit_unknown", OTHER_TABLE), waitSeconds: limits.defaultWaitSeconds };
+      return {
+        ...createRetry("commit_unknown", OTHER_TABLE),
+        waitSeconds: limits.defaultWaitSeconds,
+      };
     case "too_old":
-      return refused({
+      return toRefused({
         reason: "commit_unknown",
         detail: TOO_OLD,
         facts: { case: "commit_too_old" },

@@ -23,7 +23,7 @@ import { createInboxRow } from "../inbox/new-row.ts";
 import { type FieldReads, failedOnProxy } from "../messages/field-reads.ts";
 import { receiveCount } from "../messages/message.ts";
 import { parseTrace } from "../messages/trace.ts";
-import { type NotRecorded, refused, retry } from "../recording/outcome.ts";
+import { createRetry, type NotRecorded, toRefused } from "../recording/outcome.ts";
 import { type SqlWrite, splitWrites } from "../recording/sql.ts";
 import { copyOf } from "../values/copy.ts";
 import { getChainDepth } from "./chain.ts";
@@ -90,7 +90,7 @@ async function loadAndDecide(
       { getter, timeoutMilliseconds, warn: createEventWarner(run) },
     );
     const content = decideFromLoaded({ value, guards: getter.guards(), reads }, identified, run);
-    if (content.kind === "refused") return toDecision(refused(content));
+    if (content.kind === "refused") return toDecision(toRefused(content));
     return toDecision(await fitTopic(content, run.sizeLimit));
   } catch (error) {
     const cause = error instanceof LoadFailed ? error.cause : error;
@@ -127,24 +127,24 @@ function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorde
   const thrown = { error: error instanceof LoadTimedOut ? error : cause };
   if (cause instanceof NotYet)
     return {
-      ...retry("not_yet", describeAppError(cause, run)),
+      ...createRetry("not_yet", describeAppError(cause, run)),
       waitSeconds: cause.waitSeconds,
       thrown,
     };
-  if (error instanceof OutOfTime) return retry("out_of_time");
-  if (error instanceof RowUnread) return retry("unavailable", error.message);
+  if (error instanceof OutOfTime) return createRetry("out_of_time");
+  if (error instanceof RowUnread) return createRetry("unavailable", error.message);
   if (error instanceof LoadTimedOut) {
     const text = withLocation(String(cause), sourceLocation(run.type?.definedAt));
     const facts = { ...parseThrownFacts(text, "load()"), case: "timed_out" } as const;
-    return { ...retry("load_failed", `load() failed: ${text}`), facts, thrown };
+    return { ...createRetry("load_failed", `load() failed: ${text}`), facts, thrown };
   }
   const isFinal = cause instanceof DefinitionFault || cause instanceof GiveUp;
   if ((error instanceof LoadFailed && !isFinal) || cause instanceof RowInvalid) {
     const text = describeAppError(cause, run);
     const facts = parseThrownFacts(text, "load()");
-    return { ...retry("load_failed", `load() failed: ${text}`), facts, thrown };
+    return { ...createRetry("load_failed", `load() failed: ${text}`), facts, thrown };
   }
-  return refused(refuseAfterError(cause, run));
+  return toRefused(refuseAfterError(cause, run));
 }
 
 // notify() and write()
@@ -293,7 +293,7 @@ function createPlanner(
       type.keepForever,
       guards,
     );
-    if ("reason" in plan) return refused(redactRefusal(plan, run));
+    if ("reason" in plan) return toRefused(redactRefusal(plan, run));
     const { warnings, ...transaction } = plan;
     return {
       kind: "prepared",

@@ -5,8 +5,8 @@ import { isoTime } from "../base/time.ts";
 import type { Guard } from "../definition/guard.ts";
 import { type InboxRow, receivedAtOf } from "../inbox/row.ts";
 import type { PendingNotification } from "../publishing/publisher.ts";
-import { beforeFailure, type Groups, type Slot, type SlotOutcome } from "../recording/order.ts";
-import { refused, retry } from "../recording/outcome.ts";
+import { type Groups, type Slot, type SlotOutcome, takeUntilFailure } from "../recording/order.ts";
+import { createRetry, toRefused } from "../recording/outcome.ts";
 import type { Decision, EventContent, ReceivedEvent } from "./content.ts";
 import type { Outcome, SentIn } from "./result.ts";
 import type { Wait } from "./waits.ts";
@@ -74,9 +74,9 @@ function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
     case "ignored":
       return { kind: "ignored", why: content.why };
     case "given-back":
-      return retry(content.why, content.error);
+      return createRetry(content.why, content.error);
     case "refused":
-      return content.identified ? { ...refused(content), kind: "invalid" } : refused(content);
+      return content.identified ? { ...toRefused(content), kind: "invalid" } : toRefused(content);
   }
 }
 
@@ -85,7 +85,7 @@ function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
  * SQS must not delete a message while an earlier one of its group remains.
  */
 export function findMessageIdsToRetry(groups: Groups<Entry>): ReadonlySet<string> {
-  const retried = groups.flatMap((group) => group.slice(beforeFailure(group).length));
+  const retried = groups.flatMap((group) => group.slice(takeUntilFailure(group).length));
   return new Set(retried.map(({ record }) => record.messageId));
 }
 

@@ -1,8 +1,14 @@
 // Batches that are longer than a window. DynamoDB is a stand-in, and work is counted, not timed.
 import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test, vi } from "vitest";
-import { type Groups, independent, isOpen, type PreparedSlot, settle } from "../recording/order.ts";
-import { retry } from "../recording/outcome.ts";
+import {
+  type Groups,
+  isOpen,
+  type PreparedSlot,
+  selectIndependent,
+  settle,
+} from "../recording/order.ts";
+import { createRetry } from "../recording/outcome.ts";
 import { type Entry, toEntry } from "./entry.ts";
 import { recordAll } from "./loop.ts";
 import { storeBlockingRefusals } from "./store-refusals.ts";
@@ -56,7 +62,7 @@ async function record(count: number, given: Given = {}) {
     recorder: {
       async record(ready: Groups<PreparedSlot>) {
         counts.transactions += 1;
-        for (const slot of independent(ready, () => ["row"]).flat()) {
+        for (const slot of selectIndependent(ready, () => ["row"]).flat()) {
           const { eventId } = slot.prepared;
           if (isRefused?.(Number(eventId))) {
             slot.outcome = { kind: "refused", reason: "write_refused", detail: "" };
@@ -114,7 +120,7 @@ test("copies that wait for another database do not hold back the events behind t
   const change = ([first]: readonly Entry[]) => {
     if (first === undefined) return;
     first.prepared = { sql: { write: { database: {} } } } as never;
-    settle([first], retry("unavailable"));
+    settle([first], createRetry("unavailable"));
   };
   expect((await record(203, { idOf, change })).done).toEqual(["200", "201", "202"]);
 });

@@ -6,24 +6,24 @@ import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import { type Guard, hasRowChanged } from "../definition/guard.ts";
 import { createBatchedRowReader, type RowReading } from "../dynamodb/read-row.ts";
 import {
-  before,
+  createBatchOrder,
   type Groups,
-  inBatchOrder,
-  independent,
   isOpen,
   isPrepared,
+  keepBatchOrder,
   needsSql,
-  next,
-  nextToPrepare,
   type Order,
-  orderOf,
+  selectIndependent,
+  selectNext,
+  selectNextToPrepare,
   settle,
+  takeUntil,
 } from "../recording/order.ts";
-import { retry } from "../recording/outcome.ts";
+import { createRetry } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
 import type { SqlRecorder } from "../recording/sql.ts";
 import { ROW_CHANGED } from "../recording/verdict.ts";
-import { windowOf } from "../recording/window.ts";
+import { createTurnWindow } from "../recording/window.ts";
 import type { Entry } from "./entry.ts";
 
 export interface LoopContext extends RowReading {
@@ -56,18 +56,18 @@ export async function recordAll(
   const valid = entries.filter(isOpen);
   const usesLoad = valid.some(hasLoad);
   if (!usesLoad) applyDecisions(valid);
-  const order = orderOf(groups);
+  const order = createBatchOrder(groups);
   let hasRefusal = false;
 
   /** @returns false if no event of the window can go on */
   async function takeTurn(window: Groups<Entry>): Promise<boolean> {
     const unsettled = window.flat().filter(isOpen);
     const open = order.next(window);
-    const prepared = next(open, isPrepared);
-    const ready = next(prepared, (entry) => !needsSql(entry));
+    const prepared = selectNext(open, isPrepared);
+    const ready = selectNext(prepared, (entry) => !needsSql(entry));
     // A long message may need several deliveries. Each needs time for the dead letters that it found.
     const isLate = hasRefusal && timeLeft() <= RESERVE_MILLISECONDS;
-    const late = isLate ? next(open, ({ isSqlDone }) => !isSqlDone) : [];
+    const late = isLate ? selectNext(open, ({ isSqlDone }) => !isSqlDone) : [];
 
     if (late.length > 0) stopForTime(late);
     else if (ready.length > 0) await recorder.record(ready, timeLeft);
@@ -90,11 +90,11 @@ export async function recordAll(
   // The first step sees the whole batch, so that a few calls find all duplicates of a redelivery.
   if (!usesLoad) await takeTurn(groups);
   else if (timeLeft() > RESERVE_MILLISECONDS) await lookUpFirst(order.next(), context);
-  await takeTurns(windowOf(groups, { rowIdsOf, hasLoad }));
+  await takeTurns(createTurnWindow(groups, { rowIdsOf, hasLoad }));
   // Copies that wait for another database can fill a window. The events behind them need not wait.
   await takeTurns(() => groups);
 
-  settle(entries.filter(isOpen), retry("behind_a_failure"));
+  settle(entries.filter(isOpen), createRetry("behind_a_failure"));
   // If a busy row has used up the time, the operator needs to know that cause.
   settle(entries.filter(isLateAfterReloads), ROW_CHANGED);
 }
@@ -105,7 +105,7 @@ const isLateAfterReloads = ({ outcome, reloads }: Entry): boolean =>
 /** Retries the first event of each group. The rest of the group is then behind a failure. */
 function stopForTime(groups: Groups<Entry>): void {
   const firsts = groups.flatMap((group) => group.slice(0, 1));
-  settle(firsts, retry("out_of_time"));
+  settle(firsts, createRetry("out_of_time"));
 }
 
 // In a batch with load(): whose turn it is
@@ -125,16 +125,16 @@ async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void
   await lookUpUnknown(open, context);
 
   // 2. Load the events that share no known row with an earlier one.
-  const starts = nextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
-  await runLoads(independent(starts, rowIdsOf, listMergeableRowIds).flat(), context);
+  const starts = selectNextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
+  await runLoads(selectIndependent(starts, rowIdsOf, listMergeableRowIds).flat(), context);
 
   // 3. Only now are their rows known. Of two events with the same row, the second waits.
   // If both writes are mergeable, both go on, and the recorder keeps their order.
-  const decided = independent(starts, rowIdsOf, listMergeableRowIds).map((group) =>
-    before(group, ({ decision }) => !decision),
+  const decided = selectIndependent(starts, rowIdsOf, listMergeableRowIds).map((group) =>
+    takeUntil(group, ({ decision }) => !decision),
   );
   const isContended = starts.some((group) => group.some(({ reloads }) => reloads > 0));
-  const turn = inBatchOrder(decided, isContended).flat();
+  const turn = keepBatchOrder(decided, isContended).flat();
 
   // 4. A load() may have failed because another consumer recorded a copy meanwhile. So look again.
   await lookUp(

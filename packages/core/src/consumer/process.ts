@@ -6,7 +6,7 @@ import type { TableClient } from "../dynamodb/get-items.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { isFifo, messageGroupOf } from "../messages/message-group.ts";
 import type { Publisher, PublishOutcome } from "../publishing/publisher.ts";
-import { beforeFailure, type Groups, isOpen, settle } from "../recording/order.ts";
+import { type Groups, isOpen, settle, takeUntilFailure } from "../recording/order.ts";
 import type { Recorder } from "../recording/record.ts";
 import { confirmCommits, type SenderDatabase } from "./commits.ts";
 import type { ReceivedEvent } from "./content.ts";
@@ -122,7 +122,7 @@ async function processTogether(
   retryUnfinishedCopies(copies);
 
   // 5. Tell SQS which messages to redeliver.
-  const hadTheirTurn = new Set(groups.flatMap(beforeFailure));
+  const hadTheirTurn = new Set(groups.flatMap(takeUntilFailure));
   const events = entries.map((entry) => toResult(entry, hadTheirTurn.has(entry)));
   return { events, failedMessageIds: [...findMessageIdsToRetry(groups)] };
 }
@@ -172,7 +172,7 @@ function skipPendingCopies(entries: readonly Entry[], { now }: Batch): void {
 async function publishAndMark(groups: Groups<Entry>, batch: Batch): Promise<void> {
   const pendings = new Map(groups.flat().map((entry) => [entry, toPendingEvent(entry, batch.now)]));
   const notifications = groups.map((group) =>
-    beforeFailure(group).flatMap((entry) => pendings.get(entry)?.notification ?? []),
+    takeUntilFailure(group).flatMap((entry) => pendings.get(entry)?.notification ?? []),
   );
   const outcomes = await batch.publisher.publish(notifications, batch.timeLeft);
   for (const [entry, pending] of pendings) {

@@ -5,7 +5,7 @@ import { computeFollowUpHash } from "../dead-letters/follow-ups.ts";
 import { type DeadLetters, mayHaveDeadLetter } from "../dead-letters/send.ts";
 import { isFifo } from "../messages/message-group.ts";
 import { isOpen, settle } from "../recording/order.ts";
-import { refused, retry } from "../recording/outcome.ts";
+import { createRetry, toRefused } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
 import { type Entry, toPendingEvent } from "./entry.ts";
 import type { Waits } from "./waits.ts";
@@ -48,7 +48,7 @@ export async function keepEarlierRefusals(
     // which would hide it.
     const error = `Dead letters could not be read: ${errorText(cause)}`;
     const undecided = redelivered.filter((entry) => isOpen(entry) || computeFollowUpHash(entry));
-    settle(undecided, retry("unavailable", error));
+    settle(undecided, createRetry("unavailable", error));
   }
 }
 
@@ -64,7 +64,7 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
     if (isOpen(entry)) openIds.add(entry.eventId);
     if (outcome?.kind !== "invalid" || content.kind !== "refused" || !content.identified) return [];
     const event = content.identified;
-    return openIds.has(event.eventId) ? [] : { entry, event, refusal: refused(outcome) };
+    return openIds.has(event.eventId) ? [] : { entry, event, refusal: toRefused(outcome) };
   });
   if (invalid.length === 0) return;
   const events = invalid.map(({ event }) => event);
@@ -102,8 +102,8 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
     const getsLastTry = hasRecorded && reason !== "commit_unknown" && !event.wait?.wasOver;
     event.outcome =
       event.wait?.isOver && !getsLastTry
-        ? refused({ reason, detail, thrown })
-        : { ...retry(reason, detail), thrown };
+        ? toRefused({ reason, detail, thrown })
+        : { ...createRetry(reason, detail), thrown };
   }
 }
 

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { eventOf } from "../../test/receive.ts";
-import { retry } from "../recording/outcome.ts";
+import { createRetry } from "../recording/outcome.ts";
 import type { PreparedEvent, SqlResult } from "../recording/prepared-event.ts";
 import { checkEarlierCommit } from "./sql-part.ts";
 
@@ -61,8 +61,8 @@ test.each([
     { kind: "refused", detail: "taken" },
     { detail: mayBeCommitted, facts: { case: "may_be_committed" } },
   ],
-  [retry("not_yet", "taken"), { why: "not_yet", error: mayBeCommitted }],
-  [retry("load_failed", "taken"), { why: "load_failed", error: "taken" }],
+  [createRetry("not_yet", "taken"), { why: "not_yet", error: mayBeCommitted }],
+  [createRetry("load_failed", "taken"), { why: "load_failed", error: "taken" }],
   [withSql, withSql],
 ])("after an earlier commit in Postgres, a decision is checked (%#)", async (result, checked) => {
   const check = async (has: () => Promise<boolean>) =>
@@ -81,6 +81,6 @@ test("if the note of an earlier commit cannot be read, the event is retried", as
   const run = { sqlCommits: { has: () => Promise.reject(new Error("Down")) } };
   const decision = { guards: [], result: withoutSql };
   expect((await checkEarlierCommit("e", decision as never, run as never)).result).toEqual(
-    retry("unavailable", "Error: Down"),
+    createRetry("unavailable", "Error: Down"),
   );
 });

@@ -8,7 +8,12 @@ import type { Guard } from "../definition/guard.ts";
 import type { Notification } from "../definition/notification.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { keepCatchingErrors } from "../hooks/background-errors.ts";
-import { type NotRecorded, type Refused, refused, retryAfterError } from "../recording/outcome.ts";
+import {
+  createRetryFromError,
+  type NotRecorded,
+  type Refused,
+  toRefused,
+} from "../recording/outcome.ts";
 import type { Prepared, PreparedEvent, SqlPart, SqlResult } from "../recording/prepared-event.ts";
 import type { SqlWrite } from "../recording/sql.ts";
 import type { Decision, RefusedEvent } from "./content.ts";
@@ -72,9 +77,9 @@ export function withSqlPart(
     try {
       notified = notifyAfter(result);
     } catch (error) {
-      return refused(refuseAfterError(error, { ...run, step: "notifyAfter()" }));
+      return toRefused(refuseAfterError(error, { ...run, step: "notifyAfter()" }));
     }
-    if (notified.kind === "refused") return refused(notified);
+    if (notified.kind === "refused") return toRefused(notified);
     const { notification, within } = notified;
     const planned = withNotification(notification);
     if (planned.kind === "refused") return planned;
@@ -84,7 +89,7 @@ export function withSqlPart(
     // Without load(), write() sees only the payload. Each delivery then returns the transaction
     // again, and finds the stored notification through it. With load(), see checkEarlierCommit.
     if (load === undefined || run.sqlCommits === undefined) return finished;
-    return run.sqlCommits.add(eventId).then(() => finished, retryAfterError);
+    return run.sqlCommits.add(eventId).then(() => finished, createRetryFromError);
   }
 
   const sql: SqlPart = {
@@ -152,7 +157,7 @@ export async function checkEarlierCommit(
   try {
     if (!(await sqlCommits?.has(eventId))) return toDecision(result);
   } catch (error) {
-    return toDecision(retryAfterError(error));
+    return toDecision(createRetryFromError(error));
   }
   if (result.kind === "refused") {
     const facts = { ...result.facts, case: "may_be_committed" } as const;

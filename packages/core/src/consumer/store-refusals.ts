@@ -2,8 +2,8 @@
 import type { Refusal } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters } from "../dead-letters/send.ts";
-import { beforeFailure, type Groups, isOpen } from "../recording/order.ts";
-import { retry } from "../recording/outcome.ts";
+import { type Groups, isOpen, takeUntilFailure } from "../recording/order.ts";
+import { createRetry } from "../recording/outcome.ts";
 import { type Entry, findMessageIdsToRetry, findThrownError, toPendingEvent } from "./entry.ts";
 
 interface Context {
@@ -23,7 +23,7 @@ const isUnsent = (entry: Entry): boolean =>
  * the refused event is redelivered, and those events must not have overtaken it.
  */
 export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
-  const blocking = groups.map(beforeFailure).flatMap((group) => {
+  const blocking = groups.map(takeUntilFailure).flatMap((group) => {
     if (!group.some(isUnstored)) return [];
     const last = group.findLastIndex(
       (entry) => isOpen(entry) || toPendingEvent(entry, context.now),
@@ -42,7 +42,7 @@ export async function storeOtherRefusals(groups: Groups<Entry>, context: Context
   const retried = findMessageIdsToRetry(groups);
   const isFinal = (entry: Entry) => isUnsent(entry) && !retried.has(entry.record.messageId);
   await sendDeadLetters(groups.flat().filter(isFinal), context);
-  const unstored = groups.flatMap(beforeFailure).filter(isUnstored).flatMap(toDeadLetters);
+  const unstored = groups.flatMap(takeUntilFailure).filter(isUnstored).flatMap(toDeadLetters);
   if (unstored.length > 0) await context.deadLetters.store(unstored, context.timeLeft);
 }
 
@@ -67,7 +67,7 @@ async function sendDeadLetters(
     entry.outcome =
       outcome?.kind === "sent"
         ? { kind: "dead-letter", reason, detail, thrown, isSent: true }
-        : { ...retry("not_dead_lettered", `${reason}; ${error}`), thrown };
+        : { ...createRetry("not_dead_lettered", `${reason}; ${error}`), thrown };
   }
 }
 

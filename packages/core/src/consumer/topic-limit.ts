@@ -2,7 +2,7 @@
 import type { TimeLeft } from "../base/time.ts";
 import { notificationBytes, sizeRefusal } from "../definition/notification.ts";
 import type { Topic } from "../publishing/topic.ts";
-import { type Refused, type Retry, refused, retry } from "../recording/outcome.ts";
+import { createRetry, type Refused, type Retry, toRefused } from "../recording/outcome.ts";
 import type { Prepared, PreparedEvent } from "../recording/prepared-event.ts";
 import type { Decided, ReceivedEvent } from "./content.ts";
 
@@ -42,7 +42,7 @@ export async function fitTopic(
   const refusal = sizeRefusal(countNotificationBytes(fitted.event), maxBytes);
   if (refusal === undefined) return fitted;
   // If SNS did not answer, `maxBytes` is only a guess. An outage must not make a dead letter.
-  return error === undefined ? refused(refusal) : retry("unavailable", error);
+  return error === undefined ? toRefused(refusal) : createRetry("unavailable", error);
 }
 
 /** Refuses the prepared events whose notifications are too large for the topic. */

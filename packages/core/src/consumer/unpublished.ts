@@ -9,7 +9,7 @@ import { receiveCount } from "../messages/message.ts";
 import { isFifo } from "../messages/message-group.ts";
 import { toOpsKey } from "../ops/store.ts";
 import { settle } from "../recording/order.ts";
-import { retryAfterError } from "../recording/outcome.ts";
+import { createRetryFromError } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
 import { retryRow } from "../retrying/rows.ts";
 import { isDenied } from "../upgrades/old-role.ts";
@@ -31,7 +31,7 @@ export async function findUnpublished(entries: readonly Entry[], context: Contex
     named = await readIds(unnamed, context);
   } catch (error) {
     // A retry does not fix a missing permission, and would hold the group back forever.
-    if (!isDenied(error)) settle(unnamed, retryAfterError(error));
+    if (!isDenied(error)) settle(unnamed, createRetryFromError(error));
     return;
   }
   // The content cannot be compared without its definition. The row's source is compared instead.

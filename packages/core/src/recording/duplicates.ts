@@ -3,7 +3,7 @@ import type { TableClient } from "../dynamodb/get-items.ts";
 import { readReceipt, receiptKey } from "../inbox/receipt.ts";
 import { readRow } from "../inbox/row.ts";
 import { getInboxItems } from "../upgrades/old-role.ts";
-import { type NotRecorded, retryAfterError } from "./outcome.ts";
+import { createRetryFromError, type NotRecorded } from "./outcome.ts";
 import type { IdentifiedEvent } from "./prepared-event.ts";
 import { duplicateVerdict, expiredVerdict } from "./verdict.ts";
 
@@ -34,6 +34,6 @@ export async function findDuplicates(
       return receipt && expiredVerdict(event, readReceipt(receipt));
     });
   } catch (error) {
-    return events.map(() => retryAfterError(error));
+    return events.map(() => createRetryFromError(error));
   }
 }

@@ -16,7 +16,7 @@ export interface Merged {
   readonly writes: readonly PlannedWrite[];
 }
 
-export const isMarked = ({ prepared }: PreparedSlot): boolean =>
+export const hasMergeableWrite = ({ prepared }: PreparedSlot): boolean =>
   prepared.writes.some(({ mergeable }) => mergeable);
 
 /**
@@ -31,7 +31,7 @@ export function mergeEvents(
   groups: Groups<PreparedSlot>,
   mustGoAlone: (slot: PreparedSlot) => boolean,
 ): Merged | undefined {
-  if (!groups.some((group) => group.some(isMarked))) return undefined;
+  if (!groups.some((group) => group.some(hasMergeableWrite))) return undefined;
   const slots: PreparedSlot[] = [];
   const rows = new Map<string, PlannedWrite>();
   const heldBack = new Set<string>();
@@ -40,7 +40,7 @@ export function mergeEvents(
     for (const slot of group) {
       const { writes } = slot.prepared;
       isWaiting ||=
-        !isMarked(slot) ||
+        !hasMergeableWrite(slot) ||
         mustGoAlone(slot) ||
         writes.some(({ rowId }) => heldBack.has(rowId)) ||
         !addWrites(rows, writes);

@@ -1,21 +1,21 @@
 import { expect, test } from "vitest";
 import {
-  beforeFailure,
+  createBatchOrder,
   type Groups,
-  independent,
-  next,
-  oneByOne,
-  orderOf,
   type Slot,
   type SlotOutcome,
+  selectIndependent,
+  selectNext,
+  takeOneByOne,
+  takeUntilFailure,
 } from "./order.ts";
-import { retry } from "./outcome.ts";
+import { createRetry } from "./outcome.ts";
 
 const refusal = { reason: "write_refused", detail: "" } as const;
 const OUTCOMES: Record<string, SlotOutcome> = {
   recorded: { kind: "recorded" },
-  failed: retry("unavailable"),
-  notYet: retry("not_yet"),
+  failed: createRetry("unavailable"),
+  notYet: createRetry("not_yet"),
   refused: { kind: "refused", ...refusal },
   stored: { kind: "dead-letter", ...refusal, isSent: true },
 };
@@ -66,9 +66,9 @@ test.each([
   ["but not if it is behind a failure", "b:notYet a1:unloaded | a2:pg", "a2"],
   ["nor after a refusal of the first", "a1:pg:refused | a2", "a2"],
 ])("next: %s", (_, given, expected) => {
-  expect(show(next(orderOf(batch(given)).next(), ({ words }) => !words.includes("busy")))).toBe(
-    expected,
-  );
+  expect(
+    show(selectNext(createBatchOrder(batch(given)).next(), ({ words }) => !words.includes("busy"))),
+  ).toBe(expected);
 });
 
 test.each([
@@ -77,7 +77,7 @@ test.each([
   ["the rows of an event that waits are reserved", "a:x | b:x:y | c:y", "a |  | "],
   ["a copy waits", "a1:x | a2:y", "a1 | "],
 ])("independent: %s", (_, given, expected) => {
-  expect(show(independent(batch(given), ({ words }) => words))).toBe(expected);
+  expect(show(selectIndependent(batch(given), ({ words }) => words))).toBe(expected);
 });
 
 test.each([
@@ -90,7 +90,7 @@ test.each([
   ["a mergeable write waits for another use", "a:x | b:x:merges", "a | "],
   ["and for an event that waits", "a:y | b:y:x:merges | c:x:merges", "a |  | "],
 ])("independent: %s", (_, given, expected) => {
-  const groups = independent(
+  const groups = selectIndependent(
     batch(given),
     ({ words }) => words.filter((word) => word !== "merges"),
     ({ words }) => (words.includes("merges") ? ["x"] : []),
@@ -106,7 +106,7 @@ test.each([
   ["a commit in Postgres is enough to go on", "a1 b | a2", { a1: "sql" }, "a1 b a2"],
 ])("oneByOne: %s", (_, given, results: Record<string, string>, expected) => {
   const taken: string[] = [];
-  for (const slot of oneByOne(batch(given))) {
+  for (const slot of takeOneByOne(batch(given))) {
     taken.push(slot.name);
     slot.outcome = OUTCOMES[results[slot.name] ?? "recorded"];
     slot.isSqlDone = results[slot.name] === "sql";
@@ -116,5 +116,5 @@ test.each([
 
 test("SQS redelivers a group from its first failure on", () => {
   const [group = []] = batch("a:recorded b:refused c:failed d:recorded");
-  expect(show([beforeFailure(group)])).toBe("a b");
+  expect(show([takeUntilFailure(group)])).toBe("a b");
 });

@@ -76,8 +76,9 @@ export const holdsBack = (slot: Slot): boolean =>
   hasFailed(slot) || slot.outcome?.kind === "refused";
 
 /** The events of a group that may be published and deleted. SQS redelivers the others. */
-export const beforeFailure = <Member extends Slot>(group: readonly Member[]): readonly Member[] =>
-  before(group, hasFailed);
+export const takeUntilFailure = <Member extends Slot>(
+  group: readonly Member[],
+): readonly Member[] => takeUntil(group, hasFailed);
 
 /** The order of one batch. */
 export interface Order<Member> {
@@ -91,7 +92,7 @@ export interface Order<Member> {
   copiesOf(eventId: Slot["eventId"]): readonly Member[];
 }
 
-export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Member> {
+export function createBatchOrder<Member extends Slot>(groups: Groups<Member>): Order<Member> {
   const byId = Map.groupBy(groups.flat(), ({ eventId }) => eventId);
   const copiesOf = (eventId: Slot["eventId"]) => byId.get(eventId) ?? [];
   const usesSql = (groupsToCheck: Groups<Slot>) =>
@@ -101,10 +102,10 @@ export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Memb
     copiesOf,
     next(window = groups) {
       hasSql ||= usesSql(window);
-      if (!hasSql) return next(window);
+      if (!hasSql) return selectNext(window);
       let reachable: ReadonlySet<Slot> | undefined;
       const isBehindFailure = (slot: Slot) => {
-        reachable ??= new Set(groups.flatMap(beforeFailure));
+        reachable ??= new Set(groups.flatMap(takeUntilFailure));
         return !reachable.has(slot);
       };
       const ids = new Set(window.flat().map(({ eventId }) => eventId));
@@ -112,8 +113,8 @@ export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Memb
       const waiting = new Set(
         repeated.flatMap((copies) => findCopiesThatMustWait(copies, isBehindFailure)),
       );
-      if (waiting.size === 0) return next(window);
-      return next(window.map((group) => before(group, (slot) => waiting.has(slot))));
+      if (waiting.size === 0) return selectNext(window);
+      return selectNext(window.map((group) => takeUntil(group, (slot) => waiting.has(slot))));
     },
   };
 }
@@ -126,15 +127,15 @@ export function orderOf<Member extends Slot>(groups: Groups<Member>): Order<Memb
  *   so do later events with the same ids. `first` is the first open event of the group.
  * @returns only groups that have such events
  */
-export function next<Member extends Slot, Ready extends Member>(
+export function selectNext<Member extends Slot, Ready extends Member>(
   groups: Groups<Member>,
   isReady: (slot: Member, first: Member) => slot is Ready,
 ): Groups<Ready>;
-export function next<Member extends Slot>(
+export function selectNext<Member extends Slot>(
   groups: Groups<Member>,
   isReady?: (slot: Member, first: Member) => boolean,
 ): Groups<Member>;
-export function next(
+export function selectNext(
   groups: Groups<Slot>,
   isReady: (slot: Slot, first: Slot) => boolean = () => true,
 ): Groups<Slot> {
@@ -193,7 +194,7 @@ const mayBeCommitted = ({ prepared, outcome }: Slot): boolean =>
  * @param mergeableIdsOf events may share a row if it is one of these for each of them
  * @returns one list for each group. It is empty if the group's first event must wait.
  */
-export function independent<Member extends Slot>(
+export function selectIndependent<Member extends Slot>(
   groups: Groups<Member>,
   rowIdsOf: (slot: Member) => readonly string[],
   mergeableIdsOf: (slot: Member) => readonly (string | undefined)[] = () => [],
@@ -201,7 +202,7 @@ export function independent<Member extends Slot>(
   const reservedIds = new Set<string | undefined>();
   const sharedIds = new Set<string | undefined>();
   return groups.map((group) =>
-    before(group, (slot) => {
+    takeUntil(group, (slot) => {
       const usedIds = [slot.eventId, ...rowIdsOf(slot)];
       const mergeableIds = mergeableIdsOf(slot);
       const mustWait = usedIds.some(
@@ -220,11 +221,11 @@ export function independent<Member extends Slot>(
  * it must see the rows of the events before it. It may also be loaded again, so the events after it
  * must not share its transaction.
  */
-export const nextToPrepare = <Member extends Slot>(
+export const selectNextToPrepare = <Member extends Slot>(
   groups: Groups<Member>,
   hasLoad: (slot: Member) => boolean,
 ): Groups<Member> =>
-  next(groups, (slot, first) => slot === first || !(hasLoad(slot) || hasLoad(first)));
+  selectNext(groups, (slot, first) => slot === first || !(hasLoad(slot) || hasLoad(first)));
 
 /**
  * For a batch with `load()`: keeps only the groups before the first group that must wait. That
@@ -235,16 +236,16 @@ export const nextToPrepare = <Member extends Slot>(
  * @param isContended another process is changing an event's rows. Later groups then do not wait: that
  *   event could use up all the time, and two processes have no common order anyway.
  */
-export const inBatchOrder = <Member>(
+export const keepBatchOrder = <Member>(
   groups: Groups<Member>,
   isContended: boolean,
-): Groups<Member> => (isContended ? groups : before(groups, (group) => group.length === 0));
+): Groups<Member> => (isContended ? groups : takeUntil(groups, (group) => group.length === 0));
 
 /**
  * For a step that takes events singly. The generator checks each slot after the caller has handled
  * it, and skips the events that must now wait for that slot.
  */
-export function* oneByOne<Member extends Slot>(groups: Groups<Member>): Generator<Member> {
+export function* takeOneByOne<Member extends Slot>(groups: Groups<Member>): Generator<Member> {
   const idsLeft = new Set<Slot["eventId"]>();
   for (const group of groups) {
     let isBlocked = false;
@@ -258,7 +259,7 @@ export function* oneByOne<Member extends Slot>(groups: Groups<Member>): Generato
 }
 
 /** The members of a list before the first one that matches; all of them if none does. */
-export function before<Member>(
+export function takeUntil<Member>(
   list: readonly Member[],
   matches: (member: Member) => boolean,
 ): readonly Member[] {

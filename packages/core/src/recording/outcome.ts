@@ -54,17 +54,18 @@ export interface Retry {
   readonly thrown?: Thrown | undefined;
 }
 
-export const retry = (why: RetryReason, error?: string): Retry => ({
+export const createRetry = (why: RetryReason, error?: string): Retry => ({
   kind: "given-back",
   why,
   ...(error !== undefined && { error }),
 });
 
 /** @param error what the AWS SDK has thrown */
-export const retryAfterError = (error: unknown): Retry => retry("unavailable", errorText(error));
+export const createRetryFromError = (error: unknown): Retry =>
+  createRetry("unavailable", errorText(error));
 
 /** Takes only the fields of a refusal. Others must not reach the log. */
-export const refused = ({ reason, detail, facts, thrown }: Refusal): Refused => ({
+export const toRefused = ({ reason, detail, facts, thrown }: Refusal): Refused => ({
   kind: "refused",
   reason,
   detail,

@@ -8,7 +8,7 @@ import {
 import { expect, test } from "vitest";
 import { parseMergeable } from "../definition/mergeable.ts";
 import { toWrite } from "../definition/write.ts";
-import { next, toSlot } from "./order.ts";
+import { selectNext, toSlot } from "./order.ts";
 import type { PreparedEvent } from "./prepared-event.ts";
 import { createRecorder } from "./record.ts";
 
@@ -63,7 +63,7 @@ async function record(groups: PreparedEvent[][], answers: object[] = [], timeLef
     random: () => 1,
   });
   const slots = groups.map((group) => group.map(toSlot));
-  while (next(slots).length > 0) await recorder.record(next(slots), () => timeLeft);
+  while (selectNext(slots).length > 0) await recorder.record(selectNext(slots), () => timeLeft);
   const outcomes = slots.flat().map(({ outcome }) => Object(outcome ?? { kind: "open" }));
   return {
     log,

@@ -15,17 +15,22 @@ import {
 import type { NewRow } from "../inbox/entity.ts";
 import { putSupersededReceipt } from "../inbox/receipt.ts";
 import { findDuplicates } from "./duplicates.ts";
-import { isMarked, mergeEvents } from "./merge.ts";
+import { hasMergeableWrite, mergeEvents } from "./merge.ts";
 import {
   type Groups,
-  independent,
   isOpen,
-  next,
-  oneByOne,
   type PreparedSlot,
+  selectIndependent,
+  selectNext,
   settle,
+  takeOneByOne,
 } from "./order.ts";
-import { type NotRecorded, type RecordOutcome, retry, retryAfterError } from "./outcome.ts";
+import {
+  createRetry,
+  createRetryFromError,
+  type NotRecorded,
+  type RecordOutcome,
+} from "./outcome.ts";
 import { bytesOf, type Plan, type PlanOptions, planWrites } from "./plan.ts";
 import type { IdentifiedEvent, PreparedEvent } from "./prepared-event.ts";
 import { copyVerdict, duplicateVerdict, refusedByDynamoDb, verdictOf } from "./verdict.ts";
@@ -79,9 +84,9 @@ const CONCURRENCY = { concurrency: limits.concurrency };
 
 async function record(groups: Groups<PreparedSlot>, context: Context): Promise<void> {
   await lookUpReceipts(groups.flat(), context);
-  const openGroups = next(groups);
+  const openGroups = selectNext(groups);
   if (context.timeLeft() < limits.stopStartingMilliseconds)
-    return settle(openGroups.flat(), retry("out_of_time"));
+    return settle(openGroups.flat(), createRetry("out_of_time"));
   await commitMerged(openGroups, context);
   settleCopies(openGroups.flat());
   // Without a merged transaction, all events are still open.
@@ -154,7 +159,7 @@ function packTransactions(groups: Groups<PreparedSlot>): Groups<PreparedSlot>[] 
   // A redelivered event is probably a duplicate, which cancels its whole transaction. So new events
   // get transactions of their own.
   const [fresh, redelivered] = [createPacking(), createPacking()];
-  const starts = independent(groups, rowIdsOf);
+  const starts = selectIndependent(groups, rowIdsOf);
   for (const [index, group] of groups.entries()) {
     const packing = group.some(({ prepared }) => prepared.redelivered) ? redelivered : fresh;
     const taken: PreparedSlot[] = [];
@@ -204,7 +209,7 @@ async function commit(
   // A busy row must not take the time in which the other events of the batch are published.
   const reserve = contended ? limits.publishReserveMilliseconds : 0;
   if (timeLeft() < limits.stopStartingMilliseconds + reserve)
-    return settle(slots, retry(contended?.why ?? "out_of_time", contended?.error));
+    return settle(slots, createRetry(contended?.why ?? "out_of_time", contended?.error));
 
   const events = toPreparedEvents(slots);
   const items = events.flatMap(({ writes }) => writes.map(({ item }) => item));
@@ -213,14 +218,14 @@ async function commit(
     case "committed":
       return settle(slots, { kind: "recorded" });
     case "unavailable":
-      return settle(slots, retry("unavailable", result.error));
+      return settle(slots, createRetry("unavailable", result.error));
     case "cancelled":
       return handleCancellation(groups, result.reasons, (contended?.count ?? 0) + 1, context);
     // These two errors name no item. Single transactions find the event that causes them.
     case "inaccessible": {
       if (slots.length > 1) return commitSingly(groups, context);
       const advice = `Check that these exist, and that yours are in tables: ${formatTableNames(events)}. ${TABLE_NAME_ADVICE}`;
-      return settle(slots, retry("unavailable", `${result.error}. ${advice}`));
+      return settle(slots, createRetry("unavailable", `${result.error}. ${advice}`));
     }
     case "invalid": {
       if (slots.length > 1) return commitSingly(groups, context);
@@ -268,9 +273,9 @@ async function handleCancellation(
     async (slot) => settle([slot], await supersede(slot.prepared, context)),
     CONCURRENCY,
   );
-  const unaffected = next(groups, (slot) => !contended.has(slot));
+  const unaffected = selectNext(groups, (slot) => !contended.has(slot));
   await commit(unaffected, context);
-  await commitSingly(next(groups), context, contended);
+  await commitSingly(selectNext(groups), context, contended);
 }
 
 /** A superseded event gets a receipt too. Otherwise a copy could be applied after the row is deleted. */
@@ -282,11 +287,11 @@ async function supersede(
   try {
     if (await putSupersededReceipt(inbox, row, timeLeft)) return { kind: "superseded" };
   } catch (error) {
-    return retryAfterError(error);
+    return createRetryFromError(error);
   }
   // Another consumer has written a receipt meanwhile.
   const [duplicate] = await findDuplicates([event], timeLeft, inbox);
-  return duplicate ?? retry("unavailable", "DynamoDB did not return the receipt");
+  return duplicate ?? createRetry("unavailable", "DynamoDB did not return the receipt");
 }
 
 /** The groups share no row, so they run in parallel. */
@@ -296,7 +301,7 @@ async function commitSingly(
   contended?: ReadonlyMap<PreparedSlot, Contended>,
 ): Promise<void> {
   const commitGroup = async (group: readonly PreparedSlot[]) => {
-    for (const slot of oneByOne([group])) await commit([[slot]], context, contended?.get(slot));
+    for (const slot of takeOneByOne([group])) await commit([[slot]], context, contended?.get(slot));
   };
   await pMap(groups, commitGroup, CONCURRENCY);
 }
@@ -314,13 +319,14 @@ async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Pro
     for (const { prepared } of slots) alone.add(prepared);
   };
   for (let count = 1; timeLeft() >= limits.stopStartingMilliseconds; count++) {
-    const merged = mergeEvents(next(groups), ({ prepared }) => alone.has(prepared));
+    const merged = mergeEvents(selectNext(groups), ({ prepared }) => alone.has(prepared));
     if (merged === undefined) return;
     const { slots, writes } = merged;
     const items = writes.map(({ item }) => item);
     const result = await transact(inbox.dynamodb, items, timeLeft);
     if (result.kind === "committed") return settle(slots, { kind: "recorded" });
-    if (result.kind === "unavailable") return settle(slots, retry("unavailable", result.error));
+    if (result.kind === "unavailable")
+      return settle(slots, createRetry("unavailable", result.error));
     if (result.kind !== "cancelled") return goAlone(slots);
 
     const reasons = new Map(writes.map(({ rowId }, index) => [rowId, result.reasons[index]]));
@@ -349,4 +355,4 @@ const NO_REASON: Reason = { kind: "none" };
  * row can take all the time.
  */
 const selectUnmergeable = (groups: Groups<PreparedSlot>): Groups<PreparedSlot> =>
-  next(independent(next(groups), rowIdsOf), (slot) => !isMarked(slot));
+  selectNext(selectIndependent(selectNext(groups), rowIdsOf), (slot) => !hasMergeableWrite(slot));

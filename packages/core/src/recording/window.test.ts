@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { type Groups, independent, isOpen, next, type Slot, settle } from "./order.ts";
-import { retry } from "./outcome.ts";
-import { windowOf } from "./window.ts";
+import { type Groups, isOpen, type Slot, selectIndependent, selectNext, settle } from "./order.ts";
+import { createRetry } from "./outcome.ts";
+import { createTurnWindow } from "./window.ts";
 
 type Event = Slot & { readonly rowIds: readonly string[]; readonly isLoad?: boolean };
 
@@ -20,7 +20,7 @@ const idsOf = (groups: Groups<Event>) => groups.flat().map(({ eventId }) => even
 
 test("a window has the first events of each busy row, and every event with its own row", () => {
   const [a, b] = [many(500, (n) => event(`a${n}`, "a")), many(500, (n) => event(`b${n}`, "b"))];
-  const slide = windowOf(singles([...a, ...b, event("own", "own")]), rows);
+  const slide = createTurnWindow(singles([...a, ...b, event("own", "own")]), rows);
   expect(slide()).toHaveLength(241);
   settle(a.slice(0, 2), { kind: "recorded" });
   const ids = idsOf(slide());
@@ -30,12 +30,15 @@ test("a window has the first events of each busy row, and every event with its o
 test("an event outside the window holds back the later ones of its other row, and its copies", () => {
   const busy = many(200, (n) => event(`a${n}`, "a"));
   const later = [event("both", "a", "b"), event("b", "b"), event("both", "c"), event("d", "d")];
-  expect(idsOf(windowOf(singles([...busy, ...later]), rows)()).slice(119)).toEqual(["a119", "d"]);
+  expect(idsOf(createTurnWindow(singles([...busy, ...later]), rows)()).slice(119)).toEqual([
+    "a119",
+    "d",
+  ]);
 });
 
 test("with load(), a window has the first events of the batch", () => {
   const events = many(500, (n) => ({ ...event(`e${n}`), isLoad: true }));
-  expect(idsOf(windowOf(singles(events), rows)()).at(-1)).toBe("e119");
+  expect(idsOf(createTurnWindow(singles(events), rows)()).at(-1)).toBe("e119");
 });
 
 test.each<[string, number, (n: number) => Event, Event]>([
@@ -45,7 +48,7 @@ test.each<[string, number, (n: number) => Event, Event]>([
   ["has one of its ids", 401, (n) => event(`a${n}`, "a"), event("a400", "b")],
   ["may load any row", 500, (n) => event(`a${n}`, `a${n}`), { ...event("b"), isLoad: true }],
 ])("if a later group %s, a group has %i events in the window", (_, expected, make, later) => {
-  const [first] = windowOf([many(500, make), [later]], rows)();
+  const [first] = createTurnWindow([many(500, make), [later]], rows)();
   expect(first).toHaveLength(expected);
 });
 
@@ -62,13 +65,13 @@ test.each([
   const make = () =>
     event(`e${random(30_000)}`, `r${random(rowCount)}`, `s${random(10 * rowCount)}`);
   const groups = Array.from({ length: 600 / groupSize }, () => many(groupSize, make));
-  const slide = windowOf(groups, rows);
+  const slide = createTurnWindow(groups, rows);
   const turnOf = (some: Groups<Event>) =>
-    independent(next(some), rows.rowIdsOf).map((group) => group.slice(0, 5));
+    selectIndependent(selectNext(some), rows.rowIdsOf).map((group) => group.slice(0, 5));
   for (let turn = turnOf(groups); turn.length > 0; turn = turnOf(groups)) {
     expect(idsOf(turnOf(slide()))).toEqual(idsOf(turn));
     for (const one of turn.flat())
-      settle([one], random(500) === 0 ? retry("unavailable") : { kind: "recorded" });
+      settle([one], random(500) === 0 ? createRetry("unavailable") : { kind: "recorded" });
   }
   expect(groups.flat().filter(isOpen).length).toBeLessThan(400);
 });

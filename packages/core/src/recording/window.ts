@@ -22,7 +22,7 @@ export interface Rows<Member> {
  * @returns a function that gives the window for the next turn, in the order of the batch. From now on,
  *   only the events of the last window may get an outcome.
  */
-export function windowOf<Member extends Slot>(
+export function createTurnWindow<Member extends Slot>(
   groups: Groups<Member>,
   rows: Rows<Member>,
 ): () => Groups<Member> {

@@ -13,7 +13,7 @@ import {
 import { fromBusinessWrite } from "../definition/write.ts";
 import { formatWarning, type Warning } from "../diagnostics/warnings.ts";
 import { isOpen, needsSql, type Slot, type SlotOutcome, toSlot } from "../recording/order.ts";
-import { type Refused, retry } from "../recording/outcome.ts";
+import { createRetry, type Refused } from "../recording/outcome.ts";
 import { type PlanOptions, repeatedRowRefusal } from "../recording/plan.ts";
 import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
@@ -182,7 +182,9 @@ export function createOnce(
             ? { code: "once_repeated" }
             : { code: "once_taken_over" };
         warn(warning);
-        throw markAsOwnError(new OnceInterrupted(retry("unavailable", formatWarning(warning))));
+        throw markAsOwnError(
+          new OnceInterrupted(createRetry("unavailable", formatWarning(warning))),
+        );
       }
       case "given-back": {
         const error = outcome.thrown?.error;
@@ -195,7 +197,7 @@ export function createOnce(
   }
 }
 
-const NO_RESULT = retry("unavailable", "once() got no result from the database");
+const NO_RESULT = createRetry("unavailable", "once() got no result from the database");
 
 /** Whether a SQL function has run, and has not committed. After a lost response, that is unknown. */
 const isRolledBack = (outcome: SlotOutcome, sqlEnd: Slot["sqlEnd"]): boolean =>

@@ -4,7 +4,7 @@ import { GiveUp, unlessSuperseded } from "@todoke/core";
 import { WriteRefused } from "@todoke/core/base/errors";
 import type { WriteInput } from "@todoke/core/definition/business-write";
 import type { PreparedSlot } from "@todoke/core/recording/order";
-import { retry } from "@todoke/core/recording/outcome";
+import { createRetry } from "@todoke/core/recording/outcome";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import {
@@ -341,7 +341,7 @@ test("once() passes a transaction to Postgres, and says whether it has changed t
       changed.push(slot.prepared.sql?.hasChangedInput?.());
       Object(body).used = true;
       changed.push(slot.prepared.sql?.hasChangedInput?.());
-      slot.outcome = retry("unavailable", "no server");
+      slot.outcome = createRetry("unavailable", "no server");
     };
     const transaction = { params: () => ({}), createSqlRecorder: () => ({ commitSql }) };
     return once([transaction]);
