@@ -15,7 +15,7 @@ import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { kinds } from "@todoke/core/ops/kinds";
 import { putOpsItem, toOpsItem } from "@todoke/core/ops/store";
-import { createRetryRows, retryRow } from "@todoke/core/retrying/rows";
+import { createRetryRows, toRetryRow } from "@todoke/core/retrying/rows";
 import type { Counts } from "@todoke/core/telemetry/counters";
 import { SUBSCRIBER_TAG } from "@todoke/operations/base/subscriptions";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
@@ -71,7 +71,7 @@ async function retry(
     deadline: after(86_400),
   };
   const update = {
-    row: retryRow(reader, message_id),
+    row: toRetryRow(reader, message_id),
     columns: { message_id, attempts: 1, ...times, ...columns },
   };
   await createRetryRows({ ...world.owner, tableName: "Ops" }).save([update], () => 10_000);

@@ -3,7 +3,7 @@ import { gunzipSync } from "node:zlib";
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import { flags, kinds } from "@todoke/core/ops/kinds";
 import { getOpsRow, putOpsItem, toOpsItem } from "@todoke/core/ops/store";
-import { createRetryRows, type RetryUpdate, retryKinds } from "@todoke/core/retrying/rows";
+import { createRetryRows, listRetryKinds, type RetryUpdate } from "@todoke/core/retrying/rows";
 import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createCache, noCache } from "@todoke/operations/base/cache";
@@ -31,7 +31,7 @@ beforeEach(async () => {
 });
 
 const WAIT = { reason: "not_yet", waits_for: "No invoice for Yamada" } as const;
-const PARTS = retryKinds("consumer").map(kinds.retrySnapshot);
+const PARTS = listRetryKinds("consumer").map(kinds.retrySnapshot);
 
 const seconds = (count: number) => {
   world.time.ahead += count * 1_000;

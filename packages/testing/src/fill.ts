@@ -14,7 +14,7 @@ import {
   isUntried,
   isWait,
   type RetryUpdate,
-  retryRow,
+  toRetryRow,
 } from "@todoke/core/retrying/rows";
 import { createCounters } from "@todoke/core/telemetry/counters";
 import { order } from "./domain.ts";
@@ -124,7 +124,7 @@ export function retry(
     expires_at: isoTime(at + 600_000),
     ...changes,
   };
-  return { row: retryRow(reader, columns.message_id), columns };
+  return { row: toRetryRow(reader, columns.message_id), columns };
 }
 
 /** Writes retry rows as the consumer and the subscribers do. */

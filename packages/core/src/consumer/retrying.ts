@@ -4,7 +4,7 @@ import type { RetryReason } from "../base/errors.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { isFifo } from "../messages/message-group.ts";
 import type { EndOfBatch, RetryingEvent } from "../retrying/retry-later.ts";
-import { isUntried, retryRow } from "../retrying/rows.ts";
+import { isUntried, toRetryRow } from "../retrying/rows.ts";
 import type { BatchResult, EventResult } from "./result.ts";
 
 /** @param receivedAt epoch milliseconds */
@@ -72,7 +72,7 @@ function createRowCounter(): (record: QueueRecord, reason: RetryReason) => boole
 }
 
 const toConsumerRetryRow = ({ messageId, retryId = messageId }: EventResult) =>
-  retryRow("consumer", retryId);
+  toRetryRow("consumer", retryId);
 
 /**
  * On a standard queue, `behind_a_failure` means a dead letter in a message that is retried. That

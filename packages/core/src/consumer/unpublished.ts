@@ -11,7 +11,7 @@ import { toOpsKey } from "../ops/store.ts";
 import { settle } from "../recording/order.ts";
 import { createRetryFromError } from "../recording/outcome.ts";
 import type { Recorder } from "../recording/record.ts";
-import { retryRow } from "../retrying/rows.ts";
+import { toRetryRow } from "../retrying/rows.ts";
 import { isDenied } from "../upgrades/old-role.ts";
 import type { Entry } from "./entry.ts";
 import { retryIdOf } from "./waits.ts";
@@ -60,7 +60,7 @@ interface Named {
 }
 
 async function readIds(entries: readonly Entry[], { ops, timeLeft }: Context): Promise<Named[]> {
-  const rows = entries.map((entry) => ({ entry, row: retryRow("consumer", retryIdOf(entry)) }));
+  const rows = entries.map((entry) => ({ entry, row: toRetryRow("consumer", retryIdOf(entry)) }));
   const keys = rows.map(({ row }) => toOpsKey(row));
   const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
   const items = await batchGet(ops, keys, { abort, columns: ["id", "event_id"] });

@@ -13,7 +13,7 @@ import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
 import { kinds, type OpsRow, toEventInMessageId } from "../ops/kinds.ts";
 import { parseOpsItem, toOpsKey } from "../ops/store.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
-import { retryRow } from "../retrying/rows.ts";
+import { toRetryRow } from "../retrying/rows.ts";
 
 export interface Waiting {
   readonly event: EventInMessage;
@@ -95,7 +95,7 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
 function toWaitRows({ event, reason }: Waiting) {
   const id = retryIdOf(event);
   const oldKind = reason === "row_missing" ? kinds.missingRow : kinds.notYet;
-  return { row: retryRow("consumer", id), oldRow: oldKind.row(id) };
+  return { row: toRetryRow("consumer", id), oldRow: oldKind.row(id) };
 }
 
 type Earlier = { readonly [Name in keyof RetryColumns]?: RetryColumns[Name] | undefined };

@@ -16,7 +16,7 @@ export async function loadSqs(sqs: LazySqs) {
 }
 
 /** Lambda names the queue only by its ARN. The client sends to its own endpoint, not to this host. */
-export function queueUrlOf(queueArn: string): string {
+export function toQueueUrl(queueArn: string): string {
   const [, partition, , region, account, name] = queueArn.split(":");
   const domain = partition === "aws-cn" ? "amazonaws.com.cn" : "amazonaws.com";
   return `https://sqs.${region}.${domain}/${account}/${name}`;

@@ -69,7 +69,7 @@ interface LastError extends Pick<RetryColumns, "error" | "error_facts"> {
 export type LastErrorRow = OpsRow<LastError>;
 
 /** Subscribers up to version 0.3 write this row in place of a retry row. */
-export const failureNote = (messageId: string): LastErrorRow =>
+export const toFailureNoteRow = (messageId: string): LastErrorRow =>
   kinds.subscriberFailure.row(messageId);
 
 /** @returns one for each row, in their order */

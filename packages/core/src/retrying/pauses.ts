@@ -9,8 +9,8 @@ import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/tim
 import type { Warnings } from "../diagnostics/warnings.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
-import { type LazySqs, loadSqs, queueUrlOf } from "./client.ts";
-import { quickPauseSeconds, type RetryPolicy } from "./policy.ts";
+import { type LazySqs, loadSqs, toQueueUrl } from "./client.ts";
+import { chooseQuickPauseSeconds, type RetryPolicy } from "./policy.ts";
 import { outlastsReceives, type QueueSettings, readQueueSettings } from "./queue-settings.ts";
 
 export interface Pausing {
@@ -71,7 +71,11 @@ export async function setPauses(
 
   /** @returns undefined if the group keeps the queue's visibility timeout */
   function choosePauseSeconds(group: readonly QueueRecord[]): number | undefined {
-    const quickSeconds = quickPauseSeconds(group[0] ? receiveCount(group[0]) : 0, policy, random);
+    const quickSeconds = chooseQuickPauseSeconds(
+      group[0] ? receiveCount(group[0]) : 0,
+      policy,
+      random,
+    );
     if (queue === undefined) return quickSeconds;
     const now = clock();
     const requestedSeconds = findLongestRequestSeconds(group, requests, now);
@@ -142,7 +146,7 @@ async function changeVisibility(
   try {
     const { client, commands } = await loadSqs(sqs);
     const command = new commands.ChangeMessageVisibilityBatchCommand({
-      QueueUrl: queueUrlOf(changes[0]?.record.eventSourceARN ?? ""),
+      QueueUrl: toQueueUrl(changes[0]?.record.eventSourceARN ?? ""),
       Entries: changes.map(({ record, seconds }, index) => ({
         Id: String(index),
         ReceiptHandle: record.receiptHandle,

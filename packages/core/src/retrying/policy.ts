@@ -32,7 +32,7 @@ export const DEFAULT_RETRY_POLICY: RetryPolicy = {
  * @param attempt the receive that has failed, from 1
  * @returns undefined if the message waits `pauseSeconds`
  */
-export function quickPauseSeconds(
+export function chooseQuickPauseSeconds(
   attempt: number,
   { isQuick }: RetryPolicy,
   random: Random,
@@ -42,7 +42,7 @@ export function quickPauseSeconds(
 }
 
 /** The pauses that are left after the one that follows this attempt, until SQS gives up. */
-export function laterPausesSeconds(attempt: number, policy: RetryPolicy): number {
+export function sumLaterPauseSeconds(attempt: number, policy: RetryPolicy): number {
   const { isQuick, pauseSeconds, maxAttempts } = policy;
   const quickPauses = isQuick ? QUICK_PAUSES_SECONDS.slice(attempt, maxAttempts) : [];
   const usualPauseCount = Math.max(0, maxAttempts - attempt - quickPauses.length);

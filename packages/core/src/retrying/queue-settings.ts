@@ -4,8 +4,8 @@
 import { isJsonObject, parseJson } from "../base/json.ts";
 import { limits } from "../base/limits.ts";
 import { type QueueRecord, receiveCount } from "../messages/message.ts";
-import { type LazySqs, loadSqs, queueUrlOf } from "./client.ts";
-import { laterPausesSeconds, type RetryPolicy } from "./policy.ts";
+import { type LazySqs, loadSqs, toQueueUrl } from "./client.ts";
+import { type RetryPolicy, sumLaterPauseSeconds } from "./policy.ts";
 
 export interface QueueSettings {
   readonly visibilitySeconds: number;
@@ -28,7 +28,7 @@ export async function readQueueSettings(
   try {
     const { client, commands } = await loadSqs(sqs);
     const command = new commands.GetQueueAttributesCommand({
-      QueueUrl: queueUrlOf(queueArn),
+      QueueUrl: toQueueUrl(queueArn),
       AttributeNames: ["VisibilityTimeout", "MessageRetentionPeriod", "RedrivePolicy"],
     });
     const { Attributes = {} } = await client.send(command, { abortSignal: createAbortSignal() });
@@ -60,7 +60,7 @@ export function outlastsReceives(
   { retentionSeconds, maxReceives }: QueueSettings,
 ): boolean {
   if (maxReceives === undefined) return false;
-  const laterPauseSeconds = laterPausesSeconds(receiveCount(record), {
+  const laterPauseSeconds = sumLaterPauseSeconds(receiveCount(record), {
     ...policy,
     maxAttempts: maxReceives,
   });

@@ -14,7 +14,7 @@ import {
   toOpsKey,
 } from "../ops/store.ts";
 import type { OpsClient, OpsTable, Stored } from "../ops/table.ts";
-import { retryKinds, retryRow } from "./rows.ts";
+import { listRetryKinds, toRetryRow } from "./rows.ts";
 
 /** What lists and the overview need. */
 const COLUMNS = [
@@ -53,7 +53,7 @@ export async function listRetryRows(
   table: OpsTable,
 ): Promise<{ readonly rows: StoredRetry[]; readonly isCapped: boolean }> {
   const shards = await Promise.all(
-    retryKinds(reader).map((kind) => readShard(kind, perShard, table)),
+    listRetryKinds(reader).map((kind) => readShard(kind, perShard, table)),
   );
   return {
     rows: shards.flatMap(({ rows }) => rows),
@@ -96,7 +96,7 @@ export async function findRetryRows(
   ids: readonly string[],
   table: OpsClient,
 ): Promise<StoredRetry[]> {
-  const keys = ids.map((id) => toOpsKey(retryRow(reader, id)));
+  const keys = ids.map((id) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table, { columns: COLUMNS });
   return items.map((item) => parseOpsItem(kinds.retry(reader, 0), item));
 }
@@ -106,9 +106,9 @@ export async function findWholeRetryRows(
   rowsToRead: readonly { readonly reader: QueueReader; readonly id: string }[],
   table: OpsClient,
 ): Promise<(reader: QueueReader, id: string) => Stored<RetryColumns> | undefined> {
-  const keys = rowsToRead.map(({ reader, id }) => toOpsKey(retryRow(reader, id)));
+  const keys = rowsToRead.map(({ reader, id }) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table);
-  return (reader, id) => pickOpsRow(retryRow(reader, id), items);
+  return (reader, id) => pickOpsRow(toRetryRow(reader, id), items);
 }
 
 /** One reader's rows among the items of `findRetryItemsOfEvent`. */
@@ -116,7 +116,7 @@ export const pickRetryRows = (
   reader: QueueReader,
   items: readonly Item[],
 ): Stored<RetryColumns>[] =>
-  retryKinds(reader).flatMap((kind) =>
+  listRetryKinds(reader).flatMap((kind) =>
     items.filter((item) => item.kind?.S === kind.kind).map((item) => parseOpsItem(kind, item)),
   );
 
@@ -132,7 +132,7 @@ export async function listNewFailureIds(
   table: OpsTable,
 ): Promise<string[] | undefined> {
   const pages = await Promise.all(
-    retryKinds(reader).map((kind) => {
+    listRetryKinds(reader).map((kind) => {
       const query = { ...buildFailingQuery(kind, since, table), Limit: perShard };
       return table.dynamodb.send(new QueryCommand(query));
     }),

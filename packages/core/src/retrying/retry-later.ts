@@ -11,7 +11,7 @@ import { messageGroupOf } from "../messages/message-group.ts";
 import type { RetryColumns, WaitColumns } from "../ops/columns.ts";
 import type { OpsRow } from "../ops/kinds.ts";
 import { type Pausing, setPauses } from "./pauses.ts";
-import { laterPausesSeconds, type RetryPolicy } from "./policy.ts";
+import { type RetryPolicy, sumLaterPauseSeconds } from "./policy.ts";
 import { isUntried, type RetryRows, type RetryUpdate } from "./rows.ts";
 
 /** An event that this delivery has not finished. */
@@ -82,7 +82,7 @@ function toUpdate(
 ): RetryUpdate {
   const attempts = receiveCount(record) || 1;
   const sentAt = Number(record.attributes.SentTimestamp);
-  const movedAt = nextAt + laterPausesSeconds(attempts, policy) * 1_000;
+  const movedAt = nextAt + sumLaterPauseSeconds(attempts, policy) * 1_000;
   const endsSooner = wait?.columns.wait_reason === reason && wait.endsAt < movedAt;
   // The next attempt can start late, and can take the function's timeout: a sixth of the pause.
   const graceSeconds = 60 + policy.pauseSeconds / 2;

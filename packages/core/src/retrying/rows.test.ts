@@ -1,11 +1,11 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { createRetryRows, retryKinds, retryRow } from "./rows.ts";
+import { createRetryRows, listRetryKinds, toRetryRow } from "./rows.ts";
 
 const time = "2026-05-20T00:00:00.000Z";
 const updates = (count: number, more = {}) =>
   Array.from({ length: count }, (_, index) => ({
-    row: retryRow("consumer", `m${index}`),
+    row: toRetryRow("consumer", `m${index}`),
     columns: {
       message_id: `m${index}`,
       reason: "unavailable" as const,
@@ -41,7 +41,7 @@ test("no write starts after one has failed, or in the last half second", async (
   );
   await rows.save(updates(100), timeLeft);
   expect(send).toHaveBeenCalledTimes(10);
-  await rows.remove([retryRow("consumer", "m")], () => 500);
+  await rows.remove([toRetryRow("consumer", "m")], () => 500);
   expect(send).toHaveBeenCalledTimes(10);
 });
 
@@ -53,7 +53,7 @@ test.each(["", "x".repeat(1_025)])("an id that no index takes is left out", asyn
 
 test("rows are spread over all partitions that the API reads, and keep their place", () => {
   const used = new Set(updates(100).map(({ row }) => row.kind));
-  expect([...used].sort()).toEqual(retryKinds("consumer").map(({ kind }) => kind));
+  expect([...used].sort()).toEqual(listRetryKinds("consumer").map(({ kind }) => kind));
   // The SHA-256 of "abc" begins with 0xba.
-  expect(retryRow("consumer", "abc").kind).toBe("retry 2");
+  expect(toRetryRow("consumer", "abc").kind).toBe("retry 2");
 });

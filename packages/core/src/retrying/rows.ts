@@ -20,11 +20,11 @@ import { toStoredFacts } from "../upgrades/stored-errors.ts";
 const SHARDS = 4;
 
 /** The partitions with the rows of one reader. Query each of them. */
-export const retryKinds = (reader: QueueReader): OpsKind<RetryColumns>[] =>
+export const listRetryKinds = (reader: QueueReader): OpsKind<RetryColumns>[] =>
   Array.from({ length: SHARDS }, (_, shard) => kinds.retry(reader, shard));
 
 /** @param id the message's id, or the result of `toEventInMessageId` for one of its several events */
-export const retryRow = (reader: QueueReader, id: string): OpsRow<RetryColumns> =>
+export const toRetryRow = (reader: QueueReader, id: string): OpsRow<RetryColumns> =>
   kinds.retry(reader, Number.parseInt(sha256Hex(id).slice(0, 2), 16) % SHARDS).row(id);
 
 /**

@@ -5,7 +5,7 @@ import type { RetrySnapshotColumns } from "../ops/columns.ts";
 import { kinds, type OpsRow, type QueueReader } from "../ops/kinds.ts";
 import { getOpsRow, putOpsItem, toOpsItem } from "../ops/store.ts";
 import type { OpsTable } from "../ops/table.ts";
-import { retryKinds } from "./rows.ts";
+import { listRetryKinds } from "./rows.ts";
 
 export type SnapshotPart = OpsRow<RetrySnapshotColumns>;
 
@@ -13,8 +13,8 @@ export type SnapshotPart = OpsRow<RetrySnapshotColumns>;
  * A snapshot has four parts, because an item holds 400 KB. A quarter of the longest list takes
  * about half of that.
  */
-export const snapshotParts = (reader: QueueReader): SnapshotPart[] =>
-  retryKinds(reader).map(kinds.retrySnapshot);
+export const listSnapshotParts = (reader: QueueReader): SnapshotPart[] =>
+  listRetryKinds(reader).map(kinds.retrySnapshot);
 
 export async function saveSnapshotPart(
   part: SnapshotPart,

@@ -12,7 +12,7 @@ import { kinds } from "../ops/kinds.ts";
 import type { LazySqs } from "../retrying/client.ts";
 import type { RetryPolicy } from "../retrying/policy.ts";
 import { type EndOfBatch, type RetryingEvent, retryLater } from "../retrying/retry-later.ts";
-import { createRetryRows, isWantedBy, retryRow } from "../retrying/rows.ts";
+import { createRetryRows, isWantedBy, toRetryRow } from "../retrying/rows.ts";
 import { createLostWorkReporter, type SentTimes } from "../telemetry/lost-work.ts";
 import { createProgressReporter } from "../telemetry/progress.ts";
 import { createNameReporter, type SubscriberName } from "../telemetry/subscriber-names.ts";
@@ -236,7 +236,7 @@ export async function handleInGroups(
 }
 
 const toRecordRetryRow = ({ eventSourceARN, messageId }: QueueRecord) =>
-  retryRow({ queueArn: eventSourceARN }, messageId);
+  toRetryRow({ queueArn: eventSourceARN }, messageId);
 
 /** @param receivedAt epoch milliseconds */
 export function endOfBatch(

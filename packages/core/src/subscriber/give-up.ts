@@ -9,7 +9,7 @@ import { originalMessage, withLabel } from "../messages/attributes.ts";
 import type { QueueRecord } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
 import { sendToQueue } from "../messages/queue.ts";
-import { type LazySqs, loadSqs, queueUrlOf } from "../retrying/client.ts";
+import { type LazySqs, loadSqs, toQueueUrl } from "../retrying/client.ts";
 
 export type GiveUpReason = Extract<UndeliveredReason, "subscriber_gave_up" | "handler_removed">;
 
@@ -38,7 +38,7 @@ export async function moveToUndelivered(
   try {
     const { client, commands } = await loadSqs(sqs);
     const command = new commands.GetQueueAttributesCommand({
-      QueueUrl: queueUrlOf(record.eventSourceARN),
+      QueueUrl: toQueueUrl(record.eventSourceARN),
       AttributeNames: ["RedrivePolicy"],
     });
     const { Attributes } = await client.send(command, {
@@ -59,7 +59,7 @@ export async function moveToUndelivered(
       groupId: messageGroupOf(record),
       deduplicationId: record.messageId,
     };
-    const [outcome] = await sendToQueue(client, queueUrlOf(target), [copy], timeLeft);
+    const [outcome] = await sendToQueue(client, toQueueUrl(target), [copy], timeLeft);
     return outcome?.kind === "sent" ? undefined : { cause: outcome?.error ?? "SQS gave no result" };
   } catch (thrown) {
     return { cause: errorText(thrown) };

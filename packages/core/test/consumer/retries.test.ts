@@ -5,7 +5,7 @@ import { createWaits } from "@todoke/core/consumer/waits";
 import { createRegistry } from "@todoke/core/definition/event";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { retryLater } from "@todoke/core/retrying/retry-later";
-import { retryRow } from "@todoke/core/retrying/rows";
+import { toRetryRow } from "@todoke/core/retrying/rows";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { createClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
@@ -314,7 +314,7 @@ describe("RetryAfter", () => {
 
   test("one from write() does not lengthen the pause of the rest of its message", async () => {
     const record = queued("a");
-    const event = { row: retryRow("consumer", "a"), record, eventId: "a", eventType: "asked" };
+    const event = { row: toRetryRow("consumer", "a"), record, eventId: "a", eventType: "asked" };
     const refused = {
       ...event,
       reason: "behind_a_failure",
@@ -567,7 +567,7 @@ describe("a wait whose reason changes", () => {
     const policy = { isQuick: false, pauseSeconds: 200, maxAttempts: 1_000 };
     const waits = createWaits({ ...world.host, tableName: "Ops" }, policy);
     const event = { record: message("a"), body: "" };
-    const { kind, id } = retryRow("consumer", "m-a");
+    const { kind, id } = toRetryRow("consumer", "m-a");
     const round = [
       { event, reason: "not_yet", waitSeconds: 10 },
       { event, reason: "row_missing", waitSeconds: 0 },

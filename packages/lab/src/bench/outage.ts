@@ -3,7 +3,7 @@ import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import { kinds } from "@todoke/core/ops/kinds";
 import { QUICK_PAUSES_SECONDS } from "@todoke/core/retrying/policy";
-import { retryKinds } from "@todoke/core/retrying/rows";
+import { listRetryKinds } from "@todoke/core/retrying/rows";
 import type { Call } from "@todoke/local/faults/wire";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
@@ -67,7 +67,7 @@ async function runAttempt({ clients, messaging, consumer }: System): Promise<voi
   if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
 }
 
-const PER_EVENT_KINDS = [kinds.crash, ...retryKinds("consumer")].map(({ kind }) => kind);
+const PER_EVENT_KINDS = [kinds.crash, ...listRetryKinds("consumer")].map(({ kind }) => kind);
 
 /** The dashboard's counters and signals. A process writes them by time, not for each event. */
 const isPerProcessCall = ({ parsed }: Call): boolean => {

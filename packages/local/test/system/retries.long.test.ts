@@ -1,6 +1,6 @@
 import { queryOpsRows } from "@todoke/core/ops/store";
 import { toOpsTable } from "@todoke/core/ops/table";
-import { retryKinds } from "@todoke/core/retrying/rows";
+import { listRetryKinds } from "@todoke/core/retrying/rows";
 import { giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -57,7 +57,9 @@ test("a quick pause is kept, the moved clock ends it, and later pauses are the l
     await expect.poll(() => receives.at(-1), { interval: 10 }).toBeGreaterThanOrEqual(receive);
     await messaging.withShortPolls(consumer.pause());
     const ops = toOpsTable(clients.dynamodb, "Ops");
-    const shards = await Promise.all(retryKinds("consumer").map((kind) => queryOpsRows(kind, ops)));
+    const shards = await Promise.all(
+      listRetryKinds("consumer").map((kind) => queryOpsRows(kind, ops)),
+    );
     const [row] = shards.flatMap(({ rows }) => rows);
     const stated = (Date.parse(row?.next_at ?? "") - Date.parse(row?.last_at ?? "")) / 1_000;
     return { real: messaging.hiddenIn(messaging.events)[0]?.changedSeconds(), stated };

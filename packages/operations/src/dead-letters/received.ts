@@ -22,8 +22,12 @@ import {
   toQueueAttributes,
 } from "@todoke/core/messages/attributes";
 import { RESENT_ATTRIBUTE } from "@todoke/core/messages/resent";
-import { failureNote, findLastErrors, type LastErrorRow } from "@todoke/core/retrying/left-over";
-import { retryRow } from "@todoke/core/retrying/rows";
+import {
+  findLastErrors,
+  type LastErrorRow,
+  toFailureNoteRow,
+} from "@todoke/core/retrying/left-over";
+import { toRetryRow } from "@todoke/core/retrying/rows";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
 import { readFacts } from "@todoke/core/upgrades/stored-errors";
@@ -276,11 +280,11 @@ async function readLastAttempts(
     const retries = (source ? [source] : ownQueues).map((queueArn) => ({
       message,
       queueArn,
-      row: retryRow({ queueArn }, MessageId),
+      row: toRetryRow({ queueArn }, MessageId),
     }));
     // A subscriber that runs 0.3 or older stores a failure note instead of a retry row. A retry row
     // is newer, so it comes last and wins.
-    return [{ message, queueArn: source, row: failureNote(MessageId) }, ...retries];
+    return [{ message, queueArn: source, row: toFailureNoteRow(MessageId) }, ...retries];
   });
   const rows = places.map(({ row }) => row);
   const lastErrors = await findLastErrors(rows, context);

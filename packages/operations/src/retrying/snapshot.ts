@@ -5,7 +5,11 @@
 import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import type { QueueReader } from "@todoke/core/ops/kinds";
-import { readSnapshotPart, saveSnapshotPart, snapshotParts } from "@todoke/core/retrying/snapshots";
+import {
+  listSnapshotParts,
+  readSnapshotPart,
+  saveSnapshotPart,
+} from "@todoke/core/retrying/snapshots";
 import type { OperationsContext } from "../base/context.ts";
 import type { Retries, RetryRow } from "./rows.ts";
 
@@ -20,7 +24,7 @@ export async function saveSnapshot(
   context: OperationsContext,
 ): Promise<void> {
   if (rows.length < LEAST_ROWS) return;
-  const parts = snapshotParts(reader);
+  const parts = listSnapshotParts(reader);
   const strippedRows = withoutTexts(rows);
   const size = Math.ceil(strippedRows.length / parts.length);
   const saves = parts.map(async (part, index) => {
@@ -66,7 +70,7 @@ export async function readSnapshot(
   isCurrent: (readAt: number) => boolean,
   context: OperationsContext,
 ): Promise<Retries | undefined> {
-  const [firstPart, ...otherParts] = snapshotParts(reader);
+  const [firstPart, ...otherParts] = listSnapshotParts(reader);
   const first = firstPart && (await readSnapshotPart(firstPart, context));
   if (first === undefined || !isCurrent(first.read_at)) return undefined;
   const parts = [

@@ -7,7 +7,7 @@ import {
   type ExpiredRetry,
   listExpiredRetries,
 } from "@todoke/core/retrying/left-over";
-import { retryKinds } from "@todoke/core/retrying/rows";
+import { listRetryKinds } from "@todoke/core/retrying/rows";
 import type { HealthContext } from "@todoke/operations/base/context";
 import { countMessages } from "@todoke/operations/base/queues";
 import { countQueued } from "@todoke/operations/dead-letters/unread";
@@ -67,7 +67,7 @@ export function createRetryCleaner(context: HealthContext) {
 
 async function startPass(context: HealthContext): Promise<Position[]> {
   const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
-  return readers.flatMap((reader) => retryKinds(reader.key).map((kind) => ({ reader, kind })));
+  return readers.flatMap((reader) => listRetryKinds(reader.key).map((kind) => ({ reader, kind })));
 }
 
 /** @returns where the next step continues, or nothing at the end of the partition */
