@@ -4,7 +4,7 @@ import { mergeable } from "@todoke/core/definition/business-write";
 import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
-import { currentHandlerRun } from "@todoke/core/sending/follow-up";
+import { getCurrentHandlerRun } from "@todoke/core/sending/follow-up";
 import {
   type HandlerContext,
   handleNotification,
@@ -831,7 +831,7 @@ describe("a subscriber's once()", () => {
             if (!hasFunds) throw new WriteRefused("No funds");
             maySend.push(false);
             // What the send of todoke/send does first.
-            await currentHandlerRun()?.beforeSend(false);
+            await getCurrentHandlerRun()?.beforeSend(false);
             maySend.push(true);
           }),
         ).catch(async () => {

@@ -44,7 +44,7 @@ const { runIn, current } = trackHandlers<HandlerRun>();
 
 export { runIn as runInHandler };
 
-export function currentHandlerRun(): HandlerRun | undefined {
+export function getCurrentHandlerRun(): HandlerRun | undefined {
   const run = current();
   return run?.isOver() ? undefined : run;
 }
@@ -54,7 +54,7 @@ export function currentHandlerRun(): HandlerRun | undefined {
  *
  * @returns undefined if the message has no room for them
  */
-export function followUpAttributes(
+export function buildFollowUpAttributes(
   { body, messageAttributes: appAttributes }: QueueMessage,
   { causedBy, sender, depth, trace }: HandlerRun,
 ): QueueMessage["messageAttributes"] | undefined {

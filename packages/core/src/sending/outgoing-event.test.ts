@@ -4,7 +4,7 @@ import { defineEvent } from "../definition/event.ts";
 import type { HandlerContext } from "../subscriber/handler-types.ts";
 import {
   type EventShape,
-  payloadOf,
+  parseOutgoingPayload,
   type SendOptions,
   toOutgoingEvents,
 } from "./outgoing-event.ts";
@@ -37,7 +37,7 @@ test("the id can come from the envelope or an attribute, also for a payload that
   const envelope = ([first]: number[]) => ({ id: `L-${first}` });
   const events = toOutgoingEvents(listed, [[1], [2, 3]], { envelope });
   expect(events).toMatchObject([{ eventId: "L-1" }, { eventId: "L-2" }]);
-  expect(events.map(payloadOf)).toEqual([[1], [2, 3]]);
+  expect(events.map(parseOutgoingPayload)).toEqual([[1], [2, 3]]);
   expect(toOutgoingEvents(listed, [[1]], { attributes: { delivery: "D-1" } })).toMatchObject([
     { eventId: "D-1" },
   ]);

@@ -206,7 +206,8 @@ function unwrapEvents({ body, messageAttributes }: QueueMessage) {
 }
 
 /** The payload after its conversion to JSON and back, as the schema gets it. */
-export const payloadOf = (event: OutgoingEvent): unknown => unwrapEvents(event)[0]?.payload;
+export const parseOutgoingPayload = (event: OutgoingEvent): unknown =>
+  unwrapEvents(event)[0]?.payload;
 
 /**
  * @param firstEvent the first event of the call. Attributes that are the same for all payloads are

@@ -9,7 +9,7 @@ import { backoffMilliseconds, type Random, type Sleep, type TimeLeft } from "../
 import type { EventType } from "../definition/event.ts";
 import { messageBytes } from "../messages/attributes.ts";
 import { type OutgoingMessage, sendToQueue } from "../messages/queue.ts";
-import { currentHandlerRun, followUpAttributes, type HandlerRun } from "./follow-up.ts";
+import { buildFollowUpAttributes, getCurrentHandlerRun, type HandlerRun } from "./follow-up.ts";
 import { type OutgoingEvent, type SendInput, SendRefused, type ShapeOf } from "./outgoing-event.ts";
 
 /** An array is always several payloads, so a payload that is an array must be in another. */
@@ -122,7 +122,7 @@ export async function sendEvents(
       ),
     );
   }
-  const handlerRun = currentHandlerRun();
+  const handlerRun = getCurrentHandlerRun();
   if (handlerRun && events[0]) await handlerRun.beforeSend(events[0].isStamped === true);
   const isSent = events.map(() => false);
   const failures = new Map<number, Failure>();
@@ -249,7 +249,7 @@ function toMessage(
   { id, fifo, handlerRun, failures }: Sending,
 ): OutgoingMessage {
   const isFollowUp = handlerRun && !failures.get(index)?.wasTooLong;
-  const withCause = isFollowUp ? followUpAttributes(event, handlerRun) : undefined;
+  const withCause = isFollowUp ? buildFollowUpAttributes(event, handlerRun) : undefined;
   if (!withCause) handlerRun?.warn({ code: "follow_up_without_depth", type: event.eventType });
   if (handlerRun?.depth === "unknown") handlerRun.warn({ code: "depth_unknown" });
   return {

@@ -9,7 +9,7 @@ import { buildNotification } from "../definition/notification.ts";
 import { fromBusinessWrite } from "../definition/write.ts";
 import { formatWarning, type Warn } from "../diagnostics/warnings.ts";
 import { toUnrounded } from "../dynamodb/attribute-value.ts";
-import { payloadOf, toOutgoingEvents } from "../sending/outgoing-event.ts";
+import { parseOutgoingPayload, toOutgoingEvents } from "../sending/outgoing-event.ts";
 import { Attempt } from "../subscriber/attempt.ts";
 import type { NotificationClaim } from "../subscriber/claim.ts";
 import { createRemember } from "../subscriber/remember.ts";
@@ -168,7 +168,8 @@ const boundaries: [name: string, Cross, Forms][] = [
   [
     "send",
     (value, warn) =>
-      Object(toOutgoingEvents(event, { id: "1", value }, {}, warn).map(payloadOf)[0]).value,
+      Object(toOutgoingEvents(event, { id: "1", value }, {}, warn).map(parseOutgoingPayload)[0])
+        .value,
     { hasDateTexts: true, hasOneNumberType: true },
   ],
   [

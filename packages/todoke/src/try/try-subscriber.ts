@@ -10,7 +10,7 @@ import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
-import { payloadOf } from "@todoke/core/sending/outgoing-event";
+import { parseOutgoingPayload } from "@todoke/core/sending/outgoing-event";
 import { SendFailed } from "@todoke/core/sending/send";
 import { handlerOf } from "@todoke/core/subscriber/dispatch";
 import {
@@ -147,7 +147,7 @@ export async function trySubscriber<
           sent.push({
             eventId,
             eventType,
-            payload: payloadOf(event),
+            payload: parseOutgoingPayload(event),
             ...(delaySeconds !== undefined && { delaySeconds }),
           });
         }
