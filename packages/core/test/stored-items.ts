@@ -14,7 +14,7 @@ import { flags, kinds, type OpsRow } from "@todoke/core/ops/kinds";
 import { MissedCheckEntity, missedCheckId } from "@todoke/core/ops/missed-checks";
 import { SweepRunEntity } from "@todoke/core/ops/sweeper-runs";
 import { SweeperStateEntity } from "@todoke/core/ops/sweeper-state";
-import { subscriberKeys } from "@todoke/core/subscriber/key";
+import { buildSubscriberKeys } from "@todoke/core/subscriber/key";
 
 export interface StoredItem {
   readonly key: readonly (string | undefined)[];
@@ -57,7 +57,7 @@ export const inbox: StoredItem[] = [
 
 export const subscriberInbox: StoredItem[] = [
   {
-    key: subscriberKeys("NAME", { eventId: "EVENT", eventType: "TYPE" }).slice(0, 1),
+    key: buildSubscriberKeys("NAME", { eventId: "EVENT", eventType: "TYPE" }).slice(0, 1),
     lifetime: NO_LIMIT,
     writers: "subscriber, job, sweeper",
     module: "subscriber/claim",

@@ -9,7 +9,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { type Item, toItem, toPlain } from "@todoke/core/dynamodb/attribute-value";
-import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
+import { buildFilterPolicy, computeTypesTag } from "@todoke/core/subscriber/filter";
 
 export const ARN = "arn:aws:sqs:region:account:";
 
@@ -108,11 +108,13 @@ export function createAws({ subscribers, countUndelivered, onRow }: Outside) {
     ListQueueTagsCommand({ QueueUrl }: { QueueUrl: string }) {
       const types = typesAt(QueueUrl);
       const name = QueueUrl.split("/").at(-1);
-      return { Tags: { "todoke:subscriber": name, "todoke:types": types && typesTagOf(types) } };
+      return {
+        Tags: { "todoke:subscriber": name, "todoke:types": types && computeTypesTag(types) },
+      };
     },
     GetSubscriptionAttributesCommand({ SubscriptionArn }: { SubscriptionArn: string }) {
       const types = typesAt(SubscriptionArn);
-      return { Attributes: { FilterPolicy: types && filterPolicyOf(types) } };
+      return { Attributes: { FilterPolicy: types && buildFilterPolicy(types) } };
     },
   };
   return {

@@ -1,7 +1,7 @@
 // A model of one subscriber: its filter, its queue, its function, and what AWS says about them.
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
-import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import type { OldestMessage } from "@todoke/operations/base/context";
 import type { QueueFacts } from "@todoke/operations/retrying/queue-facts";
 import { queueAt } from "@todoke/testing/facts";
@@ -9,7 +9,7 @@ import { ARN } from "./missed-aws.ts";
 
 export const MINUTE = 60_000;
 export const STEP = MINUTE / 2;
-const { timeoutSeconds, visibilitySeconds } = deliveryOf({});
+const { timeoutSeconds, visibilitySeconds } = toDeliverySettings({});
 export const MODES = ["running", "slow", "paused", "cannot start"] as const;
 const ROW_OUTLIVES_PAUSE = 160_000;
 

@@ -9,10 +9,10 @@ import { isInsideRemember } from "../hooks/inside-remember.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
 import type { NotificationClaim } from "./claim.ts";
 import {
+  computeRefusalsBeforeAction,
+  computeRefusalsForSql,
   type History,
   type HistoryEntry,
-  refusalsBeforeAction,
-  refusalsForSql,
 } from "./refusals.ts";
 import {
   CalledTwice,
@@ -22,7 +22,7 @@ import {
   ResultNotStored,
   StepForbidden,
 } from "./step-errors.ts";
-import { ERASED_TEXT, readRefusals, type StoredRefusal } from "./stored-refusal.ts";
+import { ERASED_TEXT, parseStoredRefusals, type StoredRefusal } from "./stored-refusal.ts";
 
 /** An attempt passes through each phase, in this order. */
 type Phase =
@@ -88,7 +88,7 @@ export class Attempt {
   constructor(claim: NotificationClaim, warn: Warn) {
     this.claim = claim;
     this.warn = warn;
-    this.#refusals = readRefusals(claim.refusals);
+    this.#refusals = parseStoredRefusals(claim.refusals);
   }
 
   get state() {
@@ -196,7 +196,7 @@ export class Attempt {
 
   /** No transaction of `once` may start in Postgres unless this succeeds. */
   beforeSql(database: object): Promise<unknown> | undefined {
-    const added = refusalsForSql(this.#refusals, this.#history, database);
+    const added = computeRefusalsForSql(this.#refusals, this.#history, database);
     this.note({ kind: "sql", added });
     return this.#store([...this.#refusals, ...added]);
   }
@@ -206,7 +206,7 @@ export class Attempt {
     if (this.#rollback && !isStamped) throw this.#rollback;
     // A handler can send thousands of events.
     if (this.#history.at(-1)?.kind !== "send") this.note({ kind: "send" });
-    return this.#store(refusalsBeforeAction(this.#refusals, this.#history));
+    return this.#store(computeRefusalsBeforeAction(this.#refusals, this.#history));
   }
 
   /** The call of `remember` may not be made unless this succeeds. */
@@ -220,7 +220,7 @@ export class Attempt {
       );
     }
     this.note({ kind: "remember" });
-    return this.#store(refusalsBeforeAction(this.#refusals, this.#history));
+    return this.#store(computeRefusalsBeforeAction(this.#refusals, this.#history));
   }
 
   /**

@@ -1,6 +1,6 @@
 import { queueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
-import { endOfBatch, handleInGroups } from "./batch.ts";
+import { createEndOfBatch, handleInGroups } from "./batch.ts";
 import { CLAIMED_ELSEWHERE, type SubscriberOutcome } from "./subscriber.ts";
 
 /** The messages `a-1`, `a-2`, `a-3` of one group, and `b-1` of another. */
@@ -29,6 +29,6 @@ test.each<[SubscriberOutcome, object]>([
       return record.messageId === "a-1" ? first : { kind: "done" };
     },
   );
-  const retried = endOfBatch(handled, 0).failed.map(({ messageId }) => messageId);
+  const retried = createEndOfBatch(handled, 0).failed.map(({ messageId }) => messageId);
   expect({ started: started.sort(), retried }).toEqual(expected);
 });

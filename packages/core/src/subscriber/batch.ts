@@ -16,14 +16,14 @@ import { createRetryRows, isWantedBy, toRetryRow } from "../retrying/rows.ts";
 import { createLostWorkReporter, type SentTimes } from "../telemetry/lost-work.ts";
 import { createProgressReporter } from "../telemetry/progress.ts";
 import { createNameReporter, type SubscriberName } from "../telemetry/subscriber-names.ts";
-import { deliveryOf } from "./delivery.ts";
+import { toDeliverySettings } from "./delivery.ts";
 import {
-  appErrorsOf,
   type Dispatcher,
   dispatch,
+  findHandler,
   type Handled,
-  handledTypes,
-  handlerOf,
+  listHandledTypes,
+  toAppErrors,
 } from "./dispatch.ts";
 import { moveToUndelivered } from "./give-up.ts";
 import { type Carrier, readWithDepth } from "./subscriber.ts";
@@ -74,7 +74,9 @@ export function createBatchHandler(options: BatchContext) {
     const { timeLeft } = time;
     const receivedAt = clock();
     // The function is not told its timeout, but nearly all of it is left here.
-    const { visibilitySeconds } = deliveryOf({ timeoutSeconds: Math.ceil(timeLeft() / 1_000) });
+    const { visibilitySeconds } = toDeliverySettings({
+      timeoutSeconds: Math.ceil(timeLeft() / 1_000),
+    });
     // A queue that the app has made may allow few receives, which quick retries would use up.
     const retryPolicy: RetryPolicy = context.retryPolicy ?? {
       isQuick: false,
@@ -110,7 +112,7 @@ export function createBatchHandler(options: BatchContext) {
           moveToUndelivered(record, error, timeLeft, context.sqs, reason, facts),
         async reportCrash() {
           hasCrashRow = true;
-          const crashed = endOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
+          const crashed = createEndOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
           await Promise.all([
             // The message keeps its pause, because its handler is about to run.
             retryLater({ ...crashed, failed: [] }, timeLeft, retrying),
@@ -138,9 +140,9 @@ export function createBatchHandler(options: BatchContext) {
 
     // The result is final. No task below may throw or use up the time: SQS would deliver the whole
     // batch again.
-    const end = endOfBatch(handled, receivedAt);
+    const end = createEndOfBatch(handled, receivedAt);
     const errors = handled.flatMap((delivery) =>
-      appErrorsOf(
+      toAppErrors(
         delivery,
         delivery.outcome.kind === "given-back" &&
           receiveCount(delivery.record) < retryPolicy.maxAttempts,
@@ -152,7 +154,7 @@ export function createBatchHandler(options: BatchContext) {
       ),
       givenUp: handled.filter(({ outcome }) => outcome.kind === "given-up").length,
       retrySeconds: visibilitySeconds,
-      handlers: handledTypes(context.on) ?? null,
+      handlers: listHandledTypes(context.on) ?? null,
       name,
     };
     await Promise.all([
@@ -184,7 +186,7 @@ function toDelivery(record: QueueRecord, { on, name }: Dispatcher): Delivery {
     attribute.stringValue,
   ]);
   const { notification, depth } = readWithDepth(record.body, Object.fromEntries(texts)) ?? {};
-  const hasHandler = notification && handlerOf(on, notification.eventType);
+  const hasHandler = notification && findHandler(on, notification.eventType);
   return { record, notification, depth, wantedBy: hasHandler ? name : undefined };
 }
 
@@ -239,7 +241,7 @@ const toRecordRetryRow = ({ eventSourceARN, messageId }: QueueRecord) =>
   toRetryRow({ queueArn: eventSourceARN }, messageId);
 
 /** @param receivedAt epoch milliseconds */
-export function endOfBatch(
+export function createEndOfBatch(
   handled: readonly (Delivery & Handled)[],
   receivedAt: number,
 ): EndOfBatch {

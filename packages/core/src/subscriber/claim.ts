@@ -12,9 +12,9 @@ import { abortBefore, type Clock, type Random, type TimeLeft } from "../base/tim
 import { toWrite, type Write } from "../definition/write.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 import type { FollowUp } from "../sending/follow-up.ts";
-import { type FollowUps, mergeFollowUps, readFollowUps } from "./follow-ups.ts";
-import { type EventName, isOfType, subscriberKeys } from "./key.ts";
-import { usedBefore, usedStepColumns } from "./used-step.ts";
+import { type FollowUps, mergeFollowUps, parseFollowUps } from "./follow-ups.ts";
+import { buildSubscriberKeys, type EventName, isOfType } from "./key.ts";
+import { buildUsedStepColumns, findStepUsedBefore } from "./used-step.ts";
 
 export interface Inbox {
   readonly dynamodb: DynamoDBClient;
@@ -95,7 +95,7 @@ export async function claimNotification(
   inbox: Inbox,
   { onlyIfTried = false } = {},
 ): Promise<ClaimOutcome> {
-  const keys = subscriberKeys(name, event);
+  const keys = buildSubscriberKeys(name, event);
   for (const key of keys) {
     const outcome = await claimItem(key, event.eventType, onlyIfTried, timeLeft, inbox);
     if (outcome !== undefined) return outcome;
@@ -107,7 +107,7 @@ export async function claimNotification(
  * The text for an error of {@link claimNotification}. DynamoDB's own text names neither the table
  * nor the key.
  */
-export function claimErrorText(error: unknown, { tableName }: Inbox): string {
+export function describeClaimError(error: unknown, { tableName }: Inbox): string {
   if (typeof tableName !== "string" || tableName === "")
     return "The subscriber's option inbox is not a table's name. Pass Resource.YourInbox.name";
   if (!WRONG_INBOX.has(errorName(error))) return errorText(error);
@@ -181,10 +181,10 @@ async function claimItem(
     earlierAttempts = Number(item.attempts?.N) - 1;
   }
 
-  let usedStep = usedBefore(item ?? {}, earlierAttempts);
+  let usedStep = findStepUsedBefore(item ?? {}, earlierAttempts);
   const buildStepColumns = (write: "receipt" | "release") =>
-    usedStepColumns(usedStep, earlierAttempts + 1, write);
-  const sentBefore = readFollowUps(item);
+    buildUsedStepColumns(usedStep, earlierAttempts + 1, write);
+  const sentBefore = parseFollowUps(item);
   const followUps: FollowUp[] = [];
   let countInReceipt = 0;
   /** Sets these columns, and those of the follow-ups if there are any. */

@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
-import { deliveryOf, hasQuickRetries, readDeliveryOptions } from "./delivery.ts";
+import { hasQuickRetries, parseDeliveryOptions, toDeliverySettings } from "./delivery.ts";
 
 function deliveryFor(args: object) {
-  const options = readDeliveryOptions(args);
-  return typeof options === "string" ? options : Object.values(deliveryOf(options));
+  const options = parseDeliveryOptions(args);
+  return typeof options === "string" ? options : Object.values(toDeliverySettings(options));
 }
 
 test.each([

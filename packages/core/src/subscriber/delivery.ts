@@ -1,6 +1,6 @@
 // How SQS and Lambda deliver to one subscriber. The component and the local system both use this.
 import { daysToSeconds, limits } from "../base/limits.ts";
-import { readTypes } from "./filter.ts";
+import { parseSubscriberTypes } from "./filter.ts";
 
 /** What an app has chosen. */
 export interface DeliveryOptions {
@@ -31,7 +31,10 @@ const MAX_TIMEOUT_SECONDS = 15 * 60;
  */
 const MAX_RETRY_SECONDS = daysToSeconds(limits.queueRetentionDays - 1);
 
-export function deliveryOf({ timeoutSeconds, maxAttempts }: DeliveryOptions): DeliverySettings {
+export function toDeliverySettings({
+  timeoutSeconds,
+  maxAttempts,
+}: DeliveryOptions): DeliverySettings {
   const seconds = timeoutSeconds ?? limits.consumerTimeoutSeconds;
   return {
     timeoutSeconds: seconds,
@@ -58,7 +61,7 @@ export const hasQuickRetries = (
   quickRetries ?? (componentDefault && maxAttempts === undefined && receives >= limits.minReceives);
 
 /** For the component and for `subscribe`. @returns an error message, unless the argument is valid */
-export const quickRetriesFault = (value: unknown): string | undefined =>
+export const findQuickRetriesFault = (value: unknown): string | undefined =>
   value === undefined || typeof value === "boolean"
     ? undefined
     : `quickRetries is ${formatValue(value)}. Use true or false.`;
@@ -69,7 +72,7 @@ export const quickRetriesFault = (value: unknown): string | undefined =>
  *
  * @returns the options, or an error message
  */
-export function readDeliveryOptions(args: {
+export function parseDeliveryOptions(args: {
   readonly timeout?: unknown;
   readonly maxAttempts?: unknown;
   readonly quickRetries?: unknown;
@@ -86,13 +89,13 @@ export function readDeliveryOptions(args: {
   if (maxAttempts !== undefined && !isWholeBetween(maxAttempts, 1, limits.maxReceives)) {
     return `maxAttempts is ${formatValue(maxAttempts)}. Use a whole number from 1 to ${limits.maxReceives}.`;
   }
-  const fault = quickRetriesFault(args.quickRetries);
+  const fault = findQuickRetriesFault(args.quickRetries);
   if (fault) return fault;
   const quickRetries = typeof args.quickRetries === "boolean" ? args.quickRetries : undefined;
-  const types = readTypes(args.types);
+  const types = parseSubscriberTypes(args.types);
   if (typeof types === "string") return types;
   const options = { timeoutSeconds, maxAttempts, quickRetries, types };
-  const delivery = deliveryOf(options);
+  const delivery = toDeliverySettings(options);
   const allowedAttempts = Math.floor(MAX_RETRY_SECONDS / delivery.visibilitySeconds);
   if (delivery.maxAttempts <= allowedAttempts) return options;
   return `with this timeout, attempts are ${delivery.visibilitySeconds} seconds apart. SQS deletes a message after ${limits.queueRetentionDays} days, so it could be lost before it is stored as undelivered. Set maxAttempts to ${allowedAttempts} or less.`;

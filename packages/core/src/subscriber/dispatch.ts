@@ -60,7 +60,7 @@ export async function dispatch(
 ): Promise<Handled["outcome"]> {
   async function handle(): Promise<Handled["outcome"]> {
     if (notification === undefined) return NOT_FROM_TODOKE;
-    const handler = handlerOf(dispatcher.on, notification.eventType);
+    const handler = findHandler(dispatcher.on, notification.eventType);
     if (handler === undefined) {
       if (dispatcher.isHandledBeside?.(notification.eventType)) return NO_HANDLER;
       return (await keepIfWanted(notification, carrier, timeLeft, dispatcher)) ?? NO_HANDLER;
@@ -74,7 +74,7 @@ export async function dispatch(
   return outcome;
 }
 
-export function handlerOf(on: Dispatcher["on"], eventType: string): Handler | undefined {
+export function findHandler(on: Dispatcher["on"], eventType: string): Handler | undefined {
   // The casts are safe: a notification of this type has the body that its notify() returned.
   if (typeof on === "function") return on as Handler;
   const handlers = on as Readonly<Record<string, Handler | undefined>>;
@@ -82,12 +82,12 @@ export function handlerOf(on: Dispatcher["on"], eventType: string): Handler | un
 }
 
 /** @returns undefined if one function handles all types */
-export const handledTypes = (on: Dispatcher["on"]): string[] | undefined =>
+export const listHandledTypes = (on: Dispatcher["on"]): string[] | undefined =>
   typeof on === "function"
     ? undefined
-    : Object.getOwnPropertyNames(on).filter((type) => handlerOf(on, type));
+    : Object.getOwnPropertyNames(on).filter((type) => findHandler(on, type));
 
-export const appErrorsOf = (
+export const toAppErrors = (
   { notification, outcome: { thrown } }: Handled,
   willRetry: boolean,
 ): AppError[] =>

@@ -13,9 +13,14 @@ import { sourceLocation } from "../diagnostics/source-location.ts";
 import { SendFailed } from "../sending/send.ts";
 import type { Attempt } from "./attempt.ts";
 import type { ReceivedNotification } from "./handler-types.ts";
-import { refusedCalls } from "./refusals.ts";
-import { ofSqlFunction, RefusalErased, RefusalNotStored, ResultRefused } from "./step-errors.ts";
-import { readRefusals, type StoredRefusal } from "./stored-refusal.ts";
+import { listRefusedCalls } from "./refusals.ts";
+import {
+  RefusalErased,
+  RefusalNotStored,
+  ResultRefused,
+  sqlFunctionRefusals,
+} from "./step-errors.ts";
+import { parseStoredRefusals, type StoredRefusal } from "./stored-refusal.ts";
 
 type AttemptFacts = Pick<ErrorFacts, "stored_refusal" | "stored_result">;
 
@@ -33,7 +38,7 @@ const ROW_CHARACTERS = 500;
 const MIN_MESSAGE_CHARACTERS = 80;
 
 /** The message and the location, without advice. */
-export const describeError = (
+export const describeHandlerError = (
   error: unknown,
   notification: ReceivedNotification,
   attempt: Attempt,
@@ -44,7 +49,7 @@ export const describeError = (
  *
  * @param keptRefusals the refusals that stay stored after this attempt
  */
-export function explainFailure(
+export function explainFailedAttempt(
   error: unknown,
   notification: ReceivedNotification,
   attempt: Attempt,
@@ -84,9 +89,9 @@ function findRefusalState(
   keptRefusals: readonly StoredRefusal[],
 ): AttemptFacts["stored_refusal"] {
   if (error instanceof RefusalErased) return "erased";
-  const callNumbers = refusedCalls(state.history).map(({ refusal }) => refusal.call);
+  const callNumbers = listRefusedCalls(state.history).map(({ refusal }) => refusal.call);
   const wasThrown = ({ call }: StoredRefusal) => callNumbers.includes(call);
-  const storedBefore = readRefusals(claim.refusals).filter(wasThrown);
+  const storedBefore = parseStoredRefusals(claim.refusals).filter(wasThrown);
   const storedAfter =
     error instanceof RefusalNotStored ? storedBefore : keptRefusals.filter(wasThrown);
   if (storedAfter.length === 0) return storedBefore.length > 0 ? "removed" : undefined;
@@ -97,7 +102,7 @@ function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): 
   if (error instanceof RefusalErased) return [];
   const advice: string[] = [];
   // Todoke cannot tell an error class of the app from a bug, so it retries both.
-  if (error instanceof WriteRefused && ofSqlFunction.has(error))
+  if (error instanceof WriteRefused && sqlFunctionRefusals.has(error))
     advice.push(
       "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function",
     );
@@ -113,7 +118,7 @@ function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): 
     advice.push(
       "once() throws a stored refusal in each retry. If the handler has declined nothing, throw NotYet after it to try the rows again",
     );
-    const lastRefused = refusedCalls(state.history).at(-1);
+    const lastRefused = listRefusedCalls(state.history).at(-1);
     if (
       lastRefused?.database &&
       lastRefused.refusal.call > 1 &&

@@ -1,20 +1,20 @@
 import { expect, test } from "vitest";
 import {
-  filterPolicyOf,
+  buildFilterPolicy,
+  computeTypesTag,
+  formatTypesVariable,
   isFilteredOut,
-  isFilterOf,
-  readTypes,
-  typesOfFilter,
-  typesTagOf,
-  typesVariableOf,
+  isFilterForTypesTag,
+  parseFilterPolicyTypes,
+  parseSubscriberTypes,
 } from "./filter.ts";
 
 const many = (count: number) => Array.from({ length: count }, (_, index) => `type.${index}`);
 
 test("types are sorted, and each counts once", () => {
-  expect(readTypes(["b", "a", "b"])).toEqual(["a", "b"]);
-  expect(readTypes([...many(150), "type.0"])).toHaveLength(150);
-  expect(readTypes(undefined)).toBeUndefined();
+  expect(parseSubscriberTypes(["b", "a", "b"])).toEqual(["a", "b"]);
+  expect(parseSubscriberTypes([...many(150), "type.0"])).toHaveLength(150);
+  expect(parseSubscriberTypes(undefined)).toBeUndefined();
 });
 
 test.each([
@@ -27,14 +27,14 @@ test.each([
   [["order.*"], /no wildcards/],
   [many(151), /151 event types, and SNS allows 150/],
 ])("wrong types are refused: %#", (types, message) => {
-  expect(readTypes(types)).toMatch(message);
+  expect(parseSubscriberTypes(types)).toMatch(message);
 });
 
 test("the filter has the types as they are published, and is read back as they were written", () => {
   const types = ["50%.off", "注文.確定", "𠮷.paid"];
-  const FilterPolicy = filterPolicyOf(types);
+  const FilterPolicy = buildFilterPolicy(types);
   expect(FilterPolicy).toBe('{"event_type":["50%25.off","注文.確定","%F0%A0%AE%B7.paid"]}');
-  expect(typesOfFilter({ FilterPolicy })).toEqual(types);
+  expect(parseFilterPolicyTypes({ FilterPolicy })).toEqual(types);
 });
 
 test.each([
@@ -43,32 +43,37 @@ test.each([
   // Without the second escape, it would let App\Paid through.
   ["App\\\\Paid", String.raw`["App\\\\\\\\Paid"]`],
 ])("the type %s is escaped twice, and is read back once", (type, values) => {
-  const FilterPolicy = filterPolicyOf([type]);
+  const FilterPolicy = buildFilterPolicy([type]);
   expect(FilterPolicy).toBe(`{"event_type":${values}}`);
-  expect(typesOfFilter({ FilterPolicy })).toEqual([type]);
+  expect(parseFilterPolicyTypes({ FilterPolicy })).toEqual([type]);
 });
 
 test("a filter without the second escape lists its types, but is not that of a deploy", () => {
   const types = ["App\\Paid", "a", 'say "x"'];
   const FilterPolicy = JSON.stringify({ event_type: types });
-  expect(typesOfFilter({ FilterPolicy })).toEqual(types);
-  expect(isFilterOf({ FilterPolicy }, typesTagOf(types))).toBe(false);
-  expect(isFilterOf({ FilterPolicy: filterPolicyOf(types) }, typesTagOf(types))).toBe(true);
-  expect(isFilterOf({ FilterPolicy: '{ "event_type": ["b", "a"] }' }, typesTagOf(["a", "b"]))).toBe(
-    true,
-  );
-  expect(isFilterOf({ FilterPolicy: '{"event_type":["a"],"x":["y"]}' }, typesTagOf(["a"]))).toBe(
-    false,
-  );
+  expect(parseFilterPolicyTypes({ FilterPolicy })).toEqual(types);
+  expect(isFilterForTypesTag({ FilterPolicy }, computeTypesTag(types))).toBe(false);
+  expect(
+    isFilterForTypesTag({ FilterPolicy: buildFilterPolicy(types) }, computeTypesTag(types)),
+  ).toBe(true);
+  expect(
+    isFilterForTypesTag(
+      { FilterPolicy: '{ "event_type": ["b", "a"] }' },
+      computeTypesTag(["a", "b"]),
+    ),
+  ).toBe(true);
+  expect(
+    isFilterForTypesTag({ FilterPolicy: '{"event_type":["a"],"x":["y"]}' }, computeTypesTag(["a"])),
+  ).toBe(false);
 });
 
 test("150 types with a backslash still fit into a filter", () => {
   const types = many(150)
     .map((type) => `App\\${type}`)
     .sort();
-  const FilterPolicy = filterPolicyOf(types);
+  const FilterPolicy = buildFilterPolicy(types);
   expect(JSON.parse(FilterPolicy).event_type).toHaveLength(150);
-  expect(typesOfFilter({ FilterPolicy })).toEqual(types);
+  expect(parseFilterPolicyTypes({ FilterPolicy })).toEqual(types);
 });
 
 test.each([
@@ -77,12 +82,12 @@ test.each([
   { FilterPolicy: '{"event_type":["a",{"prefix":"b"}]}' },
   { FilterPolicy: '{"event_type":["a"]}', FilterPolicyScope: "MessageBody" },
 ])("%j does not say which types pass", (attributes) => {
-  expect(typesOfFilter(attributes)).toBeUndefined();
+  expect(parseFilterPolicyTypes(attributes)).toBeUndefined();
 });
 
 test("the function's variable knows 150 long types, in a third of Lambda's 4 KB", () => {
   const types = many(150).map((type) => type.repeat(10));
-  const variable = typesVariableOf("MailInbox", types);
+  const variable = formatTypesVariable("MailInbox", types);
   expect(variable).toHaveLength(1_359);
   expect(types.some((type) => isFilteredOut(type, "MailInbox", variable))).toBe(false);
   expect(isFilteredOut("other", "MailInbox", variable)).toBe(true);

@@ -15,7 +15,7 @@ const MAX_TYPES = 150;
  *
  * @returns the types, sorted and each once, or an error message
  */
-export function readTypes(types: unknown): readonly string[] | undefined | string {
+export function parseSubscriberTypes(types: unknown): readonly string[] | undefined | string {
   if (types === undefined) return undefined;
   const example = 'Use a list of event types, such as ["invoice.paid"].';
   if (!Array.isArray(types)) return `types is not a list. ${example}`;
@@ -48,7 +48,7 @@ const isEscaped = (value: string): boolean => escapeForFilter(unescapeFromFilter
  * `App\\Paid` is not listed without it, because SNS would read that as `App\Paid`, which is another
  * type.
  */
-export function filterPolicyOf(types: readonly string[]): string {
+export function buildFilterPolicy(types: readonly string[]): string {
   const attributes = types.map(asAttribute);
   const values = [
     ...attributes.map(escapeForFilter),
@@ -61,7 +61,7 @@ export function filterPolicyOf(types: readonly string[]): string {
  * @param attributes of a subscription
  * @returns the only types that pass its filter, or undefined if the filter does not list them
  */
-export function typesOfFilter(
+export function parseFilterPolicyTypes(
   attributes: Readonly<Record<string, string>>,
 ): readonly string[] | undefined {
   if (attributes.FilterPolicyScope === "MessageBody") return undefined;
@@ -78,30 +78,31 @@ export function typesOfFilter(
 }
 
 /** Whether a subscription has exactly the filter that a deploy gives to the types of this tag. */
-export function isFilterOf(
+export function isFilterForTypesTag(
   attributes: Readonly<Record<string, string>>,
   typesTag: string,
 ): boolean {
-  const types = typesOfFilter(attributes);
-  if (types === undefined || typesTagOf(types) !== typesTag) return false;
+  const types = parseFilterPolicyTypes(attributes);
+  if (types === undefined || computeTypesTag(types) !== typesTag) return false;
   const normalizePolicy = (policy = "") =>
     JSON.stringify(parseJson(policy), (_, value) =>
       Array.isArray(value) ? value.toSorted() : value,
     );
-  return normalizePolicy(attributes.FilterPolicy) === normalizePolicy(filterPolicyOf(types));
+  return normalizePolicy(attributes.FilterPolicy) === normalizePolicy(buildFilterPolicy(types));
 }
 
 const shortHash = (text: string): string => sha256Hex(text).slice(0, 8);
 
 /** The value of the queue's tag `todoke:types`. A tag cannot hold the list, or every character. */
-export const typesTagOf = (types: readonly string[]): string => shortHash(JSON.stringify(types));
+export const computeTypesTag = (types: readonly string[]): string =>
+  shortHash(JSON.stringify(types));
 
 /**
  * The function's `TODOKE_TYPES`. It has hashes, because all variables together may have 4 KB.
  *
  * @param inbox its deployed name. It tells which subscriber is meant, if one file creates several.
  */
-export const typesVariableOf = (inbox: string, types: readonly string[]): string =>
+export const formatTypesVariable = (inbox: string, types: readonly string[]): string =>
   [inbox, ...types.map(shortHash)].join(" ");
 
 /** @param variable undefined without a filter */

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { mergeFollowUps, typesWithChangedIds } from "./follow-ups.ts";
+import { findTypesWithChangedIds, mergeFollowUps } from "./follow-ups.ts";
 
 const sent = (event_id: string, message_id: string) => ({
   event_id,
@@ -26,7 +26,7 @@ test.each([
 ])("a retry that sends %s", (_, earlier, sent_count, own, types) => {
   const named = (ids: string) =>
     ids.split(" ").map((id) => ({ event_id: id, event_type: id.charAt(0), message_id: "m" }));
-  expect(typesWithChangedIds({ sent: named(earlier), sent_count }, named(own))).toEqual(types);
+  expect(findTypesWithChangedIds({ sent: named(earlier), sent_count }, named(own))).toEqual(types);
 });
 
 test("an event that goes to two components is listed for each", () => {

@@ -21,7 +21,7 @@ const isFollowUp = (value: unknown): value is FollowUp =>
   isJsonObject(value) &&
   [value.event_id, value.event_type, value.message_id].every((field) => typeof field === "string");
 
-export function readFollowUps(item: Item | undefined): FollowUps {
+export function parseFollowUps(item: Item | undefined): FollowUps {
   const { sent, sent_count } = item ? toPlain(item) : {};
   return {
     sent: Array.isArray(sent) ? sent.filter(isFollowUp) : [],
@@ -57,7 +57,10 @@ export function mergeFollowUps(earlier: FollowUps, sentNow: readonly FollowUp[])
  *
  * @param sentNow what this attempt has sent
  */
-export function typesWithChangedIds(earlier: FollowUps, sentNow: readonly FollowUp[]): string[] {
+export function findTypesWithChangedIds(
+  earlier: FollowUps,
+  sentNow: readonly FollowUp[],
+): string[] {
   const collectIds = (followUps: readonly FollowUp[], type: string) =>
     new Set(
       followUps.filter(({ event_type }) => event_type === type).map(({ event_id }) => event_id),

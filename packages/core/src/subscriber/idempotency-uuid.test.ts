@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { idempotencyUuidOf } from "./idempotency-uuid.ts";
+import { computeIdempotencyUuid } from "./idempotency-uuid.ts";
 
 // The values are from Python's uuid.uuid5. Services have stored such keys, so never update them.
 test.each([
@@ -8,5 +8,5 @@ test.each([
   ["mail/𠮷田-7", "4736b459-5ab9-52c3-8a3f-fbb5142a0be5"],
   [`mail/${"9".repeat(1_024)}`, "064eff86-55b4-567a-9303-5ec40b86516f"],
 ])("the UUID of key %# never changes", (key, uuid) => {
-  expect(idempotencyUuidOf(key)).toBe(uuid);
+  expect(computeIdempotencyUuid(key)).toBe(uuid);
 });

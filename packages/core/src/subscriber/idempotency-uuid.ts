@@ -8,7 +8,7 @@ const NAMESPACE = Buffer.from("7b0f6c1e-52d4-4a3b-9e86-d1c47a90f25b".replaceAll(
  *
  * @see https://www.rfc-editor.org/rfc/rfc9562#section-5.5
  */
-export function idempotencyUuidOf(idempotencyKey: string): string {
+export function computeIdempotencyUuid(idempotencyKey: string): string {
   const bytes = createHash("sha1").update(NAMESPACE).update(idempotencyKey).digest();
   // Sets the bits of the UUID's version and variant.
   bytes.writeUInt8((bytes.readUInt8(6) & 0x0f) | 0x50, 6);

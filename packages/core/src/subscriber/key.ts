@@ -15,13 +15,13 @@ const toTypeSuffix = (eventType: string): string => `#type=${encodeURIComponent(
  * @returns the key of the first event with this id, and the key that the event gets if another type
  *   has taken that one
  */
-export const subscriberKeys = (
+export const buildSubscriberKeys = (
   name: string,
   { eventId, eventType }: EventName,
 ): readonly string[] => [`${name}/${eventId}`, `${name}/${eventId}${toTypeSuffix(eventType)}`];
 
 /** The event id in the key of an item. It works only for a subscriber whose name has no slash. */
-export function eventIdOf({ event_id, event_type }: Item): string {
+export function parseSubscriberEventId({ event_id, event_type }: Item): string {
   const id = event_id?.S?.replace(/^[^/]*\//, "") ?? "";
   const suffix = toTypeSuffix(event_type?.S ?? "");
   return event_type && id.endsWith(suffix) ? id.slice(0, -suffix.length) : id;

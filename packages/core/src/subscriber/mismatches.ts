@@ -26,7 +26,7 @@ export interface HandlerNote {
   readonly type: string;
 }
 
-export const definedTypesOf = (events: readonly EventType[]): DefinedType[] =>
+export const toDefinedTypes = (events: readonly EventType[]): DefinedType[] =>
   events.map(({ type, aliases = [], hasNotification = true }) => ({
     type,
     aliases,

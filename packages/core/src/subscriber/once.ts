@@ -19,12 +19,17 @@ import type { PreparedEvent } from "../recording/prepared-event.ts";
 import type { Recorder } from "../recording/record.ts";
 import { type SqlRecorder, type SqlWrite, splitWrites } from "../recording/sql.ts";
 import type { Attempt, Rows } from "./attempt.ts";
-import { type EventName, subscriberKeys } from "./key.ts";
-import { isFinalRefusal, isRequestToWait, OnceInterrupted, ofSqlFunction } from "./step-errors.ts";
+import { buildSubscriberKeys, type EventName } from "./key.ts";
 import {
-  errorOfStored,
+  isFinalRefusal,
+  isRequestToWait,
+  OnceInterrupted,
+  sqlFunctionRefusals,
+} from "./step-errors.ts";
+import {
+  getRefusalReason,
   isSameRefusal,
-  reasonIn,
+  rebuildRefusalError,
   type StoredRefusal,
   toStoredRefusal,
   withMissingRow,
@@ -79,7 +84,7 @@ export function createOnce(
     { business, sqlWrite }: SplitWrites,
   ): Promise<never> {
     const cause = await findCause(stored, sqlWrite);
-    const error = errorOfStored(stored, cause);
+    const error = rebuildRefusalError(stored, cause);
     attempt.note({
       kind: "refused",
       refusal: withMissingRow(stored, () =>
@@ -105,7 +110,7 @@ export function createOnce(
     // Postgres may have the receipt of a later call. Only that call may copy it to DynamoDB.
     const onlySql = { commitSql: recorder.commitSql, record: async () => {} };
     const { outcome } = await attempt.withoutSending(rollback, () =>
-      recordUnderFreeKey(event, subscriberKeys(name, notification), timeLeft, onlySql),
+      recordUnderFreeKey(event, buildSubscriberKeys(name, notification), timeLeft, onlySql),
     );
     if (outcome.kind !== "refused" || outcome.thrown?.error === rollback) return undefined;
     const error = createRefusalError(outcome, true);
@@ -154,7 +159,7 @@ export function createOnce(
     }
     // Postgres chooses its own key. After a restore, the inbox can have given this event the other
     // of its two keys.
-    const keys = sql ? subscriberKeys(name, notification) : [claim.key];
+    const keys = sql ? buildSubscriberKeys(name, notification) : [claim.key];
     const database = sql?.write.database;
     if (database) await attempt.beforeSql(database);
     const { outcome, sqlEnd } = await recordUnderFreeKey(event, keys, timeLeft, recorder);
@@ -214,11 +219,12 @@ function createRefusalError(refused: Refused, isSql: boolean): unknown {
     : reason === "business_conflict" || reason === "row_missing";
   const error = new WriteRefused(detail, {
     isFinal,
-    reason: reasonIn(thrown?.error) ?? (isFinal ? findRuleReason(refused) : undefined),
+    reason: getRefusalReason(thrown?.error) ?? (isFinal ? findRuleReason(refused) : undefined),
     ...(thrown && { cause: thrown.error }),
   });
   const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
-  if (!isFinal && reason === "definition_failed" && thrown && !isOurs) ofSqlFunction.add(error);
+  if (!isFinal && reason === "definition_failed" && thrown && !isOurs)
+    sqlFunctionRefusals.add(error);
   // The text of a failed condition names only its table.
   const quoted = refused.failedConditions ? [] : findQuotedPieces(thrown?.error);
   return quoted ? markAsOwnError(error, ...quoted) : error;

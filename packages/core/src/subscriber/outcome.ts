@@ -7,11 +7,11 @@ import type { RetryColumns } from "../ops/columns.ts";
 import { SendFailed } from "../sending/send.ts";
 import type { Attempt } from "./attempt.ts";
 import { ReceiptNotWritten } from "./claim.ts";
-import { describeError, type Explanation, explainFailure } from "./error-text.ts";
-import { typesWithChangedIds } from "./follow-ups.ts";
+import { describeHandlerError, type Explanation, explainFailedAttempt } from "./error-text.ts";
+import { findTypesWithChangedIds } from "./follow-ups.ts";
 import type { GiveUpReason, NotMoved } from "./give-up.ts";
 import type { ReceivedNotification } from "./handler-types.ts";
-import { isActedOn, refusalsAfter } from "./refusals.ts";
+import { computeRefusalsAfter, isActedOn } from "./refusals.ts";
 import {
   isRequestToWait,
   OnceInterrupted,
@@ -108,7 +108,7 @@ export async function toOutcome(
   // The stored follow-ups are only for the dashboard, so a failure changes no result.
   if (rows === "committed") await claim.storeLateFollowUps().catch(() => undefined);
   if (failure === undefined) return { kind: "done" };
-  const cause = describeError(failure.error, notification, attempt);
+  const cause = describeHandlerError(failure.error, notification, attempt);
   return { kind: "done", warning: { code: "failed_after_once", cause }, thrown: failure };
 }
 
@@ -122,8 +122,8 @@ async function endWithoutReceipt(
   const { error } = thrown;
   const { claim } = attempt;
   const { result, refusals, history, sent } = attempt.state;
-  const keptRefusals = refusalsAfter(error, refusals, history);
-  const explanation = explainFailure(error, notification, attempt, keptRefusals);
+  const keptRefusals = computeRefusalsAfter(error, refusals, history);
+  const explanation = explainFailedAttempt(error, notification, attempt, keptRefusals);
   const isGivenUp = error instanceof GiveUp && (await giveUp(explanation, attempt, carrier));
 
   const isChanged = !isDeepStrictEqual(keptRefusals, refusals);
@@ -155,7 +155,7 @@ async function endWithoutReceipt(
 }
 
 function warnOfChangedIds({ claim, state, warn }: Attempt): void {
-  for (const type of typesWithChangedIds(claim.sentBefore, state.sent))
+  for (const type of findTypesWithChangedIds(claim.sentBefore, state.sent))
     warn({ code: "follow_up_id_changed", type, ...(claim.hasWaited && { isOnlyLogged: true }) });
 }
 

@@ -49,11 +49,11 @@ export interface RefusedCall {
 
 type Refusals = readonly StoredRefusal[];
 
-export const refusedCalls = (history: History): RefusedCall[] =>
+export const listRefusedCalls = (history: History): RefusedCall[] =>
   history.filter((entry) => entry.kind === "refused");
 
 const listRefusals = (history: History): Refusals =>
-  refusedCalls(history).map((refused) => refused.refusal);
+  listRefusedCalls(history).map((refused) => refused.refusal);
 
 const includes = (refusals: Refusals, { call }: StoredRefusal): boolean =>
   refusals.some((other) => other.call === call);
@@ -67,7 +67,7 @@ export const isActedOn = (refusal: StoredRefusal): boolean =>
   !refusal.isForFallback || refusal.isActedOn === true;
 
 /** @returns the list that must be stored before a `send` or `remember` */
-export function refusalsBeforeAction(stored: Refusals, history: History): Refusals {
+export function computeRefusalsBeforeAction(stored: Refusals, history: History): Refusals {
   const thrown = listRefusals(history);
   const marked = stored.map(
     (refusal): StoredRefusal =>
@@ -85,8 +85,12 @@ export function refusalsBeforeAction(stored: Refusals, history: History): Refusa
  *
  * @returns the refusals that must be added before a transaction in this database
  */
-export function refusalsForSql(stored: Refusals, history: History, database: object): Refusals {
-  const elsewhere = refusedCalls(history).filter((refused) => refused.database !== database);
+export function computeRefusalsForSql(
+  stored: Refusals,
+  history: History,
+  database: object,
+): Refusals {
+  const elsewhere = listRefusedCalls(history).filter((refused) => refused.database !== database);
   const added = excludeRefusals(listRefusals(elsewhere), stored);
   return added.map((refusal) => ({ ...refusal, isForFallback: true }));
 }
@@ -104,7 +108,7 @@ function settleFallback(stored: Refusals, history: History): Refusals {
 }
 
 /** @returns the refusals that stay after the attempt has failed with this error */
-export function refusalsAfter(error: unknown, stored: Refusals, history: History): Refusals {
+export function computeRefusalsAfter(error: unknown, stored: Refusals, history: History): Refusals {
   const removed = [
     ...findWaitedFor(error, stored, history),
     ...findThrownAgain(error, history),
@@ -136,7 +140,7 @@ function findWaitedFor(error: unknown, stored: Refusals, history: History): Refu
  * the refusal of its fallback, the first refusal is not included.
  */
 function findThrownAgain(error: unknown, history: History): Refusals {
-  const thrown = refusedCalls(history).find((refused) => refused.error === error);
+  const thrown = listRefusedCalls(history).find((refused) => refused.error === error);
   if (thrown === undefined) return [];
   const index = history.indexOf(thrown);
   const [before, after] = [history.slice(0, index), history.slice(index)];
@@ -159,7 +163,7 @@ function findThrownAgain(error: unknown, history: History): Refusals {
  * because its fallback has found that row. Postgres does not say which row a refusal is about.
  */
 function findOutdatedByRace(error: unknown, history: History): Refusals {
-  const fallback = refusedCalls(history).find((refused) => isCausedBy(error, refused.error));
+  const fallback = listRefusedCalls(history).find((refused) => isCausedBy(error, refused.error));
   if (fallback === undefined) return [];
   const outdated = listRefusals(history.slice(0, history.indexOf(fallback))).filter((refusal) =>
     isRowFound(refusal, fallback.failedConditions ?? []),

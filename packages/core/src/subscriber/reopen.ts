@@ -3,7 +3,7 @@
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import type { CallOptions, NamedTable } from "../dynamodb/requests.ts";
-import { USED_NO_STEP, USED_STEP_COLUMNS, usedBefore, usedStepOf } from "./used-step.ts";
+import { findStepUsedBefore, findUsedStep, USED_NO_STEP, USED_STEP_COLUMNS } from "./used-step.ts";
 
 export interface Rerun {
   /** Undefined in a preview. */
@@ -30,17 +30,17 @@ const isReopenedBy = (item: Item | undefined, jobId = ""): boolean =>
  * @returns why the receipt is not reopened; undefined if the job may reopen it, or has done so
  * already
  */
-export function whyNotReopened(item: Item | undefined, rerun: Rerun): NotReopened | undefined {
+export function findReopenObstacle(item: Item | undefined, rerun: Rerun): NotReopened | undefined {
   if (isReopenedBy(item, rerun.jobId)) return undefined;
   if (item?.done_at === undefined) return "not_handled";
-  const used = usedStepOf(item);
+  const used = findUsedStep(item);
   if (used !== "none") return BY_STEP[used];
   return Number(item.done_at.N) > rerun.handledBy ? "handled_later" : undefined;
 }
 
 /** For the claim or receipt that a notification has under an earlier `name` of its subscriber. */
-export function whyNotByEarlierName(item: Item): NotReopened | undefined {
-  const used = usedBefore(item, Number(item.attempts?.N));
+export function findEarlierNameObstacle(item: Item): NotReopened | undefined {
+  const used = findStepUsedBefore(item, Number(item.attempts?.N));
   return used === "none" ? undefined : BY_STEP[used];
 }
 
@@ -86,7 +86,9 @@ export async function reopenReceipt(
     return "waiting";
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
-    const result = isReopenedBy(error.Item, jobId) ? "started" : whyNotReopened(error.Item, rerun);
+    const result = isReopenedBy(error.Item, jobId)
+      ? "started"
+      : findReopenObstacle(error.Item, rerun);
     if (result === undefined) throw error;
     return result;
   }

@@ -17,7 +17,7 @@ export const isRequestToWait = (error: unknown): error is NotYet | RetryAfter =>
   error instanceof NotYet || error instanceof RetryAfter;
 
 /** The refusals that follow from another error of a SQL function, such as a class of the app. */
-export const ofSqlFunction = new WeakSet<WriteRefused>();
+export const sqlFunctionRefusals = new WeakSet<WriteRefused>();
 
 /**
  * A database has asked for a retry, or the claim is lost. The writes may still be committed, if a

@@ -57,7 +57,7 @@ const MAX_REASON_CHARACTERS = 200;
 /** Drizzle and Prisma wrap the driver's error. */
 const MAX_CAUSES = 3;
 
-export const readRefusals = (json: string | undefined): readonly StoredRefusal[] =>
+export const parseStoredRefusals = (json: string | undefined): readonly StoredRefusal[] =>
   JSON.parse(json ?? "[]");
 
 export function toStoredRefusal(
@@ -70,7 +70,7 @@ export function toStoredRefusal(
     message: String(error.message).slice(0, MAX_MESSAGE_CHARACTERS),
     isGiveUp: error instanceof GiveUp || undefined,
     cause: toStoredCause(error.cause, MAX_CAUSES),
-    reason: reasonIn(error),
+    reason: getRefusalReason(error),
     missing: failed?.flatMap(({ write, stored }) => (stored ? [] : toMissingRow(write))),
   };
 }
@@ -93,7 +93,7 @@ export const toErased = ({ call }: StoredRefusal): StoredRefusal => ({
  * The reason is cut to its stored length. The first attempt gets the cut reason too, so that every
  * attempt decides alike.
  */
-export const reasonIn = (error: unknown): string | undefined =>
+export const getRefusalReason = (error: unknown): string | undefined =>
   error instanceof WriteRefused && typeof error.reason === "string"
     ? error.reason.slice(0, MAX_REASON_CHARACTERS)
     : undefined;
@@ -164,7 +164,7 @@ const hasOnlyText = (cause: StoredCause | undefined): boolean =>
  * @param cause the cause of the same refusal in this attempt. Unlike the stored one, it has its
  * class.
  */
-export function errorOfStored(refusal: StoredRefusal, cause: unknown): FinalRefusal {
+export function rebuildRefusalError(refusal: StoredRefusal, cause: unknown): FinalRefusal {
   const { message, isGiveUp } = refusal;
   if (isGiveUp && cause instanceof GiveUp && cause.message === message) return cause;
   const toError = ({ className: _, cause: inner, ...fields }: StoredCause): Error =>
@@ -172,7 +172,8 @@ export function errorOfStored(refusal: StoredRefusal, cause: unknown): FinalRefu
   const errorCause = cause ?? (refusal.cause && toError(refusal.cause));
   const options = errorCause === undefined ? {} : { cause: errorCause };
   if (isGiveUp) return new GiveUp(message, options);
-  const reason = refusal.reason ?? reasonIn(cause) ?? reasonOfOldText(message, refusal.cause?.code);
+  const reason =
+    refusal.reason ?? getRefusalReason(cause) ?? reasonOfOldText(message, refusal.cause?.code);
   const error = new WriteRefused(message, { ...options, reason });
   // Only a failed condition of DynamoDB has this list, and Todoke has written its text.
   return refusal.missing ? markAsOwnError(error) : error;

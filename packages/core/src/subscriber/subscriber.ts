@@ -8,15 +8,20 @@ import { type Depth, FIRST, findNotificationDepth } from "../messages/depth.ts";
 import { parseTrace } from "../messages/trace.ts";
 import { type HandlerRun, runInHandler } from "../sending/follow-up.ts";
 import { Attempt } from "./attempt.ts";
-import { claimErrorText, claimNotification, type Inbox, type NotificationClaim } from "./claim.ts";
-import { describeError } from "./error-text.ts";
+import {
+  claimNotification,
+  describeClaimError,
+  type Inbox,
+  type NotificationClaim,
+} from "./claim.ts";
+import { describeHandlerError } from "./error-text.ts";
 import { runHandler } from "./handler.ts";
 import type {
   DeliveredContext,
   NotificationHandler,
   ReceivedNotification,
 } from "./handler-types.ts";
-import { idempotencyUuidOf } from "./idempotency-uuid.ts";
+import { computeIdempotencyUuid } from "./idempotency-uuid.ts";
 import { createOnce, type OnceOptions } from "./once.ts";
 import { type Carrier, type SubscriberOutcome, toOutcome } from "./outcome.ts";
 import { createRemember } from "./remember.ts";
@@ -69,7 +74,7 @@ export async function handleNotification(
   };
   const context: DeliveredContext = {
     idempotencyKey: claim.key,
-    idempotencyUuid: idempotencyUuidOf(claim.key),
+    idempotencyUuid: computeIdempotencyUuid(claim.key),
     attempt: carrier?.attempt ?? 1,
     remember: createRemember(attempt, timeLeft, subscriber),
     send: createSend(attempt, handlerRun, timeLeft, subscriber),
@@ -78,7 +83,7 @@ export async function handleNotification(
   await runHandler(
     () => runInHandler(handlerRun, () => handler(notification, context)),
     attempt,
-    (error) => describeError(error, notification, attempt),
+    (error) => describeHandlerError(error, notification, attempt),
   );
   const source = { type: notification.eventType, eventId: notification.eventId };
   return toOutcome(attempt, notification, carrier, (warning) =>
@@ -101,7 +106,7 @@ export async function claimOrOutcome(
 ): Promise<NotificationClaim | SubscriberOutcome | { readonly kind: "untried" }> {
   const { name } = subscriber;
   const claim = await claimNotification(name, notification, timeLeft, subscriber, options).catch(
-    (error: unknown) => claimErrorText(error, subscriber),
+    (error: unknown) => describeClaimError(error, subscriber),
   );
   if (typeof claim === "string") return { kind: "given-back", why: "unavailable", error: claim };
   if (claim.kind === "done") return { kind: "skipped" };

@@ -4,7 +4,7 @@
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "../base/time.ts";
 import { writeEach } from "../retrying/rows.ts";
-import { type EventName, isOfType, subscriberKeys } from "./key.ts";
+import { buildSubscriberKeys, type EventName, isOfType } from "./key.ts";
 import type { Subscriber } from "./subscriber.ts";
 
 /** Creates a released claim for each event. It changes no item that exists, and never throws. */
@@ -14,7 +14,7 @@ export const noteUnstarted = (
   { name, dynamodb, tableName }: Subscriber,
 ): Promise<void> =>
   writeEach(events, timeLeft, async (event, abortSignal) => {
-    for (const key of subscriberKeys(name, event)) {
+    for (const key of buildSubscriberKeys(name, event)) {
       const command = new UpdateItemCommand({
         TableName: tableName,
         Key: { event_id: { S: key } },

@@ -21,20 +21,24 @@ export const USED_STEP_COLUMNS = ["used_step", "attempts", "plain_attempts"];
 export const USED_NO_STEP = "used_step = :none AND plain_attempts = attempts";
 
 /** @param receipt an item with `done_at` */
-export function usedStepOf(receipt: Item): UsedStep {
-  const used = usedBefore(receipt, Number(receipt.attempts?.N));
+export function findUsedStep(receipt: Item): UsedStep {
+  const used = findStepUsedBefore(receipt, Number(receipt.attempts?.N));
   return used === "none" && receipt.used_step?.S !== "none" ? "unknown" : used;
 }
 
 /** @param attempts how many have ended. NaN for an item of a version that did not count them. */
-export function usedBefore(item: Item, attempts: number): UsedStep {
+export function findStepUsedBefore(item: Item, attempts: number): UsedStep {
   if (item.used_step?.S === "once" || item.refusals) return "once";
   if (item.used_step?.S === "remember" || item.remembered) return "remember";
   return Number(item.plain_attempts?.N ?? 0) === attempts ? "none" : "unknown";
 }
 
 /** @param attempts how many have ended, including the one that ends now */
-export function usedStepColumns(used: UsedStep, attempts: number, write: "receipt" | "release") {
+export function buildUsedStepColumns(
+  used: UsedStep,
+  attempts: number,
+  write: "receipt" | "release",
+) {
   if (used === "unknown") return {};
   if (used !== "none") return { used_step: used };
   return { plain_attempts: attempts, used_step: write === "receipt" ? used : undefined };

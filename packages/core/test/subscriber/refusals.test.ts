@@ -5,7 +5,7 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { sendEvents } from "@todoke/core/sending/send";
-import { readRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
+import { parseStoredRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
 import { handleNotification, type SubscriberContext } from "@todoke/core/subscriber/subscriber";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -319,7 +319,7 @@ test.each([
 
 test("after an erasure, no handler can finish or charge", async () => {
   await deliver(declining(decline, true));
-  await putRefusals(readRefusals(String((await item())?.refusals)).map(toErased));
+  await putRefusals(parseStoredRefusals(String((await item())?.refusals)).map(toErased));
   await topUp();
   acted.mockClear();
   const nothing = async () => {};

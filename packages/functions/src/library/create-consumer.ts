@@ -7,7 +7,7 @@ import { createRegistry } from "@todoke/core/definition/event";
 import { assertOnError } from "@todoke/core/diagnostics/on-error";
 import { endProcess, mayProcessBeBroken } from "@todoke/core/hooks/background-errors";
 import { assertTextBodies } from "@todoke/core/messages/message";
-import { definedTypesOf } from "@todoke/core/subscriber/mismatches";
+import { toDefinedTypes } from "@todoke/core/subscriber/mismatches";
 import { createDefinitionsReporter } from "@todoke/core/telemetry/definitions";
 import {
   type ProbeAnswer,
@@ -76,11 +76,11 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     warn,
     onError,
   });
-  const describePublishing = () => ({ definitions: definedTypesOf(events), topicUse });
+  const describePublishing = () => ({ definitions: toDefinedTypes(events), topicUse });
   logStart("consumer", describePublishing);
   const reportDefinitions = createDefinitionsReporter(
     consumer.ops,
-    topicUse === undefined ? definedTypesOf(events) : undefined,
+    topicUse === undefined ? toDefinedTypes(events) : undefined,
   );
   const ops = { dynamodb, tableName: tables.Ops, keys: ["kind", "id"] };
   const handler: ConsumerHandler = async (event, context) => {

@@ -12,10 +12,10 @@ import { withSql } from "@todoke/core/recording/sql";
 import { toAttributes } from "@todoke/core/sending/outgoing-event";
 import { type BatchContext, createBatchHandler } from "@todoke/core/subscriber/batch";
 import {
-  appErrorsOf,
   dispatch,
   type Handled,
-  handledTypes,
+  listHandledTypes,
+  toAppErrors,
 } from "@todoke/core/subscriber/dispatch";
 import { isFilteredOut } from "@todoke/core/subscriber/filter";
 import {
@@ -122,7 +122,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
   const dynamodb = new DynamoDBClient();
   const warn = logWarnings(name ?? "subscriber");
   for (const warning of warnings) warn(warning);
-  for (const type of handledTypes(on) ?? [])
+  for (const type of listHandledTypes(on) ?? [])
     if (isFilteredOut(type, tableName, typesVariable))
       warn({ code: "handler_not_in_types" }, { type });
   const warnOfMissingNames = () => {
@@ -173,7 +173,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
       moveToUndelivered: async () => ({ cause: "The function has no queue" }),
     };
     const outcome = await dispatch(notification, carrier, time, subscriber);
-    const errors = appErrorsOf({ notification, outcome }, outcome.kind === "given-back");
+    const errors = toAppErrors({ notification, outcome }, outcome.kind === "given-back");
     await reportErrors(errors, onError, time.timeLeft, warn);
     if (outcome.kind !== "given-back") return;
     if (wasSuspect) await endProcess();
@@ -189,7 +189,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
       return {
         batchItemFailures: [],
         reach,
-        handlers: handledTypes(on),
+        handlers: listHandledTypes(on),
         allHandlers: allHandledTypes(),
       };
     }
@@ -224,7 +224,8 @@ function logOutcome(
     event_type: notification?.eventType,
     ...detailFields(details),
   };
-  if (kind === "no-handler") log(service, "DEBUG", kind, { ...fields, handlers: handledTypes(on) });
+  if (kind === "no-handler")
+    log(service, "DEBUG", kind, { ...fields, handlers: listHandledTypes(on) });
   else log(service, "error" in details || "warning" in details ? "WARN" : "INFO", kind, fields);
 }
 

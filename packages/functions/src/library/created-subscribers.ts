@@ -1,5 +1,5 @@
 // The subscribers that this process has created. A function usually has one, but it can call several.
-import { type Dispatcher, handledTypes, handlerOf } from "@todoke/core/subscriber/dispatch";
+import { type Dispatcher, findHandler, listHandledTypes } from "@todoke/core/subscriber/dispatch";
 import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
 
 interface Created extends SubscriberName, Pick<Dispatcher, "on"> {}
@@ -26,7 +26,7 @@ export const createdSubscribers = (): readonly Created[] | undefined =>
  * handler takes all types.
  */
 export function allHandledTypes(): string[] | undefined {
-  const typeLists = createdSubscribers()?.map(({ on }) => handledTypes(on));
+  const typeLists = createdSubscribers()?.map(({ on }) => listHandledTypes(on));
   return typeLists?.every((types) => types !== undefined)
     ? [...new Set(typeLists.flat())]
     : undefined;
@@ -36,7 +36,7 @@ export function allHandledTypes(): string[] | undefined {
 export const isHandledBy = ({ name, inbox }: SubscriberName, type: string): boolean =>
   atStart.some(
     (subscriber) =>
-      subscriber.name === name && subscriber.inbox === inbox && handlerOf(subscriber.on, type),
+      subscriber.name === name && subscriber.inbox === inbox && findHandler(subscriber.on, type),
   );
 
 /** @throws TypeError the second time: two subscribers with one name would skip each other's work */

@@ -2,7 +2,7 @@
 // file, and settings.ts reads them.
 import type { TableKeys } from "@todoke/core/dynamodb/tables";
 import { formatRetryPolicy, type RetryPolicy } from "@todoke/core/retrying/policy";
-import { typesVariableOf } from "@todoke/core/subscriber/filter";
+import { formatTypesVariable } from "@todoke/core/subscriber/filter";
 import type { TopicUse } from "@todoke/core/telemetry/probe";
 import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 
@@ -145,7 +145,7 @@ export function subscriberVariables(facts: SubscriberFacts): Variables {
       ...toReaderSettings(facts),
       TODOKE_QUEUE_URL: queueUrl,
       TODOKE_SUBSCRIBER: name,
-      ...(types && { TODOKE_TYPES: typesVariableOf(inbox, types) }),
+      ...(types && { TODOKE_TYPES: formatTypesVariable(inbox, types) }),
     },
   );
 }

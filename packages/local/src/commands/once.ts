@@ -3,7 +3,7 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
 import { printable } from "@todoke/core/base/text";
-import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import { type App, type Message, nameOf } from "../base/app.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 import type { Queue } from "../engines/queues.ts";
@@ -263,7 +263,7 @@ function explainSubscriber(backlog: Backlog): string {
 }
 
 const timeoutSecondsOf = ({ name, part }: Backlog): number =>
-  deliveryOf(part.system.component.subscribers[name] ?? {}).timeoutSeconds;
+  toDeliverySettings(part.system.component.subscribers[name] ?? {}).timeoutSeconds;
 
 function describeQueues({ parts }: Watch): string {
   const systems = parts.map(({ system }) => system);

@@ -18,8 +18,8 @@ import {
   UntagQueueCommand,
 } from "@aws-sdk/client-sqs";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
-import { type DeliveryOptions, deliveryOf } from "@todoke/core/subscriber/delivery";
-import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
+import { type DeliveryOptions, toDeliverySettings } from "@todoke/core/subscriber/delivery";
+import { buildFilterPolicy, computeTypesTag } from "@todoke/core/subscriber/filter";
 import {
   INBOX_TAG,
   NAME_TAG,
@@ -157,7 +157,7 @@ async function createForComponent(
   const subscriberQueues: Record<string, Queue> = {};
   for (const [name, subscriber] of Object.entries(subscribers)) {
     const { types, shownAs } = subscriber;
-    const delivery = deliveryOf(subscriber);
+    const delivery = toDeliverySettings(subscriber);
     const retries = buildRetryAttributes(
       undelivered,
       delivery.visibilitySeconds,
@@ -171,7 +171,7 @@ async function createForComponent(
       [SUBSCRIBER_TAG]: name,
       [INBOX_TAG]: `${name}Inbox`,
       [TIMEOUT_TAG]: String(delivery.timeoutSeconds),
-      ...(types && { [TYPES_TAG]: typesTagOf(types) }),
+      ...(types && { [TYPES_TAG]: computeTypesTag(types) }),
       ...(sharedTopic && { [OPS_TAG]: sharedTopic.ops }),
       // In an existing state folder, the subscriber keeps the name that the API has answered so far.
       ...(isNew && shownAs && { [NAME_TAG]: shownAs }),
@@ -181,7 +181,7 @@ async function createForComponent(
     if (TagKeys.length > 0) await sqs.send(new UntagQueueCommand({ QueueUrl, TagKeys }));
     await subscribe(queue, {
       RedrivePolicy: JSON.stringify({ deadLetterTargetArn: undelivered.arn }),
-      FilterPolicy: types ? filterPolicyOf(types) : "{}",
+      FilterPolicy: types ? buildFilterPolicy(types) : "{}",
     });
     subscriberQueues[name] = queue;
   }

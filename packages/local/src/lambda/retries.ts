@@ -1,7 +1,7 @@
 // When the local system delivers a failed message again.
 import { limits } from "@todoke/core/base/limits";
 import { QUICK_PAUSES_SECONDS, type RetryPolicy } from "@todoke/core/retrying/policy";
-import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
+import { hasQuickRetries, toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import type { Component } from "../base/app.ts";
 import type { HiddenMessage } from "../engines/hidden-messages.ts";
 
@@ -26,7 +26,7 @@ export const consumerRetries = (component: Component, pauses: Pauses): RetryPoli
 
 export function subscriberRetries(name: string, component: Component, pauses: Pauses): RetryPolicy {
   const options = component.subscribers[name] ?? {};
-  const { visibilitySeconds, maxAttempts } = deliveryOf(options);
+  const { visibilitySeconds, maxAttempts } = toDeliverySettings(options);
   return {
     isQuick: pauses.quickRetries && hasQuickRetries(options, component.quickRetries),
     pauseSeconds: pauses.redeliverySeconds ?? visibilitySeconds,

@@ -5,7 +5,7 @@ import type { Tables } from "@todoke/core/dynamodb/tables";
 import { setSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { toOpsTable } from "@todoke/core/ops/table";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
-import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import { HIDDEN_TAG } from "@todoke/operations/base/subscriptions";
 import { type AppFunction, type Component, nameOf } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
@@ -238,7 +238,10 @@ async function startFunctions(
     subscribers[name] = await subscribeToQueue(
       subscriberFunction(name),
       queue,
-      { ...deliveryOf(subscriber ?? {}), maximumConcurrency: subscriber?.maximumConcurrency },
+      {
+        ...toDeliverySettings(subscriber ?? {}),
+        maximumConcurrency: subscriber?.maximumConcurrency,
+      },
       retries,
       variables.subscriber(name, retries),
       // SQS must not redeliver a copy of a notification while the same claim still blocks it,

@@ -1,6 +1,6 @@
 import { GetSubscriptionAttributesCommand } from "@aws-sdk/client-sns";
 import { errorName } from "@todoke/core/base/errors";
-import { typesOfFilter } from "@todoke/core/subscriber/filter";
+import { parseFilterPolicyTypes } from "@todoke/core/subscriber/filter";
 import type { OperationsContext } from "./context.ts";
 
 /** The SNS filter policy of one subscription. */
@@ -33,7 +33,7 @@ export async function readFilter(
   const cached = isFresh ? undefined : cache.get(SubscriptionArn);
   if (cached && clock() - cached.readAt < CACHE_MILLISECONDS) return cached.filter;
   const filter = await sns.send(new GetSubscriptionAttributesCommand({ SubscriptionArn })).then(
-    ({ Attributes = {} }): Filter => ({ types: typesOfFilter(Attributes) }),
+    ({ Attributes = {} }): Filter => ({ types: parseFilterPolicyTypes(Attributes) }),
     (error: unknown): Filter => {
       if (isFilterDenial(error)) return { isFilterDenied: true };
       // A deploy has just removed the subscriber.

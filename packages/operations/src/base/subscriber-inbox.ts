@@ -4,7 +4,7 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { scanSampleKeys } from "@todoke/core/inbox/subscriber-items";
 import { readSubscriberReport } from "@todoke/core/ops/subscribers";
-import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { buildSubscriberKeys, isOfType } from "@todoke/core/subscriber/key";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
@@ -51,7 +51,9 @@ export async function openSubscriberInbox(
   const unknown = others.filter((name) => !isAlike(name));
 
   const buildKeys = (names: readonly string[], { event_id, event_type = "" }: Event) =>
-    names.flatMap((name) => subscriberKeys(name, { eventId: event_id, eventType: event_type }));
+    names.flatMap((name) =>
+      buildSubscriberKeys(name, { eventId: event_id, eventType: event_type }),
+    );
   return async (events) => {
     const keys = events.flatMap((event) => buildKeys([...own, ...unknown], event));
     const byKey = await findItems(inboxOf(context, inbox), keys);

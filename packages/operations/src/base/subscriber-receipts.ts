@@ -3,7 +3,7 @@
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
-import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { buildSubscriberKeys, type EventName, isOfType } from "@todoke/core/subscriber/key";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
@@ -57,11 +57,11 @@ export async function readSubscriberItems(
   columns: readonly string[],
   context: OperationsContext,
 ): Promise<(name: string, event: EventName) => Item | undefined> {
-  const keys = events.flatMap((event) => names.flatMap((name) => subscriberKeys(name, event)));
+  const keys = events.flatMap((event) => names.flatMap((name) => buildSubscriberKeys(name, event)));
   const options = { columns: ["event_id", "event_type", ...columns] };
   const items = await findItems(inboxOf(context, inbox), keys, options).catch(explainDenial);
   return (name, event) => {
-    const matches = subscriberKeys(name, event)
+    const matches = buildSubscriberKeys(name, event)
       .map((key) => items.get(key))
       .filter((item) => item && isOfType(item, event.eventType));
     return matches.find(isReceipt) ?? matches[0];

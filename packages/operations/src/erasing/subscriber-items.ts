@@ -7,9 +7,9 @@ import {
   scanContent,
 } from "@todoke/core/inbox/subscriber-items";
 import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
-import { eventIdOf } from "@todoke/core/subscriber/key";
+import { parseSubscriberEventId } from "@todoke/core/subscriber/key";
 import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
-import { readRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
+import { parseStoredRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
@@ -71,9 +71,9 @@ export const searchSubscriberItems: SearchStep = async (find, cursor, context) =
 };
 
 function findHits(item: Item, table: string, find: Find): c.ContentHit[] {
-  const event_id = eventIdOf(item);
+  const event_id = parseSubscriberEventId(item);
   const result = item.remembered?.S;
-  const refusals = readRefusals(item.refusals?.S).filter(({ isErased }) => !isErased);
+  const refusals = parseStoredRefusals(item.refusals?.S).filter(({ isErased }) => !isErased);
   // A refusal's field `missing` is not searched: its hashes would match a customer number by
   // chance.
   const texts = collectStrings(
@@ -117,7 +117,7 @@ export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
   if (stored.remembered.S === ERASED_RESULT) return "already_erased";
   if (!item.force) return "unfinished";
   return {
-    entry: { ...entry, event_id: eventIdOf(stored), target: item.id },
+    entry: { ...entry, event_id: parseSubscriberEventId(stored), target: item.id },
     effects: [replaceRemembered(table, key, ERASED_RESULT)],
   };
 };
@@ -127,12 +127,12 @@ export const planRefusal: PlanErasure = async ({ item, entry }, context) => {
   const { table, key, stored } = await readItem(item.id, context);
   const storedRefusals = stored?.refusals?.S;
   if (stored === undefined || storedRefusals === undefined) return "not_found";
-  const refusals = readRefusals(storedRefusals);
+  const refusals = parseStoredRefusals(storedRefusals);
   if (refusals.length === 0) return "not_found";
   if (refusals.every(({ isErased }) => isErased)) return "already_erased";
   if (!item.force) return "unfinished";
   return {
-    entry: { ...entry, event_id: eventIdOf(stored), target: item.id },
+    entry: { ...entry, event_id: parseSubscriberEventId(stored), target: item.id },
     effects: [replaceRefusals(table, key, storedRefusals, JSON.stringify(refusals.map(toErased)))],
   };
 };

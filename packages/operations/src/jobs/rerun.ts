@@ -5,11 +5,11 @@ import type { InboxRow } from "@todoke/core/inbox/row";
 import { saveReopened } from "@todoke/core/ops/reopened";
 import type { EventName } from "@todoke/core/subscriber/key";
 import {
+  findEarlierNameObstacle,
+  findReopenObstacle,
   REOPEN_COLUMNS,
   type Rerun,
   reopenReceipt,
-  whyNotByEarlierName,
-  whyNotReopened,
 } from "@todoke/core/subscriber/reopen";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
@@ -74,8 +74,8 @@ export async function readRerunnable(
       .map((otherName) => findItem(otherName, event));
     const skip =
       earlierItems
-        .map((earlierItem) => earlierItem && whyNotByEarlierName(earlierItem))
-        .find(Boolean) ?? whyNotReopened(item, rerun);
+        .map((earlierItem) => earlierItem && findEarlierNameObstacle(earlierItem))
+        .find(Boolean) ?? findReopenObstacle(item, rerun);
     if (skip) return { skip };
     // The preview has left out an event that was still pending, and a type that had no handler.
     const isNew =

@@ -4,7 +4,7 @@
 // event lists what its handler has sent. So this goes up to the first cause, and then down.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { readCausedBy } from "@todoke/core/messages/caused-by";
-import { readFollowUps } from "@todoke/core/subscriber/follow-ups";
+import { parseFollowUps } from "@todoke/core/subscriber/follow-ups";
 import type { OperationsContext } from "../base/context.ts";
 import { openSubscriberInbox, type ReadSubscriberInbox } from "../base/subscriber-inbox.ts";
 import type * as c from "../contract.ts";
@@ -217,7 +217,7 @@ function chooseFollowUps(
   next: Reference | undefined,
   listed: Reference[],
 ) {
-  const stored = handlings.map(({ subscriber, item }) => ({ subscriber, ...readFollowUps(item) }));
+  const stored = handlings.map(({ subscriber, item }) => ({ subscriber, ...parseFollowUps(item) }));
   const sentFollowUps = stored.flatMap(({ subscriber, sent }) =>
     sent.map((followUp) => ({ ...followUp, subscriber })),
   );

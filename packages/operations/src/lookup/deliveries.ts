@@ -3,7 +3,7 @@ import { type Item, toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { waitsForRerun } from "@todoke/core/subscriber/reopen";
-import { usedStepOf } from "@todoke/core/subscriber/used-step";
+import { findUsedStep } from "@todoke/core/subscriber/used-step";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
@@ -105,7 +105,7 @@ async function readInbox(
     .find((count) => typeof count === "number");
   if (hasHandled(ownItems)) {
     const doneAt = Math.max(...rows.map(({ done_at }) => Number(done_at)));
-    const used_step = ownItems.map(usedStepOf).find((used) => used !== "none") ?? "none";
+    const used_step = ownItems.map(findUsedStep).find((used) => used !== "none") ?? "none";
     return { state: "handled", at: isoTime(doneAt), attempts, used_step };
   }
   const reopenedAt = ownItems.find(waitsForRerun)?.reopened_at?.N;

@@ -4,8 +4,8 @@ import { GetSubscriptionAttributesCommand } from "@aws-sdk/client-sns";
 import { queryByEvent } from "@todoke/core/dead-letters/queries";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
-import { isFilterOf } from "@todoke/core/subscriber/filter";
-import { type EventName, isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { isFilterForTypesTag } from "@todoke/core/subscriber/filter";
+import { buildSubscriberKeys, type EventName, isOfType } from "@todoke/core/subscriber/key";
 import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
 import { isFilterDenial } from "../base/filters.ts";
@@ -69,7 +69,7 @@ export async function readAttempted(
   let remaining = events;
   for (const index of [0, 1]) {
     const byKey = new Map(
-      remaining.map((event) => [event, subscriberKeys(receiptName, event)[index] ?? ""]),
+      remaining.map((event) => [event, buildSubscriberKeys(receiptName, event)[index] ?? ""]),
     );
     const options = { columns: ATTEMPTED_COLUMNS, isConsistent };
     const items = await findItems(inboxOf(context, inbox), [...byKey.values()], options);
@@ -114,7 +114,9 @@ export async function readFilterHold({ name }: CheckedSubscriber, context: Opera
     const { Attributes = {} } = await context.sns.send(command);
     // A filter that was removed reads as `{}`.
     const isEmpty = /^[{}\s]*$/.test(Attributes.FilterPolicy ?? "");
-    return isEmpty || (typesTag && isFilterOf(Attributes, typesTag)) ? undefined : "own_filter";
+    return isEmpty || (typesTag && isFilterForTypesTag(Attributes, typesTag))
+      ? undefined
+      : "own_filter";
   } catch (error) {
     if (isFilterDenial(error)) return "filter_denied";
     throw error;

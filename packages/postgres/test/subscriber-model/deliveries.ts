@@ -9,7 +9,7 @@ import { type QueueRecord, receiveCount } from "@todoke/core/messages/message";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { sendEvents } from "@todoke/core/sending/send";
-import { endOfBatch, handleInGroups } from "@todoke/core/subscriber/batch";
+import { createEndOfBatch, handleInGroups } from "@todoke/core/subscriber/batch";
 import type { Handled } from "@todoke/core/subscriber/dispatch";
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
 import { reopenReceipt } from "@todoke/core/subscriber/reopen";
@@ -245,7 +245,7 @@ async function deliverToSubscriber(
       ),
     ),
   );
-  const failed = endOfBatch(handled, time.now).failed.map(({ messageId }) => messageId);
+  const failed = createEndOfBatch(handled, time.now).failed.map(({ messageId }) => messageId);
   for (const { messageId } of records)
     if (!calls.hasCrashed() && !failed.includes(messageId)) notifications.delete(messageId);
   for (const { body } of events.records()) system.sent.add(JSON.parse(body).data.id);

@@ -3,7 +3,7 @@
 import type { DynamoDBClient, TransactWriteItem, Update } from "@aws-sdk/client-dynamodb";
 import { errorText } from "@todoke/core/base/errors";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
-import { reopenReceipt, whyNotReopened } from "@todoke/core/subscriber/reopen";
+import { findReopenObstacle, reopenReceipt } from "@todoke/core/subscriber/reopen";
 import { type HandlerContext, handleNotification } from "@todoke/core/subscriber/subscriber";
 import { now } from "@todoke/testing/domain";
 import type pg from "pg";
@@ -123,7 +123,7 @@ export async function playReruns(
       paid: model.paidCalls,
     });
     for (const job of Object.keys(history.handledBy).filter((one) => !model.jobs.includes(one))) {
-      const preview = whyNotReopened(item && toItem(item, "Inbox"), rerunOf(job)) ?? "waiting";
+      const preview = findReopenObstacle(item && toItem(item, "Inbox"), rerunOf(job)) ?? "waiting";
       expect(answersTo(model, job, history), `the preview after step ${at}`).toContain(preview);
     }
   }

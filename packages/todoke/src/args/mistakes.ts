@@ -7,7 +7,7 @@ import {
   findUnknownNames,
   withNearestNames,
 } from "@todoke/core/diagnostics/unknown-names";
-import { quickRetriesFault } from "@todoke/core/subscriber/delivery";
+import { findQuickRetriesFault } from "@todoke/core/subscriber/delivery";
 import { isPlain } from "./function-args.ts";
 
 const toNameSet = <const Name extends string>(...names: Name[]) =>
@@ -135,7 +135,7 @@ export function componentFault(args: unknown): string | undefined {
     !(Number.isInteger(retentionDays) && Number(retentionDays) >= 1)
   )
     return `retentionDays is ${retentionDays}. Use a whole number of days, at least 1.`;
-  return findTablesFault(tables) ?? quickRetriesFault(quickRetries);
+  return findTablesFault(tables) ?? findQuickRetriesFault(quickRetries);
 }
 
 /** @returns what makes `subscribe` impossible, if anything */

@@ -3,7 +3,7 @@ import { GetSubscriptionAttributesCommand, type SNSClient } from "@aws-sdk/clien
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { toOpsTable } from "@todoke/core/ops/table";
-import { isFilterOf } from "@todoke/core/subscriber/filter";
+import { isFilterForTypesTag } from "@todoke/core/subscriber/filter";
 import { listSubscriptions, type Subscription } from "@todoke/operations/base/subscriptions";
 import type { Clients } from "./clients.ts";
 import {
@@ -102,7 +102,7 @@ function checkFilter(
       "Remove it, or use types in subscribe, unless you want that.",
     );
   }
-  if (isFilterOf(attributes, typesTag)) return undefined;
+  if (isFilterForTypesTag(attributes, typesTag)) return undefined;
   return warning("Its filter policy differs from its types.", REDEPLOY);
 }
 

@@ -2,7 +2,7 @@
 import { createRequire } from "node:module";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
-import { readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import { parseDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { inboxOf, OWN_LINKS } from "@todoke/functions/variables";
 import {
   type App,
@@ -112,7 +112,7 @@ async function readComponent(
   for (const [name, subscriber] of component.subscribers) {
     // A name that is used twice has a warning already.
     if (earlier.some((other) => other.subscribers.has(name))) continue;
-    const delivery = readDeliveryOptions(subscriber.given);
+    const delivery = parseDeliveryOptions(subscriber.given);
     subscribers[name] =
       typeof delivery === "string"
         ? fail(subscriber.resource, delivery)

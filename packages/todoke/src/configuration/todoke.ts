@@ -5,7 +5,7 @@
 import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
-import { deliveryOf, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import { parseDeliveryOptions, toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import { inboxOf } from "@todoke/functions/variables";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { watchArchitecture } from "../args/architecture.ts";
@@ -203,8 +203,8 @@ export function declareTodoke(
     const warnings = [...subscriberWarnings(subscriberArgs), ...(isRepeated ? [NAME_TAKEN] : [])];
     report(subscriber, warnings, subscriberFault(subscriberArgs));
     // Invalid options are refused later, if the component runs.
-    const options = readDeliveryOptions(subscriberArgs);
-    const delivery = deliveryOf(typeof options === "string" ? {} : options);
+    const options = parseDeliveryOptions(subscriberArgs);
+    const delivery = toDeliverySettings(typeof options === "string" ? {} : options);
     const declared = declareFunction(subscriber, subscriberArgs, delivery.timeoutSeconds);
     const transforms = asObject(subscriberArgs.transform);
     // The queue is FIFO if the topic is. `checkSettings` finds that out later.

@@ -6,7 +6,7 @@ import { scanItems } from "@todoke/core/dynamodb/pages";
 import { createReadOptions, findItems } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt } from "@todoke/core/inbox/receipt";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
-import { isOfType, subscriberKeys } from "@todoke/core/subscriber/key";
+import { buildSubscriberKeys, isOfType } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
 import type { ReceiptReader } from "@todoke/postgres/receipt-reader";
 import type { LostEvent } from "./list.ts";
@@ -109,7 +109,7 @@ export async function appliedOf(
   postgres: ReceiptReader,
 ): Promise<ReadonlySet<Recorded>> {
   const listKeys = ({ subscriber, event_id: eventId, event_type: eventType }: Recorded) =>
-    subscriber === undefined ? [eventId] : subscriberKeys(subscriber, { eventId, eventType });
+    subscriber === undefined ? [eventId] : buildSubscriberKeys(subscriber, { eventId, eventType });
   const types = await postgres.existing(component, events.flatMap(listKeys));
   const isApplied = (event: Recorded) =>
     listKeys(event).some((key) =>
@@ -155,7 +155,7 @@ async function keepHandledEvents(
   const { subscriber } = search;
   if (subscriber === undefined) return events;
   const listKeys = ({ event_id: eventId, event_type: eventType }: Recorded) =>
-    subscriberKeys(subscriber.name, { eventId, eventType });
+    buildSubscriberKeys(subscriber.name, { eventId, eventType });
   const receipts = await fetchItems(subscriber.inbox, events.flatMap(listKeys), search);
   return events.flatMap((event) =>
     listKeys(event).flatMap((key, index) => {

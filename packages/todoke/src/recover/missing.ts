@@ -8,7 +8,7 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { scanItems } from "@todoke/core/dynamodb/pages";
 import { createReadOptions, findItems } from "@todoke/core/inbox/reads";
 import { isReceiptKey, readReceipt, receiptKey } from "@todoke/core/inbox/receipt";
-import { eventIdOf } from "@todoke/core/subscriber/key";
+import { parseSubscriberEventId } from "@todoke/core/subscriber/key";
 import { UsageError } from "@todoke/local/base/usage-error";
 
 /** An item of an inbox that proves that its event was handled, so that a redelivery is a duplicate. */
@@ -88,7 +88,7 @@ function asProof(item: Item): Proof | undefined {
   if (item.status !== undefined) return { keys: [receiptKey(key), key], eventId: key, time };
   const doneAt = item.done_at?.N;
   if (doneAt === undefined) return undefined;
-  return { keys: [key], eventId: eventIdOf(item), time: Number(doneAt) };
+  return { keys: [key], eventId: parseSubscriberEventId(item), time: Number(doneAt) };
 }
 
 async function fetchCreationTime(dynamodb: DynamoDBClient, TableName: string): Promise<number> {

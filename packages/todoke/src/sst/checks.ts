@@ -5,7 +5,7 @@ import { resolve } from "node:path";
 import { limits } from "@todoke/core/base/limits";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
-import { type DeliveryOptions, readDeliveryOptions } from "@todoke/core/subscriber/delivery";
+import { type DeliveryOptions, parseDeliveryOptions } from "@todoke/core/subscriber/delivery";
 import { alertsFault } from "@todoke/sweeper/alerts/settings";
 import { findHandler } from "../args/handler.ts";
 import {
@@ -161,7 +161,7 @@ export function checkSubscriber(
 ): DeliveryOptions {
   report(name, subscriberWarnings(args), subscriberFault(args));
   checkNotBoth(name, "inbox", args);
-  const options = readDeliveryOptions(args);
+  const options = parseDeliveryOptions(args);
   if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);
   return options;
 }

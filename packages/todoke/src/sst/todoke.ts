@@ -1,8 +1,8 @@
 import type { InCall } from "@todoke/core/base/in-call";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
-import { deliveryOf, hasQuickRetries } from "@todoke/core/subscriber/delivery";
-import { filterPolicyOf, typesTagOf } from "@todoke/core/subscriber/filter";
+import { hasQuickRetries, toDeliverySettings } from "@todoke/core/subscriber/delivery";
+import { buildFilterPolicy, computeTypesTag } from "@todoke/core/subscriber/filter";
 import { OWN_LINKS, subscriberVariables } from "@todoke/functions/variables";
 import { functionsOf } from "../args/function-names.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
@@ -233,7 +233,7 @@ export class Todoke extends $util.ComponentResource {
       ...functionArgs
     } = args;
     const { queue: queueTransform, inbox: inboxTransform, ...transform } = args.transform ?? {};
-    const delivery = deliveryOf(options);
+    const delivery = toDeliverySettings(options);
     const { types } = options;
     const child = { parent: this };
     const { ops, undelivered, sweeper, api } = this.nodes;
@@ -257,7 +257,7 @@ export class Todoke extends $util.ComponentResource {
           "todoke:inbox": inbox.name,
           "todoke:ops": ops.name,
           ...(timeout && { "todoke:timeout": String(delivery.timeoutSeconds) }),
-          ...(types && { "todoke:types": typesTagOf(types) }),
+          ...(types && { "todoke:types": computeTypesTag(types) }),
         },
         transform: queueTransform,
       },
@@ -284,7 +284,7 @@ export class Todoke extends $util.ComponentResource {
         protocol: "sqs",
         endpoint: queue.arn,
         redrivePolicy: $jsonStringify({ deadLetterTargetArn: undelivered.arn }),
-        ...(types && { filterPolicy: filterPolicyOf(types) }),
+        ...(types && { filterPolicy: buildFilterPolicy(types) }),
       },
       { ...child, dependsOn: [policy, this.undeliveredPolicy] },
     );

@@ -12,7 +12,7 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { parseOutgoingPayload } from "@todoke/core/sending/outgoing-event";
 import { SendFailed } from "@todoke/core/sending/send";
-import { handlerOf } from "@todoke/core/subscriber/dispatch";
+import { findHandler } from "@todoke/core/subscriber/dispatch";
 import {
   type DeliveredContext,
   handleNotification,
@@ -124,7 +124,7 @@ export async function trySubscriber<
       checkSubscriberOptions(call, subscriberOptions, { needsInbox: false })),
     ...findUnknownOptions(call, options, OPTIONS),
   ]);
-  const handler = handlerOf(subscriberOptions.on, notification.eventType);
+  const handler = findHandler(subscriberOptions.on, notification.eventType);
   if (handler === undefined) {
     throw new TypeError(`The subscriber has no handler for "${notification.eventType}" in on.`);
   }

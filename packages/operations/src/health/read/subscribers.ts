@@ -5,7 +5,7 @@ import {
   listSubscriberReports,
   resendId,
 } from "@todoke/core/ops/subscribers";
-import { deliveryOf } from "@todoke/core/subscriber/delivery";
+import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import type { HealthContext } from "../../base/context.ts";
 import { listSubscriptions, type Subscription } from "../../base/subscriptions.ts";
 import type { Groups } from "../../dead-letters/groups.ts";
@@ -49,7 +49,7 @@ export async function readTopic(
       groups: await groups.show(subscriberGroups.slice(0, 5)),
     };
     if (!own) return { subscription };
-    const { timeoutSeconds, visibilitySeconds } = deliveryOf({
+    const { timeoutSeconds, visibilitySeconds } = toDeliverySettings({
       timeoutSeconds: listed.timeoutSeconds,
     });
     const queue: QueueFacts = {
