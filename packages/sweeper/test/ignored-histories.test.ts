@@ -9,9 +9,9 @@ import { flags } from "@todoke/core/ops/kinds";
 import { parseOpsItem } from "@todoke/core/ops/store";
 import {
   addIgnored,
+  buildIgnoredChanges,
   type Change,
   type IgnoredCounts,
-  ignoredChanges,
 } from "@todoke/core/telemetry/ignored-columns";
 import { readProbe } from "@todoke/core/telemetry/probe";
 import { noCache } from "@todoke/operations/base/cache";
@@ -33,7 +33,7 @@ function changesOf(eventType: string, rule: Rule, now: number, isMinute: boolean
   const counts: IgnoredCounts = new Map();
   const byWildcard = rule === "wildcard";
   addIgnored(counts, { eventType, byWildcard, count: 1, firstAt: now, lastAt: now });
-  return ignoredChanges(counts, isMinute, undefined).filter(([, , { N }]) => N !== undefined);
+  return buildIgnoredChanges(counts, isMinute, undefined).filter(([, , { N }]) => N !== undefined);
 }
 
 function startSystem() {

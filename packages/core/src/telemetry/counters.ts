@@ -15,11 +15,11 @@ import { kinds, type OpsRow } from "../ops/kinds.ts";
 import { computeOpsTtl, toOpsKey } from "../ops/store.ts";
 import {
   addIgnored,
+  buildIgnoredChanges,
   type Change,
   HAS_ROOM,
   type IgnoredCounts,
   type IgnoredEvent,
-  ignoredChanges,
 } from "./ignored-columns.ts";
 import { bucketOf } from "./latency.ts";
 import {
@@ -29,8 +29,8 @@ import {
   fitTypes,
   TYPED,
   type TypeCounts,
-  typeColumns,
-  typeLabel,
+  toTypeColumns,
+  toTypeLabel,
 } from "./type-columns.ts";
 
 /** The columns of a counter row, and the series of the charts. */
@@ -224,7 +224,7 @@ export function createCounters(options: CountersOptions): Counters {
         });
       }
       for (const event of options?.ignored ?? []) {
-        const eventType = typeLabel(event.eventType);
+        const eventType = toTypeLabel(event.eventType);
         addIgnored(findOrAddMinute(now).ignored, {
           ...event,
           eventType,
@@ -321,7 +321,7 @@ function mergeUpdates(updates: readonly Update[]): Update[] {
     for (const update of rowUpdates) {
       for (const ignoredCount of update.ignored.values()) addIgnored(ignored, ignoredCount);
       addTo(sums, update.counts);
-      for (const [name, counts] of update.types) addToType(types, typeLabel(name), counts);
+      for (const [name, counts] of update.types) addToType(types, toTypeLabel(name), counts);
     }
     const [{ row }] = rowUpdates as [Update]; // A group is never empty.
     const finishedAt = Math.max(...rowUpdates.map((update) => update.finishedAt));
@@ -368,18 +368,22 @@ function buildUpdateCommand(
   fullRow: Item | undefined,
   { tableName, clock }: CountersOptions,
 ): UpdateItemCommand {
-  const added = [...counts, ...typeColumns(types, "recorded"), ...typeColumns(types, "duplicates")];
+  const added = [
+    ...counts,
+    ...toTypeColumns(types, "recorded"),
+    ...toTypeColumns(types, "duplicates"),
+  ];
   // An update cannot keep the greater of two values. So a process that saves late can move a time
   // back, but not out of the row's period.
   const set = [
     ["ttl", computeOpsTtl(row, clock())] as const,
     ...(finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : []),
-    ...typeColumns(types, "recordedAt"),
+    ...toTypeColumns(types, "recordedAt"),
   ];
   // The ignored types are first, because their clauses are the longest. So they get the
   // placeholders with the shortest numbers.
   const changes = [
-    ...ignoredChanges(ignored, row.kind === kinds.minute.kind, fullRow),
+    ...buildIgnoredChanges(ignored, row.kind === kinds.minute.kind, fullRow),
     ...added.map(([name, value]): Change => ["add", name, { N: String(value) }]),
     ...set.map(([name, value]): Change => ["set", name, { N: String(value) }]),
   ];

@@ -86,7 +86,7 @@ export const HAS_ROOM = {
 };
 
 /** @param fullRow the row, if it is known to be full. Without it, the changes need {@link HAS_ROOM}. */
-export function ignoredChanges(
+export function buildIgnoredChanges(
   counts: IgnoredCounts,
   isMinute: boolean,
   fullRow: Item | undefined,
@@ -127,7 +127,7 @@ export function ignoredChanges(
 }
 
 /** @param start of the row's period, in epoch milliseconds. It stands in for times that are not stored. */
-export function readIgnoredColumns(row: Item, start: number, isMinute: boolean): IgnoredCount[] {
+export function parseIgnoredColumns(row: Item, start: number, isMinute: boolean): IgnoredCount[] {
   return Object.entries(row).flatMap(([column, { N }]) => {
     const byWildcard = column.startsWith(PREFIXES.wildcard);
     if (!byWildcard && !column.startsWith(PREFIXES.named)) return [];
@@ -141,7 +141,7 @@ export function readIgnoredColumns(row: Item, start: number, isMinute: boolean):
 }
 
 /** Single events that a wildcard has ignored. The row counts them under `NO_TYPE`. */
-export const readIgnoredSamples = (row: Item): IgnoredCount[] =>
+export const parseIgnoredSamples = (row: Item): IgnoredCount[] =>
   Object.entries(row).flatMap(([column, { S = "" }]) => {
     if (!column.startsWith(PREFIXES.sample)) return [];
     const [at, eventType] = [Number.parseInt(S, 10), S.slice(S.indexOf(" ") + 1)];

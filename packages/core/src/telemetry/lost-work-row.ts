@@ -29,9 +29,10 @@ export interface LostWorkRow extends LostWorkColumns {
 }
 
 /** When the problem ends if no operator marks it as fixed, in epoch milliseconds. */
-export const endsAt = ({ ttl }: LostWorkRow): number => (ttl - EXPIRY_MARGIN_SECONDS) * 1_000;
+export const computeLostWorkEnd = ({ ttl }: LostWorkRow): number =>
+  (ttl - EXPIRY_MARGIN_SECONDS) * 1_000;
 
-export const isMarked = ({ last_at, fixed_up_to = "" }: LostWorkColumns): boolean =>
+export const isMarkedFixed = ({ last_at, fixed_up_to = "" }: LostWorkColumns): boolean =>
   last_at <= fixed_up_to;
 
 /**
@@ -39,8 +40,8 @@ export const isMarked = ({ last_at, fixed_up_to = "" }: LostWorkColumns): boolea
  *
  * @param now epoch milliseconds
  */
-export const isOpen = (row: LostWorkRow, now: number): boolean =>
-  !isMarked(row) && endsAt(row) > now;
+export const isLostWorkOpen = (row: LostWorkRow, now: number): boolean =>
+  !isMarkedFixed(row) && computeLostWorkEnd(row) > now;
 
 /** Each poll of the overview reads the row, so it must stay small. */
 export const MOST_IDS = 100;

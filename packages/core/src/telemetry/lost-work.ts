@@ -16,7 +16,7 @@ import {
 import { kinds } from "../ops/kinds.ts";
 import { addWarnings, ID_BYTES, MOST_IDS, type NewWarnings } from "./lost-work-row.ts";
 import { type ReportTable, TIMEOUT_MILLISECONDS } from "./reporting.ts";
-import { typeLabel } from "./type-columns.ts";
+import { toTypeLabel } from "./type-columns.ts";
 
 /** The pause after a failed write, so that a table that throttles does not slow each batch. */
 const RETRY_MILLISECONDS = 5_000;
@@ -65,7 +65,7 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
   let sentTimes: readonly SentTimes[] = [];
 
   const toLostWorkRow = ({ code }: Warning, { type = "" }: WarningSource) =>
-    kinds.lostWork.row(subscriber, code, typeLabel(type));
+    kinds.lostWork.row(subscriber, code, toTypeLabel(type));
 
   function note(warning: Warning, source: WarningSource = {}): void {
     if (!LOST_WORK.has(warning.code) || warning.isOnlyLogged) return;
@@ -146,7 +146,7 @@ function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarning
     text: printable(formatWarning(shown).trim() + formatWarningLocation(warning, source), 500),
     error: error && printable(error, 500),
     subscriber,
-    event_type: source.type && typeLabel(source.type),
+    event_type: source.type && toTypeLabel(source.type),
     // This column is not named `event_id`, because that is the key of an index.
     first_event_id: source.eventId && printable(source.eventId, limits.eventIdBytes),
     first_at: isoTime(firstAt),

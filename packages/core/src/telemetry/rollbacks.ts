@@ -25,7 +25,7 @@ const ROLLOUT_MILLISECONDS = 60_000;
 const HAS_FEW = "(attribute_not_exists(stamps) OR size(stamps) < :many)";
 
 /** @returns the time of the first rollback, if there were many and no commit */
-export const allRolledBackSince = (row: RollbackColumns | undefined): string | undefined =>
+export const findRollbackStreakStart = (row: RollbackColumns | undefined): string | undefined =>
   (row?.stamps?.size ?? 0) >= MANY ? row?.since : undefined;
 
 /** The transactions of one batch. */

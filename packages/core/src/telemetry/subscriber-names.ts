@@ -32,12 +32,12 @@ function parseName(text: string): SubscriberName {
   return { inbox: text.slice(0, slash), name: text.slice(slash + 1) };
 }
 
-export const storedNames = ({ names }: ProgressColumns): SubscriberName[] =>
+export const parseStoredNames = ({ names }: ProgressColumns): SubscriberName[] =>
   [...(names ?? [])].map(parseName);
 
 /** If the function calls several subscribers, its report has the handlers of only one. */
 export const isOneSubscriber = (report: ProgressColumns): boolean =>
-  report.created ? report.created.length === 1 : storedNames(report).length <= 1;
+  report.created ? report.created.length === 1 : parseStoredNames(report).length <= 1;
 
 /** False if no name is stored, or if code that stores no name has finished a message since. */
 export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): boolean =>
@@ -89,11 +89,12 @@ function findRenaming(
   const isIn = (names: readonly SubscriberName[], { name }: SubscriberName) =>
     names.some((other) => other.name === name);
   const removed = earlier.find(
-    (subscriber) => !isIn(created, subscriber) && isIn(storedNames(previousReport), subscriber),
+    (subscriber) =>
+      !isIn(created, subscriber) && isIn(parseStoredNames(previousReport), subscriber),
   );
   // A name that the subscriber had before is not new. So changing back, which the warning advises,
   // gives no new warning.
-  const knownNames = [...earlier, ...storedNames(previousReport)];
+  const knownNames = [...earlier, ...parseStoredNames(previousReport)];
   const added = created.find(
     (subscriber) => subscriber.inbox === inbox && !isIn(knownNames, subscriber),
   );

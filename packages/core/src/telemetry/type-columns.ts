@@ -15,7 +15,7 @@ export interface TypeCounts {
 export type ByType = ReadonlyMap<string, TypeCounts>;
 
 /** A type as dead letters and retrying events store it. */
-export const typeLabel = (eventType: string): string => printable(eventType, 200);
+export const toTypeLabel = (eventType: string): string => printable(eventType, 200);
 
 /** Stands for the types that had no room in an update. */
 export const NO_TYPE = "";
@@ -56,13 +56,13 @@ export function fitTypes(types: ByType, room: number): ByType {
 }
 
 /** @returns the columns that hold one field of each type, without zeros */
-export const typeColumns = (types: ByType, field: keyof TypeCounts) =>
+export const toTypeColumns = (types: ByType, field: keyof TypeCounts) =>
   [...types]
     .map(([eventType, counts]) => [PREFIXES[field] + eventType, counts[field]] as const)
     .filter(([, value]) => value > 0);
 
 /** Adds one column of a counter row to `types`, if it belongs to a type. */
-export function readTypeColumn(types: Map<string, TypeCounts>, name: string, value: number): void {
+export function addTypeColumn(types: Map<string, TypeCounts>, name: string, value: number): void {
   if (name[1] !== "#") return;
   const [prefix, eventType] = [name.slice(0, 2), name.slice(2)];
   if (prefix === PREFIXES.recorded) addToType(types, eventType, { recorded: value });

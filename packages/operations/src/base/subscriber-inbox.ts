@@ -5,7 +5,7 @@ import { findItems } from "@todoke/core/inbox/reads";
 import { scanSampleKeys } from "@todoke/core/inbox/subscriber-items";
 import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import { buildSubscriberKeys, isOfType } from "@todoke/core/subscriber/key";
-import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
 import { inboxOf } from "./items.ts";
@@ -39,7 +39,7 @@ export async function openSubscriberInbox(
     sampleNames(inbox, context),
   ]);
   if (sampled === undefined) return undefined;
-  const stored = storedNames(report).flatMap((storedName) =>
+  const stored = parseStoredNames(report).flatMap((storedName) =>
     storedName.inbox === inbox ? storedName.name : [],
   );
   const others = hasAllNames(report) ? [] : sampled.filter((name) => !stored.includes(name));

@@ -4,7 +4,7 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { buildSubscriberKeys, type EventName, isOfType } from "@todoke/core/subscriber/key";
-import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
 import { inboxOf } from "./items.ts";
@@ -32,7 +32,7 @@ export function receiptReader(
   inbox: string,
   context: OperationsContext,
 ): ReadReceipts | undefined {
-  const stored = storedNames(report);
+  const stored = parseStoredNames(report);
   const names = stored.flatMap((storedName) => (storedName.inbox === inbox ? storedName.name : []));
   const areComplete = hasAllNames(report) && stored.every(({ name }) => names.includes(name));
   if (!areComplete || names.length === 0) return undefined;

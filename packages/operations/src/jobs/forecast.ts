@@ -1,6 +1,6 @@
 import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import type { EventName } from "@todoke/core/subscriber/key";
-import { storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
 import { receiptReader } from "../base/subscriber-receipts.ts";
 import type { Subscription } from "../base/subscriptions.ts";
@@ -29,7 +29,8 @@ export async function readReactions(
   const receipts = (await readReceipts?.([...distinct.values()])) ?? [];
   const handled = new Set(receipts.map(({ event }) => keyOf(event)));
   // After a change of `name`, a receipt under the new name alone makes the subscriber skip the event.
-  const isCertain = readReceipts && new Set(storedNames(report).map(({ name }) => name)).size === 1;
+  const isCertain =
+    readReceipts && new Set(parseStoredNames(report).map(({ name }) => name)).size === 1;
   return (event) => {
     if (handled.has(keyOf(event))) return "handled";
     if (reportsNoHandler(report, event.eventType)) return "no_handler";

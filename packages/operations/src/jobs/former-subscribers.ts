@@ -6,7 +6,7 @@
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { listSubscriberReports } from "@todoke/core/ops/subscribers";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
-import { storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type { Subscription } from "../base/subscriptions.ts";
@@ -66,7 +66,7 @@ const sharesReceipts = (subscriber: Deployed | undefined, { names }: ProgressCol
  * and has not run since it got its queue.
  */
 const mayContinue = ({ inbox, report }: Deployed, earlier: ProgressColumns): boolean =>
-  report.names === undefined && storedNames(earlier).some((stored) => stored.inbox === inbox);
+  report.names === undefined && parseStoredNames(earlier).some((stored) => stored.inbox === inbox);
 
 /** Each of these columns shows that the subscriber has handled the event. */
 const COLUMNS = ["done_at", "reopened_at"];
@@ -82,7 +82,7 @@ async function findFormerDeployed(
     .filter(
       ({ eventType: type }) => types?.includes(type) === false || reportsNoHandler(report, type),
     );
-  const names = storedNames(report).flatMap((stored) =>
+  const names = parseStoredNames(report).flatMap((stored) =>
     stored.inbox === inbox ? stored.name : [],
   );
   // One unreadable inbox must not prevent a replay to another subscriber.
@@ -114,7 +114,7 @@ function findFormerRemoved(
       report.all_handlers?.has(event_type) || !reportsNoHandler(report, event_type);
     const names = reports
       .filter((report) => ranAfter(report) && hadHandler(report))
-      .flatMap((report) => storedNames(report).map(({ name }) => name));
+      .flatMap((report) => parseStoredNames(report).map(({ name }) => name));
     return [...new Set(names)].map(
       (subscriber): Former => ({ subscriber, event_type, evidence: "removed" }),
     );

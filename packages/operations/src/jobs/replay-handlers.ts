@@ -6,7 +6,7 @@
 // that its own messages cause.
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { REPEAT_MILLISECONDS } from "@todoke/core/telemetry/progress";
-import { isOneSubscriber, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { isOneSubscriber, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { Target } from "./replay-target.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
@@ -18,7 +18,8 @@ const POLL_MILLISECONDS = 500;
 
 /** False if unknown. If the function calls several subscribers, the report has the handlers of only one. */
 export const reportsNoHandler = (report: ProgressColumns, eventType: string): boolean =>
-  (isOneSubscriber(report) || new Set(storedNames(report).map(({ name }) => name)).size <= 1) &&
+  (isOneSubscriber(report) ||
+    new Set(parseStoredNames(report).map(({ name }) => name)).size <= 1) &&
   report.handlers?.includes(eventType) === false;
 
 /**

@@ -11,7 +11,7 @@ import {
   type Rerun,
   reopenReceipt,
 } from "@todoke/core/subscriber/reopen";
-import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
@@ -27,7 +27,7 @@ import type { Worker } from "./worker.ts";
  * event.
  */
 function findReceiptName({ report, inbox }: Target): string | undefined {
-  const current = storedNames(report).filter(
+  const current = parseStoredNames(report).filter(
     (stored) => report.created?.includes(`${stored.inbox}/${stored.name}`) ?? true,
   );
   if (!hasAllNames(report) || new Set(current.map(({ name }) => name)).size !== 1) return undefined;
@@ -56,7 +56,7 @@ export async function readRerunnable(
   const name = findReceiptName(target);
   if (name === undefined) return () => ({ skip: "receipts_unknown" });
   const { inbox, report } = target;
-  const names = [...new Set(storedNames(report).map((stored) => stored.name))];
+  const names = [...new Set(parseStoredNames(report).map((stored) => stored.name))];
   const findItem = await readSubscriberItems(
     rows.map(nameOf),
     { inbox, names },

@@ -6,7 +6,7 @@ import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { isFilterForTypesTag } from "@todoke/core/subscriber/filter";
 import { buildSubscriberKeys, type EventName, isOfType } from "@todoke/core/subscriber/key";
-import { hasAllNames, storedNames } from "@todoke/core/telemetry/subscriber-names";
+import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
 import { isFilterDenial } from "../base/filters.ts";
 import { inboxOf } from "../base/items.ts";
@@ -37,7 +37,7 @@ export function toCheckedSubscriber(
   const { report = {} } = queue;
   const { handlers, handlers_at: reportedAt } = report;
   if (handlers === undefined || reportedAt === undefined || !hasAllNames(report)) return "not_run";
-  const names = storedNames(report);
+  const names = parseStoredNames(report);
   // With several names, it is unknown under which of them an event must have its receipt.
   if (new Set(names.map((stored) => stored.name)).size > 1) return "several_names";
   const receiptName = names.find((stored) => stored.inbox === inbox)?.name;

@@ -7,17 +7,17 @@ import { type CounterQuery, readCounterItems } from "@todoke/core/telemetry/coun
 import { STEPS, type Step } from "@todoke/core/telemetry/counters";
 import {
   type IgnoredCount,
-  readIgnoredColumns,
-  readIgnoredSamples,
+  parseIgnoredColumns,
+  parseIgnoredSamples,
 } from "@todoke/core/telemetry/ignored-columns";
 import {
   addToType,
+  addTypeColumn,
   type ByType,
   NO_TYPE,
-  readTypeColumn,
   TYPED,
   type TypeCounts,
-  typeLabel,
+  toTypeLabel,
 } from "@todoke/core/telemetry/type-columns";
 
 export interface CounterRow {
@@ -54,7 +54,7 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const start = Date.parse(`${id.slice(0, idLength)}${step === "hour" ? ":00" : ""}Z`);
   const getNumber = (column: string) => Number(item[column]?.N ?? 0);
   const types = new Map<string, TypeCounts>();
-  for (const column of Object.keys(item)) readTypeColumn(types, column, getNumber(column));
+  for (const column of Object.keys(item)) addTypeColumn(types, column, getNumber(column));
   // Rows that versions up to 0.3 wrote have no counts by type. A row's id does not say which types
   // its totals belong to, so they count as untyped.
   addToType(types, NO_TYPE, {
@@ -65,9 +65,9 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
     .filter(([event_type, { recordedAt }]) => event_type !== NO_TYPE && recordedAt > 0)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
   // The id does say that a notification of this type was sent in the period.
-  const sentType = typeLabel(id.slice(idLength + 1));
+  const sentType = toTypeLabel(id.slice(idLength + 1));
   if (sentType !== "") lasts.push({ event_type: sentType, at: start, is_rough: true });
-  const ignored = readIgnoredColumns(item, start, step === "minute");
+  const ignored = parseIgnoredColumns(item, start, step === "minute");
   const ignoredWithoutType = ignored.reduce(
     (rest, entry) => rest - entry.count,
     getNumber("ignored"),
@@ -78,7 +78,7 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
     types,
     lasts,
     ignored,
-    samples: readIgnoredSamples(item),
+    samples: parseIgnoredSamples(item),
     ignoredWithoutType,
   };
 }

@@ -7,7 +7,7 @@ import {
   addToType,
   type ByType,
   type TypeCounts,
-  typeLabel,
+  toTypeLabel,
 } from "@todoke/core/telemetry/type-columns";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
@@ -32,7 +32,10 @@ export async function countStoredRows(
     const rows = await readRows(ids, context, ["event_id", "event_type", "recorded_at"]);
     const types = new Map<string, TypeCounts>();
     for (const { event_type = "", recorded_at = "" } of rows.values()) {
-      addToType(types, typeLabel(event_type), { recorded: 1, recordedAt: Date.parse(recorded_at) });
+      addToType(types, toTypeLabel(event_type), {
+        recorded: 1,
+        recordedAt: Date.parse(recorded_at),
+      });
     }
     return { types, rowCount: rows.size };
   };

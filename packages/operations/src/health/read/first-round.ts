@@ -4,7 +4,7 @@ import { sumCounts } from "@todoke/core/base/sum";
 import type { OverviewFlags } from "@todoke/core/ops/overview-flags";
 import { listRuns } from "@todoke/core/ops/sweeper-runs";
 import { readLostWork } from "@todoke/core/telemetry/lost-work-row";
-import { allRolledBackSince } from "@todoke/core/telemetry/rollbacks";
+import { findRollbackStreakStart } from "@todoke/core/telemetry/rollbacks";
 import { readDeploys } from "../../activity/deploys.ts";
 import { type Cache, noCache } from "../../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../../base/context.ts";
@@ -124,7 +124,7 @@ async function readReports(flagsPromise: Promise<OverviewFlags>, context: Health
     lostWork,
     definitions: flags.definitions,
     alertError: flags.alerts?.error,
-    rolledBackSince: allRolledBackSince(flags.rollbacks),
+    rolledBackSince: findRollbackStreakStart(flags.rollbacks),
     ignoredItems: { flag: flags.ignoredTypes, minuteItems },
     minutes: points,
     minutesReadAt: now,

@@ -1,4 +1,4 @@
-import { isOpen } from "@todoke/core/telemetry/lost-work-row";
+import { isLostWorkOpen } from "@todoke/core/telemetry/lost-work-row";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
 import { within } from "../../base/deadline.ts";
@@ -21,7 +21,7 @@ export function withRecordedTimes(
   return Promise.all(
     rows.map(async (row) => {
       const ids = [...new Set([row.first_event_id ?? [], row.event_ids ?? []].flat())];
-      if (ids.length === 0 || !isOpen(row, context.clock())) return row;
+      if (ids.length === 0 || !isLostWorkOpen(row, context.clock())) return row;
       const receipts = await cache(
         `lost events ${JSON.stringify(ids)}`,
         () => within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", readReceipts(ids, context)),

@@ -2,7 +2,12 @@
 // warnings of one kind from the consumer or a subscriber. An operator can mark it as fixed.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { endsAt, isMarked, isOpen, QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
+import {
+  computeLostWorkEnd,
+  isLostWorkOpen,
+  isMarkedFixed,
+  QUIET_MILLISECONDS,
+} from "@todoke/core/telemetry/lost-work-row";
 import type * as c from "../../contract.ts";
 import type { Facts, LostWork } from "../facts.ts";
 
@@ -11,10 +16,10 @@ const DAY_MILLISECONDS = 86_400_000;
 type LostWorkFacts = Pick<Facts, "lostWork" | "now">;
 
 export const describeLostWork = ({ lostWork, now }: LostWorkFacts): c.Cause[] =>
-  lostWork.filter((row) => isOpen(row, now)).map(toCause);
+  lostWork.filter((row) => isLostWorkOpen(row, now)).map(toCause);
 
 export const describeMarked = ({ lostWork }: LostWorkFacts): c.Cause[] =>
-  lostWork.filter(isMarked).map(toCause);
+  lostWork.filter(isMarkedFixed).map(toCause);
 
 const toCause = (row: LostWork): c.Cause => ({
   code: "lost_work",
@@ -33,7 +38,7 @@ const toCause = (row: LostWork): c.Cause => ({
   recorded_from: computeRecordedFrom(row),
   fixed_up_to: row.fixed_up_to,
   deadline: isoTime(Date.parse(row.last_at) + DAY_MILLISECONDS),
-  shown_until: isoTime(endsAt(row)),
+  shown_until: isoTime(computeLostWorkEnd(row)),
 });
 
 /** A row that version 0.6 has begun has not counted its first warnings, so its count is unknown. */
@@ -70,7 +75,7 @@ function computeRecordedFrom(row: LostWork): string | undefined {
 export const hasRecentLoss = ({ lostWork, now }: LostWorkFacts): boolean =>
   lostWork.some(
     (row) =>
-      isOpen(row, now) &&
+      isLostWorkOpen(row, now) &&
       [row.last_at, row.first_saved_at].some(
         (at) => at && now - Date.parse(at) < QUIET_MILLISECONDS,
       ),
