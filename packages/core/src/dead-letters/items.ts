@@ -8,7 +8,7 @@ import type { JobResultColumns } from "../ops/columns.ts";
 import { outcomeWrites } from "../ops/job-results.ts";
 import { kinds, type OpsRow } from "../ops/kinds.ts";
 import { toOpsItem } from "../ops/store.ts";
-import { readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
+import { parseErrorFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
 import {
   bodyTtl,
   type DeadLetterKind,
@@ -233,7 +233,7 @@ export function counterWrites(
 
 /** The counter outlives this row. So it keeps only those texts of the row that the whole group has. */
 function buildCounterError(row: DeadLetterRow): Pick<GroupCounter, "error" | "error_facts"> {
-  const facts = readFacts(row, row.detail);
+  const facts = parseErrorFacts(row, row.detail);
   const error = placeOfError(row.reason, facts) ?? row.error;
   const ifShared = (text: string | undefined) => (text && error?.includes(text) ? text : undefined);
   const shared = {

@@ -13,7 +13,7 @@ import { type QueueRecord, receiveCount } from "../messages/message.ts";
 import type { SendOutcome } from "../messages/queue.ts";
 import { type LazySqs, loadSqs } from "../retrying/client.ts";
 import { isDenied } from "../upgrades/old-role.ts";
-import { readFacts } from "../upgrades/stored-errors.ts";
+import { parseErrorFacts } from "../upgrades/stored-errors.ts";
 import { saveCopyIds } from "./copy-ids.ts";
 import {
   computeFollowUpHash,
@@ -221,7 +221,7 @@ function toEarlierRefusal(row: DeadLetterRow, event: EventInMessage): EarlierRef
     return computeFollowUpHash(event) && stopsCopies(row) ? "settled" : undefined;
   if (row.status === "resolved") return "settled";
   const reason = deadLetterReasons.find((knownReason) => knownReason === row.reason);
-  const facts = readFacts(row, row.detail);
+  const facts = parseErrorFacts(row, row.detail);
   return reason && { reason, detail: row.detail ?? "", facts, committedStamp: row.committed_stamp };
 }
 

@@ -5,7 +5,7 @@ import { isoTime, type TimeLeft } from "../base/time.ts";
 import { findEventIdWarning } from "../definition/event-id.ts";
 import type { QueueMessage } from "../messages/attributes.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
-import { OLD_CRASHED, readFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
+import { OLD_CRASHED, parseErrorFacts, toStoredFacts } from "../upgrades/stored-errors.ts";
 import { packMessage, searchColumns } from "./items.ts";
 import {
   closed,
@@ -184,7 +184,7 @@ function toFailureColumns(failure: FailedMessage) {
   const detail = failure.detail && printable(failure.detail, 2_000);
   const error = detail && normalizeError(reason, detail);
   const error_facts = toStoredFacts(failure.facts, detail);
-  const facts = readFacts({ reason, error_facts }, detail);
+  const facts = parseErrorFacts({ reason, error_facts }, detail);
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   // The dashboard's card for a group names the sender, so all rows of a group must have the same
   // one.

@@ -10,7 +10,7 @@ import type { Contention, Reason } from "../dynamodb/transaction.ts";
 import { type Receipt, readReceipt } from "../inbox/receipt.ts";
 import { type InboxRow, readRow } from "../inbox/row.ts";
 import type { StoredContent } from "../messages/fingerprint.ts";
-import { appliedWithoutReceipt } from "../upgrades/without-receipt.ts";
+import { checkAppliedWithoutReceipt } from "../upgrades/without-receipt.ts";
 import type { FailedCondition, FinalVerdict, Refused } from "./outcome.ts";
 import type { IdentifiedEvent, PreparedEvent } from "./prepared-event.ts";
 
@@ -154,7 +154,7 @@ function classifyFailedConditions(
   failed: readonly FailedCondition[],
 ): Verdict {
   const { eventId, receipt } = event;
-  const warning = appliedWithoutReceipt(eventId, failed);
+  const warning = checkAppliedWithoutReceipt(eventId, failed);
   if (warning !== undefined) return { kind: "already-applied", warning };
 
   const missing = failed.find(({ stored }) => stored === undefined);

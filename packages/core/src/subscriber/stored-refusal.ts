@@ -6,7 +6,7 @@ import type { Write } from "../definition/write.ts";
 import { computeRowId } from "../dynamodb/row-id.ts";
 import { sha256Hex } from "../messages/fingerprint.ts";
 import type { FailedCondition } from "../recording/outcome.ts";
-import { missingWriteOfOldText, reasonOfOldText } from "../upgrades/stored-refusals.ts";
+import { findOldMissingWrite, parseOldRefusalReason } from "../upgrades/stored-refusals.ts";
 import type { FinalRefusal } from "./step-errors.ts";
 
 /** A final error of `once`. The claim has a list of them, as JSON. */
@@ -110,7 +110,7 @@ export function withMissingRow(
   refusal: StoredRefusal,
   writesOfCall: () => readonly Write[],
 ): StoredRefusal {
-  const write = refusal.missing ? undefined : missingWriteOfOldText(refusal.message, writesOfCall);
+  const write = refusal.missing ? undefined : findOldMissingWrite(refusal.message, writesOfCall);
   return write ? { ...refusal, missing: [toMissingRow(write)] } : refusal;
 }
 
@@ -173,7 +173,9 @@ export function rebuildRefusalError(refusal: StoredRefusal, cause: unknown): Fin
   const options = errorCause === undefined ? {} : { cause: errorCause };
   if (isGiveUp) return new GiveUp(message, options);
   const reason =
-    refusal.reason ?? getRefusalReason(cause) ?? reasonOfOldText(message, refusal.cause?.code);
+    refusal.reason ??
+    getRefusalReason(cause) ??
+    parseOldRefusalReason(message, refusal.cause?.code);
   const error = new WriteRefused(message, { ...options, reason });
   // Only a failed condition of DynamoDB has this list, and Todoke has written its text.
   return refusal.missing ? markAsOwnError(error) : error;

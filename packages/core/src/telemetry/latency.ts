@@ -1,4 +1,4 @@
-import { coarseBucket } from "../upgrades/coarse-latency.ts";
+import { parseCoarseBucket } from "../upgrades/coarse-latency.ts";
 
 // Latencies are counted in histograms, because counts of many processes and minutes can be added
 // and percentiles cannot. A bucket is a column of a counter row, such as `q17`.
@@ -36,7 +36,7 @@ export function histogramOf(start: LatencyStart, columns: ReadonlyMap<string, nu
     if (name[0] === PREFIXES[start]) {
       return { lower: lowerBound(index), upper: lowerBound(index + 1), count };
     }
-    const coarse = start === "recorded" && coarseBucket(name);
+    const coarse = start === "recorded" && parseCoarseBucket(name);
     return coarse ? { ...coarse, count } : [];
   });
 }

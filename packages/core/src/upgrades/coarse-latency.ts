@@ -7,7 +7,7 @@ const COARSE_BOUNDS = [
 ];
 
 /** @returns the bounds in milliseconds, if this column of a counter row is such a bucket */
-export function coarseBucket(column: string): { lower: number; upper: number } | undefined {
+export function parseCoarseBucket(column: string): { lower: number; upper: number } | undefined {
   const index = Number(column.slice(1));
   const lower = COARSE_BOUNDS[index];
   if (column[0] !== "l" || lower === undefined) return undefined;

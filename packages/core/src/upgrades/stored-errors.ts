@@ -18,7 +18,7 @@ export const toStoredFacts = (
   facts && text ? { ...facts, text_hash: hashErrorText(text) } : undefined;
 
 /** The facts of a row's error, whichever version has written it. */
-export function readFacts(
+export function parseErrorFacts(
   row: { readonly reason: string; readonly error_facts?: StoredFacts | undefined },
   text: string | undefined,
 ): ErrorFacts {

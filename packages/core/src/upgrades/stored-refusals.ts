@@ -9,7 +9,7 @@ const MISSING_IN_PRISMA = ["P2025", "RUNTIME.NO_ROWS", "ORM.RELATION_ROW_MISSING
  * @param code the code of the refusal's cause
  * @returns undefined for a rule in the app's own SQL function
  */
-export function reasonOfOldText(message: string, code = ""): string | undefined {
+export function parseOldRefusalReason(message: string, code = ""): string | undefined {
   if (MISSING_ROW.test(message) || message.startsWith("Postgres 23503: ")) return "row_missing";
   if (message === "Error: no result" || MISSING_IN_PRISMA.includes(code)) return "row_missing";
   if (/^(The row of \S+ that this event would |Postgres 23505: )/.test(message))
@@ -23,7 +23,7 @@ export function reasonOfOldText(message: string, code = ""): string | undefined 
  *
  * @param writesOfCall the writes that the refused call has in this attempt
  */
-export function missingWriteOfOldText(
+export function findOldMissingWrite(
   message: string,
   writesOfCall: () => readonly Write[],
 ): Write | undefined {

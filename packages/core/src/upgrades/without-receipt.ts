@@ -11,7 +11,7 @@ import type { Item } from "../dynamodb/attribute-value.ts";
  * @returns a warning if the event counts as applied, because a row that the app has imported looks
  * the same
  */
-export function appliedWithoutReceipt(
+export function checkAppliedWithoutReceipt(
   eventId: string,
   failed: readonly { readonly write: Write; readonly stored: Item | undefined }[],
 ): Warning | undefined {

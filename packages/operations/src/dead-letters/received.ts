@@ -30,7 +30,7 @@ import {
 import { toRetryRow } from "@todoke/core/retrying/rows";
 import { readNotification } from "@todoke/core/subscriber/subscriber";
 import { isLabelWithoutRow } from "@todoke/core/upgrades/queued-dead-letters";
-import { readFacts } from "@todoke/core/upgrades/stored-errors";
+import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import type { Subscription } from "../base/subscriptions.ts";
@@ -293,7 +293,7 @@ async function readLastAttempts(
     const stored = lastErrors[index];
     if (stored === undefined) continue;
     const { error = attempts.get(message)?.error, error_facts, queue_arn } = stored;
-    const facts = readFacts({ reason: "handler_failed", error_facts }, error);
+    const facts = parseErrorFacts({ reason: "handler_failed", error_facts }, error);
     attempts.set(message, { row, queueArn: queueArn ?? queue_arn, error, facts });
   }
   return attempts;

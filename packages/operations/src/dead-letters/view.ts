@@ -7,7 +7,7 @@ import { bodyTtl, type DeadLetterRow, isGuess } from "@todoke/core/dead-letters/
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import { listDeploys } from "@todoke/core/ops/deploys";
-import { readFacts } from "@todoke/core/upgrades/stored-errors";
+import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import { deployBefore } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
@@ -78,7 +78,7 @@ export async function toDeadLetters(
       id_from_body: row.event_id_guessed,
       event_id_guessed: isGuess(row) || undefined,
       detail: row.detail,
-      ...toErrorFields(readFacts(row, row.detail)),
+      ...toErrorFields(parseErrorFacts(row, row.detail)),
       corrected: row.corrected !== undefined,
       body_expires_at: ttl === undefined || row.erased_at ? undefined : isoTime(ttl * 1_000),
       erased_at: row.erased_at,

@@ -1,6 +1,6 @@
 import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { Stored } from "@todoke/core/ops/table";
-import { readFacts } from "@todoke/core/upgrades/stored-errors";
+import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import type { Reader } from "./readers.ts";
@@ -24,7 +24,7 @@ export function toRetryingEvent(row: Stored<RetryColumns>, reader: Reader): c.Re
     deadline,
     holds_group: holdsGroup(row),
     error,
-    ...toErrorFields(readFacts(row, error)),
+    ...toErrorFields(parseErrorFacts(row, error)),
     waits_for,
     message_group_id,
   };

@@ -1,7 +1,7 @@
 // Sorts the retrying events for the overview's rules: into failures, waits (the event waits on
 // purpose) and pauses (the handler threw `RetryAfter`).
 import { hasAskedForPause, isWait } from "@todoke/core/retrying/rows";
-import { readFacts } from "@todoke/core/upgrades/stored-errors";
+import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import {
   type EarlierAttempt,
   type ErrorFields,
@@ -69,7 +69,7 @@ export function failingOf(failures: readonly FailedRetry[]): Failing {
     since: first.failing_since,
     failed_at: lastTried(failures).last_at,
     error: example.error ?? example.reason,
-    ...toErrorFields(readFacts(example, example.error)),
+    ...toErrorFields(parseErrorFacts(example, example.error)),
     ...(errors.length === 0 && { paused_until: lastDue.next_at }),
   };
 }
@@ -81,7 +81,7 @@ export function failingOf(failures: readonly FailedRetry[]): Failing {
 export function findEarlierAttempt(rows: readonly RetryRow[]): EarlierAttempt {
   const findRowWithFact = (name: keyof EarlierAttempt) =>
     // `readFacts` hashes the text, and a list can have thousands of rows.
-    rows.find((row) => row.error_facts?.[name] && readFacts(row, row.error)[name]);
+    rows.find((row) => row.error_facts?.[name] && parseErrorFacts(row, row.error)[name]);
   return toEarlierAttempt(
     (findRowWithFact("stored_refusal") ?? findRowWithFact("stored_result"))?.error_facts,
   );
