@@ -25,7 +25,7 @@ import { receiveCount } from "../messages/message.ts";
 import { parseTrace } from "../messages/trace.ts";
 import { createRetry, type NotRecorded, toRefused } from "../recording/outcome.ts";
 import { type SqlWrite, splitWrites } from "../recording/sql.ts";
-import { copyOf } from "../values/copy.ts";
+import { copyValue } from "../values/copy.ts";
 import { getChainDepth } from "./chain.ts";
 import type { Decided, Decision, RefusedEvent, Unloaded } from "./content.ts";
 import {
@@ -234,14 +234,14 @@ function runNotifyAndWrite(
   };
 
   run.step = "notify()";
-  const content = notify(withLoaded(copyOf(loaded?.value)));
+  const content = notify(withLoaded(copyValue(loaded?.value)));
   assertNotReturned(content);
   const notified = toNotification(content);
   if (notified.kind === "refused") return notified;
   const dependsOnRows = notifyAfter !== undefined || hasUsedLoaded;
 
   run.step = "write()";
-  const loadedOfWrite = copyOf(loaded?.value);
+  const loadedOfWrite = copyValue(loaded?.value);
   const unused = new Set<SqlWrite>();
   const { business, sqlWrite } = watchTransactions(unused, () =>
     splitWrites(write(withLoaded(loadedOfWrite), warn)),
@@ -253,7 +253,7 @@ function runNotifyAndWrite(
   const notifyAfterSql = (result: unknown) => {
     if (!isDeepStrictEqual(loadedOfWrite, loaded?.value)) warn({ code: "loaded_changed" });
     if (notifyAfter === undefined) return notified;
-    return toNotification(notifyAfter(result, withLoaded(copyOf(loaded?.value))));
+    return toNotification(notifyAfter(result, withLoaded(copyValue(loaded?.value))));
   };
   return {
     kind: "built",

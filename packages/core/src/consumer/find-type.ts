@@ -8,7 +8,7 @@ import {
   type UnwrappedEvent,
 } from "../messages/message.ts";
 import { describeUnreadableWebhook } from "../messages/unreadable-webhook.ts";
-import { kindOf } from "../values/plain-data.ts";
+import { classifyValue } from "../values/plain-data.ts";
 import type { EventContent } from "./content.ts";
 import { type Run, refuseEvent } from "./definition-run.ts";
 import { ignoreByWildcard, isIgnoredOnlyByWildcard } from "./wildcard.ts";
@@ -119,7 +119,7 @@ function describeUnknownType(
   registry: Registry,
 ): string {
   const registered = `Registered types: ${registry.types.join(", ") || "none"}`;
-  if (kindOf(type) === "promise")
+  if (classifyValue(type) === "promise")
     return "typeOf() or overrideType() is asynchronous. Make it synchronous";
   if (typeof type !== "string") {
     const cause = registry.typeOf ? "typeOf() returned none" : "the consumer has no typeOf()";

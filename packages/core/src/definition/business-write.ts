@@ -5,7 +5,7 @@ import { isJsonObject } from "../base/json.ts";
 import { asObject } from "../base/object.ts";
 import { markAsOwnError } from "../base/quoting.ts";
 import { noteTransactionUsed } from "../hooks/unused-transactions.ts";
-import { kindOf } from "../values/plain-data.ts";
+import { classifyValue } from "../values/plain-data.ts";
 
 /**
  * A business write, as an ElectroDB entity makes it: `create`, `update`, `patch`, `upsert`,
@@ -148,14 +148,14 @@ function toSingleWrite(name: string, input: WriteInput, second: unknown): Busine
 export function toBusinessWrites(inputs: readonly WriteInput[]): readonly BusinessWrite[] {
   if (Array.isArray(inputs)) return inputs.flat().map(toBusinessWrite);
   throw new DefinitionFault(
-    kindOf(inputs) === "promise"
+    classifyValue(inputs) === "promise"
       ? "The writes are a promise. The function that builds them must not be async"
       : "The writes are not an array. Put a single write in brackets",
   );
 }
 
 function toBusinessWrite(input: WriteInput): BusinessWrite {
-  if (kindOf(input) === "promise") {
+  if (classifyValue(input) === "promise") {
     throw new DefinitionFault(
       "A write is a promise. It may have changed rows outside the transaction. Remove go(), send() or async",
     );

@@ -12,7 +12,7 @@ import type { Warn } from "../diagnostics/warnings.ts";
 import type { Decode } from "../messages/decode.ts";
 import type { Message, Split } from "../messages/message.ts";
 import { withUnlistedSns } from "../messages/sns.ts";
-import { copyOf } from "../values/copy.ts";
+import { copyValue } from "../values/copy.ts";
 import { type BusinessWrite, toBusinessWrites, type WriteInput } from "./business-write.ts";
 import type { NotificationContent } from "./notification.ts";
 import type { EventContext, EventOptions, LoadContext, WithAttempt } from "./options.ts";
@@ -191,22 +191,25 @@ export function defineEvent<
         identity: () => (identity ? identity(payload, withUnlistedSns(message)) : payload),
         // Copies, so that no function sees changes that another one, or an earlier run, has made.
         load:
-          load && ((context) => load(copyOf(value), { ...context, attempt: context.attempt ?? 1 })),
+          load &&
+          ((context) => load(copyValue(value), { ...context, attempt: context.attempt ?? 1 })),
         notify(context) {
           assertNotifyIsIntended(definition, unknownKeys);
           // See `ReadPayload.notify` for the missing null.
-          return (notify ? notify(copyOf(value), context as never) : null) as NotificationContent;
+          return (
+            notify ? notify(copyValue(value), context as never) : null
+          ) as NotificationContent;
         },
         notifyAfter:
           notifyAfter &&
           ((returned, context) =>
             notifyAfter(
               returned as never,
-              copyOf(value),
+              copyValue(value),
               context as never,
             ) as NotificationContent | null),
         write(context, warn) {
-          const input = load || notifyAfter ? copyOf(value) : value;
+          const input = load || notifyAfter ? copyValue(value) : value;
           if (misspelledWrite) warn?.({ code: "write_misspelled", key: misspelledWrite });
           const writes = write ? write(input, context as never) : [];
           if (writes === undefined) warn?.({ code: "write_returned_nothing" });

@@ -2,7 +2,7 @@ import { type Json, stringifyJson } from "../base/json.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import { waitOneMillisecond } from "../hooks/pause.ts";
 import type { Reading } from "../messages/message.ts";
-import { kindOf, opaqueName, partialLoss } from "../values/plain-data.ts";
+import { classifyValue, describeOpaqueValue, findPartialLoss } from "../values/plain-data.ts";
 import type { EventType, Registry } from "./event.ts";
 import { findEventIdWarning } from "./event-id.ts";
 
@@ -34,7 +34,7 @@ function findUncomparedKind(identity: Json | undefined): string | undefined {
   const values = typeof identity === "object" ? Object.values(identity) : [];
   if (values.length > 0 && values.every((value) => value === undefined))
     return "only missing fields";
-  return findInIdentity(identity, opaqueName);
+  return findInIdentity(identity, describeOpaqueValue);
 }
 
 /**
@@ -43,7 +43,9 @@ function findUncomparedKind(identity: Json | undefined): string | undefined {
  */
 function findPartlyCompared(identity: Json | undefined): Warning | undefined {
   return findInIdentity(identity, (part) =>
-    kindOf(part) === "bytes" ? undefined : partialLoss(part, "A value that identity() returned"),
+    classifyValue(part) === "bytes"
+      ? undefined
+      : findPartialLoss(part, "A value that identity() returned"),
   );
 }
 

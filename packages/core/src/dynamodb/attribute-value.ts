@@ -9,7 +9,12 @@ import { markAsOwnError } from "../base/quoting.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { redactKey } from "../diagnostics/payload-values.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
-import { checkOwnFields, classOf, isReadAsBigint, kindOf } from "../values/plain-data.ts";
+import {
+  checkOwnFields,
+  classifyValue,
+  getClassName,
+  isReadAsBigint,
+} from "../values/plain-data.ts";
 
 export type Item = Record<string, AttributeValue>;
 
@@ -66,17 +71,17 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
     return { M: toItem(Object.fromEntries(value), place, warn, depth + 1) };
   }
   if (isElectroSet(value)) return toSet(value.values, place, warn);
-  if (kindOf(value) === "date") {
+  if (classifyValue(value) === "date") {
     throw faultAt(place, `is a Date; store toISOString() or getTime()`);
   }
   // Such as a Decimal, which has its constructor as a field.
   if (
-    kindOf(value) === "instance" &&
+    classifyValue(value) === "instance" &&
     Object.values(asObject(value)).some((field) => typeof field === "function")
   ) {
     throw faultAt(
       place,
-      `is an instance of ${classOf(value)}, which DynamoDB does not store. Convert it to a plain object, a number or a text`,
+      `is an instance of ${getClassName(value)}, which DynamoDB does not store. Convert it to a plain object, a number or a text`,
     );
   }
   if (typeof value === "object") return { M: toItem(value, place, warn, depth + 1) };

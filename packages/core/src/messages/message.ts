@@ -23,7 +23,7 @@ import { shareValues } from "../diagnostics/payload-values.ts";
 import { definitionErrorText } from "../diagnostics/redact.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
 import { toJsonText } from "../values/json-text.ts";
-import { kindOf } from "../values/plain-data.ts";
+import { classifyValue } from "../values/plain-data.ts";
 import { GZIP_BASE64, plainBody, producersAttributes, type QueueAttribute } from "./attributes.ts";
 import { CAUSED_BY_ATTRIBUTE, findFollowUpPlace } from "./caused-by.ts";
 import { type Decode, decodeBody } from "./decode.ts";
@@ -357,7 +357,7 @@ function splitEvent(event: UnwrappedEvent, { split, warn }: Readers): Unwrapped 
   const { attributes, sns } = message;
   try {
     const elements = split?.(payload, message);
-    if (kindOf(elements) === "promise") {
+    if (classifyValue(elements) === "promise") {
       return refuse("definition_failed", "split() is asynchronous. Make it synchronous");
     }
     if (!Array.isArray(elements)) return { kind: "events", events: [event], others: [] };

@@ -22,7 +22,7 @@ import { MAX_ATTRIBUTES, messageBytes, type QueueMessage } from "../messages/att
 import { fingerprint, sha256Hex, withoutTracing } from "../messages/fingerprint.ts";
 import { unwrap } from "../messages/message.ts";
 import { toJsonText } from "../values/json-text.ts";
-import { isReadAsBigint, partialLoss } from "../values/plain-data.ts";
+import { findPartialLoss, isReadAsBigint } from "../values/plain-data.ts";
 
 /** One value for all payloads of a call, or a function that returns it for each. */
 type PerPayload<Payload, Value> = Value | ((payload: Payload) => Value);
@@ -283,7 +283,7 @@ function toMessage(
     throw markAsOwnError(new SendRefused("The envelope must be an object without type and data"));
   }
   for (const [name, value] of Object.entries({ envelope, attributes })) {
-    const loss = partialLoss(value, `The option ${name} of send()`);
+    const loss = findPartialLoss(value, `The option ${name} of send()`);
     if (loss !== undefined) warn?.(loss);
   }
   const head = toJsonText({ ...cloudEvents, ...envelope, type }, "the envelope", warn);

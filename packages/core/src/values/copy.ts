@@ -1,5 +1,5 @@
 import { types } from "node:util";
-import { kindOf, usesPrivateFields } from "./plain-data.ts";
+import { classifyValue, usesPrivateFields } from "./plain-data.ts";
 
 /**
  * Copies a value, so that one function of the app does not see what another one changes in it.
@@ -8,7 +8,7 @@ import { kindOf, usesPrivateFields } from "./plain-data.ts";
  * must not become a date in UTC. What cannot be copied without loss is shared: an instance of any other
  * class, and a subclass with private fields.
  */
-export function copyOf<Value>(value: Value): Value {
+export function copyValue<Value>(value: Value): Value {
   // A copy has the class and the fields of its original.
   return copy(value, new Map()) as Value;
 }
@@ -48,13 +48,13 @@ function copy(value: unknown, copies: Map<object, object>): unknown {
     if (key === "length" && Array.isArray(value)) continue;
     Object.defineProperty(target, key, copyField(value, key, copyPart));
   }
-  if (kindOf(value) === "object") return target;
+  if (classifyValue(value) === "object") return target;
   return Object.setPrototypeOf(target, Object.getPrototypeOf(value));
 }
 
 /** @returns undefined if the value must be shared. Bytes have no parts, so their copy is complete. */
 function createEmptyCopy(value: object): object | undefined {
-  const kind = kindOf(value);
+  const kind = classifyValue(value);
   if (kind === "object") return {};
   if (kind === "instance" || kind === "promise" || hasPrivateFields(value)) return undefined;
   if (Array.isArray(value)) return new Array(value.length);

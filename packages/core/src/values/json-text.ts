@@ -4,7 +4,7 @@ import { type JsonEntry, stringifyJson } from "../base/json.ts";
 import { printable } from "../base/text.ts";
 import { redactKey } from "../diagnostics/payload-values.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
-import { checkOwnFields, kindOf } from "./plain-data.ts";
+import { checkOwnFields, classifyValue } from "./plain-data.ts";
 
 /** The warning about a value, without the value's place. */
 type Change = WithoutPlace<Warning>;
@@ -31,7 +31,7 @@ export const toJsonText = (
     const change = findChange(entry) ?? readersChange?.(entry);
     if (change !== undefined) warn?.({ ...change, place: describePlace(entry, name) });
     // JSON writes `new Number(1)` as 1.
-    if (kindOf(entry.value) === "primitive" || types.isBoxedPrimitive(entry.value)) return;
+    if (classifyValue(entry.value) === "primitive" || types.isBoxedPrimitive(entry.value)) return;
     checkOwnFields(entry.value, describePlace(entry, name), warn);
   });
 
@@ -50,10 +50,10 @@ const findChange: ChangeOf = ({ value, original, isElement }) => {
   if (value === undefined && isElement) return { code: "undefined_as_null" };
   if (typeof value === "number" && !Number.isFinite(value))
     return { code: "invalid_as_null", what: String(value) };
-  if (value === null && kindOf(original) === "date")
+  if (value === null && classifyValue(original) === "date")
     return { code: "invalid_as_null", what: "Invalid Date" };
   // A Buffer's toJSON() returns a plain object, which checkOwnFields() accepts.
-  if (kindOf(original) === "bytes" && kindOf(value) === "object")
+  if (classifyValue(original) === "bytes" && classifyValue(value) === "object")
     return { code: "bytes_as_object" };
   return undefined;
 };

@@ -14,7 +14,7 @@ import { Attempt } from "../subscriber/attempt.ts";
 import type { NotificationClaim } from "../subscriber/claim.ts";
 import { createRemember } from "../subscriber/remember.ts";
 import { readNotification } from "../subscriber/subscriber.ts";
-import { copyOf } from "./copy.ts";
+import { copyValue } from "./copy.ts";
 
 class Parcel {
   readonly grams: readonly number[];
@@ -186,7 +186,7 @@ const boundaries: [name: string, Cross, Forms][] = [
     },
     { hasDateTexts: true },
   ],
-  ["a copy between functions", copyOf, {}],
+  ["a copy between functions", copyValue, {}],
 ];
 
 describe.each(boundaries)("%s", (_, cross, forms) => {
@@ -256,7 +256,7 @@ test("a change of a copy does not reach the original", () => {
     byName: new Map([["a", [1]]]),
   });
   const original = make();
-  const copy = copyOf(original);
+  const copy = copyValue(original);
   copy.at.setTime(5);
   copy.at.offsetHours = 0;
   copy.bytes.fill(0);
@@ -268,14 +268,14 @@ test("a change of a copy does not reach the original", () => {
 test("a circular value is copied", () => {
   const tree = { children: Array.of<object>() };
   tree.children.push({ parent: tree });
-  const copy = copyOf(tree);
+  const copy = copyValue(tree);
   expect(copy).not.toBe(tree);
   expect(Object(copy.children[0]).parent).toBe(copy);
 });
 
 test("an object that appears twice gets two copies", () => {
   const empty = { litres: 0 };
-  const copy = copyOf({ from: empty, to: empty });
+  const copy = copyValue({ from: empty, to: empty });
   copy.from.litres -= 5;
   copy.to.litres += 5;
   expect(copy).toEqual({ from: { litres: -5 }, to: { litres: 5 } });

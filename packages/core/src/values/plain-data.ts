@@ -15,7 +15,7 @@ export type Kind =
   "primitive" | "array" | "object" | "date" | "bytes" | "set" | "map" | "promise" | "instance";
 
 /** Reads no field of a proxy. `message.body` can be a proxy that records each read in the digest. */
-export function kindOf(value: unknown): Kind {
+export function classifyValue(value: unknown): Kind {
   if (typeof value !== "object" || value === null) return "primitive";
   if (Array.isArray(value)) return "array";
   if (!types.isProxy(value) && "then" in value && typeof value.then === "function")
@@ -54,18 +54,22 @@ export class ContentLost extends DefinitionFault {
  * @throws ContentLost if nothing of it would be left
  */
 export function checkOwnFields(value: unknown, place: string, warn?: Warn): void {
-  const description = opaqueName(value);
+  const description = describeOpaqueValue(value);
   if (description !== undefined)
-    throw new ContentLost(place, description, kindOf(value) === "promise" ? AWAIT_IT : undefined);
-  const loss = warn && partialLoss(value, place);
+    throw new ContentLost(
+      place,
+      description,
+      classifyValue(value) === "promise" ? AWAIT_IT : undefined,
+    );
+  const loss = warn && findPartialLoss(value, place);
   if (loss) warn(loss);
 }
 
 const AWAIT_IT = "Await it. Where await is not allowed, as in write() and notify(), remove async";
 
 /** @returns e.g. `a Set`, if the value keeps all of its content outside its own fields */
-export function opaqueName(value: unknown): string | undefined {
-  const kind = kindOf(value);
+export function describeOpaqueValue(value: unknown): string | undefined {
+  const kind = classifyValue(value);
   if (kind === "primitive" || kind === "array" || kind === "object") return undefined;
   if (kind === "promise") return "a promise";
   if (kind === "set") return "a Set";
@@ -79,18 +83,18 @@ export function opaqueName(value: unknown): string | undefined {
 }
 
 /** @returns a warning if the value loses a part when only its own fields are kept */
-export function partialLoss(value: unknown, place: string): Warning | undefined {
-  const kind = kindOf(value);
+export function findPartialLoss(value: unknown, place: string): Warning | undefined {
+  const kind = classifyValue(value);
   if (kind === "primitive") return undefined;
   if (Array.isArray(value))
     return hasNamedField(value) ? { code: "array_with_fields", place } : undefined;
   if (kind === "bytes") return { code: "bytes_as_object", place };
-  if (kind !== "object") return { code: "class_instance", place, name: classOf(value) };
+  if (kind !== "object") return { code: "class_instance", place, name: getClassName(value) };
   const hidden = types.isProxy(value) ? undefined : findHiddenField(asObject(value));
   return hidden ? { code: "hidden_field", place, field: printable(hidden, 50) } : undefined;
 }
 
-export const classOf = (instance: unknown): string =>
+export const getClassName = (instance: unknown): string =>
   printable(String(Object.getPrototypeOf(instance).constructor?.name || "a class"), 50);
 
 /** Named fields follow the indexes. The keys of a proxy are not read: see {@link kindOf}. */
