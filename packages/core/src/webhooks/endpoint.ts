@@ -2,10 +2,10 @@
 // verifies requests.
 import { asObject } from "../base/object.ts";
 import {
+  findPastingFault,
   type KnownProvider,
   type KnownTokenProvider,
   type ProviderName,
-  pastingFault,
   providers,
   type TokenProvider,
   type TokenProviderName,
@@ -77,7 +77,7 @@ export function toEndpoint(
  * none. That is not an error, because an app may pass all its settings for Slack, with the bot's
  * token.
  */
-export function endpointOptionNames(options: Credentials | undefined): object {
+export function listEndpointOptionNames(options: Credentials | undefined): object {
   const hasBoth = options?.secret !== undefined && options.token !== undefined;
   return { secret: true, provider: true, ...(!hasBoth && { token: true }) };
 }
@@ -152,11 +152,11 @@ const listSecretSpellings = (secret: string): string[] =>
  *
  * @returns what to change, without any part of a secret or a token
  */
-export function secretAdvice(endpoint: Endpoint): string | undefined {
+export function findSecretAdvice(endpoint: Endpoint): string | undefined {
   const [noun, secrets] =
     endpoint.kind === "token" ? ["Token", endpoint.tokens] : ["Secret", endpoint.secrets];
   const faults = secrets.flatMap((secret, index) => {
-    const fault = (endpoint.known?.secretFault ?? pastingFault)(secret);
+    const fault = (endpoint.known?.secretFault ?? findPastingFault)(secret);
     const which =
       secrets.length === 1 ? `The ${noun.toLowerCase()}` : `${noun} ${index + 1} of the list`;
     return fault ? `${which} ${fault}` : [];

@@ -30,7 +30,7 @@ export interface RequestContent {
 }
 
 /** Finds the events of a request. It never throws, because some providers do not retry. */
-export function readRequest(endpoint: Endpoint, request: VerifiedRequest): RequestContent {
+export function parseWebhookRequest(endpoint: Endpoint, request: VerifiedRequest): RequestContent {
   const toUnreadable = (fault: string) => toDeadLetter(endpoint, request, fault);
   const { formField, formatAdvice = SEND_JSON } = endpoint.known ?? {};
   if (!isUtf8(request.body)) {

@@ -27,7 +27,7 @@ export function findSignature({ provider, known }: SignedEndpoint, headers: Head
     requestedNames.add(name);
     return headers.get(name) ?? "";
   };
-  const tidied: Header = (name) => tidy(asSent(name));
+  const tidied: Header = (name) => tidyHeaderValue(asSent(name));
   const readings: HeaderReading[] = [];
   let thrown: Found["thrown"];
   // Only a request whose signature header was rewritten is first read tidied. Others are first read
@@ -45,25 +45,27 @@ export function findSignature({ provider, known }: SignedEndpoint, headers: Head
   }
   const names =
     known?.signatureHeaders ?? [...requestedNames].filter((name) => !ORDINARY_HEADER.test(name));
-  const hasSignatureHeader = readings.length > 0 || hasAny(headers, names);
+  const hasSignatureHeader = readings.length > 0 || hasAnyHeader(headers, names);
   return { readings, hasSignatureHeader, thrown };
 }
 
 /** @returns the name of a known provider whose signature header is there */
-export const signingProvider = (headers: Headers): string | undefined =>
-  Object.entries(providers).find(([, provider]) => hasAny(headers, provider.signatureHeaders))?.[0];
-
-/** @returns the name of a known provider whose token header is there */
-export const tokenProvider = (headers: Headers): string | undefined =>
-  Object.entries(tokenProviders).find(([, provider]) =>
-    hasAny(headers, [provider.tokenHeader]),
+export const findSigningProvider = (headers: Headers): string | undefined =>
+  Object.entries(providers).find(([, provider]) =>
+    hasAnyHeader(headers, provider.signatureHeaders),
   )?.[0];
 
-export const hasAny = (headers: Headers, names: readonly string[]): boolean =>
+/** @returns the name of a known provider whose token header is there */
+export const findTokenProvider = (headers: Headers): string | undefined =>
+  Object.entries(tokenProviders).find(([, provider]) =>
+    hasAnyHeader(headers, [provider.tokenHeader]),
+  )?.[0];
+
+export const hasAnyHeader = (headers: Headers, names: readonly string[]): boolean =>
   names.some((name) => typeof headers.get(name) === "string");
 
 /** A proxy may put spaces around commas, or repeat a header: `a,b` then arrives as `a, b, a, b`. */
-export function tidy(value: string): string {
+export function tidyHeaderValue(value: string): string {
   const fields = value.split(",").flatMap((field) => field.trim() || []);
   const repeatsAfter = (count: number) =>
     fields.length % count === 0 && fields.every((field, at) => field === fields[at % count]);

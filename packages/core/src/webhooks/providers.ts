@@ -89,7 +89,7 @@ export interface KnownProvider extends WebhookProvider, KnownDetails {
 export interface KnownTokenProvider extends TokenProvider, KnownDetails {}
 
 /** Mistakes in copying a secret or a token. @see KnownDetails.secretFault */
-export function pastingFault(secret: string): string | undefined {
+export function findPastingFault(secret: string): string | undefined {
   if (secret !== secret.trim() || secret.endsWith("\\n")) {
     return "starts or ends with a space or a line break. Remove that";
   }
@@ -98,7 +98,7 @@ export function pastingFault(secret: string): string | undefined {
 
 /** A check for another credential, which the provider shows near the right one. */
 const createSecretCheck = (form: RegExp, fault: string) => (secret: string) =>
-  form.test(secret) ? fault : pastingFault(secret);
+  form.test(secret) ? fault : findPastingFault(secret);
 
 const splitFields = (header: string): string[] => header.split(/[\s,]+/);
 
@@ -114,7 +114,7 @@ const stripe: KnownProvider = {
   encoding: "hex",
   signatureHeaders: ["stripe-signature"],
   secretFault: (secret) =>
-    pastingFault(secret) ??
+    findPastingFault(secret) ??
     (secret.startsWith("whsec_")
       ? undefined
       : "is not a signing secret, which starts with whsec_. Pass that of the endpoint, and not an API key"),
@@ -241,7 +241,7 @@ const standard: KnownProvider = {
     // Decoding skips white space, and accepts base64url.
     if (/^((v1,)?whsec_[\w+/-]+|\s*[a-zA-Z\d+/]+)={0,2}\s*$/.test(secret)) return undefined;
     return (
-      pastingFault(secret) ??
+      findPastingFault(secret) ??
       "is not whsec_ followed by base64. Pass the signing secret in that form. If the provider signs with the secret's own text, as Polar may, pass btoa(secret)"
     );
   },

@@ -5,17 +5,17 @@ import type { Clock } from "../base/time.ts";
 import type { OutgoingEvent } from "../sending/outgoing-event.ts";
 import {
   type Endpoint,
+  findSecretAdvice,
   type SignedEndpoint,
-  secretAdvice,
   type TokenEndpoint,
 } from "./endpoint.ts";
-import { readRequest, type VerifiedRequest } from "./events.ts";
+import { parseWebhookRequest, type VerifiedRequest } from "./events.ts";
 import {
   findSignature,
+  findSigningProvider,
+  findTokenProvider,
   type HeaderReading,
-  hasAny,
-  signingProvider,
-  tokenProvider,
+  hasAnyHeader,
 } from "./headers.ts";
 import { providers } from "./providers.ts";
 import { hasRightSignature, hasRightTime } from "./signature.ts";
@@ -97,7 +97,7 @@ export async function receiveWebhook(
     return response;
   }
 
-  const { events, answer = "" } = readRequest(endpoint, result);
+  const { events, answer = "" } = parseWebhookRequest(endpoint, result);
   try {
     if (events.length > 0) await send(events);
   } catch (error) {
@@ -135,12 +135,12 @@ async function verifyToken(
   request: Request,
   endpoint: TokenEndpoint,
 ): Promise<VerifiedRequest | Refused> {
-  if (!hasAny(request.headers, [endpoint.provider.tokenHeader])) {
+  if (!hasAnyHeader(request.headers, [endpoint.provider.tokenHeader])) {
     return { refusal: detectWrongProvider(request) ?? { why: "no_token" } };
   }
   const header = checkToken(endpoint, request.headers);
   if (!header) {
-    const advice = secretAdvice(endpoint);
+    const advice = findSecretAdvice(endpoint);
     return { refusal: { why: "wrong_token", ...(advice && { advice }) } };
   }
   const body = await readBody(request);
@@ -163,7 +163,7 @@ const PASS_BYTES = "Pass its bytes unchanged. In Express, add this route before 
 function isFromProvider(endpoint: Endpoint, request: Request): boolean {
   const hasOwnHeader =
     endpoint.kind === "token"
-      ? hasAny(request.headers, [endpoint.provider.tokenHeader])
+      ? hasAnyHeader(request.headers, [endpoint.provider.tokenHeader])
       : findSignature(endpoint, request.headers).hasSignatureHeader;
   return hasOwnHeader || detectWrongProvider(request) !== undefined;
 }
@@ -188,12 +188,12 @@ const UNREADABLE_HEADER: NotAccepted = {
 
 /** For a request without this webhook's own header. @returns undefined if it has no known one either */
 function detectWrongProvider({ headers }: Request): NotAccepted | undefined {
-  const signer = signingProvider(headers);
+  const signer = findSigningProvider(headers);
   if (signer !== undefined) {
     const advice = `The request has the signature header of the provider "${signer}". Set the option provider to that, or give the sender the URL of its own route`;
     return { why: "wrong_provider", advice };
   }
-  const sender = tokenProvider(headers);
+  const sender = findTokenProvider(headers);
   if (sender === undefined) return undefined;
   const advice = `The request has the token header of the provider "${sender}", which this webhook does not accept. Check the URL and the settings at the sender, and the option provider`;
   return { why: "wrong_provider", advice };
@@ -205,7 +205,7 @@ function explainWrongSignature(
   { headers }: Request,
   body: Buffer,
 ): NotAccepted {
-  const secretAdviceText = secretAdvice(endpoint);
+  const secretAdviceText = findSecretAdvice(endpoint);
   if (secretAdviceText) return { why: "invalid_secret", advice: secretAdviceText };
 
   // Some of Polar's secrets look like whsec_ and base64, but must not be decoded.

@@ -7,7 +7,7 @@ import type { Signed, WebhookProvider } from "./providers.ts";
 const TOLERANCE_SECONDS = 300;
 
 /** Signs the bytes as they were sent. Decoding them first could make two bodies equal. */
-export const signatureOf = (
+export const computeWebhookSignature = (
   { algorithm = "sha256", encoding }: WebhookProvider<undefined>,
   key: Uint8Array,
   { prefix = "" }: Signed,
@@ -27,7 +27,7 @@ export function hasRightSignature(
     Buffer.from(provider.encoding === "hex" ? signature.toLowerCase() : signature),
   );
   return keys.some((key) => {
-    const expected = Buffer.from(signatureOf(provider, key, signed, body));
+    const expected = Buffer.from(computeWebhookSignature(provider, key, signed, body));
     // The length is no secret, and timingSafeEqual() throws if the two lengths differ.
     return received.some(
       (signature) => signature.length === expected.length && timingSafeEqual(signature, expected),

@@ -1,7 +1,7 @@
 // Authenticates a webhook request whose provider sends a fixed token in a header, not a signature.
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { TokenEndpoint } from "./endpoint.ts";
-import { tidy } from "./headers.ts";
+import { tidyHeaderValue } from "./headers.ts";
 import type { Header } from "./providers.ts";
 
 /**
@@ -16,7 +16,7 @@ export function checkToken(
 ): Header | undefined {
   const tokenHeader = provider.tokenHeader.toLowerCase();
   const asSent: Header = (name) => headers.get(name) ?? "";
-  const tidied: Header = (name) => tidy(asSent(name));
+  const tidied: Header = (name) => tidyHeaderValue(asSent(name));
   const validHeaders = [asSent, tidied].find((header) =>
     tokens.some((token) => isSame(header(tokenHeader), token)),
   );

@@ -4,7 +4,7 @@ import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import {
   type EndpointOptions,
-  endpointOptionNames,
+  listEndpointOptionNames,
   type TokenEndpointOptions,
   toEndpoint,
 } from "@todoke/core/webhooks/endpoint";
@@ -55,7 +55,7 @@ export function webhook<Use extends string = "call">(
   name: string,
   options: OrInCall<Use, WebhookOptions, WebhookOptions<undefined> | TokenWebhookOptions>,
 ): (request: Request) => Promise<Response> {
-  const knownNames = { ...endpointOptionNames(options), ...OPTIONS };
+  const knownNames = { ...listEndpointOptionNames(options), ...OPTIONS };
   // First, because a misspelled `secret` or `provider` is the cause of the error below.
   for (const warning of findUnknownOptions(
     { name: "webhook", callee: webhook },

@@ -5,12 +5,12 @@ import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { findUnknownOptions } from "@todoke/core/diagnostics/unknown-options";
 import {
   type EndpointOptions,
-  endpointOptionNames,
+  listEndpointOptionNames,
   type TokenEndpointOptions,
   toEndpoint,
 } from "@todoke/core/webhooks/endpoint";
 import type { ProviderName, TokenProviderName } from "@todoke/core/webhooks/providers";
-import { signatureOf } from "@todoke/core/webhooks/signature";
+import { computeWebhookSignature } from "@todoke/core/webhooks/signature";
 import type { WebhookOptions } from "@todoke/functions/webhook";
 import { collectWarnings } from "./test-warnings.ts";
 
@@ -105,7 +105,7 @@ export function signedRequest<Use extends string = "call">(
     SignedRequestOptions<undefined> | TokenRequestOptions
   >,
 ): Request {
-  const names = { ...endpointOptionNames(options), ...OPTIONS };
+  const names = { ...listEndpointOptionNames(options), ...OPTIONS };
   collectWarnings(
     findUnknownOptions({ name: "signedRequest", callee: signedRequest }, options, names),
   );
@@ -137,7 +137,7 @@ export function signedRequest<Use extends string = "call">(
   const { provider, keys } = endpoint;
   // What is signed before the body comes from the other headers.
   const signed = provider.signed((header) => unsigned.get(header) ?? "");
-  const signature = signatureOf(provider, keys[0], signed, body);
+  const signature = computeWebhookSignature(provider, keys[0], signed, body);
   return new Request(url, { method: "POST", headers: buildHeaders(signature), body });
 }
 
