@@ -16,7 +16,7 @@ import { judge } from "@todoke/operations/health/rules/judge";
 import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
-import { formatOf, messageOf } from "@todoke/sweeper/alerts/message";
+import { buildAlertMessage, createAlertFormat } from "@todoke/sweeper/alerts/message";
 import { createAlerts, factsAt, minuteAt, queueAt, runAt, waitAt } from "@todoke/testing/facts";
 import { describe, expect, test } from "vitest";
 
@@ -379,7 +379,7 @@ const factsOf = (change: Change, now = NOW): Facts => ({ ...factsAt(now), ...cha
 
 function pageOf(change: Change, language: "en" | "ja" = "en", memory: Memory = {}) {
   const { overview } = judge(factsOf(change), memory);
-  const format = formatOf({ name: "", language }, () => NOW);
+  const format = createAlertFormat({ name: "", language }, () => NOW);
   const cards = cardsOf(overview, format);
   const { verdict, why } = headingOf(overview, cards, format);
   return { overview, cards, heading: why ? `${verdict} ${why}` : verdict };
@@ -727,7 +727,7 @@ describe("on FIFO, an event holds back 20 messages", () => {
     const { overview, cards } = pageOf(where(holding(reason)));
     expect(cards[0]?.effect).toContain(`Event O-1 holds back the message group K-0815. ${counts}`);
     expect(cards[0]?.advice).not.toContain("other events continue");
-    const format = formatOf({ name: "" }, () => NOW);
+    const format = createAlertFormat({ name: "" }, () => NOW);
     const [card] = cardsOf(forRole(Overview, overview, "viewer"), format);
     expect(card?.effect).toContain(`1 message group is held back. ${counts}`);
   });
@@ -755,11 +755,11 @@ describe("on FIFO, an event holds back 20 messages", () => {
 
 test.each(examples)("the alert of %s has no line without content, and one start", (_, change) => {
   const alert = createAlerts();
-  const format = formatOf({ name: "" }, () => NOW);
+  const format = createAlertFormat({ name: "" }, () => NOW);
   const { overview } = pageOf(change);
   const causes = overview.causes.map((cause) => ({ ...cause, error: "Error" }));
   for (const one of [NOW, NOW].flatMap((now) => alert({ ...overview, causes }, now))) {
-    const { lines } = messageOf(one, { name: "" }, format);
+    const { lines } = buildAlertMessage(one, { name: "" }, format);
     expect(lines).not.toContain("Error");
     expect(lines.at(-1)).not.toContain("Since");
   }

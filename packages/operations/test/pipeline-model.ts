@@ -10,8 +10,8 @@ import type { Facts } from "@todoke/operations/health/facts";
 import { judge } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
-import { formatOf } from "@todoke/sweeper/alerts/message";
-import { unreadOf } from "@todoke/sweeper/alerts/read";
+import { createAlertFormat } from "@todoke/sweeper/alerts/message";
+import { findUnreadQueues } from "@todoke/sweeper/alerts/read";
 import { createAlerts, factsAt, minuteAt, queueAt } from "@todoke/testing/facts";
 
 const START = 1_800_000_000;
@@ -80,7 +80,7 @@ export function createModel(options: Options = {}) {
   let doneAt = 0;
   /** `oldestAt` is of the messages that do not wait on purpose. */
   const truth = { now: START, finishedAt: 0, oldestAt: Infinity };
-  const format = formatOf({ name: "" }, () => truth.now * 1_000);
+  const format = createAlertFormat({ name: "" }, () => truth.now * 1_000);
 
   function minute() {
     const at = iso(truth.now - (truth.now % 60));
@@ -265,7 +265,8 @@ export function createModel(options: Options = {}) {
       progress,
       causes: overview.causes,
       activity: activityOf(overview, format),
-      alerts: now % 60 === 0 ? alertsOf(overview, now * 1_000, undefined, unreadOf(facts)) : [],
+      alerts:
+        now % 60 === 0 ? alertsOf(overview, now * 1_000, undefined, findUnreadQueues(facts)) : [],
     };
   }
 

@@ -4,15 +4,15 @@ import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Card, cardsOf } from "@todoke/i18n/format/cards";
 import { Cause, Overview } from "@todoke/operations/contract/status";
-import { formatOf } from "@todoke/sweeper/alerts/message";
-import { subjectOf } from "@todoke/sweeper/alerts/subject";
+import { createAlertFormat } from "@todoke/sweeper/alerts/message";
+import { buildAlertSubject } from "@todoke/sweeper/alerts/subject";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import * as z from "zod";
 
 const root = join(import.meta.dirname, "../../..");
 const TIMES = ["2026-05-20T09:10:00.000Z", "2026-05-20T09:00:00.000Z"] as const;
-const format = formatOf({ name: "" }, () => Date.parse(TIMES[0]));
+const format = createAlertFormat({ name: "" }, () => Date.parse(TIMES[0]));
 
 const cardSource = globSync(join(root, "packages/i18n/src/format/cards/*.ts"))
   .map((file) => readFileSync(file, "utf8"))
@@ -65,7 +65,9 @@ function drawTitles(): Set<string> {
     );
   });
   // An alarm reports that alerts fail, and leads to the same table.
-  const reported = cards.filter((card) => subjectOf(card) || card.cause.code === "alerts_failing");
+  const reported = cards.filter(
+    (card) => buildAlertSubject(card) || card.cause.code === "alerts_failing",
+  );
   return new Set(reported.map(({ title }) => title));
 }
 

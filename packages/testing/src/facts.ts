@@ -10,7 +10,7 @@ import { forRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import type { QueueContent, QueueFacts } from "@todoke/operations/retrying/queue-facts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
-import { formatOf } from "@todoke/sweeper/alerts/message";
+import { createAlertFormat } from "@todoke/sweeper/alerts/message";
 import { type KnownCauses, planAlerts, type Seen, withSent } from "@todoke/sweeper/alerts/plan";
 
 const zeros = Object.fromEntries(counterNames.map((name) => [name, 0])) as c.Figures;
@@ -126,7 +126,7 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
 export function createAlerts(stored: KnownCauses = {}) {
   let knownCauses = stored;
   let time = 0;
-  const format = formatOf({ name: "" }, () => time);
+  const format = createAlertFormat({ name: "" }, () => time);
   return (
     fullOverview: c.Overview,
     now: number,

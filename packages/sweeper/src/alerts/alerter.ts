@@ -8,16 +8,16 @@ import type { OperationsContext } from "@todoke/operations/base/context";
 import type { Overview } from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
 import { describeMarked } from "@todoke/operations/health/rules/lost-work";
-import { type AlertMessage, formatOf, messageOf } from "./message.ts";
+import { type AlertMessage, buildAlertMessage, createAlertFormat } from "./message.ts";
 import {
   type KnownCauses,
+  listReportedGroups,
   type Plan,
   planAlerts,
   planWithoutOverview,
-  reportedGroups,
   withSent,
 } from "./plan.ts";
-import { readGroupStates, readTaskCauses, unreadOf } from "./read.ts";
+import { findUnreadQueues, readGroupStates, readTaskCauses } from "./read.ts";
 import type { AlertSettings } from "./settings.ts";
 
 /** @throws Error if the message may not have arrived. Its text holds no secret. */
@@ -53,7 +53,7 @@ export function createAlerter(
   context: OperationsContext,
 ) {
   const { clock } = context;
-  const format = formatOf(settings, clock);
+  const format = createAlertFormat(settings, clock);
   const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECONDS) });
   /**
    * The state that DynamoDB has refused to store. An outage of DynamoDB needs an alert too, and
@@ -94,11 +94,11 @@ export function createAlerter(
       return planWithoutOverview(knownProblems, cards, clock());
     }
     const { overview, facts } = reading;
-    const groups = await readGroupStates(reportedGroups(knownProblems), reading, context);
+    const groups = await readGroupStates(listReportedGroups(knownProblems), reading, context);
     // An alert leaves the AWS account, and an event id can hold personal data.
     const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
     const cards = cardsOf({ ...overview, causes }, format);
-    const unread = unreadOf(facts, context.queues.deadLettersSupplied);
+    const unread = findUnreadQueues(facts, context.queues.deadLettersSupplied);
     const marked = describeMarked(facts);
     return planAlerts(knownProblems, { overview, cards, ...groups, unread, marked, now: clock() });
   }
@@ -120,7 +120,7 @@ export function createAlerter(
     let error: string | undefined;
     for (const alert of alerts.slice(0, ALERTS_PER_RUN)) {
       if (timeLeft() < DELIVER_MILLISECONDS + 2 * TIMEOUT_MILLISECONDS) break;
-      const message = messageOf(alert, settings, format);
+      const message = buildAlertMessage(alert, settings, format);
       const link = settings.url && new URL(message.path, settings.url).href;
       error = await deliver(message, link).then(() => undefined, errorText);
       if (error !== undefined) break;

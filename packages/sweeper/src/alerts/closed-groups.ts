@@ -57,7 +57,7 @@ const ARRIVAL_MILLISECONDS = 2 * 60_000;
 const DELIVERY_MILLISECONDS = 15 * 60_000;
 
 /** @returns the time before which the group has no rows, if that is known */
-export const earliestPosition = ({ isReopened, since }: ClosedGroup): string | undefined =>
+export const findEarliestPosition = ({ isReopened, since }: ClosedGroup): string | undefined =>
   isReopened ? undefined : isoTime(since - MARGIN_MILLISECONDS);
 
 /**
@@ -72,7 +72,7 @@ export async function followClosedGroup(
   context: OperationsContext,
 ): Promise<Followed> {
   if (await hasMoved(group, counters, context)) return { isOpen: true, hasUnconfirmed: false };
-  const from = earliestPosition(group);
+  const from = findEarliestPosition(group);
   const filter = { kind: "undelivered", status: "resolved", group: group.id, from } as const;
   let { cursor, hasUnconfirmed = false } = group.followed ?? {};
   do {

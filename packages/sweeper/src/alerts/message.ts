@@ -5,9 +5,9 @@ import type { Clock } from "@todoke/core/base/time";
 import { createFormat, type Format } from "@todoke/i18n/format/format";
 import { words as en } from "@todoke/i18n/locales/en";
 import { words as ja } from "@todoke/i18n/locales/ja";
-import type { Alert, Known } from "./plan.ts";
+import type { Alert, KnownProblem } from "./plan.ts";
 import type { AlertSettings } from "./settings.ts";
-import { readSubject } from "./subject.ts";
+import { parseAlertSubject } from "./subject.ts";
 
 /** Plain text. It can hold names and reasons that users wrote. */
 export interface AlertMessage {
@@ -21,7 +21,7 @@ export interface AlertMessage {
 const chooseTimeZone = ({ language, timeZone }: AlertSettings): string =>
   timeZone ?? (language === "ja" ? "Asia/Tokyo" : "UTC");
 
-export function formatOf(settings: AlertSettings, now: Clock): Format {
+export function createAlertFormat(settings: AlertSettings, now: Clock): Format {
   const { language = "en" } = settings;
   return createFormat({
     t: () => ({ en, ja })[language],
@@ -37,7 +37,11 @@ const LINE_CHARACTERS = 500;
 const toOneLine = (text: string): string =>
   printable(text.replace(/[\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, " "), LINE_CHARACTERS).trim();
 
-export function messageOf(alert: Alert, settings: AlertSettings, format: Format): AlertMessage {
+export function buildAlertMessage(
+  alert: Alert,
+  settings: AlertSettings,
+  format: Format,
+): AlertMessage {
   const { state, alerts } = format.t().overview;
   const zone = alerts.zone(chooseTimeZone(settings));
   const toMessage = (sentence: string, lines: readonly (string | undefined)[], path: string) => ({
@@ -45,7 +49,7 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
     lines: lines.flatMap((line) => (line ? toOneLine(line) : [])),
     path,
   });
-  const describeStart = ({ since, isMissed }: Known) =>
+  const describeStart = ({ since, isMissed }: KnownProblem) =>
     (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
     const { title, href, afterwards, followed } = alert.known;
@@ -56,7 +60,7 @@ export function messageOf(alert: Alert, settings: AlertSettings, format: Format)
         [alerts.noReceipts, began],
         href,
       );
-    const isFixed = readSubject(alert.subject).endsWith !== "silence";
+    const isFixed = parseAlertSubject(alert.subject).endsWith !== "silence";
     if (alert.isMarked)
       return toMessage(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
     return toMessage(

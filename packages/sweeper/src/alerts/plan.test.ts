@@ -1,7 +1,7 @@
 import { cardsOf } from "@todoke/i18n/format/cards";
 import type { Overview } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
-import { formatOf } from "./message.ts";
+import { createAlertFormat } from "./message.ts";
 import { type KnownCauses, planAlerts, withSent } from "./plan.ts";
 
 const at = (minute: number) => new Date(minute * 60_000).toISOString();
@@ -26,7 +26,7 @@ function createRuns(stored: KnownCauses = {}) {
     }) as Overview;
     const cards = cardsOf(
       overview,
-      formatOf({ name: "" }, () => 0),
+      createAlertFormat({ name: "" }, () => 0),
     );
     const openGroups = new Map([...overview.groups, ...hiddenGroups].map((one) => [one.id, one]));
     const plan = planAlerts(problems, {

@@ -10,10 +10,10 @@ import type { Cause, DeadLetterGroup, Overview, Progress } from "@todoke/operati
 import type { CauseRow } from "@todoke/operations/contract/causes";
 import type { ClosedGroup, Followed } from "./closed-groups.ts";
 import type { GroupStates, Unread } from "./read.ts";
-import { isAboutSame, readSubject, subjectOf } from "./subject.ts";
+import { buildAlertSubject, isAboutSame, parseAlertSubject } from "./subject.ts";
 
 /** A problem as earlier runs have seen it. Times are epoch milliseconds. */
-export interface Known {
+export interface KnownProblem {
   /** `seen`: by one run, and not reported yet. `ending`: reported, and the last run did not see it. */
   readonly state: "seen" | "reported" | "ending";
   readonly severity: Cause["severity"];
@@ -49,11 +49,11 @@ export interface Known {
 }
 
 /** By subject: see subject.ts. */
-export type KnownCauses = Readonly<Record<string, Known>>;
+export type KnownCauses = Readonly<Record<string, KnownProblem>>;
 
 export type Alert = { readonly subject: string } & (
-  | { readonly kind: "problem"; readonly card: Card; readonly reported: Known }
-  | { readonly kind: "over"; readonly known: Known; readonly isMarked?: boolean }
+  | { readonly kind: "problem"; readonly card: Card; readonly reported: KnownProblem }
+  | { readonly kind: "over"; readonly known: KnownProblem; readonly isMarked?: boolean }
 );
 
 export interface Plan {
@@ -116,7 +116,7 @@ function planProblems(
   now: number,
   missedGroups?: Seen["missedGroups"],
 ): Plan {
-  const problems: Record<string, Known> = {};
+  const problems: Record<string, KnownProblem> = {};
   const alerts: Alert[] = [];
   for (const [subject, card] of urgent) {
     const { title, href, cause, group, afterwards } = card;
@@ -177,7 +177,7 @@ function planProblems(
 }
 
 function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: Seen): Plan {
-  const problems: Record<string, Known> = {};
+  const problems: Record<string, KnownProblem> = {};
   const alerts: Alert[] = [];
   for (const [subject, known] of Object.entries(before)) {
     if (urgent.has(subject) || known.state === "seen") continue;
@@ -191,7 +191,7 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
     };
     const hasEnded = isOver(subject, calm, hasOthers, seen);
     problems[subject] = { ...calm, isWorse: false, state: hasEnded ? "ending" : "reported" };
-    const isMarked = seen.marked.some((cause) => subjectOf({ cause }) === subject);
+    const isMarked = seen.marked.some((cause) => buildAlertSubject({ cause }) === subject);
     if (hasEnded && known.state === "ending")
       alerts.push({ subject, kind: "over", known: calm, isMarked });
   }
@@ -199,12 +199,12 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
 }
 
 function parseGroupId(subject: string): string | undefined {
-  const { endsWith, owner } = readSubject(subject);
+  const { endsWith, owner } = parseAlertSubject(subject);
   return endsWith === "closing" ? owner : undefined;
 }
 
 /** The groups of dead letters that have an alert. */
-export const reportedGroups = (problems: KnownCauses): ClosedGroup[] =>
+export const listReportedGroups = (problems: KnownCauses): ClosedGroup[] =>
   Object.entries(problems).flatMap(([subject, known]) => {
     const id = parseGroupId(subject);
     const { since, lastAt = since, followed, isMissed, isReopened } = known;
@@ -218,7 +218,7 @@ function findUrgentCards(cards: readonly Card[]): Map<string, Card> {
   const urgent = new Map<string, Card>();
   for (const severity of ["critical", "warning"]) {
     for (const card of cards.filter(({ cause }) => cause.severity === severity)) {
-      const subject = subjectOf(card);
+      const subject = buildAlertSubject(card);
       if (subject !== undefined && !urgent.has(subject))
         urgent.set(subject, { ...card, ...card.inAlert });
     }
@@ -226,7 +226,7 @@ function findUrgentCards(cards: readonly Card[]): Map<string, Card> {
   return urgent;
 }
 
-const isReported = (known: Known | undefined): boolean =>
+const isReported = (known: KnownProblem | undefined): boolean =>
   known !== undefined && known.state !== "seen";
 
 /**
@@ -242,7 +242,7 @@ function withContinued(stored: KnownCauses, urgent: ReadonlyMap<string, Card>): 
         isReported(known) &&
         !urgent.has(other) &&
         isAboutSame(other, subject) &&
-        (readSubject(other).isUnexplained || readSubject(subject).isUnexplained) &&
+        (parseAlertSubject(other).isUnexplained || parseAlertSubject(subject).isUnexplained) &&
         (known.severity === "critical" || cause.severity !== "critical"),
     );
     if (earlier === undefined) continue;
@@ -264,7 +264,11 @@ export function withSent(problems: KnownCauses, alert: Alert): KnownCauses {
  * reason: a deploy can remove a handler, or make it give up. The groups are remembered, because a
  * group also closes when its work only moves.
  */
-function findResultingGroups(subject: string, known: Known, seen: Seen): string[] | undefined {
+function findResultingGroups(
+  subject: string,
+  known: KnownProblem,
+  seen: Seen,
+): string[] | undefined {
   const { since, groups = [] } = known;
   const { endsWith, part, owner, eventType } = findRule(subject, known);
   if (endsWith !== "waiting" && endsWith !== "progress") return undefined;
@@ -283,8 +287,11 @@ function findResultingGroups(subject: string, known: Known, seen: Seen): string[
 const toDeadLetterKind = (part: CauseRow["part"]): DeadLetterGroup["kind"] =>
   part === "subscriber" ? "undelivered" : "dead_letter";
 
-const findRule = (subject: string, { endsWith }: Known): ReturnType<typeof readSubject> => ({
-  ...readSubject(subject),
+const findRule = (
+  subject: string,
+  { endsWith }: KnownProblem,
+): ReturnType<typeof parseAlertSubject> => ({
+  ...parseAlertSubject(subject),
   ...(endsWith && { endsWith }),
 });
 
@@ -294,7 +301,7 @@ const findRule = (subject: string, { endsWith }: Known): ReturnType<typeof readS
  *
  * @param hasOthers its part has other causes, and all of them are reported
  */
-function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): boolean {
+function isOver(subject: string, known: KnownProblem, hasOthers: boolean, seen: Seen): boolean {
   const { part, endsWith, owner } = findRule(subject, known);
   const isFlowing = ({ state, caught_up }: Progress) =>
     state === "behind"
@@ -307,7 +314,7 @@ function isOver(subject: string, known: Known, hasOthers: boolean, seen: Seen): 
   // One healthy event can end a stall, and lower its cause to `info`, while the same events still fail.
   // A wait counts only if it is late.
   const remains = seen.cards
-    .filter((card) => subjectOf(card) === subject)
+    .filter((card) => buildAlertSubject(card) === subject)
     .some(
       ({ cause }) => cause.past_half !== 0 && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
     );

@@ -13,8 +13,8 @@ import { canFindMore, readLastClosed } from "@todoke/operations/missed/growth";
 import pMap from "p-map";
 import {
   type ClosedGroup,
-  earliestPosition,
   type Followed,
+  findEarliestPosition,
   followClosedGroup,
 } from "./closed-groups.ts";
 
@@ -105,7 +105,7 @@ async function readMissedState(
   facts: Facts,
   context: OperationsContext,
 ): Promise<MissedState> {
-  const readClosed = () => readLastClosed(group.id, earliestPosition(group), context);
+  const readClosed = () => readLastClosed(group.id, findEarliestPosition(group), context);
   if (open === undefined)
     return (await canFindMore(await readClosed(), facts, context)) ? "incomplete" : undefined;
   const isAfterAlert = (time = "") => Date.parse(time) > group.lastAt;
@@ -123,7 +123,7 @@ async function readMissedState(
 export type Unread = Readonly<Record<OpenGroup["kind"], boolean>>;
 
 /** @param isSupplied the dead-letter queue is the app's own, so its messages are not counted */
-export const unreadOf = (facts: Facts, isSupplied = false): Unread => ({
+export const findUnreadQueues = (facts: Facts, isSupplied = false): Unread => ({
   dead_letter: isSupplied
     ? facts.sweeper.flag?.failed_tasks?.["dead letters"] !== undefined
     : facts.queuedDeadLetters > 0,

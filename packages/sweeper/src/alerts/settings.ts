@@ -25,7 +25,7 @@ const KEYS = ["slack", "topic", "language", "timeZone"];
  * @param typeOf SST's name for the type of a resource, such as `sst.aws.SnsTopic`
  * @returns an error message, if it is invalid
  */
-export function alertsFault(
+export function findAlertsFault(
   alerts: unknown,
   typeOf: (resource: unknown) => string | undefined,
 ): string | undefined {

@@ -6,7 +6,10 @@ import type { Card } from "@todoke/i18n/format/cards";
 import { type AlertRule, type CauseRow, causeTable } from "@todoke/operations/contract/causes";
 
 /** @returns undefined if the cause gets no alert */
-export function subjectOf({ cause, group }: Pick<Card, "cause" | "group">): string | undefined {
+export function buildAlertSubject({
+  cause,
+  group,
+}: Pick<Card, "cause" | "group">): string | undefined {
   const { alert } = causeTable[cause.code];
   if (alert === "never") return undefined;
   const { about, name, per = [] } = alert;
@@ -37,7 +40,7 @@ const rules = Object.values(causeTable).flatMap(({ part, alert }) =>
 );
 
 /** Parses a stored subject, and finds its row in `causeTable`. */
-export function readSubject(subject: string): Subject {
+export function parseAlertSubject(subject: string): Subject {
   const start = stripDetails(subject);
   const [about, owner = ""] = start.split(/ (.*)/s);
   const [name, value = ""] = subject.slice(start.length + 1).split(/ (.*)/s);

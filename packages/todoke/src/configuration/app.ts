@@ -11,7 +11,7 @@ import {
   type Component as LocalComponent,
 } from "@todoke/local/base/app";
 import { OtherComponentFailed, UsageError } from "@todoke/local/base/usage-error";
-import { alertsFault } from "@todoke/sweeper/alerts/settings";
+import { findAlertsFault } from "@todoke/sweeper/alerts/settings";
 import { isPlain } from "../args/function-args.ts";
 import { type Choice, chooseComponents } from "./choose.ts";
 import { filesOf } from "./code.ts";
@@ -99,7 +99,7 @@ async function readComponent(
   const { args = {}, name: componentName, instance } = component.resource;
   const alerts = isPlain(args.alerts) ? args.alerts : undefined;
   const alertFault =
-    alerts && alertsFault(alerts, (instance) => declarations.resources.get(instance)?.type);
+    alerts && findAlertsFault(alerts, (instance) => declarations.resources.get(instance)?.type);
   if (alertFault) fail(component.resource, alertFault);
 
   const consumer = {

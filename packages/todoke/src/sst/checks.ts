@@ -6,7 +6,7 @@ import { limits } from "@todoke/core/base/limits";
 import { sourceLocation } from "@todoke/core/diagnostics/source-location";
 import type { KnownNames } from "@todoke/core/diagnostics/unknown-names";
 import { type DeliveryOptions, parseDeliveryOptions } from "@todoke/core/subscriber/delivery";
-import { alertsFault } from "@todoke/sweeper/alerts/settings";
+import { findAlertsFault } from "@todoke/sweeper/alerts/settings";
 import { findHandler } from "../args/handler.ts";
 import {
   componentFault,
@@ -111,7 +111,7 @@ export function checkArgs(name: string, args: TodokeArgs<undefined>): void {
   }
   const fault =
     componentFault(args) ??
-    (args.alerts && alertsFault(args.alerts, findResourceType)) ??
+    (args.alerts && findAlertsFault(args.alerts, findResourceType)) ??
     findTablesFault(args);
   report(name, componentWarnings(args), fault);
   for (const key of ["queue", "deadLetterQueue", "topic", "inbox"] as const) {
