@@ -14,7 +14,7 @@ import { within } from "@todoke/operations/base/deadline";
 import { countMessages } from "@todoke/operations/base/queues";
 import { mayReceive, queueUrlOf, readQueue } from "@todoke/operations/dead-letters/queue";
 import { closeHandled } from "./handled-notifications.ts";
-import { resolveTaken } from "./taken-copies.ts";
+import { resolveTakenCopies } from "./taken-copies.ts";
 
 const MINUTE = 60_000;
 
@@ -161,7 +161,7 @@ async function importQueue(
   if (kind === "dead_letter" && result.isComplete && result.copied.size < nowOpen) {
     // A new copy can be taken before the sweeper has counted it.
     const since = clock() - TAKEN_MILLISECONDS;
-    await resolveTaken(
+    await resolveTakenCopies(
       result.copied,
       taken_at > since ? undefined : isoTime(since),
       timeLeft,

@@ -38,7 +38,7 @@ const REQUEST_BYTES = 5 * 1_024 * 1_024;
  * @param copied the ids of the rows whose copy is still in the queue
  * @param from only dead letters since this time are checked
  */
-export async function resolveTaken(
+export async function resolveTakenCopies(
   copied: ReadonlySet<string>,
   from: string | undefined,
   timeLeft: TimeLeft,
