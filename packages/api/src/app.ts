@@ -2,7 +2,7 @@ import { OpenAPIHono } from "@hono/zod-openapi";
 import { createCache } from "@todoke/operations/base/cache";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import type { ApiContext } from "./context.ts";
-import { type Env, middleware, onError, problem } from "./middleware.ts";
+import { createMiddleware, type Env, onError, respondWithProblem } from "./middleware.ts";
 import { activityRoutes } from "./routes/activity.ts";
 import { chainRoutes } from "./routes/chain.ts";
 import { deadLetterRoutes } from "./routes/dead-letters.ts";
@@ -48,9 +48,9 @@ export function createApi(context: ApiContext) {
       throw new ApiProblem("invalid_request", { issues });
     },
   });
-  app.use("*", ...middleware(context));
+  app.use("*", ...createMiddleware(context));
   app.onError(onError);
-  app.notFound((http) => problem(http, new ApiProblem("not_found")));
+  app.notFound((http) => respondWithProblem(http, new ApiProblem("not_found")));
   const api = app.route("/api/v1", routes);
   app.openAPIRegistry.registerComponent("securitySchemes", "bearer", {
     type: "http",

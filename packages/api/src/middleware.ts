@@ -51,7 +51,7 @@ const headers = secureHeaders({
  * a CORS preflight, which the API never allows. Without authentication, the host and the origin
  * must be this machine.
  */
-export const middleware = (context: ApiContext): MiddlewareHandler<Env>[] => [
+export const createMiddleware = (context: ApiContext): MiddlewareHandler<Env>[] => [
   // First, so that it also sees the errors of all other middleware.
   logRequests(context.log),
   throwOnlyErrors,
@@ -212,9 +212,10 @@ function isTransient(error: unknown): boolean {
 }
 
 /** Answers an error as RFC 9457 problem details. */
-export const onError: ErrorHandler<Env> = (error, http) => problem(http, toProblem(error));
+export const onError: ErrorHandler<Env> = (error, http) =>
+  respondWithProblem(http, toProblem(error));
 
-export function problem(http: Context<Env>, { code, more }: ApiProblem): Response {
+export function respondWithProblem(http: Context<Env>, { code, more }: ApiProblem): Response {
   const status = problemCodes[code];
   const title = code.replaceAll("_", " ");
   const body: Problem = { title, status, code, request_id: http.get("request_id"), ...more };

@@ -95,7 +95,10 @@ const buildWriteRequest = <Schema extends z.ZodType>(schema: Schema) => ({
 });
 
 /** The caller and the reason of a manual action. */
-export const actorOf = (http: Context<Env>, { reason }: { readonly reason: string }): Actor => ({
+export const getRequestActor = (
+  http: Context<Env>,
+  { reason }: { readonly reason: string },
+): Actor => ({
   name: http.get("caller").name,
   reason,
   key: http.req.header("idempotency-key"),

@@ -12,7 +12,7 @@ import { checkBody, correct } from "@todoke/operations/jobs/correct";
 import { getJob } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, route } from "../route.ts";
+import { getRequestActor, route } from "../route.ts";
 
 const params = z.object({ message_id: c.MessageId });
 
@@ -99,7 +99,13 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
         const { timeLeft } = http.var;
         const { message_id } = http.req.valid("param");
         const request = http.req.valid("json");
-        const jobId = await correct(message_id, request, actorOf(http, request), timeLeft, context);
+        const jobId = await correct(
+          message_id,
+          request,
+          getRequestActor(http, request),
+          timeLeft,
+          context,
+        );
         return http.json(await getJob(jobId, context), 200);
       },
     );

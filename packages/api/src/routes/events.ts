@@ -12,7 +12,7 @@ import { withRetries } from "@todoke/operations/lookup/retried";
 import { withUndelivered } from "@todoke/operations/lookup/undelivered";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, route } from "../route.ts";
+import { getRequestActor, route } from "../route.ts";
 
 const params = z.object({ event_id: c.EventId });
 
@@ -117,7 +117,7 @@ export const eventsRoutes = (context: ApiContext, cache: Cache) =>
       async (http) => {
         const { force, ...body } = http.req.valid("json");
         const { event_id } = http.req.valid("param");
-        const actor = { ...actorOf(http, body), force };
+        const actor = { ...getRequestActor(http, body), force };
         return http.json(await republish(event_id, actor, http.var.timeLeft, context), 200);
       },
     )
@@ -131,7 +131,7 @@ export const eventsRoutes = (context: ApiContext, cache: Cache) =>
         { params, body: c.ActionBody },
       ),
       async (http) => {
-        const actor = actorOf(http, http.req.valid("json"));
+        const actor = getRequestActor(http, http.req.valid("json"));
         await unpark(http.req.valid("param").event_id, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },

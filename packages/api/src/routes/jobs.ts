@@ -6,7 +6,7 @@ import { countReplay } from "@todoke/operations/jobs/replay-selection";
 import { listJobs, listResults } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, route } from "../route.ts";
+import { getRequestActor, route } from "../route.ts";
 
 const params = z.object({ job_id: z.string().min(1).max(100) });
 
@@ -60,7 +60,7 @@ export const jobRoutes = (context: ApiContext) =>
       async (http) => {
         const { timeLeft } = http.var;
         const { job_id } = http.req.valid("param");
-        const actor = actorOf(http, http.req.valid("json"));
+        const actor = getRequestActor(http, http.req.valid("json"));
         return http.json(await stopJob(job_id, actor, timeLeft, context), 200);
       },
     )

@@ -16,7 +16,7 @@ import { statusOf } from "@todoke/operations/missed/status";
 import { readRecentRetries } from "@todoke/operations/retrying/recent";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, route } from "../route.ts";
+import { getRequestActor, route } from "../route.ts";
 
 export function statusRoutes(context: ApiContext, cache: Cache) {
   const sources: Sources = {
@@ -41,7 +41,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
       }),
       async (http) => {
         const body = http.req.valid("json");
-        const actor = actorOf(http, body);
+        const actor = getRequestActor(http, body);
         return http.json(await markFixed(body, actor, http.var.timeLeft, context), 200);
       },
     )
@@ -74,7 +74,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
         body: c.ActionBody,
       }),
       async (http) => {
-        const actor = actorOf(http, http.req.valid("json"));
+        const actor = getRequestActor(http, http.req.valid("json"));
         await setConsumerPaused(true, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
@@ -84,7 +84,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
         body: c.ActionBody,
       }),
       async (http) => {
-        const actor = actorOf(http, http.req.valid("json"));
+        const actor = getRequestActor(http, http.req.valid("json"));
         await setConsumerPaused(false, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },

@@ -5,7 +5,7 @@ import { readSweeper } from "@todoke/operations/health/overview";
 import { setPause, sweepNow } from "@todoke/operations/health/sweeper";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
-import { actorOf, route } from "../route.ts";
+import { getRequestActor, route } from "../route.ts";
 
 export const sweeperRoutes = (context: ApiContext) =>
   new OpenAPIHono<Env>()
@@ -34,7 +34,7 @@ export const sweeperRoutes = (context: ApiContext) =>
       }),
       async (http) => {
         const { reason = "", dry_run } = http.req.valid("json");
-        const actor = dry_run ? undefined : actorOf(http, { reason });
+        const actor = dry_run ? undefined : getRequestActor(http, { reason });
         return http.json(await sweepNow(actor, http.var.timeLeft, context), 200);
       },
     )
@@ -44,7 +44,7 @@ export const sweeperRoutes = (context: ApiContext) =>
       }),
       async (http) => {
         const { until, ...body } = http.req.valid("json");
-        await setPause({ until }, actorOf(http, body), http.var.timeLeft, context);
+        await setPause({ until }, getRequestActor(http, body), http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     )
@@ -53,7 +53,7 @@ export const sweeperRoutes = (context: ApiContext) =>
         body: c.ActionBody,
       }),
       async (http) => {
-        const actor = actorOf(http, http.req.valid("json"));
+        const actor = getRequestActor(http, http.req.valid("json"));
         await setPause(undefined, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
