@@ -2,7 +2,7 @@
 import { execFileSync } from "node:child_process";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createSubscriber, notificationEvent } from "@todoke/functions/create-subscriber";
-import { subscriberVariables } from "@todoke/functions/variables";
+import { buildSubscriberVariables } from "@todoke/functions/variables";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -32,7 +32,7 @@ test("it needs `subscribe`, takes its name and inbox, and can be called only onc
   expect((await alone(event, context)).batchItemFailures).toHaveLength(1);
   expect(logged.mock.calls.join()).toMatch(/subscriber_without_name.*subscriber_without_inbox/s);
 
-  const variables = subscriberVariables({
+  const variables = buildSubscriberVariables({
     links: { TodokeOps: { name: "Ops" } },
     name: "Mail",
     inbox: "Deployed",

@@ -1,7 +1,7 @@
 // Finds the example's component and subscriber among those that `infra/` declares. They are
 // recognised by their handlers, because a clone may have renamed them. In the local state folder,
 // they are always called `Events` and `Subscriber`.
-import { inboxOf, linkVariables } from "@todoke/functions/variables";
+import { toInboxLinkName, toLinkVariables } from "@todoke/functions/variables";
 import { type App, declaredOf, defaultIdentity, nameOf } from "@todoke/local/base/app";
 import type { Component } from "../../todoke/src/configuration/declarations.ts";
 import { domain } from "./domain.ts";
@@ -45,7 +45,7 @@ function nameSubscriber(app: App): Partial<App> {
   if (name === undefined || subscriber === undefined) return {};
 
   // The subscriber's code may read its inbox from the link with its declared name.
-  const inbox = linkVariables({ [inboxOf(name)]: { name: inboxOf(SUBSCRIBER) } });
+  const inbox = toLinkVariables({ [toInboxLinkName(name)]: { name: toInboxLinkName(SUBSCRIBER) } });
   const shownAs = domainName === undefined || allNames.includes(domainName) ? name : domainName;
   const subscribers = {
     [SUBSCRIBER]: { ...subscriber, shownAs, environment: { ...inbox, ...subscriber.environment } },

@@ -1,6 +1,6 @@
 // The example's API in the local system, and the domain's demo webhooks.
 import { randomBytes } from "node:crypto";
-import { linkVariables } from "@todoke/functions/variables";
+import { toLinkVariables } from "@todoke/functions/variables";
 import { type App, defaultIdentity, type Route } from "@todoke/local/base/app";
 import type { DemoRequests } from "@todoke/local/commands/run";
 import type { Demo } from "@todoke/local/system/producer";
@@ -23,7 +23,7 @@ export const routes: App["routes"] = {
   Server: {
     module: handlerFile("server"),
     linkedComponents: [defaultIdentity.component],
-    environment: linkVariables({ [SECRET]: { value: generatedSecret } }),
+    environment: toLinkVariables({ [SECRET]: { value: generatedSecret } }),
   },
 };
 

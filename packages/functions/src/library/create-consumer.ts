@@ -18,8 +18,8 @@ import {
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import type { Context, SQSEvent, SQSHandler } from "aws-lambda";
 import { Resource } from "sst";
-import { invocationTime } from "./live-clock.ts";
-import { logStart, logWarnings } from "./log.ts";
+import { measureInvocationTime } from "./live-clock.ts";
+import { createWarningLogger, logStart } from "./log.ts";
 import { type ConsumerOptions, checkConsumerOptions } from "./options.ts";
 import { reachAsConsumer } from "./reach-component.ts";
 import { reportBatch } from "./report.ts";
@@ -52,7 +52,7 @@ type ConsumerMethod = {
  */
 export function createConsumer(options: ConsumerOptions): ConsumerHandler {
   const call = { name: "createConsumer", callee: createConsumer };
-  const warn = logWarnings("consumer");
+  const warn = createWarningLogger("consumer");
   for (const warning of checkConsumerOptions(call, options)) warn(warning);
   const { events, onError, database, ...registryOptions } = options;
   assertOnError(onError);
@@ -84,7 +84,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
   );
   const ops = { dynamodb, tableName: tables.Ops, keys: ["kind", "id"] };
   const handler: ConsumerHandler = async (event, context) => {
-    const { timeLeft, clockError } = await invocationTime(context, ops, warn);
+    const { timeLeft, clockError } = await measureInvocationTime(context, ops, warn);
     if (isDryRun(event))
       return { batchItemFailures: [], ...(await dryRun(event, timeLeft, consumer)) };
     // The default test event of Lambda's console has no records.

@@ -34,29 +34,35 @@ import type {
   SQSRecord,
 } from "aws-lambda";
 import {
-  addCreated,
-  allHandledTypes,
-  createdSubscribers,
+  claimSubscribeName,
   isHandledBy,
-  takeName,
+  listAllHandledTypes,
+  listCreatedSubscribers,
+  registerSubscriber,
 } from "./created-subscribers.ts";
-import { invocationTime } from "./live-clock.ts";
-import { detailFields, log, logEventWarnings, logStart, logWarnings } from "./log.ts";
+import { measureInvocationTime } from "./live-clock.ts";
+import {
+  createEventWarningLogger,
+  createWarningLogger,
+  log,
+  logStart,
+  toLogFields,
+} from "./log.ts";
 import {
   checkSubscriberOptions,
   isUnnamed,
   type SubscribedOptions,
   type SubscriberOptions,
 } from "./options.ts";
-import { optional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
+import { markOptional, reachBusinessTables, reachQueue, reachTable } from "./reach.ts";
 import { failIfReturned } from "./returned-handler.ts";
 import { sendToComponent } from "./send.ts";
 import {
   component,
+  findSubscribeName,
+  findSubscriberOpsTable,
   ownQueueUrl,
   retryPolicy,
-  subscribed,
-  subscriberOpsTable,
   tableKeys,
   typesVariable,
 } from "./settings.ts";
@@ -112,15 +118,15 @@ export function createSubscriber<Events extends readonly EventType[]>(
   const warnings = checkSubscriberOptions(call, options, { needsInbox: true });
   const { on, onError } = options;
   assertOnError(onError);
-  const nameFromSubscribe = isUnnamed(options) ? subscribed() : undefined;
-  if (nameFromSubscribe) takeName(nameFromSubscribe);
+  const nameFromSubscribe = isUnnamed(options) ? findSubscribeName() : undefined;
+  if (nameFromSubscribe) claimSubscribeName(nameFromSubscribe);
   // Without `subscribe`, the name or the inbox can still be missing. The warnings say what happens
   // then.
   const { name, inbox: tableName } = (nameFromSubscribe ?? options) as SubscriberName;
   const lacksSubscribe = isUnnamed(options) && nameFromSubscribe === undefined;
-  addCreated({ name, inbox: tableName, on });
+  registerSubscriber({ name, inbox: tableName, on });
   const dynamodb = new DynamoDBClient();
-  const warn = logWarnings(name ?? "subscriber");
+  const warn = createWarningLogger(name ?? "subscriber");
   for (const warning of warnings) warn(warning);
   for (const type of listHandledTypes(on) ?? [])
     if (isFilteredOut(type, tableName, typesVariable))
@@ -132,7 +138,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
   // The warning waits until the process exits, because a test may pass the handler to
   // `trySubscriber`. The handler's first invocation warns too.
   const onTried = lacksSubscribe ? warnAtExit(warnOfMissingNames) : undefined;
-  logStart(name ?? "subscriber", () => ({ handlers: allHandledTypes() }));
+  logStart(name ?? "subscriber", () => ({ handlers: listAllHandledTypes() }));
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
   const subscriber: BatchContext = {
@@ -140,14 +146,14 @@ export function createSubscriber<Events extends readonly EventType[]>(
     name,
     recorder: withSql(createRecorder(inbox), sql),
     warn,
-    logEventWarning: logEventWarnings(name),
+    logEventWarning: createEventWarningLogger(name),
     sendEvents: (events, timeLeft, to) => sendToComponent(events, timeLeft, to, ownQueueUrl),
     on,
     log: (handled) => logOutcome(name, on, handled),
     sqs,
-    opsTable: subscriberOpsTable(),
-    functionName: subscribed()?.name,
-    created: createdSubscribers,
+    opsTable: findSubscriberOpsTable(),
+    functionName: findSubscribeName()?.name,
+    created: listCreatedSubscribers,
     isHandledBeside: (type) => isHandledBy({ name, inbox: tableName }, type),
     retryPolicy,
     onError,
@@ -190,11 +196,15 @@ export function createSubscriber<Events extends readonly EventType[]>(
         batchItemFailures: [],
         reach,
         handlers: listHandledTypes(on),
-        allHandlers: allHandledTypes(),
+        allHandlers: listAllHandledTypes(),
       };
     }
     if (lacksSubscribe) warnOfMissingNames();
-    const time = await invocationTime(context, { dynamodb, tableName, keys: ["event_id"] }, warn);
+    const time = await measureInvocationTime(
+      context,
+      { dynamodb, tableName, keys: ["event_id"] },
+      warn,
+    );
     const wasSuspect = mayProcessBeBroken();
     const records: readonly (SQSRecord | SNSEventRecord)[] = event.Records;
     assertTextBodies(records.map((record) => ("Sns" in record ? record.Sns.Message : record.body)));
@@ -222,7 +232,7 @@ function logOutcome(
     outcome: kind,
     event_id: notification?.eventId,
     event_type: notification?.eventType,
-    ...detailFields(details),
+    ...toLogFields(details),
   };
   if (kind === "no-handler")
     log(service, "DEBUG", kind, { ...fields, handlers: listHandledTypes(on) });
@@ -240,14 +250,14 @@ function checkResources(
     const result = await reachQueue(url, "take");
     return result.error?.includes("AccessDenied") ? result : { resource: result.resource };
   };
-  const opsTable = subscriberOpsTable();
+  const opsTable = findSubscriberOpsTable();
   const checks = [
     reachTable(dynamodb, inbox, ["event_id"]),
     ...reachBusinessTables(dynamodb, [inbox]),
     queueUrl && reachInputQueue(queueUrl),
     // These are only for reporting progress to the dashboard, and for `send`.
-    opsTable && optional(reachTable(dynamodb, opsTable, ["kind", "id"], "subscriber probe")),
-    ownQueueUrl && optional(reachQueue(ownQueueUrl, "send")),
+    opsTable && markOptional(reachTable(dynamodb, opsTable, ["kind", "id"], "subscriber probe")),
+    ownQueueUrl && markOptional(reachQueue(ownQueueUrl, "send")),
   ];
   return Promise.all(checks.filter((check) => typeof check === "object"));
 }

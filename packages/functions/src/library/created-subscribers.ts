@@ -8,7 +8,7 @@ const atStart: Created[] = [];
 let isAnyCreatedLater = false;
 let isNameTaken = false;
 
-export function addCreated(subscriber: Created): void {
+export function registerSubscriber(subscriber: Created): void {
   // Lambda sets this for each invocation, and not while the function starts.
   if (process.env._X_AMZN_TRACE_ID) isAnyCreatedLater = true;
   else atStart.push(subscriber);
@@ -18,15 +18,15 @@ export function addCreated(subscriber: Created): void {
  * @returns undefined if a subscriber was created during an invocation, because the next invocation
  * may create another
  */
-export const createdSubscribers = (): readonly Created[] | undefined =>
+export const listCreatedSubscribers = (): readonly Created[] | undefined =>
   isAnyCreatedLater ? undefined : atStart;
 
 /**
  * @returns the event types that any subscriber handles. Undefined if they are unknown, or if one
  * handler takes all types.
  */
-export function allHandledTypes(): string[] | undefined {
-  const typeLists = createdSubscribers()?.map(({ on }) => listHandledTypes(on));
+export function listAllHandledTypes(): string[] | undefined {
+  const typeLists = listCreatedSubscribers()?.map(({ on }) => listHandledTypes(on));
   return typeLists?.every((types) => types !== undefined)
     ? [...new Set(typeLists.flat())]
     : undefined;
@@ -40,7 +40,7 @@ export const isHandledBy = ({ name, inbox }: SubscriberName, type: string): bool
   );
 
 /** @throws TypeError the second time: two subscribers with one name would skip each other's work */
-export function takeName({ name }: SubscriberName): void {
+export function claimSubscribeName({ name }: SubscriberName): void {
   if (isNameTaken) {
     throw new TypeError(
       `createSubscriber() was called twice without name and inbox, and only one subscriber can be named ${name}. Move one to a file that this function does not import, or give it its own name and inbox. Call it once, outside the handler`,

@@ -19,7 +19,10 @@ interface ComponentLink {
 }
 
 /** @returns the component that {@link linkedQueueUrl} chooses, if it finds one */
-export function linkedComponent(links: object, to: string | undefined): ComponentLink | undefined {
+export function findLinkedComponent(
+  links: object,
+  to: string | undefined,
+): ComponentLink | undefined {
   const [chosen, other] = listLinkedComponents(links).filter(
     ([name]) => to === undefined || name === to,
   );
@@ -27,7 +30,7 @@ export function linkedComponent(links: object, to: string | undefined): Componen
 }
 
 /** @returns the name of the linked component that has this event queue */
-export const componentOfQueue = (links: object, queueUrl: string): string | undefined =>
+export const findComponentOfQueue = (links: object, queueUrl: string): string | undefined =>
   listLinkedComponents(links).find(([, link]) => link.queue === queueUrl)?.[0];
 
 /** A consumer is a part of its component, so it cannot link it. */
@@ -41,7 +44,7 @@ const IN_DEFINITION =
  * @param to the component's name. Without it, exactly one must be linked.
  * @throws SendRefused
  */
-export function linkedQueueUrl(links: object, to: string | undefined): string {
+export function requireLinkedQueueUrl(links: object, to: string | undefined): string {
   const components = listLinkedComponents(links);
   const [chosen, other] = components.filter(([name]) => to === undefined || name === to);
   if (chosen && !other) return chosen[1].queue;

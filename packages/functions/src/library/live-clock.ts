@@ -6,7 +6,7 @@ import { asObject } from "@todoke/core/base/object";
 import type { InvocationTime, TimeLeft } from "@todoke/core/base/time";
 import { formatWarning, type Warn } from "@todoke/core/diagnostics/warnings";
 import type { Context } from "aws-lambda";
-import { updateWithoutEffect } from "./reach.ts";
+import { buildNoOpUpdate } from "./reach.ts";
 
 /** A table in which the function may call UpdateItem. */
 interface UpdatableTable {
@@ -26,7 +26,7 @@ const RETRY_MILLISECONDS = 5_000;
  * Call it at the start of an invocation. Under `sst dev`, it compares the clock with DynamoDB's, and
  * warns if it is wrong. Elsewhere it makes no call. It never throws.
  */
-export async function invocationTime(
+export async function measureInvocationTime(
   context: Pick<Context, "getRemainingTimeInMillis">,
   table: UpdatableTable,
   warn: Warn,
@@ -78,7 +78,7 @@ async function measureAhead({ dynamodb, tableName, keys }: UpdatableTable) {
   const before = Date.now();
   // The SDK gives the headers only with an error. Any refusal will do, also that of a permission.
   const refusal = await dynamodb
-    .send(updateWithoutEffect(tableName, keys), { abortSignal })
+    .send(buildNoOpUpdate(tableName, keys), { abortSignal })
     .catch((error: unknown) => error);
   const { date } = asObject(asObject(asObject(refusal).$response).headers);
   const respondedAt = Date.parse(String(date));

@@ -17,7 +17,7 @@ const lowest = TODOKE_LOG_LEVEL || AWS_LAMBDA_LOG_LEVEL || POWERTOOLS_LOG_LEVEL 
 const threshold = LEVELS.indexOf((lowest || "INFO").toUpperCase());
 
 /** @returns one line of JSON with its line break, or "" if the level is switched off */
-export function logLine(
+export function formatLogLine(
   service: string,
   level: "DEBUG" | "INFO" | "WARN" | "ERROR",
   message: string,
@@ -36,7 +36,7 @@ export function logLine(
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/monitoring-cloudwatchlogs-log-level.html
  */
-export function passingFields(): { readonly level?: string; readonly timestamp?: string } {
+export function buildLogLevelFields(): { readonly level?: string; readonly timestamp?: string } {
   const level = AWS_LAMBDA_LOG_LEVEL?.toUpperCase() ?? "INFO";
   const dropsInfo = LEVELS.indexOf(level) > LEVELS.indexOf("INFO");
   return dropsInfo ? { level, timestamp: new Date().toISOString() } : {};
@@ -46,8 +46,8 @@ export function passingFields(): { readonly level?: string; readonly timestamp?:
  * Writes to stdout and not through `console`, whose lines Lambda would wrap in a JSON object of its
  * own.
  */
-export function log(...line: Parameters<typeof logLine>): void {
-  process.stdout.write(logLine(...line));
+export function log(...line: Parameters<typeof formatLogLine>): void {
+  process.stdout.write(formatLogLine(...line));
 }
 
 /**
@@ -65,7 +65,7 @@ const toWarningFields = ({ code, text }: ReportedWarning) => ({
 });
 
 /** The fields of an event's log line, from the details of its outcome. */
-export function detailFields(details: {
+export function toLogFields(details: {
   readonly warning?: Warning;
   readonly [name: string]: unknown;
 }): object {
@@ -75,11 +75,11 @@ export function detailFields(details: {
 }
 
 /** Logs each warning once in a function instance. */
-export const logWarnings = (service: string): Warnings =>
+export const createWarningLogger = (service: string): Warnings =>
   createWarnings((warning) => log(service, "WARN", "warning", toWarningFields(warning)));
 
 /** Logs every warning, with its event. */
-export const logEventWarnings =
+export const createEventWarningLogger =
   (service: string): Warnings =>
   (warning, { eventId, type } = {}) =>
-    log(service, "WARN", "warning", detailFields({ event_id: eventId, event_type: type, warning }));
+    log(service, "WARN", "warning", toLogFields({ event_id: eventId, event_type: type, warning }));

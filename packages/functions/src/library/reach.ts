@@ -39,12 +39,12 @@ export function reachTable(
   keys: readonly string[],
   value = PROBE_EVENT_ID,
 ): Promise<Reach> {
-  const update = updateWithoutEffect(TableName, keys, value);
+  const update = buildNoOpUpdate(TableName, keys, value);
   return reach(`the table ${TableName}`, (options) => dynamodb.send(update, options));
 }
 
 /** DynamoDB always refuses this update, because its condition is never true. */
-export const updateWithoutEffect = (
+export const buildNoOpUpdate = (
   TableName: string,
   keys: readonly string[],
   value = PROBE_EVENT_ID,
@@ -87,7 +87,7 @@ export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promis
   const [taking, pausing] = await Promise.all([
     reach(queue, (options) => sqs.send(new DeleteMessageBatchCommand(input), options)),
     retryPolicy?.isQuick &&
-      optional(
+      markOptional(
         reach(`quick retries on ${queue}`, (options) =>
           sqs.send(new ChangeMessageVisibilityBatchCommand(input), options),
         ),
@@ -97,7 +97,7 @@ export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promis
 }
 
 /** For a resource that the function can work without. */
-export const optional = async (check: Promise<Reach>): Promise<Reach> => ({
+export const markOptional = async (check: Promise<Reach>): Promise<Reach> => ({
   ...(await check),
   isOptional: true,
 });

@@ -8,7 +8,7 @@ import type { Overview } from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
 import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
 import { firesActionNeeded } from "./alarmed-causes.ts";
-import { detailFields, log, logLine, passingFields } from "./log.ts";
+import { buildLogLevelFields, formatLogLine, log, toLogFields } from "./log.ts";
 import { links } from "./wiring.ts";
 
 /**
@@ -30,7 +30,7 @@ function formatMetricLine(
     { Namespace: metrics.namespace, Dimensions: [Object.keys(dimensions)], Metrics },
   ];
   const line = { _aws: { Timestamp: Date.now(), CloudWatchMetrics }, ...dimensions, ...values };
-  return `${JSON.stringify({ ...line, ...passingFields() })}\n`;
+  return `${JSON.stringify({ ...line, ...buildLogLevelFields() })}\n`;
 }
 
 /** The messages that wait on purpose, and those that wait behind another one. */
@@ -57,13 +57,13 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
   const reasons = new Map<string, number>();
   for (const { outcome, eventId, eventType, messageId, receiveCount } of result.events) {
     const { kind, ...details } = outcome;
-    text += logLine(
+    text += formatLogLine(
       "consumer",
       WARNINGS.has(kind) || "warning" in outcome ? "WARN" : "INFO",
       kind,
       {
         outcome: kind,
-        ...detailFields(details),
+        ...toLogFields(details),
         dependency: undefined,
         event_id: eventId,
         event_type: eventType,

@@ -6,11 +6,11 @@ import { type OutgoingEvent, toOutgoingEvents } from "@todoke/core/sending/outgo
 import { type Send, sendEvents } from "@todoke/core/sending/send";
 import { senderTransaction } from "@todoke/postgres/sender";
 import { Resource } from "sst";
-import { componentOfQueue, linkedQueueUrl } from "./linked-queue.ts";
-import { logWarnings } from "./log.ts";
+import { findComponentOfQueue, requireLinkedQueueUrl } from "./linked-queue.ts";
+import { createWarningLogger } from "./log.ts";
 import { ownQueueUrl } from "./settings.ts";
 
-const warn = logWarnings("send");
+const warn = createWarningLogger("send");
 
 /**
  * Sends one event, or several of one type, to the component that this function links. It first
@@ -34,7 +34,7 @@ export const send: Send = async (definition, payloads, options) => {
   // An undefined `tx` is refused too. Ignoring it would remove the guarantee without a sign.
   if (options && "tx" in options) {
     return sendInTransaction(senderTransaction(options.tx), randomUUID(), toEvents, (events) =>
-      sendToComponent(events, shortTimeFor(events), options.to),
+      sendToComponent(events, createSendDeadline(events), options.to),
     );
   }
   // The caller's deadline is unknown. Each request still has its own timeout.
@@ -45,7 +45,7 @@ export const send: Send = async (definition, payloads, options) => {
  * For a caller that must not wait long for an SQS that hangs: about seven seconds. On FIFO, each event
  * of a group needs a request of its own.
  */
-export function shortTimeFor(events: readonly OutgoingEvent[]): TimeLeft {
+export function createSendDeadline(events: readonly OutgoingEvent[]): TimeLeft {
   const end = performance.now() + limits.stopStartingMilliseconds + 5_000 + 50 * events.length;
   return () => end - performance.now();
 }
@@ -57,10 +57,10 @@ export async function sendToComponent(
   to: string | undefined,
   defaultQueueUrl?: string,
 ): Promise<void> {
-  const queueUrl = (to === undefined && defaultQueueUrl) || linkedQueueUrl(Resource, to);
+  const queueUrl = (to === undefined && defaultQueueUrl) || requireLinkedQueueUrl(Resource, to);
   // Loaded here: a subscriber that sends nothing never needs the SQS client.
   const sqs = (await import("./sqs.ts")).sqsFor(queueUrl);
   const isToOther = ownQueueUrl !== undefined && queueUrl !== ownQueueUrl;
-  const component = isToOther ? componentOfQueue(Resource, queueUrl) : undefined;
+  const component = isToOther ? findComponentOfQueue(Resource, queueUrl) : undefined;
   await sendEvents(events, timeLeft, { sqs, queueUrl, component, sleep, random: Math.random });
 }

@@ -2,7 +2,7 @@ import type { TableKeys } from "@todoke/core/dynamodb/tables";
 import { parseRetryPolicy } from "@todoke/core/retrying/policy";
 import type { SubscriberName } from "@todoke/core/telemetry/subscriber-names";
 import { Resource } from "sst";
-import { inboxOf, LINK_PREFIX, type OwnSettings } from "./variables.ts";
+import { LINK_PREFIX, type OwnSettings, toInboxLinkName } from "./variables.ts";
 
 // Settings that the SST component, or the local system, passes to the functions as variables.
 
@@ -32,13 +32,13 @@ function findLinkedTable(link: string) {
 }
 
 /** Where a subscriber made by `subscribe()` reports its failures. Other subscribers have no such link. */
-export const subscriberOpsTable = (): string | undefined => findLinkedTable("TodokeOps");
+export const findSubscriberOpsTable = (): string | undefined => findLinkedTable("TodokeOps");
 
 /** The name and the inbox that `subscribe()` has given this function. Other functions have none. */
-export function subscribed(): SubscriberName | undefined {
+export function findSubscribeName(): SubscriberName | undefined {
   const name = env.TODOKE_SUBSCRIBER;
   if (!name) return undefined;
-  return { name, inbox: findLinkedTable(inboxOf(name)) };
+  return { name, inbox: findLinkedTable(toInboxLinkName(name)) };
 }
 
 /** Undefined if only this component publishes to its topic. */

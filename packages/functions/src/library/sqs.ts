@@ -1,5 +1,5 @@
 import { SQSClient } from "@aws-sdk/client-sqs";
-import { regionOfQueue } from "./region.ts";
+import { parseQueueRegion } from "./region.ts";
 
 /** Behind a proxy, the host in a queue's URL is not the endpoint. */
 const settings = { useQueueUrlAsEndpoint: false };
@@ -11,7 +11,7 @@ const byRegion = new Map<string, SQSClient>();
 
 /** For the queue of a linked component, which can be in another region. */
 export function sqsFor(queueUrl: string): SQSClient {
-  const region = regionOfQueue(queueUrl);
+  const region = parseQueueRegion(queueUrl);
   if (region === undefined || region === process.env.AWS_REGION) return sqs;
   const client = byRegion.get(region) ?? new SQSClient({ ...settings, region });
   byRegion.set(region, client);

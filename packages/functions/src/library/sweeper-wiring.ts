@@ -4,11 +4,11 @@ import type { Deliver } from "@todoke/sweeper/alerts/alerter";
 import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import type { SweeperOptions } from "@todoke/sweeper/options";
 import { Resource } from "sst";
-import { toSlack, toTopic } from "./alerts/deliver.ts";
+import { createSlackDelivery, createTopicDelivery } from "./alerts/deliver.ts";
 import { log } from "./log.ts";
 import { operations } from "./operations.ts";
 import { createQueueAge } from "./queue-age.ts";
-import { inRegionOf } from "./region.ts";
+import { toRegionConfig } from "./region.ts";
 import {
   reportDeadLetters,
   reportProblems,
@@ -22,11 +22,12 @@ const { TODOKE_ALERTS } = process.env;
 const settings: AlertSettings | undefined = TODOKE_ALERTS ? JSON.parse(TODOKE_ALERTS) : undefined;
 
 const { slackSecret, topicArn } = settings ?? {};
-const publish = topicArn && toTopic(new SNSClient(inRegionOf(topicArn)), topicArn);
+const publish = topicArn && createTopicDelivery(new SNSClient(toRegionConfig(topicArn)), topicArn);
 
 const deliver: Deliver = async (message, link) => {
   // The secret is read here and not at the start, because a missing link must not stop the sweeper.
-  if (slackSecret) await toSlack(Reflect.get(Resource, slackSecret).value)(message, link);
+  if (slackSecret)
+    await createSlackDelivery(Reflect.get(Resource, slackSecret).value)(message, link);
   if (publish) await publish(message, link);
   log("sweeper", "WARN", "alert", { alert: message });
 };

@@ -70,13 +70,13 @@ export const LINK_PREFIX = "SST_RESOURCE_";
  * Links as variables, in the form that `sst.Linkable.env` documents. They grant no permission.
  * Real links would not work: SST refuses two of one name, and each component has its own `Ops`.
  */
-export const linkVariables = (links: object): Variables =>
+export const toLinkVariables = (links: object): Variables =>
   Object.fromEntries(
     Object.entries(links).map(([name, value]) => [LINK_PREFIX + name, JSON.stringify(value)]),
   );
 
 const buildVariables = (links: object, settings: OwnSettings): Variables => ({
-  ...linkVariables(links),
+  ...toLinkVariables(links),
   ...settings,
 });
 
@@ -104,14 +104,14 @@ interface ConsumerFacts extends ComponentFacts<"consumer">, ReaderFacts {
   readonly topicUse?: TopicUse | undefined;
 }
 
-export const consumerVariables = (facts: ConsumerFacts): Variables =>
+export const buildConsumerVariables = (facts: ConsumerFacts): Variables =>
   buildVariables(facts.links, {
     ...toRetentionSettings(facts.retentionDays),
     ...toReaderSettings(facts),
     ...(facts.topicUse && { TODOKE_TOPIC_USE: facts.topicUse }),
   });
 
-export const sweeperVariables = ({
+export const buildSweeperVariables = ({
   links,
   retentionDays,
   alerts,
@@ -121,11 +121,11 @@ export const sweeperVariables = ({
     ...(alerts && { TODOKE_ALERTS: JSON.stringify(alerts) }),
   });
 
-export const apiVariables = ({ links, retentionDays }: ComponentFacts<"api">): Variables =>
+export const buildApiVariables = ({ links, retentionDays }: ComponentFacts<"api">): Variables =>
   buildVariables(links, toRetentionSettings(retentionDays));
 
 /** The link name of a subscriber's inbox. */
-export const inboxOf = (subscriber: string): string => `${subscriber}Inbox`;
+export const toInboxLinkName = (subscriber: string): string => `${subscriber}Inbox`;
 
 interface SubscriberFacts extends ReaderFacts {
   readonly links: LinksOf<"subscriber">;
@@ -137,10 +137,10 @@ interface SubscriberFacts extends ReaderFacts {
   readonly types?: readonly string[] | undefined;
 }
 
-export function subscriberVariables(facts: SubscriberFacts): Variables {
+export function buildSubscriberVariables(facts: SubscriberFacts): Variables {
   const { links, name, inbox, queueUrl, types } = facts;
   return buildVariables(
-    { [inboxOf(name)]: { name: inbox }, ...links },
+    { [toInboxLinkName(name)]: { name: inbox }, ...links },
     {
       ...toReaderSettings(facts),
       TODOKE_QUEUE_URL: queueUrl,
@@ -151,5 +151,5 @@ export function subscriberVariables(facts: SubscriberFacts): Variables {
 }
 
 /** @param keys of the function's `tables`, by table name */
-export const tableKeysVariable = (keys: TableKeys): Variables =>
+export const buildTableKeysVariable = (keys: TableKeys): Variables =>
   buildVariables({}, { TODOKE_TABLE_KEYS: JSON.stringify(keys) });

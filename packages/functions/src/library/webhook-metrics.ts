@@ -2,19 +2,19 @@
 // permission, and a refused request must not write to a queue or a table.
 import { areMetricsOff, metrics, WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import { Resource } from "sst";
-import { linkedComponent } from "./linked-queue.ts";
-import { passingFields } from "./log.ts";
-import { regionOfQueue } from "./region.ts";
+import { findLinkedComponent } from "./linked-queue.ts";
+import { buildLogLevelFields } from "./log.ts";
+import { parseQueueRegion } from "./region.ts";
 
 const LOCAL_TIMEOUT_MILLISECONDS = 2_000;
 
 /** @returns why the overview and the alarm cannot see this webhook, if they cannot */
-export function whyUncounted(to: string | undefined): string | undefined {
+export function explainUncounted(to: string | undefined): string | undefined {
   if (areMetricsOff(process.env)) return "POWERTOOLS_METRICS_DISABLED is set";
-  const { inbox, queue = "" } = linkedComponent(Resource, to) ?? {};
+  const { inbox, queue = "" } = findLinkedComponent(Resource, to) ?? {};
   if (!inbox) return "the route has not found its component";
   // CloudWatch keeps a metric in the region of the log that has its line.
-  const region = regionOfQueue(queue);
+  const region = parseQueueRegion(queue);
   const isElsewhere = region !== undefined && region !== process.env.AWS_REGION;
   return isElsewhere ? `the route does not run in ${region}, as its component does` : undefined;
 }
@@ -24,12 +24,12 @@ export function whyUncounted(to: string | undefined): string | undefined {
  *
  * @param result `WEBHOOK_ACCEPTED`, or why the request was refused
  */
-export async function countRequest(
+export async function countWebhookRequest(
   name: string,
   result: string,
   to: string | undefined,
 ): Promise<void> {
-  const { inbox, localMetrics } = linkedComponent(Resource, to) ?? {};
+  const { inbox, localMetrics } = findLinkedComponent(Resource, to) ?? {};
   if (areMetricsOff(process.env) || !inbox) return;
   // One time for both lines: the sweeper compares them by minute.
   const Timestamp = Date.now();
@@ -41,7 +41,7 @@ export async function countRequest(
       Metrics: [{ Name, Unit: "Count" }],
     };
     const _aws = { Timestamp, CloudWatchMetrics: [metric] };
-    return `${JSON.stringify({ _aws, ...dimensions, [Name]: 1, ...passingFields() })}\n`;
+    return `${JSON.stringify({ _aws, ...dimensions, [Name]: 1, ...buildLogLevelFields() })}\n`;
   };
   const alarmLine = result === WEBHOOK_ACCEPTED ? "" : formatLine(metrics.webhook.refused);
   const namedLine = formatLine(metrics.webhook.requests, { result: `${name}/${result}` });

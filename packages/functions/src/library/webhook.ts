@@ -9,9 +9,9 @@ import {
   toEndpoint,
 } from "@todoke/core/webhooks/endpoint";
 import { type NotAccepted, receiveWebhook } from "@todoke/core/webhooks/receive";
-import { log, logWarnings } from "./log.ts";
-import { sendToComponent, shortTimeFor } from "./send.ts";
-import { countRequest, whyUncounted } from "./webhook-metrics.ts";
+import { createWarningLogger, log } from "./log.ts";
+import { createSendDeadline, sendToComponent } from "./send.ts";
+import { countWebhookRequest, explainUncounted } from "./webhook-metrics.ts";
 
 interface Destination<Missing = undefined> {
   /** The name of a linked component. Needed only to choose between several. */
@@ -27,7 +27,7 @@ export interface TokenWebhookOptions extends TokenEndpointOptions, Destination {
 const OPTIONS = { to: true } satisfies KnownNames<Destination>;
 
 // Shared, because an app may call `webhook` for each request.
-const warn = logWarnings("webhook");
+const warn = createWarningLogger("webhook");
 
 /**
  * Returns the handler of a webhook, for a route of your app. It verifies the request, and
@@ -70,8 +70,8 @@ export function webhook<Use extends string = "call">(
       clock: Date.now,
       async send(events) {
         // The route must answer 503, and log why, before its function times out.
-        await sendToComponent(events, shortTimeFor(events), to);
-        await countRequest(name, WEBHOOK_ACCEPTED, to);
+        await sendToComponent(events, createSendDeadline(events), to);
+        await countWebhookRequest(name, WEBHOOK_ACCEPTED, to);
       },
       report: (notAccepted) => reportNotAccepted(name, notAccepted, to),
     });
@@ -86,8 +86,8 @@ async function reportNotAccepted(
   // Scanners send no signature or token, and must not raise the alarm.
   if (notAccepted.why === "no_signature" || notAccepted.why === "no_token")
     return log("webhook", "WARN", "refused", fields);
-  const uncounted = whyUncounted(to);
+  const uncounted = explainUncounted(to);
   if (notAccepted.why === "not_sent") log("webhook", "ERROR", "not sent", { ...fields, uncounted });
   else log("webhook", "WARN", "refused", { ...fields, uncounted });
-  await countRequest(name, notAccepted.why, to);
+  await countWebhookRequest(name, notAccepted.why, to);
 }

@@ -7,7 +7,7 @@ import { createCountingPublisher } from "@todoke/core/consumer/counting";
 import { wirePublisher } from "@todoke/core/wiring/publisher";
 import { Resource } from "sst";
 import { withCachedMiddleware } from "./cached-client.ts";
-import { inRegionOf } from "./region.ts";
+import { toRegionConfig } from "./region.ts";
 import { retentionDays } from "./settings.ts";
 import type { OwnLinks } from "./variables.ts";
 
@@ -38,7 +38,7 @@ export const links =
 const wired = wirePublisher({
   dynamodb: withCachedMiddleware(new DynamoDBClient({ cacheMiddleware: true })),
   sns: withCachedMiddleware(
-    new SNSClient({ ...inRegionOf(links.Notifications.arn), cacheMiddleware: true }),
+    new SNSClient({ ...toRegionConfig(links.Notifications.arn), cacheMiddleware: true }),
   ),
   topicArn: links.Notifications.arn,
   tables: {

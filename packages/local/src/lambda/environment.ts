@@ -8,10 +8,10 @@ import {
 } from "@todoke/core/dynamodb/tables";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import {
-  consumerVariables,
-  linkVariables,
+  buildConsumerVariables,
+  buildTableKeysVariable,
   type ResourceLinks,
-  tableKeysVariable,
+  toLinkVariables,
 } from "@todoke/functions/variables";
 import { type App, defaultIdentity } from "../base/app.ts";
 import { localCredentials } from "../base/clients.ts";
@@ -20,7 +20,7 @@ import type { Variables } from "../base/state.ts";
 import type { Messaging } from "../engines/queues.ts";
 import { METRICS_PATH } from "../faults/gateway.ts";
 
-export { inboxOf } from "@todoke/functions/variables";
+export { toInboxLinkName } from "@todoke/functions/variables";
 
 export const resourceLinks = (messaging: Messaging, names: TableNames): ResourceLinks => ({
   ProcessedEvents: { name: names.ProcessedEvents },
@@ -53,7 +53,7 @@ export const awsVariables = (
   endpoint: string,
   { identity = defaultIdentity }: Pick<App, "identity">,
 ): Variables => ({
-  ...linkVariables({ App: { name: identity.name, stage: identity.stage } }),
+  ...toLinkVariables({ App: { name: identity.name, stage: identity.stage } }),
   AWS_ENDPOINT_URL: endpoint,
   AWS_REGION: identity.region,
   AWS_DEFAULT_REGION: identity.region,
@@ -74,7 +74,7 @@ export function tableVariables(tables: Tables): Variables {
     ]),
   );
   const links = Object.fromEntries(tableEntries.map(([name]) => [name, { name }]));
-  return { ...linkVariables(links), ...tableKeysVariable(keys) };
+  return { ...toLinkVariables(links), ...buildTableKeysVariable(keys) };
 }
 
 /** The variables of a consumer that has these tables, for commands, tests and the lab. */
@@ -86,7 +86,7 @@ export const handlerEnvironment = (
   names: TableNames = localTableNames,
 ): Variables => ({
   ...awsVariables(endpoint, app),
-  ...consumerVariables({
+  ...buildConsumerVariables({
     links: resourceLinks(messaging, names),
     component: componentOf(app),
     retentionDays: app.retentionDays,
@@ -121,5 +121,5 @@ export function componentLink(
     localMetrics: new URL(METRICS_PATH, messaging.events.url).href,
     ...forCommands,
   };
-  return linkVariables({ [identity.component]: link });
+  return toLinkVariables({ [identity.component]: link });
 }

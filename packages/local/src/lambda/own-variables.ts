@@ -2,15 +2,15 @@
 import type { TableNames, Tables } from "@todoke/core/dynamodb/tables";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import {
-  consumerVariables,
-  subscriberVariables,
-  sweeperVariables,
+  buildConsumerVariables,
+  buildSubscriberVariables,
+  buildSweeperVariables,
 } from "@todoke/functions/variables";
 import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import { type Component, defaultIdentity } from "../base/app.ts";
 import type { Variables } from "../base/state.ts";
 import type { Messaging } from "../engines/queues.ts";
-import { componentOf, inboxOf, resourceLinks, tableVariables } from "./environment.ts";
+import { componentOf, resourceLinks, tableVariables, toInboxLinkName } from "./environment.ts";
 import { consumerLink } from "./lambda-api.ts";
 
 interface ComponentFacts {
@@ -39,7 +39,7 @@ export function ownVariables(facts: ComponentFacts) {
   };
   return {
     consumer: (retries: RetryPolicy): Variables => ({
-      ...consumerVariables({
+      ...buildConsumerVariables({
         component: componentOf(component),
         retries,
         links,
@@ -49,19 +49,19 @@ export function ownVariables(facts: ComponentFacts) {
       ...selectTableVariables(component.consumer.tables),
     }),
     subscriber: (name: string, retries: RetryPolicy): Variables => ({
-      ...subscriberVariables({
+      ...buildSubscriberVariables({
         component: componentOf(component),
         retries,
         links: { TodokeOps: links.Ops },
         name,
-        inbox: inboxOf(name),
+        inbox: toInboxLinkName(name),
         queueUrl: messaging.events.url,
         types: component.subscribers[name]?.types,
       }),
       ...selectTableVariables(component.subscribers[name]?.tables),
     }),
     sweeper: (): Variables => ({
-      ...sweeperVariables({
+      ...buildSweeperVariables({
         links: { ...links, TodokeConsumer: consumerLink },
         retentionDays,
         alerts: component.alerts && toAlertSettings(component),

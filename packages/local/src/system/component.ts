@@ -16,7 +16,7 @@ import type { Queue } from "../engines/queues.ts";
 import { createFaults } from "../faults/faults.ts";
 import { pass } from "../faults/gateway.ts";
 import { releaseOrphanedClaims } from "../lambda/claims.ts";
-import { componentLink, inboxOf } from "../lambda/environment.ts";
+import { componentLink, toInboxLinkName } from "../lambda/environment.ts";
 import {
   type EventSource,
   type EventSourceOptions,
@@ -232,7 +232,7 @@ async function startFunctions(
   const subscribers: Record<string, EventSource> = {};
   for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
     // The previous run may have ended in the middle of a handler.
-    await releaseOrphanedClaims(clients.dynamodb, inboxOf(name));
+    await releaseOrphanedClaims(clients.dynamodb, toInboxLinkName(name));
     const retries = subscriberRetries(name, component, settings);
     const subscriber = component.subscribers[name];
     subscribers[name] = await subscribeToQueue(
@@ -249,7 +249,7 @@ async function startFunctions(
       ({ kind }, runningHaveEnded) =>
         kind === "returned"
           ? runningHaveEnded()
-          : releaseOrphanedClaims(clients.dynamodb, inboxOf(name), runningHaveEnded),
+          : releaseOrphanedClaims(clients.dynamodb, toInboxLinkName(name), runningHaveEnded),
     );
   }
   const retries = consumerRetries(component, settings);
@@ -362,5 +362,5 @@ function shortenWaits(
 /** A deploy writes and deletes the same items. The sweeper and `todoke check` find subscribers by them. */
 export async function registerSubscriberInboxes({ component, aws, names }: ComponentParts) {
   const table = toOpsTable(aws.clients.dynamodb, names.tables.Ops);
-  await setSubscriberInboxes(Object.keys(component.subscribers).map(inboxOf), table);
+  await setSubscriberInboxes(Object.keys(component.subscribers).map(toInboxLinkName), table);
 }

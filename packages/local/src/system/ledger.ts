@@ -14,7 +14,7 @@ import {
   recordsIn,
   transactItems,
 } from "../faults/wire.ts";
-import { inboxOf } from "../lambda/environment.ts";
+import { toInboxLinkName } from "../lambda/environment.ts";
 import type { EventOutcome } from "../lambda/function-log.ts";
 import { isConsumer, isSubscriber, subscriberFunction } from "../lambda/functions.ts";
 import type { System } from "./system.ts";
@@ -173,7 +173,7 @@ export const writesDeadLetters = (call: Call): boolean =>
 
 /** Counts at the gateway, because a row that was written twice looks like a row written once. */
 function watchWrites(system: System) {
-  const inboxes = new Set(Object.keys(system.subscribers).map(inboxOf));
+  const inboxes = new Set(Object.keys(system.subscribers).map(toInboxLinkName));
   const recorded = new Set<string>();
   /** The types of the recorded events, by event id. */
   const types = new Map<string, unknown>();

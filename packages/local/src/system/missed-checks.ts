@@ -9,7 +9,7 @@ import { NAME_TAG } from "@todoke/operations/base/subscriptions";
 import { newCheck } from "@todoke/operations/missed/rule";
 import { type LocalNames, subscriberQueueName } from "../base/names.ts";
 import type { LocalAws } from "../engines/aws.ts";
-import { inboxOf } from "../lambda/environment.ts";
+import { toInboxLinkName } from "../lambda/environment.ts";
 
 /**
  * Starts a new check for each subscriber that the last run did not have. Deleting the old one is not
@@ -26,7 +26,7 @@ export async function restartMissedChecks(
   const table = toOpsTable(clients.dynamodb, tables.Ops);
   const earlierInboxes = await listSubscriberInboxes(table);
   for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
-    const inbox = inboxOf(name);
+    const inbox = toInboxLinkName(name);
     const wasRunning = earlierInboxes.includes(inbox);
     // After a change of `--fifo`, notifications can wait in a queue that the sweeper does not see.
     const otherQueue = { name: subscriberQueueName(name, !queue.name.endsWith(".fifo")) };

@@ -25,8 +25,8 @@ import { type Bundles, bundleFunctions } from "../lambda/build.ts";
 import {
   componentLink,
   handlerEnvironment,
-  inboxOf,
   messagingSources,
+  toInboxLinkName,
 } from "../lambda/environment.ts";
 import { type FunctionLog, openFunctionLog } from "../lambda/function-log.ts";
 import {
@@ -478,7 +478,7 @@ function listComponentTables(app: App, owners: Owners): Tables {
 
 function listSubscriberInboxes(app: App): Tables {
   const names = componentsOf(app).flatMap(({ subscribers }) => Object.keys(subscribers));
-  return Object.fromEntries(names.map((name) => [inboxOf(name), subscriberInbox]));
+  return Object.fromEntries(names.map((name) => [toInboxLinkName(name), subscriberInbox]));
 }
 
 /** @returns the app's `otherTables` that exist now */

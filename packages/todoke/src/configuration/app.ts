@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
 import { parseDeliveryOptions } from "@todoke/core/subscriber/delivery";
-import { inboxOf, OWN_LINKS } from "@todoke/functions/variables";
+import { OWN_LINKS, toInboxLinkName } from "@todoke/functions/variables";
 import {
   type App,
   type AppFunction,
@@ -54,7 +54,7 @@ function listGeneratedNames(declarations: Declarations): string[] {
     .filter(
       ([, { given: options }]) => !options.inbox && !maySetName(asObject(options.transform).inbox),
     );
-  return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => inboxOf(name))];
+  return [...tables.map(({ name }) => name), ...inboxes.map(([name]) => toInboxLinkName(name))];
 }
 
 function classifyTopicUse({ resource }: Component, { components }: Declarations): App["topicUse"] {

@@ -4,7 +4,7 @@
 
 import { asObject } from "@todoke/core/base/object";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
-import { linkVariables } from "@todoke/functions/variables";
+import { toLinkVariables } from "@todoke/functions/variables";
 import { watchArchitecture } from "../args/architecture.ts";
 import { copyOf, inOrder, isPlain } from "../args/function-args.ts";
 import { provideMissingArgs } from "../args/missing-args.ts";
@@ -153,7 +153,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     "sst.env": (env: unknown) => ({ type: "environment", env }),
     "sst.Linkable.env": (links: unknown) => {
       const { name, stage } = Reflect.get(globalThis, "$app");
-      return linksAsOutput(links, linkVariables({ App: { name, stage } }), declarations);
+      return linksAsOutput(links, toLinkVariables({ App: { name, stage } }), declarations);
     },
   };
   const members: Members = {

@@ -6,7 +6,7 @@ import { limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { parseDeliveryOptions, toDeliverySettings } from "@todoke/core/subscriber/delivery";
-import { inboxOf } from "@todoke/functions/variables";
+import { toInboxLinkName } from "@todoke/functions/variables";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { watchArchitecture } from "../args/architecture.ts";
 import { inOrder, isPlain, withTransform } from "../args/function-args.ts";
@@ -214,7 +214,7 @@ export function declareTodoke(
     };
     const queue = declarePart("Queue", `${subscriber}Queue`, queueArgs, transforms.queue, instance);
     component.subscribers.set(subscriber, { ...declared, queue });
-    declarePart("Dynamo", inboxOf(subscriber), subscriberInbox, transforms.inbox);
+    declarePart("Dynamo", toInboxLinkName(subscriber), subscriberInbox, transforms.inbox);
     return declared.resource.instance;
   });
   const placeholder = { queue: `http://127.0.0.1:1/${name}-does-not-run` };

@@ -2,7 +2,7 @@
 // fail.
 
 import { asObject } from "@todoke/core/base/object";
-import { inboxOf, LINK_PREFIX } from "@todoke/functions/variables";
+import { LINK_PREFIX, toInboxLinkName } from "@todoke/functions/variables";
 import type { AppFunction } from "@todoke/local/base/app";
 import {
   folderOf,
@@ -91,7 +91,7 @@ function warnOfInboxName(
   appResources: Resource[],
   { warn }: Declarations,
 ): void {
-  const inbox = inboxOf(name).toLowerCase();
+  const inbox = toInboxLinkName(name).toLowerCase();
   const other = appResources.find(
     (resource) =>
       resource.type.startsWith("sst.") &&

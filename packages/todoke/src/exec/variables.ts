@@ -1,7 +1,7 @@
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
-import { LINK_PREFIX, linkVariables } from "@todoke/functions/variables";
+import { LINK_PREFIX, toLinkVariables } from "@todoke/functions/variables";
 import { clientConfig } from "@todoke/local/base/clients";
 import { describeLateValues, fillIn } from "@todoke/local/base/late-values";
 import {
@@ -82,7 +82,7 @@ export async function localVariables(root: string, stateDirectory: string): Prom
       { ...JSON.parse(connected.environment[LINK_PREFIX + name] ?? "{}"), type: undefined },
     ]);
   // A name such as Notifications means the app's resource here, and not Todoke's own.
-  return { ...system, ...connected.environment, ...linkVariables(Object.fromEntries(others)) };
+  return { ...system, ...connected.environment, ...toLinkVariables(Object.fromEntries(others)) };
 }
 
 const isSystemTable = (link: string, system: Variables): boolean =>

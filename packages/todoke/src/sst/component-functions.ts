@@ -4,10 +4,10 @@
 // publish what is pending, store dead letters before SQS deletes them, and show the state.
 import { limits } from "@todoke/core/base/limits";
 import {
-  apiVariables,
-  consumerVariables,
+  buildApiVariables,
+  buildConsumerVariables,
+  buildSweeperVariables,
   OWN_LINKS,
-  sweeperVariables,
 } from "@todoke/functions/variables";
 import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import { API_TIMEOUT_SECONDS } from "../args/settings.ts";
@@ -61,7 +61,7 @@ export function createConsumer(
     component: receiptScope,
     retries: retriesOf(queue, () => quickRetries),
     topicUse: findTopicUse(component, topic),
-  }).apply(consumerVariables);
+  }).apply(buildConsumerVariables);
   return createReader(
     `${name}Consumer`,
     {
@@ -114,7 +114,7 @@ export function createSweeper(
     retentionDays,
     alerts: alerts && buildAlertSettings(name, alerts, dashboardUrl),
   }).apply((settings) => ({
-    ...sweeperVariables(settings),
+    ...buildSweeperVariables(settings),
     // The sweeper's metrics would be most of the cost of a forgotten stage.
     ...($dev && !hasOnCall && { POWERTOOLS_METRICS_DISABLED: "true" }),
   }));
@@ -181,7 +181,7 @@ export function createApi(
     ...ownCode,
     copyFiles: [{ from: page ?? ownPage(), to: "page" }],
     link: [getOrCreateTokenSecret()],
-    environment: $output({ links, retentionDays }).apply(apiVariables),
+    environment: $output({ links, retentionDays }).apply(buildApiVariables),
     ownLinks: OWN_LINKS.api,
     permissions: apiPermissions(storage, consumer, subscribers, tables),
   });

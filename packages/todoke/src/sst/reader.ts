@@ -1,7 +1,7 @@
 // Deploys a reader: a Lambda function that processes a queue, with its event source mapping. The
 // consumer and each subscriber are readers.
 import { limits } from "@todoke/core/base/limits";
-import { LINK_PREFIX, tableKeysVariable, type Variables } from "@todoke/functions/variables";
+import { buildTableKeysVariable, LINK_PREFIX, type Variables } from "@todoke/functions/variables";
 import type { ReaderArgs } from "./args.ts";
 import { checkHandler, VisibleError } from "./checks.ts";
 import { createFunction, noteChosenArchitecture, transformFunction } from "./create-function.ts";
@@ -147,6 +147,6 @@ function deriveTableKeysVariable(tables: readonly sst.aws.Dynamo[]): $util.Outpu
   }));
   return $output(keys).apply((resolved) => {
     const byTable = resolved.map(({ table, key }) => [table, key.filter(Boolean)]);
-    return tableKeysVariable(Object.fromEntries(byTable));
+    return buildTableKeysVariable(Object.fromEntries(byTable));
   });
 }

@@ -3,7 +3,7 @@ import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { kinds } from "@todoke/core/ops/kinds";
 import { hasQuickRetries, toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import { buildFilterPolicy, computeTypesTag } from "@todoke/core/subscriber/filter";
-import { OWN_LINKS, subscriberVariables } from "@todoke/functions/variables";
+import { buildSubscriberVariables, OWN_LINKS } from "@todoke/functions/variables";
 import { functionsOf } from "../args/function-names.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
 import { type Alarms, createAlarms } from "./alarms.ts";
@@ -316,7 +316,7 @@ export class Todoke extends $util.ComponentResource {
       retries: retriesOf(queue, (receives) =>
         hasQuickRetries(options, this.quickRetries, receives),
       ),
-    }).apply((settings) => subscriberVariables({ ...settings, types }));
+    }).apply((settings) => buildSubscriberVariables({ ...settings, types }));
     const reader = createReader(
       name,
       {

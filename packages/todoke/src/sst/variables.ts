@@ -3,7 +3,7 @@
 // puts beside the code. `Resource` reads both. The other links stay variables, because an app may
 // read a variable itself.
 // https://docs.aws.amazon.com/lambda/latest/dg/configuration-envvars.html
-import { LINK_PREFIX, linkVariables, type Variables } from "@todoke/functions/variables";
+import { LINK_PREFIX, toLinkVariables, type Variables } from "@todoke/functions/variables";
 import { isPlain } from "../args/function-args.ts";
 import { VisibleError, warn } from "./checks.ts";
 import { warnOfInsides } from "./insides.ts";
@@ -50,7 +50,7 @@ export function placeVariables(
   if (bundle) bundles.push(bundle);
   const plainVariables = {
     ...toPlainVariables(ofApp),
-    ...linkVariables({ App: { name: $app.name, stage: $app.stage } }),
+    ...toLinkVariables({ App: { name: $app.name, stage: $app.stage } }),
   };
   const placed = $output(required ?? {}).apply((todokeVariables) => {
     const bytes = countBytes({ ...todokeVariables, ...plainVariables });

@@ -2,7 +2,7 @@ import { SNSClient } from "@aws-sdk/client-sns";
 import { DELIVER_MILLISECONDS } from "@todoke/sweeper/alerts/alerter";
 import { expect, test } from "vitest";
 import { SLACK_TIMEOUT_MILLISECONDS } from "../slack-webhook.ts";
-import { toTopic } from "./deliver.ts";
+import { createTopicDelivery } from "./deliver.ts";
 
 /** @returns what SNS would give a subscriber with this protocol */
 async function receivedBy(protocol: string, lines: readonly string[]): Promise<string> {
@@ -17,7 +17,10 @@ async function receivedBy(protocol: string, lines: readonly string[]): Promise<s
     { step: "initialize" },
   );
   const message = { heading: "[shop] Mail is stalled.", lines, path: "/subscribers" };
-  await toTopic(sns, "arn:aws:sns:::alerts")(message, "https://shop.example/subscribers");
+  await createTopicDelivery(sns, "arn:aws:sns:::alerts")(
+    message,
+    "https://shop.example/subscribers",
+  );
   const { Message = "", MessageStructure } = published;
   if (MessageStructure !== "json") return Message;
   const byProtocol = JSON.parse(Message);

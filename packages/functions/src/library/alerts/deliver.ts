@@ -4,7 +4,7 @@ import { DELIVER_MILLISECONDS, type Deliver } from "@todoke/sweeper/alerts/alert
 import { escapeForSlack, postToWebhook } from "../slack-webhook.ts";
 
 /** @see https://docs.slack.dev/reference/block-kit/composition-objects/text-object */
-export const toSlack =
+export const createSlackDelivery =
   (webhook: string): Deliver =>
   async ({ heading, lines }, link) => {
     const text = [heading, ...lines].join("\n");
@@ -30,7 +30,7 @@ const SUBJECT_CHARACTERS = 99;
  * SNS gives each subscriber the text for its protocol. Amazon Q subscribes with HTTPS and drops plain
  * text, so that protocol gets its format. Mail and all others get plain text.
  */
-export const toTopic =
+export const createTopicDelivery =
   (sns: SNSClient, TopicArn: string): Deliver =>
   async ({ heading, lines }, link) => {
     const Subject = heading.slice(0, SUBJECT_CHARACTERS).toWellFormed();
