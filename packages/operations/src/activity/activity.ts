@@ -35,7 +35,7 @@ export interface Actor {
   readonly key?: string | undefined;
 }
 
-export function entryOf(
+export function createAuditEntry(
   action: AuditAction,
   { name, reason }: Actor,
   context: Pick<OperationsContext, "clock" | "random">,

@@ -26,7 +26,7 @@ export interface Act {
  * @throws ApiProblem `conflict` if a condition of the effect fails, or `repeated` if the key was
  * used before: nothing was written. After `unavailable`, Activity shows whether it was written.
  */
-export async function commit(
+export async function commitAction(
   action: Act,
   timeLeft: TimeLeft,
   context: OperationsContext,

@@ -18,8 +18,10 @@ const withTimeout = () => ({ abortSignal: AbortSignal.timeout(TIMEOUT_MILLISECON
 export const CONTROL_PLANE_MILLISECONDS = 20_000;
 
 /** The deploy that was running at a time (ISO 8601). */
-export const deployBefore = (deploys: readonly c.Deploy[], time: string): c.Deploy | undefined =>
-  deploys.find(({ at }) => at <= time);
+export const findDeployBefore = (
+  deploys: readonly c.Deploy[],
+  time: string,
+): c.Deploy | undefined => deploys.find(({ at }) => at <= time);
 
 /**
  * The recorded deploys, and the last one if only Lambda knows it yet.

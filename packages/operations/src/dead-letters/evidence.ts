@@ -1,7 +1,7 @@
 import type { ErrorFacts } from "@todoke/core/base/error-facts";
 import { codeReasons, deployReasons } from "@todoke/core/base/reasons";
 import { placeOfError } from "@todoke/core/dead-letters/text";
-import { deployBefore } from "../activity/deploys.ts";
+import { findDeployBefore } from "../activity/deploys.ts";
 import type * as c from "../contract.ts";
 import type { CountSuccesses, Span } from "./traffic.ts";
 
@@ -123,7 +123,7 @@ function computeOverlapShare(part: Span, whole: Span): number {
 async function findLikelyDeploy(group: Group, surroundings: Surroundings) {
   const { groups, deploys, countSuccesses } = surroundings;
   const { event_type, count, out_of = count } = group;
-  const at = deployBefore(deploys, group.first_at)?.at;
+  const at = findDeployBefore(deploys, group.first_at)?.at;
   if (at === undefined || !dependsOnCode(group) || out_of > count * RARE_ONE_IN) return undefined;
   if (groups.some((other) => other.first_at < at && mayBeSameThrow(other, group, surroundings)))
     return undefined;

@@ -8,7 +8,7 @@ import { readMessages } from "@todoke/core/dead-letters/table";
 import { createReadOptions, findReceipts } from "@todoke/core/inbox/reads";
 import { listDeploys } from "@todoke/core/ops/deploys";
 import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
-import { deployBefore } from "../activity/deploys.ts";
+import { findDeployBefore } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { inboxOf } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -144,7 +144,7 @@ export async function viewDeadLetter(
     revision: row.revision,
     body: message?.body,
     attributes: message && Object.fromEntries(attributes),
-    code_sha256: deployBefore(deploys, row.failed_at)?.code_sha256,
+    code_sha256: findDeployBefore(deploys, row.failed_at)?.code_sha256,
     history: [...row.history],
   };
 }

@@ -1,6 +1,6 @@
 import type { TimeLeft } from "@todoke/core/base/time";
-import { type AuditAction, entryOf } from "../activity/activity.ts";
-import { commit } from "../activity/commit.ts";
+import { type AuditAction, createAuditEntry } from "../activity/activity.ts";
+import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type { Caller } from "../contract/caller.ts";
@@ -46,11 +46,11 @@ export async function erase(
   async function eraseOne(item: c.EraseItem): Promise<c.EraseOutcome> {
     const [action, planErasure] = KINDS[item.kind];
     for (let attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
-      const entry = entryOf(action, { name, reason }, context);
+      const entry = createAuditEntry(action, { name, reason }, context);
       const plan = await planErasure({ item, find, entry, timeLeft }, context);
       if (typeof plan === "string") return plan;
       try {
-        await commit(plan, timeLeft, context);
+        await commitAction(plan, timeLeft, context);
         return "erased";
       } catch (error) {
         // Another process has changed a row. The next plan decides from the new state.

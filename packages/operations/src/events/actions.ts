@@ -3,8 +3,8 @@ import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { claimToRepublish, restartStopped } from "@todoke/core/inbox/changes";
 import { type InboxRow, readRow } from "@todoke/core/inbox/row";
 import type { JobResultRow } from "@todoke/core/ops/job-results";
-import { type Actor, entryOf } from "../activity/activity.ts";
-import { commit } from "../activity/commit.ts";
+import { type Actor, createAuditEntry } from "../activity/activity.ts";
+import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
@@ -50,9 +50,9 @@ export async function republish(
   const before = pickPublishState(row);
   const entry = result
     ? { ...result, before }
-    : entryOf("event.republish", actor, context, { event_id: eventId, before });
+    : createAuditEntry("event.republish", actor, context, { event_id: eventId, before });
   const effect = claimToRepublish(context.tables.ProcessedEvents, row, { due_at: dueAt, attempts });
-  await commit({ entry, effects: [effect], key: actor.key }, timeLeft, context);
+  await commitAction({ entry, effects: [effect], key: actor.key }, timeLeft, context);
 
   const pending = {
     eventId,
@@ -101,10 +101,10 @@ export async function unpark(
   const row = readRow(item);
   const { parked_at } = row;
   if (row.status === "sent" || parked_at === undefined) throw new ApiProblem("not_parked");
-  const entry = entryOf("event.unpark", actor, context, {
+  const entry = createAuditEntry("event.unpark", actor, context, {
     event_id: eventId,
     before: pickPublishState(row),
   });
   const effect = restartStopped(context.tables.ProcessedEvents, { ...row, parked_at }, entry.at);
-  await commit({ entry, effects: [effect], key: actor.key }, timeLeft, context);
+  await commitAction({ entry, effects: [effect], key: actor.key }, timeLeft, context);
 }

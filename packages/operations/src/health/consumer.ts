@@ -10,8 +10,8 @@ import {
   requestConsumerPause,
   savePauseResult,
 } from "@todoke/core/ops/consumer-pause";
-import { type Actor, entryOf } from "../activity/activity.ts";
-import { commit } from "../activity/commit.ts";
+import { type Actor, createAuditEntry } from "../activity/activity.ts";
+import { commitAction } from "../activity/commit.ts";
 import { CONTROL_PLANE_MILLISECONDS } from "../activity/deploys.ts";
 import { type Cache, noCache } from "../base/cache.ts";
 import type { ConsumerFunction, OperationsContext } from "../base/context.ts";
@@ -34,11 +34,11 @@ export async function setConsumerPaused(
   context: OperationsContext,
 ): Promise<void> {
   const consumer = requireConsumer(context);
-  const entry = entryOf(paused ? "consumer.pause" : "consumer.resume", by, context);
+  const entry = createAuditEntry(paused ? "consumer.pause" : "consumer.resume", by, context);
   const { id: audit_id, actor, at, reason = "" } = entry;
   const request: ConsumerPause = { audit_id, paused, by: actor, at, reason, applied: false };
   const effects = [requestConsumerPause(context.tables.Ops, request)];
-  await commit({ entry, effects, key: by.key }, timeLeft, context);
+  await commitAction({ entry, effects, key: by.key }, timeLeft, context);
   // The request is stored, so a failure here only delays it.
   await applyPauseRequest(request, consumer, timeLeft, context).catch(() => {});
 }

@@ -1,7 +1,7 @@
 import type { TimeLeft } from "@todoke/core/base/time";
 import { findLostWork, markLostWorkFixed } from "@todoke/core/telemetry/lost-work-row";
-import { type Actor, entryOf } from "../activity/activity.ts";
-import { commit } from "../activity/commit.ts";
+import { type Actor, createAuditEntry } from "../activity/activity.ts";
+import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
@@ -28,7 +28,7 @@ export async function markFixed(
   }
   const effects = [markLostWorkFixed(context.tables.Ops, stored, up_to)];
   const target = [subscriber, event_type, warning_code].filter(Boolean).join(" ");
-  const entry = entryOf("lost_work.mark_fixed", by, context, { target, up_to });
-  await commit({ entry, effects, key: by.key }, timeLeft, context);
+  const entry = createAuditEntry("lost_work.mark_fixed", by, context, { target, up_to });
+  await commitAction({ entry, effects, key: by.key }, timeLeft, context);
   return { still_open: stored.last_at > up_to };
 }

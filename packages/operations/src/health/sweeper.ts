@@ -2,8 +2,8 @@ import type { TimeLeft } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { pauseSweeper, resumeSweeper } from "@todoke/core/ops/sweeper-state";
 import { sweep } from "@todoke/core/sweeper/sweep";
-import { type Actor, entryOf } from "../activity/activity.ts";
-import { commit } from "../activity/commit.ts";
+import { type Actor, createAuditEntry } from "../activity/activity.ts";
+import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 
 /**
@@ -17,10 +17,10 @@ export async function setPause(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<void> {
-  const entry = entryOf(pause ? "sweeper.pause" : "sweeper.resume", by, context);
+  const entry = createAuditEntry(pause ? "sweeper.pause" : "sweeper.resume", by, context);
   const { Ops } = context.tables;
   const effect = pause ? pauseSweeper(Ops, entry, pause.until) : resumeSweeper(Ops, entry);
-  await commit({ entry, effects: [effect], key: by.key }, timeLeft, context);
+  await commitAction({ entry, effects: [effect], key: by.key }, timeLeft, context);
 }
 
 /**
@@ -34,7 +34,11 @@ export async function sweepNow(
   context: OperationsContext,
 ): Promise<SweepRun> {
   if (by)
-    await commit({ entry: entryOf("sweeper.run", by, context), key: by.key }, timeLeft, context);
+    await commitAction(
+      { entry: createAuditEntry("sweeper.run", by, context), key: by.key },
+      timeLeft,
+      context,
+    );
   const { run } = await sweep(context, timeLeft, { trigger: "operator", dryRun: by === undefined });
   context.counters.add({ sent_sweeper: run.sent });
   await context.counters.flushIfDue(timeLeft);

@@ -10,8 +10,8 @@ import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
 import { readMessages, writesOf } from "@todoke/core/dead-letters/table";
 import { ENCODING_ATTRIBUTE, GZIP_BASE64, messageBytes } from "@todoke/core/messages/attributes";
 import { needsRecord } from "@todoke/core/telemetry/probe";
-import { type Actor, entryOf } from "../activity/activity.ts";
-import { commit } from "../activity/commit.ts";
+import { type Actor, createAuditEntry } from "../activity/activity.ts";
+import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { isStubAnswer } from "../base/dev-stub.ts";
 import { sendProbe } from "../base/invoke.ts";
@@ -95,7 +95,7 @@ export async function correct(
   if (revision !== undefined && revision !== row.revision) throw new ApiProblem("conflict");
   const job_id = newId(context);
   const event_id = row.event_id_guessed ? undefined : row.event_id;
-  const entry = entryOf("dead_letters.correct", by, context, { job_id, event_id });
+  const entry = createAuditEntry("dead_letters.correct", by, context, { job_id, event_id });
   const { at, actor, reason } = entry;
   const { stored, packed } = packMessage(message);
   const fields = listChangedFields(parseJson(current.body), parseJson(body), []);
@@ -116,7 +116,7 @@ export async function correct(
     ...(await writesOf([{ before: row, after, packed }], timeLeft, context)),
     ...(await newJobWrites(job_id, redrive, entry, timeLeft, context)),
   ];
-  await commit({ entry, effects, key: by.key }, timeLeft, context);
+  await commitAction({ entry, effects, key: by.key }, timeLeft, context);
   await runJob(job_id, timeLeft, context);
   return job_id;
 }

@@ -6,8 +6,8 @@ import { readCopyIds } from "@todoke/core/dead-letters/copy-ids";
 import { countMatches } from "@todoke/core/dead-letters/queries";
 import type { AuditEntry } from "@todoke/core/ops/audit";
 import { addJob, type Job, markJobStopped, readJobRequest } from "@todoke/core/ops/jobs";
-import { type Actor, entryOf } from "../activity/activity.ts";
-import { commit } from "../activity/commit.ts";
+import { type Actor, createAuditEntry } from "../activity/activity.ts";
+import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { newId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
@@ -50,9 +50,9 @@ export async function createJob(
   }
   const id = newId(context);
   const by = { name: caller.name, reason: request.reason };
-  const entry = entryOf(request.action, by, context, { job_id: id });
+  const entry = createAuditEntry(request.action, by, context, { job_id: id });
   const effects = await newJobWrites(id, request, entry, timeLeft, context);
-  await commit({ entry, effects, key }, timeLeft, context);
+  await commitAction({ entry, effects, key }, timeLeft, context);
   await runJob(id, timeLeft, context);
   return getJob(id, context);
 }
@@ -144,9 +144,9 @@ export async function stopJob(
   context: OperationsContext,
 ): Promise<c.Job> {
   await getJob(id, context);
-  const entry = entryOf("job.stop", by, context, { job_id: id });
+  const entry = createAuditEntry("job.stop", by, context, { job_id: id });
   const effects = markJobStopped(context.tables.Ops, id, entry.at);
-  await commit({ entry, effects, key: by.key }, timeLeft, context);
+  await commitAction({ entry, effects, key: by.key }, timeLeft, context);
   return getJob(id, context);
 }
 

@@ -1,7 +1,7 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import { saveJobResult } from "@todoke/core/ops/job-results";
-import { entryOf } from "../activity/activity.ts";
+import { createAuditEntry } from "../activity/activity.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
 import { republish } from "../events/actions.ts";
@@ -89,7 +89,7 @@ async function republishOne(
 ): Promise<c.JobOutcome> {
   const by = { name: job.actor, reason: job.reason, force };
   // Written in the transaction of the republish. After a crash, the sweeper publishes the event.
-  const { id, at, action, actor } = entryOf(job.action, by, context);
+  const { id, at, action, actor } = createAuditEntry(job.action, by, context);
   const result: ResultRow = {
     id,
     at,

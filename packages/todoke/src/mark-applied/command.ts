@@ -10,7 +10,7 @@ import {
   markIds,
 } from "@todoke/core/recording/mark-applied";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
-import { entryOf } from "@todoke/operations/activity/activity";
+import { createAuditEntry } from "@todoke/operations/activity/activity";
 import { createClients } from "../check/clients.ts";
 import { type DeployedComponent, findStage } from "../check/stage.ts";
 import { readText } from "./file.ts";
@@ -114,7 +114,10 @@ function chooseComponent(components: readonly DeployedComponent[], name: string 
 
 function createAuditWrite({ ops }: DeployedComponent, reason: string) {
   const actor = { name: `${getUserName()} (command line)`, reason };
-  const entry = entryOf("events.mark_applied", actor, { clock: Date.now, random: Math.random });
+  const entry = createAuditEntry("events.mark_applied", actor, {
+    clock: Date.now,
+    random: Math.random,
+  });
   return putAuditEntry(ops, entry);
 }
 
