@@ -3,7 +3,7 @@ import { errorName, errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import { KeysUnread } from "@todoke/core/dynamodb/get-items";
-import { lambdaBytes, MAX_ANSWER_BYTES } from "@todoke/operations/base/answer-size";
+import { countLambdaBytes, MAX_RESPONSE_BYTES } from "@todoke/operations/base/answer-size";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { Problem, type ProblemCode, problemCodes } from "@todoke/operations/contract";
 import type { Caller } from "@todoke/operations/contract/caller";
@@ -90,7 +90,7 @@ const limitRequestSize: MiddlewareHandler<Env> = (http, next) => {
  */
 const limitResponseSize: MiddlewareHandler<Env> = async (http, next) => {
   await next();
-  if (lambdaBytes(await http.res.clone().text()) > MAX_ANSWER_BYTES) {
+  if (countLambdaBytes(await http.res.clone().text()) > MAX_RESPONSE_BYTES) {
     throw new ApiProblem("answer_too_large");
   }
 };

@@ -1,7 +1,7 @@
 import { InvokeCommand, type LambdaClient } from "@aws-sdk/client-lambda";
 import { asObject } from "@todoke/core/base/object";
 import type { Clock } from "@todoke/core/base/time";
-import { isStubAnswer } from "@todoke/operations/base/dev-stub";
+import { isDevStubResponse } from "@todoke/operations/base/dev-stub";
 import type { SQSEvent } from "aws-lambda";
 
 /**
@@ -31,7 +31,7 @@ export function createRelay(
       new InvokeCommand({ FunctionName: target, Payload: JSON.stringify(event) }),
     );
     const response: unknown = JSON.parse(Payload?.transformToString() || "null");
-    if (isStubAnswer(response)) {
+    if (isDevStubResponse(response)) {
       skipUntil = clock() + SKIP_MILLISECONDS;
       throw new SstDevNotRunning();
     }

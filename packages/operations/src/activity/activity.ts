@@ -4,7 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { type AuditEntry, countAuditEntries, listAuditEntries } from "@todoke/core/ops/audit";
 import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
-import { newId } from "../base/items.ts";
+import { createSortableId } from "../base/items.ts";
 import type * as c from "../contract.ts";
 
 export type AuditAction =
@@ -43,7 +43,7 @@ export function createAuditEntry(
 ): AuditEntry {
   const now = context.clock();
   return {
-    id: newId(context),
+    id: createSortableId(context),
     at: isoTime(now),
     action,
     actor: printable(name, 200),

@@ -11,14 +11,14 @@ export interface PageRequest {
  * Encodes the `next_cursor` of a page. It is compressed, because a cursor can hold sixteen similar
  * event ids and must fit in a URL.
  */
-export const writeCursor = (value: object): string =>
+export const encodeCursor = (value: object): string =>
   deflateRawSync(JSON.stringify(value)).toString("base64url");
 
 /**
  * @throws ApiProblem `invalid_request` if the cursor is not one that {@link encodeCursor} made for
  * this schema
  */
-export function readCursor<Value>(
+export function decodeCursor<Value>(
   cursor: string | undefined,
   schema: z.ZodType<Value>,
 ): Value | undefined {

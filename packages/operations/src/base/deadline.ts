@@ -5,7 +5,11 @@ import { ApiProblem } from "./problem.ts";
  *
  * @throws ApiProblem `unavailable` when the time is over
  */
-export function within<T>(milliseconds: number, service: string, read: Promise<T>): Promise<T> {
+export function withDeadline<T>(
+  milliseconds: number,
+  service: string,
+  read: Promise<T>,
+): Promise<T> {
   const timeout = Promise.withResolvers<never>();
   const detail = `${service} did not answer within ${milliseconds / 1_000} s.`;
   const timer = setTimeout(

@@ -12,7 +12,7 @@ export const STUB_WAIT_SECONDS = 16;
  * Whether a function's response is the stub's: `{ statusCode: "500", body: "sst dev is not running
  * …" }`.
  */
-export function isStubAnswer(response: unknown): boolean {
+export function isDevStubResponse(response: unknown): boolean {
   const { batchItemFailures, statusCode, body } = asObject(response);
   // Either sign is enough, in case a later SST changes the other.
   const hasSign = statusCode === "500" || /sst dev is not running/i.test(String(body));

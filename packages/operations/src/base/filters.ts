@@ -25,7 +25,7 @@ const cache = new Map<string, { readAt: number; filter: Filter }>();
  * @param isFresh if true, the cache is not used
  * @throws a transient error: the subscriber must not appear to get every type meanwhile
  */
-export async function readFilter(
+export async function readSubscriptionFilter(
   SubscriptionArn: string,
   { sns, clock }: Pick<OperationsContext, "sns" | "clock">,
   isFresh: boolean,

@@ -68,7 +68,7 @@ export async function sendProbe(
 }
 
 /** With these errors of `sendProbe`, Lambda cannot run the function for SQS either. */
-export const cannotRun = (error: unknown): boolean =>
+export const isCannotRunError = (error: unknown): boolean =>
   /^(TooManyRequests|KMS|EC2|ENI|Subnet|Invalid(Subnet|Security|Runtime|Zip))/.test(
     errorName(error),
   );

@@ -6,7 +6,10 @@ import type { OperationsContext } from "./context.ts";
  * A URL-safe id that sorts by time: the time and ten random characters. Two ids of the same
  * millisecond collide once in 10^15.
  */
-export const newId = ({ clock, random }: Pick<OperationsContext, "clock" | "random">): string =>
+export const createSortableId = ({
+  clock,
+  random,
+}: Pick<OperationsContext, "clock" | "random">): string =>
   `${isoTime(clock())}-${Array.from({ length: 10 }, () => Math.floor(random() * 36).toString(36)).join("")}`;
 
 /**
@@ -14,7 +17,7 @@ export const newId = ({ clock, random }: Pick<OperationsContext, "clock" | "rand
  *
  * @param tableName by default the consumer's inbox
  */
-export const inboxOf = (
+export const toInboxClient = (
   context: OperationsContext,
   tableName = context.tables.ProcessedEvents,
 ): TableClient => ({ ...context, tableName });

@@ -8,7 +8,7 @@ import { buildSubscriberKeys, isOfType } from "@todoke/core/subscriber/key";
 import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
-import { inboxOf } from "./items.ts";
+import { toInboxClient } from "./items.ts";
 import type { Subscription } from "./subscriptions.ts";
 
 interface Event {
@@ -56,7 +56,7 @@ export async function openSubscriberInbox(
     );
   return async (events) => {
     const keys = events.flatMap((event) => buildKeys([...own, ...unknown], event));
-    const byKey = await findItems(inboxOf(context, inbox), keys);
+    const byKey = await findItems(toInboxClient(context, inbox), keys);
     const pickItems = (names: readonly string[], event: Event) =>
       buildKeys(names, event)
         .map((key) => byKey.get(key))
@@ -80,7 +80,7 @@ const simplify = (name: string): string => name.toLowerCase().replace(/[-_. ]/g,
  */
 async function sampleNames(table: string, context: OperationsContext) {
   try {
-    const keys = await scanSampleKeys(inboxOf(context, table), 10);
+    const keys = await scanSampleKeys(toInboxClient(context, table), 10);
     return [...new Set(keys.map((key) => key.split("/")[0] ?? ""))];
   } catch (error) {
     if (!isDenied(error)) throw error;

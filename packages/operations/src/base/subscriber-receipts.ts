@@ -7,7 +7,7 @@ import { buildSubscriberKeys, type EventName, isOfType } from "@todoke/core/subs
 import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "./context.ts";
-import { inboxOf } from "./items.ts";
+import { toInboxClient } from "./items.ts";
 import { ApiProblem } from "./problem.ts";
 
 /** @returns the events that the subscriber has handled, with one receipt for each of its names */
@@ -27,7 +27,7 @@ const isReceipt = (item: Item | undefined): item is Item => item?.done_at !== un
  *
  * @returns undefined if a name may be missing, or has its receipts in another table
  */
-export function receiptReader(
+export function createReceiptReader(
   report: ProgressColumns,
   inbox: string,
   context: OperationsContext,
@@ -59,7 +59,7 @@ export async function readSubscriberItems(
 ): Promise<(name: string, event: EventName) => Item | undefined> {
   const keys = events.flatMap((event) => names.flatMap((name) => buildSubscriberKeys(name, event)));
   const options = { columns: ["event_id", "event_type", ...columns] };
-  const items = await findItems(inboxOf(context, inbox), keys, options).catch(explainDenial);
+  const items = await findItems(toInboxClient(context, inbox), keys, options).catch(explainDenial);
   return (name, event) => {
     const matches = buildSubscriberKeys(name, event)
       .map((key) => items.get(key))

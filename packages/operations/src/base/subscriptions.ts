@@ -4,7 +4,7 @@ import { paginateListSubscriptionsByTopic } from "@aws-sdk/client-sns";
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import { errorName } from "@todoke/core/base/errors";
 import type { OperationsContext } from "./context.ts";
-import { type Filter, readFilter } from "./filters.ts";
+import { type Filter, readSubscriptionFilter } from "./filters.ts";
 
 /** `subscribe(NAME)` of the component gives the subscriber's queue this tag, with NAME as value. */
 export const SUBSCRIBER_TAG = "todoke:subscriber";
@@ -76,7 +76,7 @@ export async function listSubscriptions(
         timeoutSeconds: Number(tags[TIMEOUT_TAG]) || undefined,
         typesTag,
         // Only with the tag: an app's own role may not allow the call.
-        ...(typesTag && (await readFilter(SubscriptionArn, context, isFresh))),
+        ...(typesTag && (await readSubscriptionFilter(SubscriptionArn, context, isFresh))),
       };
     });
   const listed = (await Promise.all(subscriptions)).flat();

@@ -4,7 +4,7 @@ import { findDeadLetters } from "@todoke/core/dead-letters/copy-ids";
 import { byPosition, queryByEvent, queryRows } from "@todoke/core/dead-letters/queries";
 import { currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
-import { answerBytes } from "../base/answer-size.ts";
+import { countResponseBytes } from "../base/answer-size.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { showJson } from "../events/events.ts";
@@ -33,7 +33,7 @@ export async function withBodies(
     if (room <= 0) break;
     for (const [id, message] of await readMessages(batch, context)) {
       const body = indent(message.body);
-      room -= answerBytes(body);
+      room -= countResponseBytes(body);
       if (room <= 0) break;
       bodies.set(id, body);
     }
@@ -81,7 +81,7 @@ export async function peek(
   const [letters = []] = inBatches(deadLetters, {
     maxEntries: RESPONSE_ROWS,
     maxBytes: RESPONSE_BYTES,
-    bytesOf: answerBytes,
+    bytesOf: countResponseBytes,
   });
   return { letters, complete: letters.length === rows.length };
 }

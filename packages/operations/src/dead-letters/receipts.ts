@@ -3,8 +3,8 @@ import type { DeadLetterRow } from "@todoke/core/dead-letters/row";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import type { OperationsContext } from "../base/context.ts";
-import { within } from "../base/deadline.ts";
-import { type ReadReceipts, receiptReader } from "../base/subscriber-receipts.ts";
+import { withDeadline } from "../base/deadline.ts";
+import { createReceiptReader, type ReadReceipts } from "../base/subscriber-receipts.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 
 const READ_MILLISECONDS = 3_000;
@@ -27,14 +27,14 @@ export async function openInboxes(
   const readers = new Map<string, ReadReceipts>();
   const names = new Set(undelivered.flatMap(({ subscriber }) => subscriber ?? []));
   if (names.size === 0) return readers;
-  const subscriptions = await within(READ_MILLISECONDS, "SNS", listSubscriptions(context));
+  const subscriptions = await withDeadline(READ_MILLISECONDS, "SNS", listSubscriptions(context));
   for (const { name, endpoint, inbox } of subscriptions) {
     // A row has only the name, and a component of version 0.2 can have a subscriber with the same
     // name.
     const isUnique = subscriptions.filter((other) => other.name === name).length === 1;
     if (inbox === undefined || !names.has(name) || !isUnique) continue;
     const report = await readSubscriberReport(endpoint, context);
-    const reader = report && receiptReader(report, inbox, context);
+    const reader = report && createReceiptReader(report, inbox, context);
     if (reader) readers.set(name, reader);
   }
   return readers;
@@ -49,7 +49,7 @@ export async function pickHandled(
     const { event_id: eventId, event_type: eventType, event_id_guessed } = row;
     return eventId && eventType && !event_id_guessed ? { row, eventId, eventType } : [];
   });
-  return (await within(READ_MILLISECONDS, "DynamoDB", readReceipts(events))).flatMap(
+  return (await withDeadline(READ_MILLISECONDS, "DynamoDB", readReceipts(events))).flatMap(
     ({ event: { row }, receipts }) =>
       receipts.some((receipt) => provesHandled(receipt, row)) ? row : [],
   );

@@ -10,7 +10,7 @@ import { listDeploys } from "@todoke/core/ops/deploys";
 import { parseErrorFacts } from "@todoke/core/upgrades/stored-errors";
 import { findDeployBefore } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
@@ -29,7 +29,7 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
   const options = createReadOptions(() => limits.callTimeoutMilliseconds);
   const [rows, receipts] = await Promise.all([
     readRows(eventIds, context),
-    findReceipts(inboxOf(context), eventIds, options),
+    findReceipts(toInboxClient(context), eventIds, options),
   ]);
   return (eventId = ""): RecordedEvent | undefined => {
     const [row, receipt] = [rows.get(eventId), receipts.get(eventId)];

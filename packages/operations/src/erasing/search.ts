@@ -1,7 +1,7 @@
 import { deadLetterKinds, deadLetterStatuses } from "@todoke/core/dead-letters/row";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
-import { readCursor, writeCursor } from "../base/cursor.ts";
+import { decodeCursor, encodeCursor } from "../base/cursor.ts";
 import type * as c from "../contract.ts";
 import { searchDeadLetters } from "./dead-letters.ts";
 import { searchEvents } from "./events.ts";
@@ -34,11 +34,11 @@ export async function searchContent(
   query: c.ContentQuery,
   context: OperationsContext,
 ): Promise<c.ContentHits> {
-  const { step, cursor } = readCursor(query.cursor, Progress) ?? { step: 0 };
+  const { step, cursor } = decodeCursor(query.cursor, Progress) ?? { step: 0 };
   const hits = await STEPS[step]?.(finderOf(query.value), cursor, context);
   const next = hits?.next_cursor ? { step, cursor: hits.next_cursor } : { step: step + 1 };
   return {
     items: hits?.items ?? [],
-    next_cursor: next.step < STEPS.length ? writeCursor(next) : undefined,
+    next_cursor: next.step < STEPS.length ? encodeCursor(next) : undefined,
   };
 }

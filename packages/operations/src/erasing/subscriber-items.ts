@@ -12,7 +12,7 @@ import { ERASED_RESULT } from "@todoke/core/subscriber/remember";
 import { parseStoredRefusals, toErased } from "@todoke/core/subscriber/stored-refusal";
 import { isDenied } from "@todoke/core/upgrades/old-role";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
@@ -59,7 +59,7 @@ export const searchSubscriberItems: SearchStep = async (find, cursor, context) =
   const [table, nextTable] = all.filter((name) => name >= from);
   if (table === undefined) return { items: [] };
   const afterKey = table === from && after !== START ? after : undefined;
-  const page = await scanContent(inboxOf(context, table), afterKey).catch((error: unknown) =>
+  const page = await scanContent(toInboxClient(context, table), afterKey).catch((error: unknown) =>
     skipIfNotOurs(error, table, deployed),
   );
   const items = (page?.items ?? []).flatMap((item) => findHits(item, table, find));
@@ -106,7 +106,7 @@ function collectStrings(value: unknown): string[] {
 async function readItem(id: string, context: OperationsContext) {
   const [table, key] = readPair(id);
   if (!(await listInboxes(context)).all.includes(table)) return { table, key, stored: undefined };
-  const items = await findItems(inboxOf(context, table), [key]);
+  const items = await findItems(toInboxClient(context, table), [key]);
   return { table, key, stored: items.get(key) };
 }
 

@@ -11,8 +11,8 @@ import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
 import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
-import { type PageRequest, readCursor, writeCursor } from "../base/cursor.ts";
-import { inboxOf } from "../base/items.ts";
+import { decodeCursor, encodeCursor, type PageRequest } from "../base/cursor.ts";
+import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 
 /** @param now epoch milliseconds */
@@ -38,18 +38,18 @@ export function readRows(
   context: OperationsContext,
   columns: readonly string[] = SUMMARY,
 ): Promise<ReadonlyMap<string, InboxRow>> {
-  return findRows(inboxOf(context), eventIds, { columns });
+  return findRows(toInboxClient(context), eventIds, { columns });
 }
 
 export const getRow = (eventId: string, context: OperationsContext): Promise<Item | undefined> =>
-  findStoredRow(inboxOf(context), eventId);
+  findStoredRow(toInboxClient(context), eventId);
 
 /** Reads the receipts of recorded events without their fingerprints, from which a payload could be guessed. */
 export async function readReceipts(
   eventIds: readonly string[],
   context: OperationsContext,
 ): Promise<c.Receipt[]> {
-  const receipts = await findReceipts(inboxOf(context), eventIds);
+  const receipts = await findReceipts(toInboxClient(context), eventIds);
   return [...receipts.values()]
     .filter(({ superseded }) => !superseded)
     .map(({ event_id, event_type, recorded_at, marked }) => ({
@@ -80,10 +80,10 @@ type Progress = z.infer<typeof Progress>;
 export type ShardPosition = Progress["shards"][number];
 
 export const readProgress = (cursor: string | undefined): Progress =>
-  readCursor(cursor, Progress) ?? { count: 0, shards: allShards().map((shard) => ({ shard })) };
+  decodeCursor(cursor, Progress) ?? { count: 0, shards: allShards().map((shard) => ({ shard })) };
 
 export const writeProgress = (progress: Progress): string | undefined =>
-  progress.shards.length === 0 ? undefined : writeCursor(progress);
+  progress.shards.length === 0 ? undefined : encodeCursor(progress);
 
 /** Reads the next keys of one shard in list order. `rest` is empty at the end of the shard. */
 export async function readKeys(
@@ -98,7 +98,7 @@ export async function readKeys(
   // key outside the range.
   const isPassed = filter.state === "on_time" && after !== undefined && after[1] <= isoTime(now);
   const start = isPassed ? undefined : after;
-  const { entries, count, last } = await queryIndex(inboxOf(context), range, {
+  const { entries, count, last } = await queryIndex(toInboxClient(context), range, {
     startKey: start && toStartKey(range, { id: start[0], time: start[1] }),
     limit: options.Limit,
     isCount: options.Select === "COUNT",
@@ -125,7 +125,7 @@ export async function listRows(
   context: OperationsContext,
 ): Promise<{ readonly rows: readonly InboxRow[]; readonly next_cursor: string | undefined }> {
   const { isAscending, isExact } = chooseIndex(filter);
-  const positions = readCursor(cursor, Positions) ?? {};
+  const positions = decodeCursor(cursor, Positions) ?? {};
   const wanted = isExact ? limit : limit * READ_FACTOR;
   // Ids are spread evenly, so four times a shard's share is nearly always enough.
   const Limit = Math.ceil(wanted / 4) + 5;
@@ -161,7 +161,7 @@ export async function listRows(
     }
   }
   const isLast = unfinished.length === 0 && used === keys.length;
-  return { rows, next_cursor: isLast ? undefined : writeCursor(positions) };
+  return { rows, next_cursor: isLast ? undefined : encodeCursor(positions) };
 }
 
 /** How much of each shard one step counts: index entries, or rows where the index cannot decide. */

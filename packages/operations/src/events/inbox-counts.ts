@@ -9,7 +9,7 @@ import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { mayLackNotifications } from "@todoke/core/telemetry/no-notification";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readKeys, readRows } from "./events.ts";
 import { sampleOf } from "./sample.ts";
@@ -65,7 +65,7 @@ async function countFew(
 }
 
 async function readAllKeys(context: OperationsContext): Promise<readonly IndexEntry[] | "many"> {
-  const scanned = await readFewRecorded(inboxOf(context), FEW_EVENTS);
+  const scanned = await readFewRecorded(toInboxClient(context), FEW_EVENTS);
   if (scanned) return scanned;
   const { keys, capped } = await readShards({}, allShards(), FEW_KEYS, context);
   return capped ? "many" : keys;
@@ -117,7 +117,7 @@ async function withoutUnsent(
   shards: readonly string[],
   context: OperationsContext,
 ): Promise<string[]> {
-  const few = await readFewUnsent(inboxOf(context), FEW_UNSENT);
+  const few = await readFewUnsent(toInboxClient(context), FEW_UNSENT);
   const read = async (state: "pending" | "parked") =>
     few?.[state] ?? (await readShards({ state }, shards, MOST_KEYS, context)).keys;
   const keys = await Promise.all([read("pending"), read("parked")]);

@@ -9,7 +9,7 @@ import {
 import { allShards, type InboxRow } from "@todoke/core/inbox/row";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 
 export interface Range {
   readonly from?: string | undefined;
@@ -46,7 +46,7 @@ export async function readTimeline(
   const firsts = await queryShards({ from, to }, keysPerShard, context);
   const [end] = firsts.flatMap(({ last }) => last?.time ?? []).toSorted();
   const readUpToEnd = (shard: string) =>
-    queryWholeRange(inboxOf(context), toTimelineRange(shard, { from, to: end }));
+    queryWholeRange(toInboxClient(context), toTimelineRange(shard, { from, to: end }));
   const shards = end
     ? await Promise.all(allShards().map(readUpToEnd))
     : firsts.map(({ entries }) => entries);
@@ -57,6 +57,6 @@ export async function readTimeline(
 export const queryShards = (period: Period, limit: number, context: OperationsContext) =>
   Promise.all(
     allShards().map((shard) =>
-      queryIndex(inboxOf(context), toTimelineRange(shard, period), { limit }),
+      queryIndex(toInboxClient(context), toTimelineRange(shard, period), { limit }),
     ),
   );

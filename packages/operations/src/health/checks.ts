@@ -1,7 +1,7 @@
 import { GetTopicAttributesCommand } from "@aws-sdk/client-sns";
 import { readServerTime } from "@todoke/core/ops/server-time";
 import type { SandboxContext, ScheduleContext } from "../base/context.ts";
-import { within } from "../base/deadline.ts";
+import { withDeadline } from "../base/deadline.ts";
 import type * as c from "../contract.ts";
 import { listRows } from "../events/events.ts";
 import { readSweeper } from "./overview.ts";
@@ -18,7 +18,7 @@ const TIMEOUT_MILLISECONDS = 8_000;
 export async function runChecks(context: ScheduleContext): Promise<c.Check[]> {
   const check = async (id: c.Check["id"], result: Promise<Result>): Promise<c.Check> => ({
     id,
-    ...(await within(TIMEOUT_MILLISECONDS, "AWS", result).catch(() => UNKNOWN)),
+    ...(await withDeadline(TIMEOUT_MILLISECONDS, "AWS", result).catch(() => UNKNOWN)),
   });
   return Promise.all([
     check("subscriptions", checkSubscriptions(context)),

@@ -13,9 +13,9 @@ import { needsRecord } from "@todoke/core/telemetry/probe";
 import { type Actor, createAuditEntry } from "../activity/activity.ts";
 import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { isStubAnswer } from "../base/dev-stub.ts";
+import { isDevStubResponse } from "../base/dev-stub.ts";
 import { sendProbe } from "../base/invoke.ts";
-import { newId } from "../base/items.ts";
+import { createSortableId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import * as c from "../contract.ts";
 import { findRecorded, getDeadLetter } from "../dead-letters/view.ts";
@@ -60,7 +60,7 @@ export async function checkBody(
       abortSignal: abortBefore(timeLeft, 1_000),
     }));
   const response = invocation?.kind === "answered" && invocation.answer;
-  if (isStubAnswer(response))
+  if (isDevStubResponse(response))
     throw new ApiProblem("unavailable", { detail: "sst dev is not running." });
   const { data } = c.BodyCheck.safeParse(response);
   if (data === undefined) {
@@ -93,7 +93,7 @@ export async function correct(
 ): Promise<string> {
   const { row, current, message } = await loadWithNewBody(id, body, context);
   if (revision !== undefined && revision !== row.revision) throw new ApiProblem("conflict");
-  const job_id = newId(context);
+  const job_id = createSortableId(context);
   const event_id = row.event_id_guessed ? undefined : row.event_id;
   const entry = createAuditEntry("dead_letters.correct", by, context, { job_id, event_id });
   const { at, actor, reason } = entry;

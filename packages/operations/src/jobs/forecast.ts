@@ -2,7 +2,7 @@ import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import type { EventName } from "@todoke/core/subscriber/key";
 import { parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
-import { receiptReader } from "../base/subscriber-receipts.ts";
+import { createReceiptReader } from "../base/subscriber-receipts.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
@@ -24,7 +24,7 @@ export async function readReactions(
 ): Promise<(event: EventName) => Reaction> {
   if (inbox === undefined || events.length === 0) return () => "unchecked";
   const report = (await readSubscriberReport(endpoint, context)) ?? {};
-  const readReceipts = receiptReader(report, inbox, context);
+  const readReceipts = createReceiptReader(report, inbox, context);
   const distinct = new Map(events.map((event) => [keyOf(event), event]));
   const receipts = (await readReceipts?.([...distinct.values()])) ?? [];
   const handled = new Set(receipts.map(({ event }) => keyOf(event)));

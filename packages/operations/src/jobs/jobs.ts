@@ -9,7 +9,7 @@ import { addJob, type Job, markJobStopped, readJobRequest } from "@todoke/core/o
 import { type Actor, createAuditEntry } from "../activity/activity.ts";
 import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { newId } from "../base/items.ts";
+import { createSortableId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -48,7 +48,7 @@ export async function createJob(
   if (FOR_ADMINS.includes(request.action) && !may(caller, "admin")) {
     throw new ApiProblem("forbidden", { role: "admin" });
   }
-  const id = newId(context);
+  const id = createSortableId(context);
   const by = { name: caller.name, reason: request.reason };
   const entry = createAuditEntry(request.action, by, context, { job_id: id });
   const effects = await newJobWrites(id, request, entry, timeLeft, context);

@@ -7,7 +7,7 @@ import type { InboxRow } from "@todoke/core/inbox/row";
 import pMap from "p-map";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
-import { readCursor, writeCursor } from "../base/cursor.ts";
+import { decodeCursor, encodeCursor } from "../base/cursor.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
@@ -66,7 +66,7 @@ export async function previewJob(
   context: OperationsContext,
 ): Promise<c.JobPreview> {
   const isFirst = request.cursor === undefined;
-  const start = readCursor(request.cursor, Position) ?? {
+  const start = decodeCursor(request.cursor, Position) ?? {
     at: earliest(isoTime(context.clock()), request.confirmed?.at),
   };
   const target =
@@ -101,7 +101,7 @@ export async function previewJob(
     ...(isFirst &&
       "events" in request &&
       (await readRecipients(request, forecasts, subscriptions, caller, context))),
-    next_cursor: next && writeCursor(next),
+    next_cursor: next && encodeCursor(next),
   };
 }
 

@@ -3,7 +3,7 @@ import { isoTime, type TimeLeft } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
-import { readCursor, writeCursor } from "../base/cursor.ts";
+import { decodeCursor, encodeCursor } from "../base/cursor.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
 import { matches, readRows } from "../events/events.ts";
@@ -156,7 +156,7 @@ export async function countReplay(
 ): Promise<c.ReplayCount> {
   const now = context.clock();
   const target = await findTarget(query.subscriber, context);
-  const rest = readCursor(query.cursor, Rest);
+  const rest = decodeCursor(query.cursor, Rest);
   const to = rest?.to ?? earliest(isoTime(now), query.to);
   const events: SelectedEvent[] = [];
   let from = rest?.from ?? query.from;
@@ -186,7 +186,7 @@ export async function countReplay(
     oldest_at: oldest.map(({ time }) => time).toSorted()[0],
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
     expired_before: expiredBefore(query, now, context),
-    next_cursor: from && writeCursor({ from, to }),
+    next_cursor: from && encodeCursor({ from, to }),
   };
 }
 

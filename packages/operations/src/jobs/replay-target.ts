@@ -3,7 +3,7 @@ import { readSubscriberReport } from "@todoke/core/ops/subscribers";
 import type { EventName } from "@todoke/core/subscriber/key";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { receiptReader } from "../base/subscriber-receipts.ts";
+import { createReceiptReader } from "../base/subscriber-receipts.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 
 /** The subscriber to whose queue a replay sends stored notifications. */
@@ -45,7 +45,7 @@ export async function findTarget(name: string, context: OperationsContext): Prom
   }
   const readReport = async () => (await readSubscriberReport(endpoint, context)) ?? {};
   const report = await readReport();
-  const readReceipts = receiptReader(report, inbox, context);
+  const readReceipts = createReceiptReader(report, inbox, context);
   return {
     name,
     inbox,

@@ -13,7 +13,7 @@ import {
 } from "@todoke/core/subscriber/reopen";
 import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type * as c from "../contract.ts";
 import { nameOf } from "./forecast.ts";
@@ -110,6 +110,6 @@ export async function reopenAll(
   const rerun = { jobId: job.id, handledBy, at };
   const options = { abortSignal: abortBefore(timeLeft, 1_000) };
   return Promise.all(
-    events.map(({ key }) => reopenReceipt(inboxOf(context, inbox), key, rerun, options)),
+    events.map(({ key }) => reopenReceipt(toInboxClient(context, inbox), key, rerun, options)),
   );
 }

@@ -8,7 +8,7 @@ import { findReceipts } from "@todoke/core/inbox/reads";
 import { findCausedByText } from "@todoke/core/messages/caused-by";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readRows, stateOf } from "../events/events.ts";
 import { consumerRetriesOf } from "../retrying/of-event.ts";
@@ -50,7 +50,7 @@ export async function findEvents<Ref extends Reference>(
   const messageIds = [...new Set(references.flatMap(({ message_id }) => message_id || []))];
   // Receipts before rows: an event that is recorded in between must not look expired.
   const [receipts, deadLetters] = await Promise.all([
-    findReceipts(inboxOf(context), ids),
+    findReceipts(toInboxClient(context), ids),
     readDeadLetters(messageIds, context),
   ]);
   const rows = await readRows(ids, context);

@@ -5,7 +5,7 @@ import { receiptKey } from "@todoke/core/inbox/receipt";
 import { waitsForRerun } from "@todoke/core/subscriber/reopen";
 import { findUsedStep } from "@todoke/core/subscriber/used-step";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
@@ -25,7 +25,7 @@ export async function readDeliveries(
 ): Promise<c.Delivery[]> {
   const keys = [eventId, receiptKey(eventId)];
   const columns = ["event_id", "event_type", "no_notification", "status", "recorded_at", "sent_at"];
-  const stored = await findItems(inboxOf(context), keys, { columns });
+  const stored = await findItems(toInboxClient(context), keys, { columns });
   const items = [...stored.values()];
   // An event without a notification reaches no subscriber, and `not_seen` would look like a loss.
   if (items.some(({ no_notification }) => no_notification?.BOOL)) return [];

@@ -10,7 +10,7 @@ import {
 import { type InboxRow, readRow, type WrittenRow } from "@todoke/core/inbox/row";
 import { type ActionOnEvent, findActionsOnEvent } from "@todoke/core/ops/by-event";
 import pMap from "p-map";
-import { answerBytes } from "../base/answer-size.ts";
+import { countResponseBytes } from "../base/answer-size.ts";
 import type { HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, may } from "../contract/caller.ts";
@@ -83,12 +83,12 @@ async function readPayload(
     group_id: row.source.group_id,
     raw: formatItem(item),
   };
-  let bytesLeft = PAYLOAD_BYTES - answerBytes(payload);
+  let bytesLeft = PAYLOAD_BYTES - countResponseBytes(payload);
   const readIfItFits = async (written: WrittenRow): Promise<c.BusinessRow> => {
     const omitted = { ...toRowName(written), omitted: true };
     if (bytesLeft < 0) return omitted;
     const businessRow = await readBusinessRow(written, context);
-    bytesLeft -= answerBytes(businessRow);
+    bytesLeft -= countResponseBytes(businessRow);
     return bytesLeft < 0 ? omitted : businessRow;
   };
   return { ...payload, rows: await pMap(row.wrote, readIfItFits, { concurrency: 10 }) };

@@ -10,7 +10,7 @@ import { DEPTH_ATTRIBUTE } from "@todoke/core/messages/depth";
 import { parseTraceId } from "@todoke/core/messages/trace";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, may } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
@@ -88,7 +88,7 @@ const loadEventMarks = async (
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
   const options = createReadOptions(() => limits.callTimeoutMilliseconds);
-  return [...(await findReceipts(inboxOf(context), ids, options)).values()];
+  return [...(await findReceipts(toInboxClient(context), ids, options)).values()];
 }
 
 /** Leaves out the fingerprint, from which a payload could be guessed. */
@@ -101,7 +101,7 @@ async function queryIdsByPrefix(terms: readonly string[], context: OperationsCon
   // The value of "order 10532" may stand anywhere in the id, as in `order-10532`.
   const page = { idTerms: terms, isNewestFirst: true };
   const pages = await Promise.all(
-    allShards().map((shard) => queryIndex(inboxOf(context), toTimelineRange(shard), page)),
+    allShards().map((shard) => queryIndex(toInboxClient(context), toTimelineRange(shard), page)),
   );
   const newest = pages
     .flatMap(({ entries }) => entries.slice(0, MAX_LOOKUP_HITS))

@@ -14,8 +14,8 @@ import {
 } from "@todoke/core/ops/missed-checks";
 import { deleteReopened } from "@todoke/core/ops/reopened";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
-import { within } from "../base/deadline.ts";
-import { inboxOf } from "../base/items.ts";
+import { withDeadline } from "../base/deadline.ts";
+import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { inRecordedOrder, readTimeline } from "../events/timeline.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
@@ -144,7 +144,7 @@ async function advanceTurns<AnyTurn extends Turn<unknown>>(
 ) {
   const steps = turns.map(async (turn) => {
     try {
-      turn.check = await within(run.timeLeft() - SAVE_MILLISECONDS, "AWS", step(turn));
+      turn.check = await withDeadline(run.timeLeft() - SAVE_MILLISECONDS, "AWS", step(turn));
     } catch (error) {
       turn.error = error;
       if (!isHeldByFilter(turn.check)) turn.check = { ...turn.check, hold: "failed" };
@@ -196,7 +196,7 @@ interface Page {
 async function readPage(from: number, to: number, keysPerShard: number, run: Run): Promise<Page> {
   const range = { from: isoTime(from), to: isoTime(to) };
   const { ids, next } = await readTimeline(range, keysPerShard, run);
-  const rows = await findRows(inboxOf(run), ids, { columns: COLUMNS, isConsistent: false });
+  const rows = await findRows(toInboxClient(run), ids, { columns: COLUMNS, isConsistent: false });
   const events = inRecordedOrder(rows.values()).flatMap(({ row }) => rule.toCheckedEvent(row));
   return { events, next: next ? Date.parse(next) : to + 1 };
 }

@@ -13,7 +13,7 @@ import {
   type ReopenedBatch,
 } from "@todoke/core/ops/reopened";
 import type { OpsTable } from "@todoke/core/ops/table";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { countOpen, hasTime, type Run, storeMissed } from "./report.ts";
 import { isRowOfRerun, waitOf } from "./rule.ts";
@@ -60,7 +60,7 @@ export async function checkReopened(
 async function reportBatch(batch: ReopenedBatch, { inbox }: Check, run: Run): Promise<boolean> {
   const subscriber = { name: batch.subscriber };
   const keys = batch.events.map(({ key }) => key);
-  const items = await findItems(inboxOf(run, inbox), keys, { columns: ATTEMPTED_COLUMNS });
+  const items = await findItems(toInboxClient(run, inbox), keys, { columns: ATTEMPTED_COLUMNS });
   const unhandled = batch.events.flatMap(({ event_id: eventId, event_type: eventType, key }) => {
     const { reopenedAt } = toAttempted(items.get(key) ?? {});
     // If the receipt was reopened at another time, it belongs to another batch, whose message may

@@ -9,7 +9,7 @@ import { buildSubscriberKeys, type EventName, isOfType } from "@todoke/core/subs
 import { hasAllNames, parseStoredNames } from "@todoke/core/telemetry/subscriber-names";
 import type { OperationsContext } from "../base/context.ts";
 import { isFilterDenial } from "../base/filters.ts";
-import { inboxOf } from "../base/items.ts";
+import { toInboxClient } from "../base/items.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
 import { type Attempted, isRowOf, type Wanted } from "./rule.ts";
@@ -72,7 +72,7 @@ export async function readAttempted(
       remaining.map((event) => [event, buildSubscriberKeys(receiptName, event)[index] ?? ""]),
     );
     const options = { columns: ATTEMPTED_COLUMNS, isConsistent };
-    const items = await findItems(inboxOf(context, inbox), [...byKey.values()], options);
+    const items = await findItems(toInboxClient(context, inbox), [...byKey.values()], options);
     const displaced: EventName[] = [];
     for (const [event, key] of byKey) {
       const item = items.get(key);

@@ -4,8 +4,8 @@ import pMap from "p-map";
 import * as z from "zod";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
-import { readCursor, writeCursor } from "../base/cursor.ts";
-import { within } from "../base/deadline.ts";
+import { decodeCursor, encodeCursor } from "../base/cursor.ts";
+import { withDeadline } from "../base/deadline.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, may } from "../contract/caller.ts";
@@ -59,7 +59,7 @@ export async function listRetrying(
     throw new ApiProblem("forbidden", { role: "operator" });
   }
   const isMatch = createMatcher(filter, caller);
-  const after = readCursor(filter.cursor, Cursor)?.after ?? "";
+  const after = decodeCursor(filter.cursor, Cursor)?.after ?? "";
   const subscribers = filter.reader === "consumer" ? [] : await listSubscribers(context);
   const readers = [consumerOf(context), ...(subscribers ?? [])].filter(({ name }) =>
     filter.reader === "subscribers" ? name !== "consumer" : (filter.reader ?? name) === name,
@@ -76,7 +76,7 @@ export async function listRetrying(
       items: await readEvents(chosen, context),
       total: matches.length,
       next_cursor:
-        rest.length > chosen.length ? writeCursor({ after: chosen.at(-1)?.position }) : undefined,
+        rest.length > chosen.length ? encodeCursor({ after: chosen.at(-1)?.position }) : undefined,
       scanned: lists.reduce((sum, { scanned }) => sum + scanned, 0),
       queues: parts.map(({ queue }) => queue),
       subscribers_unknown: subscribers === undefined,
@@ -129,7 +129,7 @@ async function readQueue(
   const counting = countMessages(reader.queueUrl, context);
   const [retries, counts] = await Promise.all([
     reading,
-    within(OPTIONAL_READ_MILLISECONDS, "SQS", counting).catch(() => undefined),
+    withDeadline(OPTIONAL_READ_MILLISECONDS, "SQS", counting).catch(() => undefined),
   ]);
   const { rows, isCapped } = retries;
   const queue: c.RetryingQueue = {

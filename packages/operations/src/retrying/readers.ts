@@ -2,7 +2,7 @@
 // subscriber.
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { OperationsContext } from "../base/context.ts";
-import { within } from "../base/deadline.ts";
+import { withDeadline } from "../base/deadline.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 
 /** The consumer or a subscriber, with its queue. */
@@ -29,7 +29,7 @@ export const consumerOf = ({ queues }: OperationsContext): Reader => ({
 export async function listOwnSubscriptions(
   context: OperationsContext,
 ): Promise<Subscription[] | undefined> {
-  const listing = within(OPTIONAL_READ_MILLISECONDS, "SNS", listSubscriptions(context));
+  const listing = withDeadline(OPTIONAL_READ_MILLISECONDS, "SNS", listSubscriptions(context));
   return (await listing.catch(() => undefined))?.filter(({ own }) => own);
 }
 

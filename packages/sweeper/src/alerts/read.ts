@@ -3,7 +3,7 @@ import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { readCounters } from "@todoke/core/dead-letters/queries";
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import type { OperationsContext } from "@todoke/operations/base/context";
-import { within } from "@todoke/operations/base/deadline";
+import { withDeadline } from "@todoke/operations/base/deadline";
 import type * as c from "@todoke/operations/contract";
 import { Cause } from "@todoke/operations/contract/status";
 import { forRole } from "@todoke/operations/contract/visibility";
@@ -78,17 +78,19 @@ export async function readGroupStates(
     const unchecked = { hasUnconfirmed: false, ...group.followed, isOpen: true };
     if (context.clock() > end) return [group.id, unchecked];
     const following = followClosedGroup(group, deadLetters, overview, end, context);
-    const followed = await within(2 * FOLLOW_MILLISECONDS, "DynamoDB", following).catch((error) =>
-      context.logFallback?.("closed group not checked", error),
+    const followed = await withDeadline(2 * FOLLOW_MILLISECONDS, "DynamoDB", following).catch(
+      (error) => context.logFallback?.("closed group not checked", error),
     );
     return [group.id, followed ?? unchecked];
   }
   async function followMissed(group: ClosedGroup): Promise<[string, MissedState]> {
     const reading = readMissedState(group, openGroups.get(group.id), facts, context);
-    const state = await within(2 * FOLLOW_MILLISECONDS, "DynamoDB", reading).catch((error) => {
-      context.logFallback?.("closed group not checked", error);
-      return "incomplete" as const;
-    });
+    const state = await withDeadline(2 * FOLLOW_MILLISECONDS, "DynamoDB", reading).catch(
+      (error) => {
+        context.logFallback?.("closed group not checked", error);
+        return "incomplete" as const;
+      },
+    );
     return [group.id, state];
   }
   const closed = reported.filter(({ id }) => !openGroups.has(id));

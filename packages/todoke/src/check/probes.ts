@@ -9,8 +9,8 @@ import {
   type ProbeAnswer,
   type Reach,
 } from "@todoke/core/telemetry/probe";
-import { isStubAnswer } from "@todoke/operations/base/dev-stub";
-import { cannotRun, type Invoked, sendProbe } from "@todoke/operations/base/invoke";
+import { isDevStubResponse } from "@todoke/operations/base/dev-stub";
+import { type Invoked, isCannotRunError, sendProbe } from "@todoke/operations/base/invoke";
 import type { Check } from "@todoke/operations/contract";
 import { type Finding, type Findings, failure, ok, sentence, unknown, warning } from "./finding.ts";
 
@@ -57,7 +57,7 @@ export async function probeFunction(
     const wasSlow = first.answer?.reach?.some(({ error }) => error?.startsWith("TimeoutError"));
     return wasSlow ? await probe() : first;
   } catch (error) {
-    if (!cannotRun(error) && errorName(error) !== "ResourceConflictException") throw error;
+    if (!isCannotRunError(error) && errorName(error) !== "ResourceConflictException") throw error;
     const text = sentence(errorText(error));
     // Lambda also throttles a function that is only busy, so throttling is no failure here.
     // `checkConcurrency` reports a reserved concurrency of 0.
@@ -85,7 +85,7 @@ async function interpretProbeResult(
         : warning(`${NOT_CHECKED} It refused the probe. ${text}`, WRAPPER_REMEDY),
     );
   }
-  if (isStubAnswer(invoked.answer)) {
+  if (isDevStubResponse(invoked.answer)) {
     return toResult(failure("sst dev is not running, so its messages wait.", "Start sst dev."));
   }
   const answer: NonNullable<Probed["answer"]> = asObject(invoked.answer);

@@ -4,7 +4,7 @@ import type { IndexEntry } from "@todoke/core/inbox/indexes";
 import { allShards } from "@todoke/core/inbox/row";
 import type { Cache } from "../../base/cache.ts";
 import type { OperationsContext } from "../../base/context.ts";
-import { inboxOf } from "../../base/items.ts";
+import { toInboxClient } from "../../base/items.ts";
 import type * as c from "../../contract.ts";
 import { readKeys, readRows } from "../../events/events.ts";
 import type { Facts } from "../facts.ts";
@@ -33,7 +33,7 @@ export async function readBacklog(
   cache: Cache,
   context: OperationsContext,
 ): Promise<Pick<Facts, "backlog" | "backlogCountedAt">> {
-  const fewUnsent = await readFewUnsent(inboxOf(context), FEW_KEYS);
+  const fewUnsent = await readFewUnsent(toInboxClient(context), FEW_KEYS);
   const countState = async (state: State): Promise<Counted> =>
     fewUnsent
       ? countKeys([{ keys: fewUnsent[state], rest: [] }], context.clock())

@@ -8,7 +8,7 @@ import { findRollbackStreakStart } from "@todoke/core/telemetry/rollbacks";
 import { readDeploys } from "../../activity/deploys.ts";
 import { type Cache, noCache } from "../../base/cache.ts";
 import type { HealthContext, ScheduleContext } from "../../base/context.ts";
-import { within } from "../../base/deadline.ts";
+import { withDeadline } from "../../base/deadline.ts";
 import type * as c from "../../contract.ts";
 import {
   countDeadLetters,
@@ -43,7 +43,7 @@ export async function readFirstRound(
   const countCache = counts === "cached" ? cache : noCache;
   const unanswered = new Set<c.Overview["unanswered"][number]>();
   const readOptional = <T>(service: "SQS" | "SNS" | "Lambda", read: Promise<T>) =>
-    within(READ_TIMEOUT_MILLISECONDS, service, read).catch((error: unknown) => {
+    withDeadline(READ_TIMEOUT_MILLISECONDS, service, read).catch((error: unknown) => {
       unanswered.add(service);
       return context.logFallback?.(`${service} not read`, error);
     });

@@ -1,7 +1,7 @@
 import { isLostWorkOpen } from "@todoke/core/telemetry/lost-work-row";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
-import { within } from "../../base/deadline.ts";
+import { withDeadline } from "../../base/deadline.ts";
 import { readReceipts } from "../../events/events.ts";
 import type { LostWork } from "../facts.ts";
 import { READ_TIMEOUT_MILLISECONDS } from "./sources.ts";
@@ -24,7 +24,7 @@ export function withRecordedTimes(
       if (ids.length === 0 || !isLostWorkOpen(row, context.clock())) return row;
       const receipts = await cache(
         `lost events ${JSON.stringify(ids)}`,
-        () => within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", readReceipts(ids, context)),
+        () => withDeadline(READ_TIMEOUT_MILLISECONDS, "DynamoDB", readReceipts(ids, context)),
         () => CACHE_MILLISECONDS,
       ).catch(() => []);
       const times = receipts.map(({ event_id, recorded_at }) => [event_id, recorded_at]);

@@ -7,8 +7,8 @@ import { printable } from "@todoke/core/base/text";
 import { isoTime } from "@todoke/core/base/time";
 import { type DatabaseProbe, needsRecord, type ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { ConsumerFunction, OperationsContext } from "../../base/context.ts";
-import { isStubAnswer, STUB_WAIT_SECONDS } from "../../base/dev-stub.ts";
-import { cannotRun, sendProbe } from "../../base/invoke.ts";
+import { isDevStubResponse, STUB_WAIT_SECONDS } from "../../base/dev-stub.ts";
+import { isCannotRunError, sendProbe } from "../../base/invoke.ts";
 import { NOT_PROBED, type Probed } from "../facts.ts";
 
 /** The pauses between probes. Together with the page's polling, they stay below 30 seconds. */
@@ -124,10 +124,10 @@ async function invokeConsumer(
     const invocation = await sendProbe(target, { withRecord, abortSignal });
     if (invocation.kind === "failed") return { lambda: {}, consumer: { error: invocation.error } };
     if (invocation.kind === "rejected") return { lambda: {}, consumer: {}, isRejected: true };
-    if (isStubAnswer(invocation.answer)) return { lambda: {}, isDevStopped: true };
+    if (isDevStubResponse(invocation.answer)) return { lambda: {}, isDevStopped: true };
     const { dynamodb, postgres }: ProbeAnswer = asObject(invocation.answer);
     return { lambda: {}, consumer: {}, dynamodb, postgres };
   } catch (error) {
-    return cannotRun(error) ? { lambda: { error: errorText(error) } } : undefined;
+    return isCannotRunError(error) ? { lambda: { error: errorText(error) } } : undefined;
   }
 }

@@ -1,6 +1,6 @@
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { Cache } from "../../base/cache.ts";
-import { within } from "../../base/deadline.ts";
+import { withDeadline } from "../../base/deadline.ts";
 import type { Retries } from "../../retrying/rows.ts";
 import type { MemoryStore } from "../memory.ts";
 import type { Prober } from "./prober.ts";
@@ -20,4 +20,4 @@ export const READ_TIMEOUT_MILLISECONDS = 8_000;
 
 /** Puts a time limit on a read of DynamoDB without which there is no overview. */
 export const required = <T>(read: Promise<T>): Promise<T> =>
-  within(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);
+  withDeadline(READ_TIMEOUT_MILLISECONDS, "DynamoDB", read);

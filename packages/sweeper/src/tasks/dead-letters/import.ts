@@ -10,7 +10,7 @@ import { applyWaitingResults } from "@todoke/core/dead-letters/resolve";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { LastImport } from "@todoke/core/ops/columns";
 import type { OperationsContext } from "@todoke/operations/base/context";
-import { within } from "@todoke/operations/base/deadline";
+import { withDeadline } from "@todoke/operations/base/deadline";
 import { countMessages } from "@todoke/operations/base/queues";
 import { mayReceive, queueUrlOf, readQueue } from "@todoke/operations/dead-letters/queue";
 import { closeHandled } from "./handled-notifications.ts";
@@ -68,7 +68,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
       if (kind !== "undelivered" || open === undefined) return open;
       const closing = closeHandled(open, noteError, timeToRead, context);
       // The import and the alarms must get their time.
-      const closed = await within(timeToRead() * 0.6, "DynamoDB", closing).catch(noteError);
+      const closed = await withDeadline(timeToRead() * 0.6, "DynamoDB", closing).catch(noteError);
       return closed === 0 ? open : count();
     };
     const [counts, before] = await Promise.all([

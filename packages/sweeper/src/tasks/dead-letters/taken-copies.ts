@@ -9,7 +9,7 @@ import { resolveDeadLetters } from "@todoke/core/dead-letters/resolve";
 import { currentBody, type DeadLetterRow } from "@todoke/core/dead-letters/row";
 import { readMessages } from "@todoke/core/dead-letters/table";
 import { needsRecord } from "@todoke/core/telemetry/probe";
-import { answerBytes } from "@todoke/operations/base/answer-size";
+import { countResponseBytes } from "@todoke/operations/base/answer-size";
 import type { ConsumerFunction, OperationsContext } from "@todoke/operations/base/context";
 import { sendProbe } from "@todoke/operations/base/invoke";
 import { BODY_BATCH } from "@todoke/operations/dead-letters/bodies";
@@ -77,7 +77,7 @@ async function pickRecorded(
   const batches = inBatches([...(await readMessages(rows, context))], {
     maxEntries: limits.batchGetKeys,
     maxBytes: REQUEST_BYTES,
-    bytesOf: answerBytes,
+    bytesOf: countResponseBytes,
   });
   const withRecord = await needsRecord(context.dynamodb, context.tables.Ops);
   const recorded = new Set<string>();
