@@ -7,7 +7,7 @@ import { countLambdaBytes, MAX_RESPONSE_BYTES } from "@todoke/operations/base/an
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { Problem, type ProblemCode, problemCodes } from "@todoke/operations/contract";
 import type { Caller } from "@todoke/operations/contract/caller";
-import { forRole } from "@todoke/operations/contract/visibility";
+import { filterForRole } from "@todoke/operations/contract/visibility";
 import type { Context, ErrorHandler, MiddlewareHandler } from "hono";
 import { bodyLimit } from "hono/body-limit";
 import { HTTPException } from "hono/http-exception";
@@ -220,7 +220,7 @@ export function respondWithProblem(http: Context<Env>, { code, more }: ApiProble
   const title = code.replaceAll("_", " ");
   const body: Problem = { title, status, code, request_id: http.get("request_id"), ...more };
   // The caller may be unknown, so every role gets what a viewer sees.
-  return http.body(JSON.stringify(forRole(Problem, body, "viewer")), status, {
+  return http.body(JSON.stringify(filterForRole(Problem, body, "viewer")), status, {
     "content-type": "application/problem+json",
     ...(status === 401 ? { "www-authenticate": 'Bearer realm="todoke"' } : {}),
     ...(status === 405 ? { allow: "GET, HEAD" } : {}),

@@ -3,8 +3,8 @@ import { createRoute, type RouteConfig, z } from "@hono/zod-openapi";
 import type { Actor } from "@todoke/operations/activity/activity";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import * as c from "@todoke/operations/contract";
-import { may } from "@todoke/operations/contract/caller";
-import { forRole } from "@todoke/operations/contract/visibility";
+import { hasRole } from "@todoke/operations/contract/caller";
+import { filterForRole } from "@todoke/operations/contract/visibility";
 import type { Context, MiddlewareHandler } from "hono";
 import type { Env } from "./middleware.ts";
 
@@ -22,7 +22,7 @@ const problem = {
 async function authorize(http: Context<Env>, role: c.Role): Promise<c.Role> {
   const caller = await http.get("access").authenticate(http.req.raw.headers);
   http.set("caller", caller);
-  if (!may(caller, role)) throw new ApiProblem("forbidden", { role });
+  if (!hasRole(caller, role)) throw new ApiProblem("forbidden", { role });
   return caller.role;
 }
 
@@ -41,7 +41,7 @@ const guard =
     Object.assign(http, {
       json(value: unknown, status: 200) {
         isApplied = true;
-        return json(forRole(responseSchema, value, role), status);
+        return json(filterForRole(responseSchema, value, role), status);
       },
     });
     await next();

@@ -3,7 +3,7 @@ import { route } from "@todoke/api/route";
 import { pass } from "@todoke/local/faults/gateway";
 import { jsonAnswer } from "@todoke/local/faults/wire";
 import { Health, type Role } from "@todoke/operations/contract";
-import { definitionOf, markOf } from "@todoke/operations/contract/visibility";
+import { getVisibilityMark, getZodDefinition } from "@todoke/operations/contract/visibility";
 import { createAlerter } from "@todoke/sweeper/alerts/alerter";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { order } from "@todoke/testing/domain";
@@ -31,8 +31,8 @@ function faultsOf(
   isForViewers: boolean,
   isRequired = isForViewers,
 ): string[] {
-  const definition = definitionOf(schema);
-  const mark = markOf(schema);
+  const definition = getZodDefinition(schema);
+  const mark = getVisibilityMark(schema);
   if (mark?.kind === "payload" && isRequired && definition.type !== "optional")
     return [`${path} is payload, so it must be optional`];
   const isShown = isForViewers && mark?.kind !== "payload";

@@ -10,7 +10,7 @@ import { cardsOf } from "@todoke/i18n/format/cards";
 import { headingOf } from "@todoke/i18n/format/heading";
 import { Overview } from "@todoke/operations/contract";
 import { type CauseCode, causeTable } from "@todoke/operations/contract/causes";
-import { forRole } from "@todoke/operations/contract/visibility";
+import { filterForRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import { judge } from "@todoke/operations/health/rules/judge";
 import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
@@ -728,7 +728,7 @@ describe("on FIFO, an event holds back 20 messages", () => {
     expect(cards[0]?.effect).toContain(`Event O-1 holds back the message group K-0815. ${counts}`);
     expect(cards[0]?.advice).not.toContain("other events continue");
     const format = createAlertFormat({ name: "" }, () => NOW);
-    const [card] = cardsOf(forRole(Overview, overview, "viewer"), format);
+    const [card] = cardsOf(filterForRole(Overview, overview, "viewer"), format);
     expect(card?.effect).toContain(`1 message group is held back. ${counts}`);
   });
 

@@ -6,7 +6,7 @@ import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { counterNames } from "@todoke/core/telemetry/counters";
 import { cardsOf } from "@todoke/i18n/format/cards";
 import * as c from "@todoke/operations/contract";
-import { forRole } from "@todoke/operations/contract/visibility";
+import { filterForRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import type { QueueContent, QueueFacts } from "@todoke/operations/retrying/queue-facts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
@@ -134,7 +134,7 @@ export function createAlerts(stored: KnownCauses = {}) {
     unread = { dead_letter: false, undelivered: false },
   ) => {
     time = now;
-    const overview = forRole(c.Overview, fullOverview, "viewer");
+    const overview = filterForRole(c.Overview, fullOverview, "viewer");
     const openGroups = new Map(overview.groups.map((group) => [group.id, group]));
     const cards = cardsOf(overview, format);
     const plan = planAlerts(knownCauses, {

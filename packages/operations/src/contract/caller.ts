@@ -9,5 +9,5 @@ export interface Caller {
   readonly role: Role;
 }
 
-export const may = (caller: Caller, role: Role): boolean =>
+export const hasRole = (caller: Caller, role: Role): boolean =>
   roles.indexOf(caller.role) >= roles.indexOf(role);

@@ -395,7 +395,7 @@ export const causeMeanings: Readonly<Record<CauseCode, string>> = {
 };
 
 /** What viewers and alerts get of an error of the app's function, such as `write() failed: TypeError`. */
-export const shortError = (fields: {
+export const formatShortError = (fields: {
   readonly error_function?: unknown;
   readonly error_class?: unknown;
 }): string => `${fields.error_function} failed: ${fields.error_class ?? ""}`.trimEnd();

@@ -7,7 +7,7 @@ import {
   parseErrorClass,
   storedRefusalStates,
 } from "@todoke/core/base/error-facts";
-import { shortError } from "./causes.ts";
+import { formatShortError } from "./causes.ts";
 import { PublicText, type Shorten } from "./visibility.ts";
 
 const OF_ONE = "In a cause, a group or a subscriber, this is true of at least one notification.";
@@ -89,7 +89,7 @@ export const toFunctionAndClass: Shorten = (_, siblings) => {
   if (error_function === undefined) return undefined;
   return error_case === "timed_out"
     ? `${error_function} failed: It did not finish in time`
-    : shortError(siblings);
+    : formatShortError(siblings);
 };
 
 /** Viewers get the class. The text of a crash is all ours, so they get the whole of it. */

@@ -2,7 +2,7 @@ import { z } from "@hono/zod-openapi";
 import { expect, test } from "vitest";
 import { toErrorFields } from "./error-facts.ts";
 import { Cause } from "./status.ts";
-import { AwsError, forRole, PayloadText, PublicText } from "./visibility.ts";
+import { AwsError, filterForRole, PayloadText, PublicText } from "./visibility.ts";
 
 const Page = z.object({
   items: z.array(
@@ -17,15 +17,15 @@ const page = () => ({
 
 test("a viewer's copy has no payload and short errors, and the original stays whole", () => {
   const original = page();
-  const visible = forRole(Page, original, "viewer");
+  const visible = filterForRole(Page, original, "viewer");
   expect(visible).toStrictEqual({ items: [{ id: "A", error: "KMSDisabled" }], total: 1 });
-  expect(forRole(Page, visible, "viewer")).toStrictEqual(visible);
+  expect(filterForRole(Page, visible, "viewer")).toStrictEqual(visible);
   expect(original).toEqual(page());
 });
 
 test.each(["operator", "admin"] as const)("an %s gets a whole copy", (role) => {
   const original = page();
-  const visible = forRole(Page, original, role);
+  const visible = filterForRole(Page, original, role);
   expect(visible).toEqual(page());
   expect(visible.items[0]).not.toBe(original.items[0]);
 });
@@ -46,8 +46,8 @@ test("viewers get no text without a mark, and no role gets a field that the sche
     anything: ["Sato"],
   };
   const value = { ...known, column: "Sato", constructor: "Sato" };
-  expect(forRole(Unmarked, value, "viewer")).toStrictEqual({ list: [] });
-  expect(forRole(Unmarked, value, "operator")).toStrictEqual(known);
+  expect(filterForRole(Unmarked, value, "viewer")).toStrictEqual({ list: [] });
+  expect(filterForRole(Unmarked, value, "operator")).toStrictEqual(known);
 });
 
 test.each([
@@ -82,7 +82,7 @@ test.each<[Omit<Cause, "severity">, string, string | undefined]>([
   // A cause without a rule of its own.
   [{ code: "all_ignored" }, "no mailbox for Sato", "Error"],
 ])("of the cause %o with the error %s, viewers get %s", (cause, error, expected) => {
-  const visible = forRole(Cause, { ...cause, severity: "info", error }, "viewer");
+  const visible = filterForRole(Cause, { ...cause, severity: "info", error }, "viewer");
   expect(visible.error).toBe(expected);
-  expect(forRole(Cause, visible, "viewer")).toStrictEqual(visible);
+  expect(filterForRole(Cause, visible, "viewer")).toStrictEqual(visible);
 });

@@ -22,7 +22,7 @@ type Schema = z.core.$ZodType;
 // before the mark.
 const marks = new WeakMap<z.core.$ZodTypeDef, Mark>();
 
-export const markOf = (schema: Schema): Mark | undefined => marks.get(schema._zod.def);
+export const getVisibilityMark = (schema: Schema): Mark | undefined => marks.get(schema._zod.def);
 
 function withMark<S extends Schema>(schema: S, mark: Mark): S {
   const definition: S["_zod"]["def"] = z.core.util.mergeDefs(schema._zod.def);
@@ -68,7 +68,7 @@ export const AwsError = markError(withoutAwsMessage);
  *
  * No role gets a field that the schema lacks. Viewers also get no text that lacks a mark.
  */
-export function forRole<S extends z.ZodType>(
+export function filterForRole<S extends z.ZodType>(
   schema: S,
   value: z.output<S>,
   role: Role,
@@ -86,12 +86,12 @@ function copyVisible(
   seesAll: boolean,
 ): unknown {
   if (value === undefined || value === null) return value;
-  const mark = seesAll ? undefined : markOf(schema);
+  const mark = seesAll ? undefined : getVisibilityMark(schema);
   if (mark?.kind === "payload" && mark.when(siblings)) return undefined;
   if (mark?.kind === "error")
     return typeof value === "string" ? mark.shorten(value, siblings) : undefined;
 
-  const definition = definitionOf(schema);
+  const definition = getZodDefinition(schema);
   switch (definition.type) {
     case "optional":
       return copyVisible(definition.innerType, value, siblings, seesAll);
@@ -142,6 +142,6 @@ function chooseUnionOption(union: z.core.$ZodUnionDef, value: unknown): Schema |
 }
 
 // `$ZodTypes` is the union of all of Zod's schemas, so that `type` narrows the definition.
-export const definitionOf = (schema: Schema) => (schema as z.core.$ZodTypes)._zod.def;
+export const getZodDefinition = (schema: Schema) => (schema as z.core.$ZodTypes)._zod.def;
 
 const isObject = (value: unknown): value is Siblings => typeof value === "object" && value !== null;

@@ -17,7 +17,7 @@ import { parseTraceId } from "@todoke/core/messages/trace";
 import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, may } from "../contract/caller.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { BODY_BATCH, withBodies } from "./bodies.ts";
 import { toDeadLetters } from "./view.ts";
@@ -38,7 +38,7 @@ export async function deadLettersOfEvent(
   { bodies = false } = {},
 ): Promise<c.DeadLetter[]> {
   const rows = await queryByEvent(eventId, EVENT_ROWS, context);
-  const isOperator = may(caller, "operator");
+  const isOperator = hasRole(caller, "operator");
   // A match with an id from the body would confirm a viewer's guess about the payload.
   const visible = rows.filter((row) => isOperator || !row.event_id_guessed);
   return withBodies(visible, bodies && isOperator ? EVENT_BODY_BYTES : 0, context);
@@ -123,7 +123,7 @@ async function searchPartition(
   caller: Caller,
   context: OperationsContext,
 ) {
-  const inBodies = may(caller, "operator");
+  const inBodies = hasRole(caller, "operator");
   const readsAll = inBodies && terms.some((term) => TRACE_ID.test(term));
   const limit = readsAll || below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined;
   const search = { partition, below, terms: readsAll ? undefined : terms, inBodies, limit };

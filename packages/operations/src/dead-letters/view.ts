@@ -12,7 +12,7 @@ import { findDeployBefore } from "../activity/deploys.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { toInboxClient } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, may } from "../contract/caller.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
 import { readRows, stateOf } from "../events/events.ts";
@@ -131,7 +131,7 @@ export async function viewDeadLetter(
   const [[summary], messages, deploys] = await Promise.all([
     toDeadLetters([row], context),
     // Saves the read of a body that a viewer would not get.
-    readMessages(may(caller, "operator") ? [row] : [], context),
+    readMessages(hasRole(caller, "operator") ? [row] : [], context),
     row.kind === "dead_letter" ? listDeploys(context) : [],
   ]);
   if (summary === undefined) throw new ApiProblem("not_found");

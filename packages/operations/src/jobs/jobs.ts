@@ -11,7 +11,7 @@ import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { createSortableId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, may } from "../contract/caller.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countEvents } from "../events/events.ts";
 import { workOnDeadLetters } from "./dead-letters.ts";
@@ -45,7 +45,7 @@ export async function createJob(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<c.Job> {
-  if (FOR_ADMINS.includes(request.action) && !may(caller, "admin")) {
+  if (FOR_ADMINS.includes(request.action) && !hasRole(caller, "admin")) {
     throw new ApiProblem("forbidden", { role: "admin" });
   }
   const id = createSortableId(context);

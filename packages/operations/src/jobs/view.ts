@@ -9,7 +9,7 @@ import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import type { PageRequest } from "../base/cursor.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, may } from "../contract/caller.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import {
   hasQueued,
@@ -90,7 +90,7 @@ export async function listResults(
   const job = toJob(row, outcomes);
   const { rows, next_cursor } = await readResults(id, page, context);
   // Saves the reads of errors and ids that a viewer would not get.
-  const results = may(caller, "operator") ? await loadResultDetails(id, rows, context) : rows;
+  const results = hasRole(caller, "operator") ? await loadResultDetails(id, rows, context) : rows;
   return {
     job,
     items: results.map(toResult),

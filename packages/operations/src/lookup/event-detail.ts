@@ -13,7 +13,7 @@ import pMap from "p-map";
 import { countResponseBytes } from "../base/answer-size.ts";
 import type { HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
-import { type Caller, may } from "../contract/caller.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
 import { getRow, readReceipts, showJson } from "../events/events.ts";
@@ -58,7 +58,7 @@ export async function viewEvent(
     timeline: buildTimeline(row, entries),
     source: { message_id: row.source.message_id, trace_id: row.source.trace_id },
     // Saves the reads of business rows that a viewer would not get.
-    payload: may(caller, "operator") ? await readPayload(row, current, context) : undefined,
+    payload: hasRole(caller, "operator") ? await readPayload(row, current, context) : undefined,
   };
 }
 

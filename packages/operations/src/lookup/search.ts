@@ -12,7 +12,7 @@ import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { toInboxClient } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
-import { type Caller, may } from "../contract/caller.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { deadLettersOfEvent } from "../dead-letters/search.ts";
 import {
@@ -44,7 +44,7 @@ export async function lookUp(
   context: OperationsContext,
 ): Promise<c.Found> {
   const terms = searchTerms(text);
-  const isOperator = may(caller, "operator");
+  const isOperator = hasRole(caller, "operator");
   const [byPrefix, writers, deadLetters, retrying, byText, queue] = await Promise.all([
     queryIdsByPrefix(terms, context),
     isOperator ? findWriterIds(terms, context) : [],
@@ -180,7 +180,7 @@ export async function searchEvents(
   const progress = readProgress(cursor);
   const hits: string[] = [];
   const unsearched = { no_notification: 0, keys_missing: 0, erased: 0 };
-  const isOperator = may(caller, "operator");
+  const isOperator = hasRole(caller, "operator");
   const skipped: ShardPosition[] = [];
   let scanned = progress.count;
   let characters = 0;

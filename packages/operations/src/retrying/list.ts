@@ -8,7 +8,7 @@ import { decodeCursor, encodeCursor } from "../base/cursor.ts";
 import { withDeadline } from "../base/deadline.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { countMessages } from "../base/queues.ts";
-import { type Caller, may } from "../contract/caller.ts";
+import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countedAt } from "./counted-at.ts";
 import { consumerOf, listSubscribers, OPTIONAL_READ_MILLISECONDS, type Reader } from "./readers.ts";
@@ -55,7 +55,7 @@ export async function listRetrying(
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.RetryingPage> {
-  if (filter.group !== undefined && !may(caller, "operator")) {
+  if (filter.group !== undefined && !hasRole(caller, "operator")) {
     throw new ApiProblem("forbidden", { role: "operator" });
   }
   const isMatch = createMatcher(filter, caller);
@@ -170,7 +170,7 @@ function createMatcher(
   const parts = terms?.map(foldText);
   // For a viewer, even the number of matches would confirm a guess about a hidden text.
   const listSearchableTexts = ({ event_id, waits_for, error, message_group_id }: RetryRow) =>
-    may(caller, "operator") ? [event_id, waits_for, error, message_group_id] : [event_id];
+    hasRole(caller, "operator") ? [event_id, waits_for, error, message_group_id] : [event_id];
   const contains = (row: RetryRow, part: string) =>
     // A message id must match as a whole: it is random digits, so some ids would contain any order
     // number by chance.

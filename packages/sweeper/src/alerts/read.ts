@@ -6,7 +6,7 @@ import type { OperationsContext } from "@todoke/operations/base/context";
 import { withDeadline } from "@todoke/operations/base/deadline";
 import type * as c from "@todoke/operations/contract";
 import { Cause } from "@todoke/operations/contract/status";
-import { forRole } from "@todoke/operations/contract/visibility";
+import { filterForRole } from "@todoke/operations/contract/visibility";
 import type { Facts } from "@todoke/operations/health/facts";
 import { describeTasks, failingTasksOf } from "@todoke/operations/health/rules/sweeper";
 import { canFindMore, readLastClosed } from "@todoke/operations/missed/growth";
@@ -135,5 +135,5 @@ export const findUnreadQueues = (facts: Facts, isSupplied = false): Unread => ({
 /** For a run that cannot read the overview. @returns what a viewer would see of its failing tasks */
 export async function readTaskCauses(context: OperationsContext): Promise<c.Cause[]> {
   const tasks = failingTasksOf(await readSweeperState(context));
-  return describeTasks(tasks).map((cause) => forRole(Cause, cause, "viewer"));
+  return describeTasks(tasks).map((cause) => filterForRole(Cause, cause, "viewer"));
 }

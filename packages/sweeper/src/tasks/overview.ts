@@ -2,7 +2,7 @@ import type { QueueReader } from "@todoke/core/ops/kinds";
 import { createCache, noCache } from "@todoke/operations/base/cache";
 import type { HealthContext } from "@todoke/operations/base/context";
 import { Overview } from "@todoke/operations/contract/status";
-import { forRole } from "@todoke/operations/contract/visibility";
+import { filterForRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import { createMemoryStore } from "@todoke/operations/health/memory";
 import { readOverview } from "@todoke/operations/health/overview";
@@ -47,7 +47,7 @@ export function createScheduledOverview(
     const { overview, ...forTasks } = await readOverview({ counts: "cached" }, sources, context);
     await Promise.all([...saves, saveWaiting(overview, context).catch(() => {})]);
     // Alerts leave the AWS account, so they get what a viewer sees.
-    return { overview: forRole(Overview, overview, "viewer"), ...forTasks };
+    return { overview: filterForRole(Overview, overview, "viewer"), ...forTasks };
   };
 }
 

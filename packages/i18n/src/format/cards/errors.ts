@@ -1,5 +1,5 @@
 import type { Cause } from "@todoke/operations/contract";
-import { shortError } from "@todoke/operations/contract/causes";
+import { formatShortError } from "@todoke/operations/contract/causes";
 
 /**
  * Whether an error's text tells the reader nothing, so that a card shows a hint instead. An error's
@@ -10,5 +10,5 @@ export function saysNothing(
   fields: Pick<Cause, "error" | "error_function" | "error_class">,
 ): boolean {
   const { error, error_class = "Error" } = fields;
-  return error_class === "Error" && (error === error_class || error === shortError(fields));
+  return error_class === "Error" && (error === error_class || error === formatShortError(fields));
 }
