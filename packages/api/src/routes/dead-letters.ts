@@ -1,8 +1,8 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import { type Cache, createCache } from "@todoke/operations/base/cache";
 import * as c from "@todoke/operations/contract";
-import { peek } from "@todoke/operations/dead-letters/bodies";
-import { countDeadLetters, pageOfGroups } from "@todoke/operations/dead-letters/groups";
+import { readDeadLettersWithBodies } from "@todoke/operations/dead-letters/bodies";
+import { countDeadLetters, listDeadLetterGroups } from "@todoke/operations/dead-letters/groups";
 import {
   listDeadLetters,
   viewDeadLetter,
@@ -26,7 +26,8 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
       route("get", "/dead-letters/groups", "viewer", "List the causes", c.DeadLetterGroupPage, {
         query: c.DeadLetterGroupQuery,
       }),
-      async (http) => http.json(await pageOfGroups(http.req.valid("query"), cache, context), 200),
+      async (http) =>
+        http.json(await listDeadLetterGroups(http.req.valid("query"), cache, context), 200),
     )
     .openapi(
       route("get", "/dead-letters/list", "viewer", "List dead letters", c.DeadLetterPage, {
@@ -43,7 +44,8 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
         c.Letters,
         { body: c.LookBody },
       ),
-      async (http) => http.json(await peek(http.req.valid("json"), context), 200),
+      async (http) =>
+        http.json(await readDeadLettersWithBodies(http.req.valid("json"), context), 200),
     )
     .openapi(
       route(

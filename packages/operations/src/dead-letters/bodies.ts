@@ -57,7 +57,7 @@ function indent(body: string): string {
  * Reads open dead letters by their ids, by an event id, or else all, as many as fit into one
  * response.
  */
-export async function peek(
+export async function readDeadLettersWithBodies(
   { message_ids, search }: c.LookBody,
   context: OperationsContext,
 ): Promise<c.Letters> {

@@ -71,7 +71,10 @@ export const withLaterDeploy = (group: Group, surroundings: Surroundings): Group
   withQuietSince(group, findDeployAfter(toSpan(group).to, group, surroundings));
 
 /** Adds what needs the counters: `out_of`, `deployed_at`, and a fix that took seconds to roll out. */
-export async function withTraffic(stored: Group, surroundings: Surroundings): Promise<Group> {
+export async function addTrafficEvidence(
+  stored: Group,
+  surroundings: Surroundings,
+): Promise<Group> {
   const event_type = stored.event_type ?? (await findRemovedType(stored, surroundings));
   const group = { ...stored, event_type };
   // Every event of an unknown type fails. Successes beside them were those of the old code.

@@ -12,10 +12,10 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
-import { withLaterDeploy, withTraffic } from "./evidence.ts";
+import { addTrafficEvidence, withLaterDeploy } from "./evidence.ts";
 import { readExamples } from "./examples.ts";
 import { withRunningJobs } from "./running-jobs.ts";
-import { successCounter } from "./traffic.ts";
+import { createSuccessCounter } from "./traffic.ts";
 
 const ONGOING_MILLISECONDS = 5 * 60_000;
 
@@ -81,7 +81,7 @@ export async function readGroups(
     factsOf,
     deploys,
     now,
-    countSuccesses: successCounter(cache, context),
+    countSuccesses: createSuccessCounter(cache, context),
   };
 
   async function show(shown: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]> {
@@ -89,7 +89,9 @@ export async function readGroups(
     const [examples, completed] = await Promise.all([
       readExamples(counters, context),
       pMap(shown, (group, index) =>
-        isOfConsumer && index < GROUPS_WITH_TRAFFIC ? withTraffic(group, surroundings) : group,
+        isOfConsumer && index < GROUPS_WITH_TRAFFIC
+          ? addTrafficEvidence(group, surroundings)
+          : group,
       ),
     ]);
     return completed.map((group) => {
@@ -107,7 +109,7 @@ export async function readGroups(
 }
 
 /** One page of groups, the largest first. */
-export async function pageOfGroups(
+export async function listDeadLetterGroups(
   { kind, from, to, limit, cursor }: c.DeadLetterGroupQuery,
   cache: Cache,
   context: OperationsContext,
@@ -136,7 +138,7 @@ export async function pageOfGroups(
 }
 
 /** The most urgent groups: ongoing ones first, then the largest. */
-export async function urgentGroups(
+export async function readUrgentGroups(
   { all, show, withJobs }: Groups,
   limit: number,
 ): Promise<c.DeadLetterGroup[]> {

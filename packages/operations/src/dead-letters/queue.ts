@@ -10,7 +10,7 @@ import { readDeadLetters, readMessages } from "@todoke/core/dead-letters/table";
 import { deleteLastErrors } from "@todoke/core/retrying/left-over";
 import type { OperationsContext } from "../base/context.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
-import { groupOf, receiveAll } from "./receive-all.ts";
+import { getMessageGroupId, receiveAll } from "./receive-all.ts";
 import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from "./received.ts";
 
 // Imports the messages of a dead-letter queue as rows. Each kind of dead letter has its own queue.
@@ -20,7 +20,7 @@ import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from
 // If the app moves an undelivered notification back with SQS, its row stays open until it is
 // handled.
 
-export const queueUrlOf = (kind: DeadLetterKind, { queues }: OperationsContext) =>
+export const getQueueUrlOfKind = (kind: DeadLetterKind, { queues }: OperationsContext) =>
   kind === "dead_letter" ? queues.deadLetters : queues.undelivered;
 
 /**
@@ -82,7 +82,7 @@ const shouldStay = ({ row, failure }: Copy): boolean =>
  *
  * @throws if SQS or DynamoDB fails. No message is deleted before its row is stored.
  */
-export async function readQueue(
+export async function importQueueMessages(
   { kind, url, depth, readsLongGroups, isDone }: QueueToRead,
   timeLeft: TimeLeft,
   context: OperationsContext,
@@ -108,13 +108,14 @@ export async function readQueue(
     for (const { row } of kept) findings.copied.add(row.message_id);
     findings.removed.push(...removed.map(({ row }) => row));
 
-    const groups = new Set(messages.map(groupOf));
+    const groups = new Set(messages.map(getMessageGroupId));
     const isOneGroup = messages.length === limits.queueBatchEntries && groups.size === 1;
     if (readsLongGroups && url.endsWith(".fifo") && isOneGroup && removed.length === 0) {
       longGroups.add([...groups][0]);
     }
     const inTheWay = kept.filter(
-      ({ message }) => longGroups.has(groupOf(message)) && !findings.sent.has(message.MessageId),
+      ({ message }) =>
+        longGroups.has(getMessageGroupId(message)) && !findings.sent.has(message.MessageId),
     );
     for (const id of await sendToEnd(inTheWay, url, timeLeft, context)) findings.sent.add(id);
     return [...removed, ...inTheWay].map(({ message }) => message);
@@ -199,7 +200,7 @@ async function sendToEnd(
       detail: row.detail,
       eventType: row.event_type,
       eventId: row.event_id_guessed ? undefined : row.event_id,
-      messageGroupId: groupOf(received),
+      messageGroupId: getMessageGroupId(received),
     });
     return { ...copy, deduplicationId: received.MessageId ?? "" };
   });

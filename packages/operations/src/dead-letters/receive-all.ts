@@ -26,7 +26,8 @@ export interface ReceiveOptions {
   isDone(): boolean;
 }
 
-export const groupOf = ({ Attributes }: Message): string | undefined => Attributes?.MessageGroupId;
+export const getMessageGroupId = ({ Attributes }: Message): string | undefined =>
+  Attributes?.MessageGroupId;
 
 /**
  * Receives the messages of a queue, deletes those that `handle` returns, and makes the others
@@ -107,8 +108,10 @@ export async function receiveAll(
  * @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/SQSDeveloperGuide/FIFO-queues-understanding-logic.html
  */
 function findBlockingMessages(batch: readonly Message[], deleted: readonly Message[]): Message[] {
-  const groups = [...new Set(batch.map(groupOf))];
+  const groups = [...new Set(batch.map(getMessageGroupId))];
   const isCut = batch.length === limits.queueBatchEntries && groups.length > 1;
-  const open = new Set([...deleted.map(groupOf), ...(isCut ? groups.slice(-1) : [])]);
-  return batch.filter((message) => open.has(groupOf(message)) && !deleted.includes(message));
+  const open = new Set([...deleted.map(getMessageGroupId), ...(isCut ? groups.slice(-1) : [])]);
+  return batch.filter(
+    (message) => open.has(getMessageGroupId(message)) && !deleted.includes(message),
+  );
 }

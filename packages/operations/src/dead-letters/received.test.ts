@@ -1,6 +1,6 @@
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { expect, test } from "vitest";
-import { caseOf } from "./received.ts";
+import { classifyDeadLetterMessage } from "./received.ts";
 
 const FAILED_AT = "2026-05-20T12:00:00.000Z";
 const row = { message_id: "row", failed_at: FAILED_AT, history: [] };
@@ -10,7 +10,7 @@ const left = { ...named, store_in: "TodokeDeadLetters" };
 
 interface Given {
   readonly label?: object;
-  readonly row?: Parameters<typeof caseOf>[1];
+  readonly row?: Parameters<typeof classifyDeadLetterMessage>[1];
   readonly movedFrom?: string;
   readonly isSupplied?: boolean;
   readonly isEdited?: boolean;
@@ -53,5 +53,7 @@ test.each<[string, string, Given]>([
     deadLettersSupplied: given.isSupplied,
   };
   const context = { queues, tables: localTableNames };
-  expect(caseOf(message, given.row, given.isEdited ? "row.2" : "row", context)).toBe(expected);
+  expect(
+    classifyDeadLetterMessage(message, given.row, given.isEdited ? "row.2" : "row", context),
+  ).toBe(expected);
 });

@@ -127,7 +127,7 @@ const CASES = {
  * @param rowIdOfBody the row that the message's body belongs to
  * @returns `foreign` for a message of the app or of another component
  */
-export function caseOf(
+export function classifyDeadLetterMessage(
   message: Message,
   row: Pick<DeadLetterRow, "message_id" | "failed_at" | "history"> | undefined,
   rowIdOfBody: string,
@@ -168,7 +168,12 @@ export async function readDeadLetterMessages(
     const common = toCommonFields(message);
     const record = { ...toQueueMessage(message), messageId: common.id };
     const place = rowOf({ record, body: record.body }, rows);
-    const caseName = caseOf(message, rows.get(label?.message_id ?? ""), place.id, context);
+    const caseName = classifyDeadLetterMessage(
+      message,
+      rows.get(label?.message_id ?? ""),
+      place.id,
+      context,
+    );
     if (caseName === "foreign") return [];
 
     const { isMoved, isCopy, rowFrom, sourceFrom } = CASES[caseName];

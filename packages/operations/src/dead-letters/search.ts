@@ -31,7 +31,7 @@ const EVENT_ROWS = 100;
 const EVENT_BODY_BYTES = 2 * 1_024 * 1_024;
 
 /** The dead letters and undelivered notifications of one event id, in any status, newest first. */
-export async function deadLettersOfEvent(
+export async function readDeadLettersOfEvent(
   eventId: string,
   caller: Caller,
   context: OperationsContext,

@@ -38,7 +38,7 @@ const CHANGING_CACHE_MILLISECONDS = 10_000;
 const FINAL_CACHE_MILLISECONDS = 10 * 60_000;
 
 /** Each count takes at most one query, which other groups and later polls share. */
-export function successCounter(cache: Cache, context: OperationsContext): CountSuccesses {
+export function createSuccessCounter(cache: Cache, context: OperationsContext): CountSuccesses {
   return async (eventType, { from, to }, edges) => {
     const now = context.clock();
     const hasMinutes =

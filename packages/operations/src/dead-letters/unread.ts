@@ -5,7 +5,7 @@ import { readLastImport } from "@todoke/core/dead-letters/imports";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import type { OperationsContext } from "../base/context.ts";
 import { countMessages } from "../base/queues.ts";
-import { queueUrlOf } from "./queue.ts";
+import { getQueueUrlOfKind } from "./queue.ts";
 
 export interface QueuedCounts {
   /** All messages, with the copies of rows. */
@@ -22,11 +22,11 @@ export const NONE_QUEUED: QueuedCounts = { depth: 0, unread: 0 };
 const LATE_MILLISECONDS = 60_000;
 
 /** An empty queue takes one call. */
-export async function countQueued(
+export async function countUnreadMessages(
   kind: DeadLetterKind,
   context: OperationsContext,
 ): Promise<QueuedCounts> {
-  const url = queueUrlOf(kind, context);
+  const url = getQueueUrlOfKind(kind, context);
   // In a queue that the app has supplied, a new message may be one of the app.
   const isShared = kind === "dead_letter" && context.queues.deadLettersSupplied;
   if (url === undefined || isShared) return NONE_QUEUED;
@@ -49,7 +49,7 @@ export async function isImported(
   at: number,
   context: OperationsContext,
 ): Promise<boolean> {
-  const { depth, unread, importedAt = 0 } = await countQueued(kind, context);
+  const { depth, unread, importedAt = 0 } = await countUnreadMessages(kind, context);
   if (depth === 0) return true;
   // An import that has run out of time is due again at once.
   const { next_at = 0 } = await readLastImport(kind, context);

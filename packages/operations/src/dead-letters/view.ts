@@ -112,7 +112,7 @@ export async function listDeadLetters(
  * @param id the dead letter's own id, or the message id of its copy in the queue
  * @throws ApiProblem `not_found`
  */
-export async function getDeadLetter(
+export async function requireDeadLetter(
   id: string,
   context: OperationsContext,
 ): Promise<DeadLetterRow> {
@@ -127,7 +127,7 @@ export async function viewDeadLetter(
   caller: Caller,
   context: OperationsContext,
 ): Promise<c.DeadLetterDetail> {
-  const row = await getDeadLetter(id, context);
+  const row = await requireDeadLetter(id, context);
   const [[summary], messages, deploys] = await Promise.all([
     toDeadLetters([row], context),
     // Saves the read of a body that a viewer would not get.
@@ -154,7 +154,7 @@ export async function viewDeadLetter(
  * twice, can exceed Lambda's 6 MB.
  */
 export async function viewOriginal(id: string, context: OperationsContext) {
-  const row = await getDeadLetter(id, context);
+  const row = await requireDeadLetter(id, context);
   const [message] = (await readMessages([row], context, ({ original }) => original)).values();
   if (message === undefined) throw new ApiProblem("not_found");
   return { body: message.body };

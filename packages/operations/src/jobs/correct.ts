@@ -18,12 +18,12 @@ import { sendProbe } from "../base/invoke.ts";
 import { createSortableId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import * as c from "../contract.ts";
-import { findRecorded, getDeadLetter } from "../dead-letters/view.ts";
+import { findRecorded, requireDeadLetter } from "../dead-letters/view.ts";
 import { newJobWrites, runJob } from "./jobs.ts";
 
 /** Reads an open dead letter, and builds its message with another body. */
 async function loadWithNewBody(id: string, body: string, context: OperationsContext) {
-  const row = await getDeadLetter(id, context);
+  const row = await requireDeadLetter(id, context);
   const current = (await readMessages([row], context)).get(row.message_id);
   // An undelivered notification cannot be corrected: all notifications of an event are identical.
   if (row.kind !== "dead_letter" || row.status !== "open" || current === undefined) {

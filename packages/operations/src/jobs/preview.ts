@@ -13,7 +13,7 @@ import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
-import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
 import { listRows, readReceipts, readRows } from "../events/events.ts";
 import { lacksNotification, queuesByName } from "./dead-letters.ts";
 import { keyOf, nameOf, type Reaction, readReactions } from "./forecast.ts";
@@ -157,7 +157,7 @@ async function readUndelivered(
   if (ids.length === 0 || ids.length > PAGE_SIZE) return [];
   if ((await readCounters("undelivered", context)).length === 0) return [];
   const read = async (eventId: string) => {
-    const deadLetters = await deadLettersOfEvent(eventId, caller, context);
+    const deadLetters = await readDeadLettersOfEvent(eventId, caller, context);
     const open = deadLetters.filter(
       ({ kind, status }) => kind === "undelivered" && status === "open",
     );

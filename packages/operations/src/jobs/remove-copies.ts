@@ -2,7 +2,12 @@ import { sumCounts } from "@todoke/core/base/sum";
 import { noteRemovedCopies, readLastImport } from "@todoke/core/dead-letters/imports";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
 import { countMessages } from "../base/queues.ts";
-import { mayReceive, type QueueFindings, queueUrlOf, readQueue } from "../dead-letters/queue.ts";
+import {
+  getQueueUrlOfKind,
+  importQueueMessages,
+  mayReceive,
+  type QueueFindings,
+} from "../dead-letters/queue.ts";
 import { readOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
@@ -25,7 +30,7 @@ async function removeCopiesOfKind(
   kind: DeadLetterKind,
   { job, context, timeLeft }: Worker,
 ): Promise<void> {
-  const url = queueUrlOf(kind, context);
+  const url = getQueueUrlOfKind(kind, context);
   if (url === undefined || !(await mayReceive(kind, context))) return;
   const [{ waiting, in_flight }, outcomes, { left: imported = 0 }] = await Promise.all([
     countMessages(url, context),
@@ -39,7 +44,7 @@ async function removeCopiesOfKind(
     context.clock() > end || removed.filter((row) => row.job?.id === job.id).length >= wanted;
   const readsLongGroups = in_flight === 0 && waiting <= LONG_GROUPS_MAX_DEPTH;
   const queue = { kind, url, depth: waiting, readsLongGroups, isDone };
-  const { removed, created } = await readQueue(queue, timeLeft, context);
+  const { removed, created } = await importQueueMessages(queue, timeLeft, context);
   // A notification that was sent again can be back already. While it has no row, it must count as new.
   const depth = waiting + in_flight;
   const knownCount = kind === "undelivered" ? Math.min(depth, imported + created.size) : depth;

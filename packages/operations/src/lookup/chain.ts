@@ -8,7 +8,7 @@ import { parseFollowUps } from "@todoke/core/subscriber/follow-ups";
 import type { OperationsContext } from "../base/context.ts";
 import { openSubscriberInbox, type ReadSubscriberInbox } from "../base/subscriber-inbox.ts";
 import type * as c from "../contract.ts";
-import { getDeadLetter } from "../dead-letters/view.ts";
+import { requireDeadLetter } from "../dead-letters/view.ts";
 import { listOwnSubscriptions } from "../retrying/readers.ts";
 import {
   type FoundEvent,
@@ -78,7 +78,7 @@ export async function readChainOfDeadLetter(
   id: string,
   context: OperationsContext,
 ): Promise<c.Chain> {
-  const { kind, message_id, event_id, event_id_guessed, event_type } = await getDeadLetter(
+  const { kind, message_id, event_id, event_id_guessed, event_type } = await requireDeadLetter(
     id,
     context,
   );

@@ -10,7 +10,7 @@ import { openSubscriberInbox } from "../base/subscriber-inbox.ts";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
 import { type PublishedEvent, whyNotSeen } from "./not-seen.ts";
 import { hasHandled, isUndelivered } from "./undelivered.ts";
 
@@ -32,7 +32,7 @@ export async function readDeliveries(
   const event = toPublishedEvent(items, eventId);
   const [subscriptions, deadLetters] = await Promise.all([
     listSubscriptions(context),
-    deadLettersOfEvent(eventId, caller, context),
+    readDeadLettersOfEvent(eventId, caller, context),
   ]);
   const missed = deadLetters
     .filter((row) => isUndelivered(row, event?.type))

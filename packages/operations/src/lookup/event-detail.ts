@@ -15,7 +15,7 @@ import type { HealthContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
 import { getRow, readReceipts, showJson } from "../events/events.ts";
 import { toEvent } from "../events/view.ts";
 
@@ -33,7 +33,7 @@ export async function viewEvent(
   const [item, entries, dead_letters] = await Promise.all([
     getRow(eventId, context),
     findActionsOnEvent(eventId, context),
-    deadLettersOfEvent(eventId, caller, context),
+    readDeadLettersOfEvent(eventId, caller, context),
   ]);
   const common = { event_id: eventId, dead_letters, log_url: logUrl(context, eventId) };
   // Only on request: existing scripts expect 404 for an expired event, not a response without

@@ -14,7 +14,7 @@ import { toInboxClient } from "../base/items.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { deadLettersOfEvent } from "../dead-letters/search.ts";
+import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
 import {
   listRows,
   readKeys,
@@ -49,7 +49,7 @@ export async function lookUp(
     queryIdsByPrefix(terms, context),
     isOperator ? findWriterIds(terms, context) : [],
     Promise.all(
-      terms.map((id) => deadLettersOfEvent(id, caller, context, { bodies: id === text })),
+      terms.map((id) => readDeadLettersOfEvent(id, caller, context, { bodies: id === text })),
     ),
     Promise.all(terms.map((id) => retriesOfEvent(id, context))),
     isOperator ? findRetrying(terms, caller, context) : undefined,

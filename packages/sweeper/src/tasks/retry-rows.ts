@@ -10,7 +10,7 @@ import {
 import { listRetryKinds } from "@todoke/core/retrying/rows";
 import type { HealthContext } from "@todoke/operations/base/context";
 import { countMessages } from "@todoke/operations/base/queues";
-import { countQueued } from "@todoke/operations/dead-letters/unread";
+import { countUnreadMessages } from "@todoke/operations/dead-letters/unread";
 import { consumerOf, listSubscribers, type Reader } from "@todoke/operations/retrying/readers";
 import pMap from "p-map";
 
@@ -103,5 +103,5 @@ async function cleanPage(
 async function hasMessages({ key, queueUrl }: Reader, context: HealthContext) {
   const { waiting, in_flight } = await countMessages(queueUrl, context);
   if (waiting + in_flight > 0) return true;
-  return key !== "consumer" && (await countQueued("undelivered", context)).unread > 0;
+  return key !== "consumer" && (await countUnreadMessages("undelivered", context)).unread > 0;
 }

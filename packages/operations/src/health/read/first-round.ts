@@ -14,9 +14,9 @@ import {
   countDeadLetters,
   type Groups,
   readGroups,
-  urgentGroups,
+  readUrgentGroups,
 } from "../../dead-letters/groups.ts";
-import { countQueued, NONE_QUEUED } from "../../dead-letters/unread.ts";
+import { countUnreadMessages, NONE_QUEUED } from "../../dead-letters/unread.ts";
 import { logUrl } from "../../lookup/event-detail.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import { trackIgnored } from "../../stats/ignored-types.ts";
@@ -69,8 +69,8 @@ export async function readFirstRound(
     required(readSweeperFacts(sweeperFlag, context)),
     required(readDeadLetters(undelivered, countCache, context)),
     readOptional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
-    readOptional("SQS", countQueued("dead_letter", context)),
-    readOptional("SQS", countQueued("undelivered", context)),
+    readOptional("SQS", countUnreadMessages("dead_letter", context)),
+    readOptional("SQS", countUnreadMessages("undelivered", context)),
     readOptional("SNS", readTopic(undelivered, sources, context)),
     context.consumer && readOptional("Lambda", readConsumer()),
     readOptional("Lambda", readDeploys(context, cache)),
@@ -151,8 +151,8 @@ async function readDeadLetters(
   const [deadLetters, ...groups] = await Promise.all([
     // From the same read as the groups, so that the cards and the tile agree.
     countDeadLetters(context, deadLetterGroups.counters),
-    urgentGroups(deadLetterGroups, GROUPS),
-    urgentGroups(undelivered, GROUPS),
+    readUrgentGroups(deadLetterGroups, GROUPS),
+    readUrgentGroups(undelivered, GROUPS),
   ]);
   return { deadLetters, undelivered: sumCounts(undelivered.all), groups: groups.flat() };
 }

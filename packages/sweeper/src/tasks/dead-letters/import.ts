@@ -12,7 +12,11 @@ import type { LastImport } from "@todoke/core/ops/columns";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { withDeadline } from "@todoke/operations/base/deadline";
 import { countMessages } from "@todoke/operations/base/queues";
-import { mayReceive, queueUrlOf, readQueue } from "@todoke/operations/dead-letters/queue";
+import {
+  getQueueUrlOfKind,
+  importQueueMessages,
+  mayReceive,
+} from "@todoke/operations/dead-letters/queue";
 import { closeHandled } from "./handled-notifications.ts";
 import { resolveTakenCopies } from "./taken-copies.ts";
 
@@ -58,7 +62,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
   const timeToRead = () => timeLeft() - RESERVE_MILLISECONDS;
 
   async function importKind(kind: DeadLetterKind): Promise<QueueReport | undefined> {
-    const url = queueUrlOf(kind, context);
+    const url = getQueueUrlOfKind(kind, context);
     if (url === undefined) return undefined;
     const count = () => readCounters(kind, context).catch(noteError);
     // This runs before the queue is read, so that the reading deletes the copies of the rows that
@@ -147,7 +151,11 @@ async function importQueue(
   if (!(await mayReceive(kind, context))) return false;
 
   // Another reader would get the copies of a long group in the wrong order.
-  const result = await readQueue({ ...queue, readsLongGroups: in_flight === 0 }, timeLeft, context);
+  const result = await importQueueMessages(
+    { ...queue, readsLongGroups: in_flight === 0 },
+    timeLeft,
+    context,
+  );
   const removed = result.removed.length;
   const left = depth - removed;
   const nowOpen = open + result.created.size;
