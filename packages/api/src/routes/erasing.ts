@@ -1,6 +1,6 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import * as c from "@todoke/operations/contract";
-import { erase } from "@todoke/operations/erasing/erase";
+import { eraseItems } from "@todoke/operations/erasing/erase";
 import { searchContent } from "@todoke/operations/erasing/search";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
@@ -19,6 +19,6 @@ export const erasingRoutes = (context: ApiContext) =>
       route("post", "/erase", "admin", "Erase stored content", c.Erased, { body: c.EraseBody }),
       async (http) => {
         const { caller, timeLeft } = http.var;
-        return http.json(await erase(http.req.valid("json"), caller, timeLeft, context), 200);
+        return http.json(await eraseItems(http.req.valid("json"), caller, timeLeft, context), 200);
       },
     );

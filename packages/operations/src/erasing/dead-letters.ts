@@ -22,7 +22,7 @@ import type { PlanErasure, SearchStep } from "./place.ts";
 const ROWS_PER_STEP = 200;
 
 /** Searches one list: the original, the correction, the errors and the history of each row. */
-export const searchDeadLetters =
+export const createDeadLetterSearch =
   (kind: DeadLetterKind, status: DeadLetterStatus): SearchStep =>
   async (find, cursor, context) => {
     const page = await queryRows({ kind, status }, { limit: ROWS_PER_STEP, cursor }, context);
@@ -82,7 +82,7 @@ function classifyRow({ erased_at, status, job }: DeadLetterRow): c.ContentHit["s
  * Deletes the messages of a dead letter, and removes its content from the row and from Ops. The
  * sweeper deletes its copy in the queue, unless the app supplied a queue with a redrive policy.
  */
-export const planDeadLetter: PlanErasure = async ({ item, entry, timeLeft }, context) => {
+export const planDeadLetterErasure: PlanErasure = async ({ item, entry, timeLeft }, context) => {
   const ids = c.MessageId.safeParse(item.id).success ? [item.id] : [];
   const row = (await findDeadLetters(ids, context)).get(item.id);
   if (row?.kind !== item.kind) return "not_found";

@@ -5,20 +5,20 @@ import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { planDeadLetter } from "./dead-letters.ts";
-import { planEvent } from "./events.ts";
-import { finderOf } from "./find.ts";
-import { planNote } from "./notes.ts";
+import { planDeadLetterErasure } from "./dead-letters.ts";
+import { planEventErasure } from "./events.ts";
+import { createValueFinder } from "./find.ts";
+import { planNoteErasure } from "./notes.ts";
 import type { PlanErasure } from "./place.ts";
-import { planRefusal, planRemembered } from "./subscriber-items.ts";
+import { planRefusalErasure, planRememberedErasure } from "./subscriber-items.ts";
 
 const KINDS: Record<c.EraseItem["kind"], readonly [AuditAction, PlanErasure]> = {
-  event: ["event.erase", planEvent],
-  dead_letter: ["dead_letters.erase", planDeadLetter],
-  undelivered: ["undelivered.erase", planDeadLetter],
-  note: ["note.erase", planNote],
-  remembered: ["remembered.erase", planRemembered],
-  refusal: ["refusal.erase", planRefusal],
+  event: ["event.erase", planEventErasure],
+  dead_letter: ["dead_letters.erase", planDeadLetterErasure],
+  undelivered: ["undelivered.erase", planDeadLetterErasure],
+  note: ["note.erase", planNoteErasure],
+  remembered: ["remembered.erase", planRememberedErasure],
+  refusal: ["refusal.erase", planRefusalErasure],
 };
 
 const MAX_ATTEMPTS = 3;
@@ -31,13 +31,13 @@ const MAX_ATTEMPTS = 3;
  *
  * @throws ApiProblem `invalid_request` if the reason holds the value, or `unavailable`
  */
-export async function erase(
+export async function eraseItems(
   { items, reason, value }: c.EraseBody,
   { name }: Caller,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<c.Erased> {
-  const find = finderOf(value);
+  const find = createValueFinder(value);
   if (find(reason) !== undefined) {
     const message = "must not hold the value, because Activity keeps it";
     throw new ApiProblem("invalid_request", { issues: [{ path: "reason", message }] });

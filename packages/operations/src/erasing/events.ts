@@ -21,7 +21,7 @@ const COLUMNS = [
   ...["notification", "wrote", "last_error", "source"],
 ];
 
-export const searchEvents: SearchStep = async (find, cursor, context) => {
+export const searchEventContent: SearchStep = async (find, cursor, context) => {
   async function searchShard(position: ShardPosition) {
     const page = { Limit: ROWS_PER_SHARD };
     const { ids, rest } = await readKeys({}, position, page, context.clock(), context);
@@ -58,7 +58,7 @@ function findHit(row: InboxRow, find: Find): c.ContentHit | [] {
 }
 
 /** Removes the content from an inbox row. A pending row needs `force`, and is then never published. */
-export const planEvent: PlanErasure = async ({ item, entry }, context) => {
+export const planEventErasure: PlanErasure = async ({ item, entry }, context) => {
   const stored = c.EventId.safeParse(item.id).success ? await getRow(item.id, context) : undefined;
   if (stored === undefined) return "not_found";
   const { event_id, status, erased_at, attempts, parked_at } = readRow(stored);

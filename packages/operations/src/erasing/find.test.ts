@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { gzipSync } from "node:zlib";
 import { expect, test } from "vitest";
-import { finderOf } from "./find.ts";
+import { createValueFinder } from "./find.ts";
 
 const base64 = (text: string) => Buffer.from(text).toString("base64");
 const base64url = (text: string) => Buffer.from(text).toString("base64url");
@@ -43,13 +43,13 @@ test.each([
   ],
   ["four levels of base64", "misaki", base64(base64(base64(base64("misaki"))))],
 ])("a value is found in %s", (_, value, text) => {
-  expect(finderOf(value)(undefined, "other", text)).toBeDefined();
+  expect(createValueFinder(value)(undefined, "other", text)).toBeDefined();
 });
 
 test("a value is text and no pattern, and a missing value is found nowhere", () => {
-  expect(finderOf("a.c")("abc")).toBeUndefined();
-  expect(finderOf("(a[")("x (A[ y")).toBe("x (a[ y");
-  expect(finderOf(undefined)("abc")).toBeUndefined();
+  expect(createValueFinder("a.c")("abc")).toBeUndefined();
+  expect(createValueFinder("(a[")("x (A[ y")).toBe("x (a[ y");
+  expect(createValueFinder(undefined)("abc")).toBeUndefined();
 });
 
 test.each([
@@ -61,12 +61,12 @@ test.each([
   ["UTF-16", "misaki", Buffer.from("misaki", "utf16le").toString("base64")],
   ["gzip", "misaki", gzipSync("misaki ".repeat(9)).toString("base64")],
 ])("as the manual says, a value is not found in %s", (_, value, text) => {
-  expect(finderOf(value)(text)).toBeUndefined();
+  expect(createValueFinder(value)(text)).toBeUndefined();
 });
 
 test("hashes do not match a name by chance", () => {
   const hashes = Array.from({ length: 5_000 }, (_, index) =>
     createHash("sha256").update(`${index}`).digest("hex"),
   );
-  for (const name of ["Sato", "鈴木"]) expect(finderOf(name)(...hashes)).toBeUndefined();
+  for (const name of ["Sato", "鈴木"]) expect(createValueFinder(name)(...hashes)).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { foldText } from "@todoke/core/dead-letters/text";
-import { readingsOf } from "./readings.ts";
+import { generateDecodings } from "./readings.ts";
 
 /** @returns the text around the value, from the first text that holds it */
 export type Find = (...texts: readonly (string | undefined)[]) => string | undefined;
@@ -14,7 +14,7 @@ const EXCERPT_MARGIN = 40;
  * It does not find hex, HTML entities, quoted-printable, or bytes that are not UTF-8. Nor does it
  * find base64 of fewer than four bytes, such as `Ito` or one kanji.
  */
-export function finderOf(value: string | undefined): Find {
+export function createValueFinder(value: string | undefined): Find {
   const sought = fold(value ?? "").trim();
   if (sought === "") return () => undefined;
   // Any space may be missing or added, as in 田中 太郎. A form encodes it as `+`.
@@ -33,7 +33,7 @@ export function finderOf(value: string | undefined): Find {
   return (...texts) =>
     texts
       .values()
-      .flatMap((text) => readingsOf(text ?? ""))
+      .flatMap((text) => generateDecodings(text ?? ""))
       .map(search)
       .find((excerpt) => excerpt !== undefined);
 }

@@ -10,7 +10,7 @@ import {
 } from "@todoke/core/erasing/notes";
 import { isRetryKind } from "@todoke/core/ops/kinds";
 import type * as c from "../contract.ts";
-import { readPair, writePair } from "./pair.ts";
+import { formatPair, parsePair } from "./pair.ts";
 import type { PlanErasure, SearchStep } from "./place.ts";
 
 /** Reads one megabyte of Ops. */
@@ -32,15 +32,15 @@ export const searchNotes: SearchStep = async (find, cursor, context) => {
   return { items, next_cursor: next && formatNoteId(next) };
 };
 
-const formatNoteId = ({ kind, id }: NoteKey): string => writePair(kind, id);
+const formatNoteId = ({ kind, id }: NoteKey): string => formatPair(kind, id);
 
 function parseNoteId(noteId: string): NoteKey {
-  const [kind, id] = readPair(noteId);
+  const [kind, id] = parsePair(noteId);
   return { kind, id };
 }
 
 /** Erases only the texts that hold the value. The rest of an audit row never changes. */
-export const planNote: PlanErasure = async ({ item, find, entry }, context) => {
+export const planNoteErasure: PlanErasure = async ({ item, find, entry }, context) => {
   const note = await findNote(parseNoteId(item.id), context);
   if (note === undefined) return "not_found";
   const effects = eraseNote(context.tables.Ops, note, (text) => find(text) !== undefined);

@@ -9,7 +9,7 @@ const MAX_LEVELS = 4;
 const MIN_DECODED_BYTES = 4;
 
 /** Yields the text, and then the result of each decoding. */
-export function* readingsOf(text: string, base64Levels = 0): Generator<string> {
+export function* generateDecodings(text: string, base64Levels = 0): Generator<string> {
   yield text;
   // Base64 comes last, because its `/` and `+` can be escaped.
   let plain = text;
@@ -20,7 +20,7 @@ export function* readingsOf(text: string, base64Levels = 0): Generator<string> {
     yield plain;
   }
   const decoded = base64Levels < MAX_LEVELS ? decodeBase64Texts(plain) : "";
-  if (decoded !== "") yield* readingsOf(decoded, base64Levels + 1);
+  if (decoded !== "") yield* generateDecodings(decoded, base64Levels + 1);
 }
 
 const withoutEscapes = (text: string): string =>

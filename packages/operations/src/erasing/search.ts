@@ -3,9 +3,9 @@ import * as z from "zod";
 import type { OperationsContext } from "../base/context.ts";
 import { decodeCursor, encodeCursor } from "../base/cursor.ts";
 import type * as c from "../contract.ts";
-import { searchDeadLetters } from "./dead-letters.ts";
-import { searchEvents } from "./events.ts";
-import { finderOf } from "./find.ts";
+import { createDeadLetterSearch } from "./dead-letters.ts";
+import { searchEventContent } from "./events.ts";
+import { createValueFinder } from "./find.ts";
 import { searchNotes } from "./notes.ts";
 import type { SearchStep } from "./place.ts";
 import { searchSubscriberItems } from "./subscriber-items.ts";
@@ -13,9 +13,9 @@ import { searchSubscriberItems } from "./subscriber-items.ts";
 /** Open dead letters come before closed ones, so that one which is closed meanwhile is not missed. */
 const STEPS: readonly SearchStep[] = [
   ...deadLetterKinds.flatMap((kind) =>
-    deadLetterStatuses.map((status) => searchDeadLetters(kind, status)),
+    deadLetterStatuses.map((status) => createDeadLetterSearch(kind, status)),
   ),
-  searchEvents,
+  searchEventContent,
   searchNotes,
   // Last, because an inbox that cannot be read ends the search.
   searchSubscriberItems,
@@ -35,7 +35,7 @@ export async function searchContent(
   context: OperationsContext,
 ): Promise<c.ContentHits> {
   const { step, cursor } = decodeCursor(query.cursor, Progress) ?? { step: 0 };
-  const hits = await STEPS[step]?.(finderOf(query.value), cursor, context);
+  const hits = await STEPS[step]?.(createValueFinder(query.value), cursor, context);
   const next = hits?.next_cursor ? { step, cursor: hits.next_cursor } : { step: step + 1 };
   return {
     items: hits?.items ?? [],

@@ -17,7 +17,7 @@ import { ApiProblem } from "../base/problem.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
 import type { Find } from "./find.ts";
-import { readPair, writePair } from "./pair.ts";
+import { formatPair, parsePair } from "./pair.ts";
 import type { PlanErasure, SearchStep } from "./place.ts";
 
 // Searches the subscribers' inboxes for a value, and plans its erasure. An inbox holds the result
@@ -55,7 +55,7 @@ const START = "start";
 /** Reads one megabyte of one inbox. */
 export const searchSubscriberItems: SearchStep = async (find, cursor, context) => {
   const { all, deployed } = await listInboxes(context);
-  const [from, after] = cursor === undefined ? ["", START] : readPair(cursor);
+  const [from, after] = cursor === undefined ? ["", START] : parsePair(cursor);
   const [table, nextTable] = all.filter((name) => name >= from);
   if (table === undefined) return { items: [] };
   const afterKey = table === from && after !== START ? after : undefined;
@@ -65,8 +65,8 @@ export const searchSubscriberItems: SearchStep = async (find, cursor, context) =
   const items = (page?.items ?? []).flatMap((item) => findHits(item, table, find));
   const lastKey = page?.lastKey?.event_id?.S;
   const next_cursor = lastKey
-    ? writePair(table, lastKey)
-    : nextTable && writePair(nextTable, START);
+    ? formatPair(table, lastKey)
+    : nextTable && formatPair(nextTable, START);
   return { items, next_cursor };
 };
 
@@ -83,7 +83,7 @@ function findHits(item: Item, table: string, find: Find): c.ContentHit[] {
     ["remembered", result && result !== ERASED_RESULT ? find(result, event_id) : undefined],
     ["refusal", refusals.length > 0 ? find(...texts, event_id) : undefined],
   ] as const;
-  const id = writePair(table, item.event_id?.S ?? "");
+  const id = formatPair(table, item.event_id?.S ?? "");
   return excerpts.flatMap(([kind, excerpt]): c.ContentHit | [] => {
     if (excerpt === undefined) return [];
     const in_event_id = find(event_id) !== undefined;
@@ -104,14 +104,14 @@ function collectStrings(value: unknown): string[] {
 
 /** `stored` is undefined also if the table is not a subscriber's inbox. */
 async function readItem(id: string, context: OperationsContext) {
-  const [table, key] = readPair(id);
+  const [table, key] = parsePair(id);
   if (!(await listInboxes(context)).all.includes(table)) return { table, key, stored: undefined };
   const items = await findItems(toInboxClient(context, table), [key]);
   return { table, key, stored: items.get(key) };
 }
 
 /** Replaces the result. If it were removed, the next delivery would repeat the paid call. */
-export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
+export const planRememberedErasure: PlanErasure = async ({ item, entry }, context) => {
   const { table, key, stored } = await readItem(item.id, context);
   if (stored?.remembered === undefined) return "not_found";
   if (stored.remembered.S === ERASED_RESULT) return "already_erased";
@@ -123,7 +123,7 @@ export const planRemembered: PlanErasure = async ({ item, entry }, context) => {
 };
 
 /** Replaces all refusals of the item. If they were removed, the next delivery could charge a declined order. */
-export const planRefusal: PlanErasure = async ({ item, entry }, context) => {
+export const planRefusalErasure: PlanErasure = async ({ item, entry }, context) => {
   const { table, key, stored } = await readItem(item.id, context);
   const storedRefusals = stored?.refusals?.S;
   if (stored === undefined || storedRefusals === undefined) return "not_found";
