@@ -7,7 +7,7 @@ import type { Actor } from "@todoke/operations/activity/activity";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { republish } from "@todoke/operations/events/actions";
-import { getRow, listRows } from "@todoke/operations/events/events";
+import { listRows, readStoredRow } from "@todoke/operations/events/events";
 import type { BatchEntry } from "../faults/wire.ts";
 import type { EventOutcome } from "../lambda/function-log.ts";
 import { isConsumer } from "../lambda/functions.ts";
@@ -30,7 +30,7 @@ const eventIdOf = ({ attributes }: BatchEntry): string => percentDecode(attribut
 
 /** @throws ApiProblem if the event has no inbox row */
 export async function readEvent(eventId: string, context: OperationsContext): Promise<InboxRow> {
-  const item = await getRow(eventId, context);
+  const item = await readStoredRow(eventId, context);
   if (item === undefined) throw new ApiProblem("not_found");
   return readRow(item);
 }

@@ -7,7 +7,7 @@ import { readMessages } from "@todoke/core/dead-letters/table";
 import { countResponseBytes } from "../base/answer-size.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { showJson } from "../events/events.ts";
+import { indentJson } from "../events/events.ts";
 import { toDeadLetters } from "./view.ts";
 
 /** Lambda answers with at most 6 MB, and escapes the JSON a second time. Half is for bodies. */
@@ -47,7 +47,7 @@ export async function withBodies(
 
 function indent(body: string): string {
   try {
-    return showJson(body);
+    return indentJson(body);
   } catch {
     return body; // Nested too deeply for JSON.stringify.
   }

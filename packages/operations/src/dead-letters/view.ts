@@ -15,7 +15,7 @@ import { ApiProblem } from "../base/problem.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import { toErrorFields } from "../contract/error-facts.ts";
 import type * as c from "../contract.ts";
-import { readRows, stateOf } from "../events/events.ts";
+import { computeEventState, readRows } from "../events/events.ts";
 import { wasSentAgain } from "./receipts.ts";
 
 interface RecordedEvent {
@@ -33,7 +33,7 @@ export async function findRecorded(eventIds: readonly string[], context: Operati
   ]);
   return (eventId = ""): RecordedEvent | undefined => {
     const [row, receipt] = [rows.get(eventId), receipts.get(eventId)];
-    if (row) return { ...row, state: stateOf(row, context.clock()) };
+    if (row) return { ...row, state: computeEventState(row, context.clock()) };
     if (receipt === undefined || receipt.superseded) return undefined;
     return { ...receipt, state: receipt.no_notification ? "no_notification" : "sent" };
   };

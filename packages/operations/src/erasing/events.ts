@@ -5,12 +5,12 @@ import { flagNoNotification } from "@todoke/core/telemetry/no-notification";
 import pMap from "p-map";
 import * as c from "../contract.ts";
 import {
-  getRow,
+  decodeShardProgress,
+  encodeShardProgress,
   readKeys,
-  readProgress,
   readRows,
+  readStoredRow,
   type ShardPosition,
-  writeProgress,
 } from "../events/events.ts";
 import type { Find } from "./find.ts";
 import type { PlanErasure, SearchStep } from "./place.ts";
@@ -29,10 +29,10 @@ export const searchEventContent: SearchStep = async (find, cursor, context) => {
     return { rest, hits: [...rows.values()].flatMap((row) => findHit(row, find)) };
   }
   // Four at a time bounds the memory: 100 rows can hold 25 MB of notifications.
-  const steps = await pMap(readProgress(cursor).shards, searchShard, { concurrency: 4 });
+  const steps = await pMap(decodeShardProgress(cursor).shards, searchShard, { concurrency: 4 });
   return {
     items: steps.flatMap(({ hits }) => hits),
-    next_cursor: writeProgress({ count: 0, shards: steps.flatMap(({ rest }) => rest) }),
+    next_cursor: encodeShardProgress({ count: 0, shards: steps.flatMap(({ rest }) => rest) }),
   };
 };
 
@@ -59,7 +59,9 @@ function findHit(row: InboxRow, find: Find): c.ContentHit | [] {
 
 /** Removes the content from an inbox row. A pending row needs `force`, and is then never published. */
 export const planEventErasure: PlanErasure = async ({ item, entry }, context) => {
-  const stored = c.EventId.safeParse(item.id).success ? await getRow(item.id, context) : undefined;
+  const stored = c.EventId.safeParse(item.id).success
+    ? await readStoredRow(item.id, context)
+    : undefined;
   if (stored === undefined) return "not_found";
   const { event_id, status, erased_at, attempts, parked_at } = readRow(stored);
   if (erased_at !== undefined) return "already_erased";

@@ -8,7 +8,7 @@ import { commitAction } from "../activity/commit.ts";
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
-import { getRow } from "./events.ts";
+import { readStoredRow } from "./events.ts";
 
 /**
  * Publishes one event now, for an operator.
@@ -27,7 +27,7 @@ export async function republish(
   context: OperationsContext,
   result?: JobResultRow,
 ): Promise<c.Republished> {
-  const item = await getRow(eventId, context);
+  const item = await readStoredRow(eventId, context);
   if (item === undefined) throw new ApiProblem("not_found");
   const row = readRow(item);
   const { event_type: eventType, notification, keep } = row;
@@ -96,7 +96,7 @@ export async function unpark(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<void> {
-  const item = await getRow(eventId, context);
+  const item = await readStoredRow(eventId, context);
   if (item === undefined) throw new ApiProblem("not_found");
   const row = readRow(item);
   const { parked_at } = row;

@@ -16,7 +16,7 @@ import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 
 /** @param now epoch milliseconds */
-export function stateOf(row: InboxRow, now: number): c.EventState {
+export function computeEventState(row: InboxRow, now: number): c.EventState {
   // An event without a notification is stored with the status `sent`, so that older consumers and
   // sweepers leave it alone.
   if (row.no_notification) return "no_notification";
@@ -41,8 +41,10 @@ export function readRows(
   return findRows(toInboxClient(context), eventIds, { columns });
 }
 
-export const getRow = (eventId: string, context: OperationsContext): Promise<Item | undefined> =>
-  findStoredRow(toInboxClient(context), eventId);
+export const readStoredRow = (
+  eventId: string,
+  context: OperationsContext,
+): Promise<Item | undefined> => findStoredRow(toInboxClient(context), eventId);
 
 /** Reads the receipts of recorded events without their fingerprints, from which a payload could be guessed. */
 export async function readReceipts(
@@ -79,10 +81,10 @@ const Progress = z.object({
 type Progress = z.infer<typeof Progress>;
 export type ShardPosition = Progress["shards"][number];
 
-export const readProgress = (cursor: string | undefined): Progress =>
+export const decodeShardProgress = (cursor: string | undefined): Progress =>
   decodeCursor(cursor, Progress) ?? { count: 0, shards: allShards().map((shard) => ({ shard })) };
 
-export const writeProgress = (progress: Progress): string | undefined =>
+export const encodeShardProgress = (progress: Progress): string | undefined =>
   progress.shards.length === 0 ? undefined : encodeCursor(progress);
 
 /** Reads the next keys of one shard in list order. `rest` is empty at the end of the shard. */
@@ -157,7 +159,7 @@ export async function listRows(
       used += 1;
       positions[shard] = [id, time];
       const row = rowsById.get(id);
-      if (row && matches(row, filter, now)) rows.push(row);
+      if (row && matchesEventFilter(row, filter, now)) rows.push(row);
     }
   }
   const isLast = unfinished.length === 0 && used === keys.length;
@@ -182,7 +184,7 @@ export async function countStep(
   now: number,
   context: OperationsContext,
 ): Promise<c.EventCount> {
-  const { count, shards } = readProgress(cursor);
+  const { count, shards } = decodeShardProgress(cursor);
   const { state, ...conditions } = filter;
   // Sent events have no index. Subtracting the unsent ones from all events avoids reading rows.
   const isAllSent =
@@ -196,7 +198,10 @@ export async function countStep(
     }
     const { ids, rest } = await readKeys(filter, position, { Limit: STEP_ROWS }, now, context);
     const rows = await readRows(ids, context, FILTER_COLUMNS);
-    return { count: [...rows.values()].filter((row) => matches(row, filter, now)).length, rest };
+    return {
+      count: [...rows.values()].filter((row) => matchesEventFilter(row, filter, now)).length,
+      rest,
+    };
   };
   const [steps, unsent] = await Promise.all([
     // The rows of one shard are already four requests. More at once would delay the list itself.
@@ -204,7 +209,10 @@ export async function countStep(
     isAllSent && cursor === undefined ? countUnsent(now, context) : 0,
   ]);
   const total = steps.reduce((sum, step) => sum + step.count, count - unsent);
-  const next_cursor = writeProgress({ count: total, shards: steps.flatMap(({ rest }) => rest) });
+  const next_cursor = encodeShardProgress({
+    count: total,
+    shards: steps.flatMap(({ rest }) => rest),
+  });
   return { count: Math.max(0, total), capped: next_cursor !== undefined, next_cursor };
 }
 
@@ -259,11 +267,11 @@ function toIndexRange(filter: c.EventListFilter, shard: string, now: number): In
   return { index, partition, period: state === "stale" ? { to: isoTime(now) } : {} };
 }
 
-export function matches(row: InboxRow, filter: c.EventListFilter, now: number): boolean {
+export function matchesEventFilter(row: InboxRow, filter: c.EventListFilter, now: number): boolean {
   const { state, event_type, from, to, sent_by, sent_from, sent_to } = filter;
   const { recorded_at = "", sent_at } = row;
   return (
-    (state === undefined || isSelectedBy(state, stateOf(row, now))) &&
+    (state === undefined || isSelectedBy(state, computeEventState(row, now))) &&
     (event_type === undefined || row.event_type === event_type) &&
     (from === undefined || recorded_at >= from) &&
     (to === undefined || recorded_at <= to) &&
@@ -279,7 +287,7 @@ function isSelectedBy(wanted: c.EventFilter["state"], actual: c.EventState): boo
 }
 
 /** Indents JSON and keeps all digits of its numbers. Other text is returned unchanged. */
-export function showJson(text: string): string {
+export function indentJson(text: string): string {
   const json = parseForCopy(text);
   return json === undefined ? text : JSON.stringify(json, null, 2);
 }

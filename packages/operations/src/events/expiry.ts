@@ -7,7 +7,7 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 import { readKeys, readRows } from "./events.ts";
-import { sampleOf } from "./sample.ts";
+import { sampleEvenly } from "./sample.ts";
 
 const DAY_MILLISECONDS = 86_400_000;
 /** Only a row says whether it is pending, is kept forever or was sent again. */
@@ -42,7 +42,7 @@ async function estimate(retentionDays: number, context: OperationsContext) {
     : await readPeriod({ from: isoTime(start), to }, context);
   // The sample is from the whole day, because one import at the day's start can have a type that is
   // kept forever.
-  const sample = sampleOf(ids, SAMPLE_ROWS);
+  const sample = sampleEvenly(ids, SAMPLE_ROWS);
   const rows = await readRows(sample, context, ["event_id", "ttl"]);
   const { length } = [...rows.values()].filter(
     ({ ttl = 0 }) => ttl * 1_000 > now && ttl * 1_000 <= now + DAY_MILLISECONDS,

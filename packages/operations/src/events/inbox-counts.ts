@@ -12,7 +12,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { readKeys, readRows } from "./events.ts";
-import { sampleOf } from "./sample.ts";
+import { sampleEvenly } from "./sample.ts";
 
 /** Up to this many events are counted exactly. */
 const FEW_EVENTS = 1_300;
@@ -77,7 +77,7 @@ async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
   const { ids, capped } = await readShards({}, shards, MOST_KEYS, context);
   const finished = await withoutUnsent(ids, shards, context);
   const isMixed = await mayLackNotifications(context);
-  const sample = isMixed ? sampleOf(finished, SAMPLE_ROWS) : [];
+  const sample = isMixed ? sampleEvenly(finished, SAMPLE_ROWS) : [];
   const inSample = await countWithoutNotification(sample, context);
   const withoutNotification = inSample && (finished.length * inSample) / sample.length;
   // Further digits would suggest a precision that an estimate does not have.

@@ -1,5 +1,5 @@
 /** Picks at most `most` of the ids, spread evenly over the list. */
-export function sampleOf(ids: readonly string[], most: number): string[] {
+export function sampleEvenly(ids: readonly string[], most: number): string[] {
   const step = Math.ceil(ids.length / most);
   return ids.filter((_, index) => index % step === 0);
 }

@@ -21,7 +21,7 @@ export interface Range {
  * time, so SQS's sequence number decides among them, and then the place in the message. The id is
  * hashed, because a position must fit into a sort key.
  */
-export const positionOf = ({ event_id, recorded_at, source }: InboxRow): string =>
+export const computeEventPosition = ({ event_id, recorded_at, source }: InboxRow): string =>
   [
     recorded_at,
     (source.sequence ?? "").padStart(40, "0"),
@@ -33,8 +33,8 @@ export const byPosition = (a: { position: string }, b: { position: string }): nu
   a.position < b.position ? -1 : 1;
 
 /** The rows need the column `source`. */
-export const inRecordedOrder = (rows: Iterable<InboxRow>) =>
-  Array.from(rows, (row) => ({ row, position: positionOf(row) })).sort(byPosition);
+export const sortInRecordedOrder = (rows: Iterable<InboxRow>) =>
+  Array.from(rows, (row) => ({ row, position: computeEventPosition(row) })).sort(byPosition);
 
 /** A page holds whole milliseconds, because the index does not know the order within one. */
 export async function readTimeline(

@@ -1,6 +1,6 @@
 import type { InboxRow } from "@todoke/core/inbox/row";
 import type * as c from "../contract.ts";
-import { stateOf } from "./events.ts";
+import { computeEventState } from "./events.ts";
 
 /**
  * Converts an inbox row to the event that the API returns.
@@ -9,7 +9,7 @@ import { stateOf } from "./events.ts";
  */
 export const toEvent = (row: InboxRow, now: number): c.Event => ({
   event_id: row.event_id,
-  state: stateOf(row, now),
+  state: computeEventState(row, now),
   event_type: row.event_type,
   recorded_at: row.recorded_at,
   due_at: row.due_at,

@@ -6,14 +6,14 @@ import type { OperationsContext } from "../base/context.ts";
 import { decodeCursor, encodeCursor } from "../base/cursor.ts";
 import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
-import { matches, readRows } from "../events/events.ts";
+import { matchesEventFilter, readRows } from "../events/events.ts";
 import {
   byPosition,
-  inRecordedOrder,
-  positionOf,
+  computeEventPosition,
   queryShards,
   type Range,
   readTimeline,
+  sortInRecordedOrder,
 } from "../events/timeline.ts";
 import { nameOf } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
@@ -79,7 +79,7 @@ export async function readPage(
   const { state, event_type, event_types, countedAt = selection.to } = selection;
   const rows = [...(await readRows(ids, context, COLUMNS)).values()].filter(
     (row) =>
-      matches(row, { state, event_type }, Date.parse(countedAt)) &&
+      matchesEventFilter(row, { state, event_type }, Date.parse(countedAt)) &&
       wasCounted(row, selection, countedAt) &&
       (event_types?.includes(row.event_type ?? "") ?? true),
   );
@@ -99,7 +99,9 @@ export async function openIds(
   target: Target,
   context: OperationsContext,
 ): Promise<(from: string | undefined) => Promise<Page>> {
-  const ordered = inRecordedOrder((await readRows(new Set(eventIds), context, COLUMNS)).values());
+  const ordered = sortInRecordedOrder(
+    (await readRows(new Set(eventIds), context, COLUMNS)).values(),
+  );
   return async (from = "") => {
     const rest = ordered.filter(({ position }) => position >= from);
     const rows = rest.slice(0, IDS_PER_PAGE).map(({ row }) => row);
@@ -113,7 +115,7 @@ async function toEvents(rows: readonly InboxRow[], judge: JudgeReceipts, target:
     .map((row): SelectedEvent => {
       const { skip: byReceipt, key } = getVerdict(row);
       const skip = skipOf(row, target.types, byReceipt);
-      return { ...nameOf(row), position: positionOf(row), skip, key };
+      return { ...nameOf(row), position: computeEventPosition(row), skip, key };
     })
     .toSorted(byPosition);
 }

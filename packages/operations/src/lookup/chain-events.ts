@@ -10,7 +10,7 @@ import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
-import { readRows, stateOf } from "../events/events.ts";
+import { computeEventState, readRows } from "../events/events.ts";
 import { consumerRetriesOf } from "../retrying/of-event.ts";
 
 /** What a request, a cause or a follow-up says about an event. */
@@ -70,7 +70,7 @@ export async function findEvents<Ref extends Reference>(
     // An alias records a message under another type than it was sent with.
     if (row && (hasType(reference, row.event_type) || row.source.message_id === messageId)) {
       const { event_type, recorded_at: at, source } = row;
-      const state = stateOf(row, context.clock());
+      const state = computeEventState(row, context.clock());
       const { message_id, caused_by } = source;
       return { message_id, ...common, event_type, state, at, caused_by };
     }

@@ -16,7 +16,7 @@ import { ApiProblem } from "../base/problem.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
-import { getRow, readReceipts, showJson } from "../events/events.ts";
+import { indentJson, readReceipts, readStoredRow } from "../events/events.ts";
 import { toEvent } from "../events/view.ts";
 
 /**
@@ -31,7 +31,7 @@ export async function viewEvent(
   context: HealthContext,
 ): Promise<c.EventDetail> {
   const [item, entries, dead_letters] = await Promise.all([
-    getRow(eventId, context),
+    readStoredRow(eventId, context),
     findActionsOnEvent(eventId, context),
     readDeadLettersOfEvent(eventId, caller, context),
   ]);
@@ -40,7 +40,7 @@ export async function viewEvent(
   // `event`.
   const [receipt] = item || include !== "receipt" ? [] : await readReceipts([eventId], context);
   // The event may have been recorded between the two reads. It has not expired then.
-  const current = receipt ? await getRow(eventId, context) : item;
+  const current = receipt ? await readStoredRow(eventId, context) : item;
   if (current === undefined) {
     if (receipt === undefined && entries.length === 0) throw new ApiProblem("not_found");
     const recorded: c.Step[] =
@@ -73,7 +73,7 @@ async function readPayload(
   context: HealthContext,
 ): Promise<c.EventPayload> {
   const { event_id: eventId, event_type: eventType = "", notification } = row;
-  const indented = showJson(notification?.body ?? "");
+  const indented = indentJson(notification?.body ?? "");
   const payload = {
     notification: notification && {
       subject: notification.subject,
@@ -100,7 +100,7 @@ export async function viewBusinessRow(
   index: number,
   context: HealthContext,
 ): Promise<c.BusinessRow> {
-  const item = await getRow(eventId, context);
+  const item = await readStoredRow(eventId, context);
   const written = item && readRow(item).wrote[index];
   if (written === undefined) throw new ApiProblem("not_found");
   return readBusinessRow(written, context);

@@ -16,12 +16,12 @@ import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
 import {
+  decodeShardProgress,
+  encodeShardProgress,
   listRows,
   readKeys,
-  readProgress,
   readRows,
   type ShardPosition,
-  writeProgress,
 } from "../events/events.ts";
 import { toEvent } from "../events/view.ts";
 import { findRetrying } from "../retrying/list.ts";
@@ -177,7 +177,7 @@ export async function searchEvents(
 ): Promise<c.EventHits> {
   const terms = searchTerms(text).map(foldText);
   const now = context.clock();
-  const progress = readProgress(cursor);
+  const progress = decodeShardProgress(cursor);
   const hits: string[] = [];
   const unsearched = { no_notification: 0, keys_missing: 0, erased: 0 };
   const isOperator = hasRole(caller, "operator");
@@ -216,7 +216,10 @@ export async function searchEvents(
     unsearched,
     scanned,
     // Skipped shards go first, so that all shards advance at the same pace.
-    next_cursor: writeProgress({ count: scanned, shards: [...skipped, ...unfinished.flat()] }),
+    next_cursor: encodeShardProgress({
+      count: scanned,
+      shards: [...skipped, ...unfinished.flat()],
+    }),
   };
 }
 

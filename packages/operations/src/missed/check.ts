@@ -17,7 +17,7 @@ import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { withDeadline } from "../base/deadline.ts";
 import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
-import { inRecordedOrder, readTimeline } from "../events/timeline.ts";
+import { readTimeline, sortInRecordedOrder } from "../events/timeline.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
 import { checkReopened, readReopened } from "./reopened.ts";
 import { hasTime, type Run, reportMissed } from "./report.ts";
@@ -197,7 +197,7 @@ async function readPage(from: number, to: number, keysPerShard: number, run: Run
   const range = { from: isoTime(from), to: isoTime(to) };
   const { ids, next } = await readTimeline(range, keysPerShard, run);
   const rows = await findRows(toInboxClient(run), ids, { columns: COLUMNS, isConsistent: false });
-  const events = inRecordedOrder(rows.values()).flatMap(({ row }) => rule.toCheckedEvent(row));
+  const events = sortInRecordedOrder(rows.values()).flatMap(({ row }) => rule.toCheckedEvent(row));
   return { events, next: next ? Date.parse(next) : to + 1 };
 }
 
