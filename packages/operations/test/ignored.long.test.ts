@@ -17,7 +17,7 @@ import { createMemoryStore } from "@todoke/operations/health/memory";
 import { readFigures } from "@todoke/operations/health/metrics";
 import { readFirstRound } from "@todoke/operations/health/read/first-round";
 import type { Sources } from "@todoke/operations/health/read/sources";
-import { newlyIgnored } from "@todoke/operations/health/rules/ignored";
+import { listNewlyIgnoredTypes } from "@todoke/operations/health/rules/ignored";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { trackIgnoredTypes } from "@todoke/sweeper/tasks/ignored-types";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
@@ -97,7 +97,7 @@ async function read(isSweeper: boolean, dynamodb = world.context.dynamodb) {
     context,
   );
   if (isSweeper) taskError = await trackIgnoredTypes(facts.ignored, facts.deployedAt, context);
-  return newlyIgnored(facts);
+  return listNewlyIgnoredTypes(facts);
 }
 const [page, sweep] = [() => read(false), () => read(true)];
 const figures = (): Promise<c.TypeFigures> => world.get("/type-figures", "viewer");

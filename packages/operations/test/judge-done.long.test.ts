@@ -4,7 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { FailedMessage } from "@todoke/core/dead-letters/store";
 import type * as c from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
-import { judge } from "@todoke/operations/health/rules/judge";
+import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
@@ -34,7 +34,7 @@ describe("giving up", () => {
     let memory: Memory = {};
     const runs = many(minutes, (minute) => {
       const now = START + minute * MINUTE;
-      const judged = judge(factsOf(now, minute), memory);
+      const judged = judgeOverview(factsOf(now, minute), memory);
       memory = judged.memory;
       return { ...judged.overview, alerts: alertsOf(judged.overview, now) };
     });

@@ -12,7 +12,7 @@ import { Overview } from "@todoke/operations/contract";
 import { type CauseCode, causeTable } from "@todoke/operations/contract/causes";
 import { filterForRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
-import { judge } from "@todoke/operations/health/rules/judge";
+import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
@@ -378,7 +378,7 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
 const factsOf = (change: Change, now = NOW): Facts => ({ ...factsAt(now), ...change(now) });
 
 function pageOf(change: Change, language: "en" | "ja" = "en", memory: Memory = {}) {
-  const { overview } = judge(factsOf(change), memory);
+  const { overview } = judgeOverview(factsOf(change), memory);
   const format = createAlertFormat({ name: "", language }, () => NOW);
   const cards = cardsOf(overview, format);
   const { verdict, why } = headingOf(overview, cards, format);
@@ -392,7 +392,7 @@ function alertsOf(changes: readonly Change[], alert = createAlerts()): string[] 
     [0, 1, 2]
       .flatMap((run) => {
         const now = NOW + (3 * index + run) * MINUTE;
-        const result = judge(factsOf(change, now), memory);
+        const result = judgeOverview(factsOf(change, now), memory);
         memory = result.memory;
         return alert(result.overview, now).map(({ kind, subject }) => `${kind} ${subject}`);
       })
@@ -421,9 +421,11 @@ describe.each(examples)("%s", (code, change, title, subject) => {
   });
 
   test("is judged the same from a frozen copy in JSON", () => {
-    const { memory } = judge(factsOf(change), {});
+    const { memory } = judgeOverview(factsOf(change), {});
     const later = factsOf(change, NOW + MINUTE);
-    expect(judge(frozenCopy(later), frozenCopy(memory))).toEqual(judge(later, memory));
+    expect(judgeOverview(frozenCopy(later), frozenCopy(memory))).toEqual(
+      judgeOverview(later, memory),
+    );
   });
 });
 
@@ -518,7 +520,9 @@ test("lost work alerts again, and fires its alarm again, only after a quiet hour
     if (minute === 240 || minute === 250) row = { ...row, fixed_up_to: row.last_at };
     if (warnings.includes(minute)) row = { ...row, last_at: isoTime(now) };
     const facts = { ...factsAt(now), lostWork: [row] };
-    alerts.push(...alert(judge(facts, {}).overview, now).map(({ kind }) => `${minute} ${kind}`));
+    alerts.push(
+      ...alert(judgeOverview(facts, {}).overview, now).map(({ kind }) => `${minute} ${kind}`),
+    );
     if (hasRecentLoss(facts) !== (alarm.length % 2 === 1)) alarm.push(minute);
   }
   expect(alerts).toEqual(["1 problem", "230 problem", "240 problem", "251 over"]);
@@ -562,7 +566,7 @@ test("the heading says what to do about a subscriber that reports no progress", 
   const silent = inMail((now) => queueAt(now, { waiting: 5 }, { report: undefined }));
   let memory: Memory = {};
   for (let seconds = 120; seconds > 0; seconds -= 10)
-    ({ memory } = judge(factsOf(silent, NOW - seconds * 1_000), memory));
+    ({ memory } = judgeOverview(factsOf(silent, NOW - seconds * 1_000), memory));
   expect(pageOf(silent, "en", memory).heading).toBe(
     "State unknown. Notifications wait for Mail, and it reports no progress. Check its log.",
   );
@@ -851,7 +855,7 @@ describe("the heading and the picture say the same", () => {
       backlog: { ...backlog, oldest_at: since },
       publishFailure: { since, failed_at: isoTime(now), error: "ServiceUnavailable" },
     });
-    const { memory } = judge(factsOf(down, NOW - MINUTE), {});
+    const { memory } = judgeOverview(factsOf(down, NOW - MINUTE), {});
     const { overview, heading } = pageOf(down, "en", memory);
     const { publishing } = overview.pipeline;
     expect([heading, publishing.state, publishing.recovering]).toEqual([

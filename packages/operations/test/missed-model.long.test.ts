@@ -7,7 +7,7 @@ import { storeFailures } from "@todoke/core/dead-letters/store";
 import { type Decide, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import type { Facts } from "@todoke/operations/health/facts";
-import { judge } from "@todoke/operations/health/rules/judge";
+import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import { findMissed } from "@todoke/operations/missed/check";
 import type { Run } from "@todoke/operations/missed/report";
@@ -134,7 +134,7 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
       minutes: [],
       countedUntil: [...events.values()].at(-1)?.at,
     };
-    const { overview, memory: next } = judge(facts, memory);
+    const { overview, memory: next } = judgeOverview(facts, memory);
     memory = next;
     await findMissed({ overview, facts }, createRun(fault)).catch((error) => {
       if (!fault || !String(error).includes(fault)) throw error;

@@ -13,7 +13,7 @@ import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import { createMemoryStore } from "@todoke/operations/health/memory";
 import type { Sources } from "@todoke/operations/health/read/sources";
 import { readTopic } from "@todoke/operations/health/read/subscribers";
-import { judge } from "@todoke/operations/health/rules/judge";
+import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import { findMissed, type Reading } from "@todoke/operations/missed/check";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
@@ -45,7 +45,7 @@ async function readQuickly(context: HealthContext = world.context): Promise<Read
   const { topic, queues } = await readTopic(groups, sources, context);
   const sweeper = { flag: undefined, runs: [runAt(now - MINUTE)], intervalSeconds: 60 };
   const facts: Facts = { ...factsAt(now), topic, queues: [queueAt(now), ...queues], sweeper };
-  return { facts, overview: judge(facts, {}).overview };
+  return { facts, overview: judgeOverview(facts, {}).overview };
 }
 
 async function sweepAfter(

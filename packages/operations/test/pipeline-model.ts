@@ -7,7 +7,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { activityOf } from "@todoke/i18n/format/heading";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
-import { judge } from "@todoke/operations/health/rules/judge";
+import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
 import { createAlertFormat } from "@todoke/sweeper/alerts/message";
@@ -254,7 +254,7 @@ export function createModel(options: Options = {}) {
     truth.oldestAt = all.find((one) => !waits(one))?.sentAt ?? Infinity;
     if (now % pollSeconds !== 0) return undefined;
     const facts = { ...readFacts(), ...readGivenUp() };
-    const { overview, memory: next } = judge(facts, memory);
+    const { overview, memory: next } = judgeOverview(facts, memory);
     memory = next;
     const progress = isSubscriber
       ? overview.subscribers?.[0]?.progress

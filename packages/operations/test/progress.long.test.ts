@@ -1,6 +1,6 @@
 import { knownReasons, undeliveredReasons } from "@todoke/core/base/reasons";
-import { observe, progressOf } from "@todoke/operations/health/rules/progress";
-import { queueLimits, queueSample } from "@todoke/operations/health/rules/samples";
+import { judgeProgress, observeSample } from "@todoke/operations/health/rules/progress";
+import { buildQueueLimits, buildQueueSample } from "@todoke/operations/health/rules/samples";
 import { queueAt, waitAt } from "@todoke/testing/facts";
 import { describe, expect, test, vi } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
@@ -450,7 +450,9 @@ test.each([
   } as const;
   const rows = [failed, { ...failed, id: "m#2", paused_until: seconds ? at(seconds) : undefined }];
   const { content } = queueAt(now, { rows, in_flight: 1 });
-  expect(content && queueSample(content, {}, queueLimits(TIMEOUT, RETRY))).toMatchObject(expected);
+  expect(content && buildQueueSample(content, {}, buildQueueLimits(TIMEOUT, RETRY))).toMatchObject(
+    expected,
+  );
 });
 
 test("a backlog that shrinks too slowly is behind, without a change of state in between", () => {
@@ -528,10 +530,15 @@ test("CloudWatch's old age does not count after the queue has been empty", () =>
 });
 
 test("a stalled part has no rate from before its stall", () => {
-  const part = queueLimits(TIMEOUT, RETRY);
+  const part = buildQueueLimits(TIMEOUT, RETRY);
   const sample = { waiting: 50, taken: 0, finishedAt: 1, isFailing: false, oldest: undefined };
-  const memory = observe(observe(undefined, sample, part, 61_000), sample, part, 101_000);
-  expect(progressOf(memory, sample, part, 37)).toMatchObject({
+  const memory = observeSample(
+    observeSample(undefined, sample, part, 61_000),
+    sample,
+    part,
+    101_000,
+  );
+  expect(judgeProgress(memory, sample, part, 37)).toMatchObject({
     state: "stalled",
     finished_per_minute: 0,
   });

@@ -7,7 +7,7 @@ import { createRetryRows, listRetryKinds, type RetryUpdate } from "@todoke/core/
 import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createCache, noCache } from "@todoke/operations/base/cache";
-import { judge } from "@todoke/operations/health/rules/judge";
+import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import { readRecentRetries } from "@todoke/operations/retrying/recent";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
@@ -294,7 +294,7 @@ test.each([1, 2, 3, 4])(
     expect(recent.source).toBe("snapshot");
     const now = recent.readAt;
     const [fromSnapshot, fromAll] = [recent, all].map(({ rows }) => {
-      const { causes, pipeline } = judge(
+      const { causes, pipeline } = judgeOverview(
         factsAt(now, { consumer: queueAt(now, { rows }) }),
         {},
       ).overview;

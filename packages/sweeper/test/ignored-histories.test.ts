@@ -16,7 +16,7 @@ import {
 import { readProbe } from "@todoke/core/telemetry/probe";
 import { noCache } from "@todoke/operations/base/cache";
 import { readIgnored } from "@todoke/operations/health/read/ignored";
-import { newlyIgnored } from "@todoke/operations/health/rules/ignored";
+import { listNewlyIgnoredTypes } from "@todoke/operations/health/rules/ignored";
 import { periodOf } from "@todoke/operations/stats/counter-rows";
 import { trackIgnored } from "@todoke/operations/stats/ignored-types";
 import { trackIgnoredTypes } from "@todoke/sweeper/tasks/ignored-types";
@@ -88,7 +88,7 @@ function startSystem() {
       const reading = await readIgnored(read, noCache, context);
       const ignoredTypes = trackIgnored(reading.saved, reading.minutes).types;
       if (isSweeper) await trackIgnoredTypes(reading, isoTime(deployedAt), context);
-      return newlyIgnored({ ignoredTypes }).map(({ event_type }) => event_type);
+      return listNewlyIgnoredTypes({ ignoredTypes }).map(({ event_type }) => event_type);
     },
   };
 }

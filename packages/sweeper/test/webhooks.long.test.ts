@@ -2,7 +2,7 @@
 import type { WebhooksColumns } from "@todoke/core/ops/columns";
 import type * as c from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
-import { judge } from "@todoke/operations/health/rules/judge";
+import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import {
   type RequestPoint,
@@ -60,7 +60,7 @@ function start() {
           { refused: read("refused"), requests: read("requests") },
           now,
         );
-        const judged = judge({ ...facts(now), webhooks }, memory);
+        const judged = judgeOverview({ ...facts(now), webhooks }, memory);
         memory = judged.memory;
         world.causes = judged.overview.causes;
         alerts.push(...alert(judged.overview, now));

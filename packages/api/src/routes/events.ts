@@ -5,7 +5,7 @@ import { republish, unpark } from "@todoke/operations/events/actions";
 import { countStep, listRows } from "@todoke/operations/events/events";
 import { readExpiry } from "@todoke/operations/events/expiry";
 import { toEvent } from "@todoke/operations/events/view";
-import { readSummary } from "@todoke/operations/health/summary";
+import { readEventSummary } from "@todoke/operations/health/summary";
 import { readDeliveries } from "@todoke/operations/lookup/deliveries";
 import { viewBusinessRow, viewEvent } from "@todoke/operations/lookup/event-detail";
 import { withRetries } from "@todoke/operations/lookup/retried";
@@ -42,7 +42,7 @@ export const eventsRoutes = (context: ApiContext, cache: Cache) =>
     )
     .openapi(
       route("get", "/event-summary", "viewer", "Count sent and recovered events", c.EventSummary),
-      async (http) => http.json(await readSummary(cache, context), 200),
+      async (http) => http.json(await readEventSummary(cache, context), 200),
     )
     .openapi(
       route("get", "/event-expiry", "viewer", "Estimate what expires soon", c.EventExpiry),

@@ -6,7 +6,7 @@ import type { Cache } from "@todoke/operations/base/cache";
 import * as c from "@todoke/operations/contract";
 import { runChecks } from "@todoke/operations/health/checks";
 import { readConsumer, setConsumerPaused } from "@todoke/operations/health/consumer";
-import { markFixed } from "@todoke/operations/health/mark-fixed";
+import { markWarningsFixed } from "@todoke/operations/health/mark-fixed";
 import { createMemoryStore } from "@todoke/operations/health/memory";
 import { readMetrics } from "@todoke/operations/health/metrics";
 import { readOverview, readSubscribers } from "@todoke/operations/health/overview";
@@ -42,7 +42,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
       async (http) => {
         const body = http.req.valid("json");
         const actor = getRequestActor(http, body);
-        return http.json(await markFixed(body, actor, http.var.timeLeft, context), 200);
+        return http.json(await markWarningsFixed(body, actor, http.var.timeLeft, context), 200);
       },
     )
     .openapi(

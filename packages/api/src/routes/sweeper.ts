@@ -2,7 +2,7 @@ import { OpenAPIHono } from "@hono/zod-openapi";
 import { countRuns, listRuns } from "@todoke/core/ops/sweeper-runs";
 import * as c from "@todoke/operations/contract";
 import { readSweeper } from "@todoke/operations/health/overview";
-import { setPause, sweepNow } from "@todoke/operations/health/sweeper";
+import { setSweeperPause, sweepNow } from "@todoke/operations/health/sweeper";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { getRequestActor, route } from "../route.ts";
@@ -44,7 +44,7 @@ export const sweeperRoutes = (context: ApiContext) =>
       }),
       async (http) => {
         const { until, ...body } = http.req.valid("json");
-        await setPause({ until }, getRequestActor(http, body), http.var.timeLeft, context);
+        await setSweeperPause({ until }, getRequestActor(http, body), http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     )
@@ -54,7 +54,7 @@ export const sweeperRoutes = (context: ApiContext) =>
       }),
       async (http) => {
         const actor = getRequestActor(http, http.req.valid("json"));
-        await setPause(undefined, actor, http.var.timeLeft, context);
+        await setSweeperPause(undefined, actor, http.var.timeLeft, context);
         return http.json({ done: true } as const, 200);
       },
     );

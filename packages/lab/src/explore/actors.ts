@@ -14,7 +14,7 @@ import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { ApiProblem } from "@todoke/operations/base/problem";
 import { JobBody } from "@todoke/operations/contract";
 import { republish, unpark } from "@todoke/operations/events/actions";
-import { setPause } from "@todoke/operations/health/sweeper";
+import { setSweeperPause } from "@todoke/operations/health/sweeper";
 import { createJob } from "@todoke/operations/jobs/jobs";
 import { sqlWrite } from "@todoke/postgres/write";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
@@ -258,7 +258,7 @@ async function act(action: Action, system: System): Promise<string> {
       return "done";
     case "pause":
     case "resume":
-      await setPause(action.kind === "pause" ? {} : undefined, by, timeLeft, system);
+      await setSweeperPause(action.kind === "pause" ? {} : undefined, by, timeLeft, system);
       return "done";
     default: {
       const letters = action.ids ? { message_ids: [...action.ids] } : {};

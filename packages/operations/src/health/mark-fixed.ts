@@ -14,7 +14,7 @@ import type * as c from "../contract.ts";
  * @throws ApiProblem `not_found` without such a warning, `invalid_request` if `up_to` is after the last
  *   one, and `conflict` if the warnings are already marked
  */
-export async function markFixed(
+export async function markWarningsFixed(
   { warning_code, subscriber, event_type = "", up_to }: c.MarkFixedBody,
   by: Actor,
   timeLeft: TimeLeft,

@@ -19,7 +19,7 @@ import { histogramOf, percentile, sizeOf } from "@todoke/core/telemetry/latency"
 import type { OperationsContext } from "../base/context.ts";
 import { ApiProblem } from "../base/problem.ts";
 import type * as c from "../contract.ts";
-import { waitingByPeriod } from "./waiting.ts";
+import { findWaitingPeaks } from "./waiting.ts";
 
 const HOUR_MILLISECONDS = 3_600_000;
 const MOST_POINTS = 2_000;
@@ -52,7 +52,7 @@ export async function readMetrics(
     listDeploys(context),
   ]);
   const deploysInRange = deploys.filter(({ at }) => at >= range.from && at <= range.to);
-  const waiting = waitingByPeriod(
+  const waiting = findWaitingPeaks(
     samples,
     figures.points.map(({ at }) => at),
     idLength,

@@ -15,12 +15,12 @@ import { readFirstRound, readSweeperFacts } from "./read/first-round.ts";
 import type { IgnoredReading } from "./read/ignored.ts";
 import { completeQueue } from "./read/queues.ts";
 import { readSecondRound } from "./read/second-round.ts";
-import { required, type Sources } from "./read/sources.ts";
+import { requireRead, type Sources } from "./read/sources.ts";
 import { readTopic } from "./read/subscribers.ts";
 import { judgeSubscriberQueue } from "./rules/give-ups.ts";
 import { compareSubscribers } from "./rules/handlers.ts";
-import { judge } from "./rules/judge.ts";
-import { nextMemory } from "./rules/parts.ts";
+import { judgeOverview } from "./rules/judge.ts";
+import { buildNextMemory } from "./rules/parts.ts";
 import { judgeSubscriber } from "./rules/subscribers.ts";
 import { judgeSweeper } from "./rules/sweeper.ts";
 
@@ -42,11 +42,11 @@ export async function readOverview(
 }> {
   const flagsPromise = readOverviewFlags(context);
   const [store, firstFacts] = await Promise.all([
-    required(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
+    requireRead(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
     readFirstRound(query, flagsPromise, sources, context),
   ]);
   const facts = await readSecondRound(firstFacts, store.memory, sources, context);
-  const { overview, memory } = judge(facts, store.memory);
+  const { overview, memory } = judgeOverview(facts, store.memory);
   const { pipeline, subscribers = [] } = overview;
   const parts = [
     pipeline.consumer,
@@ -78,7 +78,7 @@ export async function readSubscribers(
   );
   const judgedQueues = completeQueues.map((queue) => judgeSubscriberQueue(queue, memory, topic));
   await save(
-    nextMemory(memory, judgedQueues),
+    buildNextMemory(memory, judgedQueues),
     judgedQueues.map((queue) => queue.progress).some(hasWork),
   );
   const compared = compareSubscribers({ topic, queues, definitions, deployedAt: deploys[0]?.at });

@@ -14,7 +14,7 @@ const NAMED_EVENTS = 3;
 const FEW_ROWS = 100;
 const CACHE_MILLISECONDS = 300_000;
 
-export async function readSummary(
+export async function readEventSummary(
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.EventSummary> {

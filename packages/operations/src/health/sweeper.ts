@@ -11,7 +11,7 @@ import type { OperationsContext } from "../base/context.ts";
  *
  * @param pause undefined to resume; `until` (ISO 8601) ends the pause automatically
  */
-export async function setPause(
+export async function setSweeperPause(
   pause: { readonly until?: string | undefined } | undefined,
   by: Actor,
   timeLeft: TimeLeft,

@@ -7,7 +7,7 @@ import type * as c from "../contract.ts";
 type WaitingSample = c.Metrics["waiting"][number];
 
 /** A sample in which nothing waits is not stored. */
-export async function saveWaiting(
+export async function saveWaitingSample(
   { pipeline, subscribers = [] }: c.Overview,
   context: OperationsContext,
 ): Promise<void> {
@@ -27,7 +27,7 @@ export async function saveWaiting(
  *
  * @param periods their starts, ISO 8601
  */
-export function waitingByPeriod(
+export function findWaitingPeaks(
   samples: readonly WaitingSample[],
   periods: readonly string[],
   idLength: number,

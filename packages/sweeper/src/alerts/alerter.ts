@@ -7,7 +7,7 @@ import { cardsOf, taskCard } from "@todoke/i18n/format/cards";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { Overview } from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
-import { describeMarked } from "@todoke/operations/health/rules/lost-work";
+import { describeFixedLostWork } from "@todoke/operations/health/rules/lost-work";
 import { type AlertMessage, buildAlertMessage, createAlertFormat } from "./message.ts";
 import {
   type KnownCauses,
@@ -99,7 +99,7 @@ export function createAlerter(
     const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
     const cards = cardsOf({ ...overview, causes }, format);
     const unread = findUnreadQueues(facts, context.queues.deadLettersSupplied);
-    const marked = describeMarked(facts);
+    const marked = describeFixedLostWork(facts);
     return planAlerts(knownProblems, { overview, cards, ...groups, unread, marked, now: clock() });
   }
 

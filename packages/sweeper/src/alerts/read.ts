@@ -8,7 +8,7 @@ import type * as c from "@todoke/operations/contract";
 import { Cause } from "@todoke/operations/contract/status";
 import { filterForRole } from "@todoke/operations/contract/visibility";
 import type { Facts } from "@todoke/operations/health/facts";
-import { describeTasks, failingTasksOf } from "@todoke/operations/health/rules/sweeper";
+import { describeFailingTasks, listFailingTasks } from "@todoke/operations/health/rules/sweeper";
 import { canFindMore, readLastClosed } from "@todoke/operations/missed/growth";
 import pMap from "p-map";
 import {
@@ -134,6 +134,6 @@ export const findUnreadQueues = (facts: Facts, isSupplied = false): Unread => ({
 
 /** For a run that cannot read the overview. @returns what a viewer would see of its failing tasks */
 export async function readTaskCauses(context: OperationsContext): Promise<c.Cause[]> {
-  const tasks = failingTasksOf(await readSweeperState(context));
-  return describeTasks(tasks).map((cause) => filterForRole(Cause, cause, "viewer"));
+  const tasks = listFailingTasks(await readSweeperState(context));
+  return describeFailingTasks(tasks).map((cause) => filterForRole(Cause, cause, "viewer"));
 }

@@ -16,10 +16,10 @@ import { sendProbe } from "@todoke/operations/base/invoke";
 import {
   type IgnoredReading,
   MOST_PAGES,
-  mergeRows,
+  mergeCounterRows,
   readUnsettledMinutes,
 } from "@todoke/operations/health/read/ignored";
-import { required } from "@todoke/operations/health/read/sources";
+import { requireRead } from "@todoke/operations/health/read/sources";
 import { ROLLOUT_MILLISECONDS } from "@todoke/operations/health/rules/traffic";
 import { type CounterRow, periodOf, readCounterRows } from "@todoke/operations/stats/counter-rows";
 import {
@@ -57,7 +57,7 @@ export async function trackIgnoredTypes(
 ): Promise<string | undefined> {
   const shown = trackIgnored(saved, minutes).types.filter(isStillIgnored);
   let readError: string | undefined;
-  const tracked = await required(catchUp(saved, minutes, context)).catch((error: unknown) => {
+  const tracked = await requireRead(catchUp(saved, minutes, context)).catch((error: unknown) => {
     readError = errorText(error);
     return withProblems(saved, shown);
   });
@@ -98,7 +98,11 @@ async function catchUp(
   const isDue = Math.abs(now - state.read_at) >= CATCH_UP_MILLISECONDS;
   if (!isDue) return (await trackWithHistory(state, minutes, context)).next;
   const { from, rows, isCapped } = await readUnsettledMinutes(state, context);
-  const { next, isComplete } = await trackWithHistory(state, mergeRows(minutes, rows), context);
+  const { next, isComplete } = await trackWithHistory(
+    state,
+    mergeCounterRows(minutes, rows),
+    context,
+  );
   if (!isComplete) return { ...next, read_from: from };
   const reached = isCapped
     ? Math.min(rows.at(-1)?.start ?? from, now - limits.recentMinutes * MINUTE)

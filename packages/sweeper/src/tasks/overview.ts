@@ -7,7 +7,7 @@ import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
 import { createMemoryStore } from "@todoke/operations/health/memory";
 import { readOverview } from "@todoke/operations/health/overview";
 import { createProber, type Prober } from "@todoke/operations/health/read/prober";
-import { saveWaiting } from "@todoke/operations/health/waiting";
+import { saveWaitingSample } from "@todoke/operations/health/waiting";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { saveSnapshot } from "@todoke/operations/retrying/snapshot";
 
@@ -45,7 +45,7 @@ export function createScheduledOverview(
     };
     const sources = { probe, openMemory, cache, readRetries };
     const { overview, ...forTasks } = await readOverview({ counts: "cached" }, sources, context);
-    await Promise.all([...saves, saveWaiting(overview, context).catch(() => {})]);
+    await Promise.all([...saves, saveWaitingSample(overview, context).catch(() => {})]);
     // Alerts leave the AWS account, so they get what a viewer sees.
     return { overview: filterForRole(Overview, overview, "viewer"), ...forTasks };
   };

@@ -7,7 +7,7 @@ import type { WebhookRefusals, WebhooksColumns } from "@todoke/core/ops/columns"
 import { readWebhookRefusals, saveWebhookRefusals } from "@todoke/core/ops/webhook-refusals";
 import { WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import type { OperationsContext } from "@todoke/operations/base/context";
-import { isOpen } from "@todoke/operations/health/rules/webhooks";
+import { isRefusalOpen } from "@todoke/operations/health/rules/webhooks";
 
 /** The sum of the minute that begins at `at`. */
 interface Point {
@@ -116,7 +116,7 @@ const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
   refusals
     .map((refusal) => ({
       ...refusal,
-      is_over: !isOpen(refusal, refusals, readAt),
+      is_over: !isRefusalOpen(refusal, refusals, readAt),
       sweeps_left: Math.max(0, refusal.sweeps_left - 1),
     }))
     .filter(({ is_over, last_at }) => !is_over || readAt - last_at < 24 * 60 * MINUTE);

@@ -26,7 +26,7 @@ import { readFigures } from "../metrics.ts";
 import { readBacklog } from "./backlog.ts";
 import { type IgnoredReading, readIgnored } from "./ignored.ts";
 import { readQueueContent } from "./queues.ts";
-import { READ_TIMEOUT_MILLISECONDS, required, type Sources } from "./sources.ts";
+import { READ_TIMEOUT_MILLISECONDS, requireRead, type Sources } from "./sources.ts";
 import { readTopic } from "./subscribers.ts";
 import { countWithoutRows } from "./without-rows.ts";
 
@@ -64,10 +64,10 @@ export async function readFirstRound(
     consumer,
     deploys,
   ] = await Promise.all([
-    required(readReports(flagsPromise, context)),
-    required(readBacklog(countCache, context)),
-    required(readSweeperFacts(sweeperFlag, context)),
-    required(readDeadLetters(undelivered, countCache, context)),
+    requireRead(readReports(flagsPromise, context)),
+    requireRead(readBacklog(countCache, context)),
+    requireRead(readSweeperFacts(sweeperFlag, context)),
+    requireRead(readDeadLetters(undelivered, countCache, context)),
     readOptional("SQS", readQueueContent(context.queues.events, "consumer", sources, context)),
     readOptional("SQS", countUnreadMessages("dead_letter", context)),
     readOptional("SQS", countUnreadMessages("undelivered", context)),
@@ -77,10 +77,10 @@ export async function readFirstRound(
   ]);
   const [ignored, queuedDeadLetters, queuedUndelivered] = await Promise.all([
     readIgnored(ignoredItems, cache, context),
-    required(
+    requireRead(
       countWithoutRows("dead_letter", openRows.deadLetters.count, inDeadLetterQueue, context),
     ),
-    required(countWithoutRows("undelivered", openRows.undelivered, inUndeliveredQueue, context)),
+    requireRead(countWithoutRows("undelivered", openRows.undelivered, inUndeliveredQueue, context)),
   ]);
   const eventQueue: QueueFacts = {
     subscriber: undefined,

@@ -12,7 +12,7 @@ import {
   toCounterRow,
 } from "../../stats/counter-rows.ts";
 import { NOTHING_TRACKED } from "../../stats/ignored-types.ts";
-import { required } from "./sources.ts";
+import { requireRead } from "./sources.ts";
 
 const MINUTE = 60_000;
 export const MOST_PAGES = 4;
@@ -41,10 +41,10 @@ export async function readIgnored(
   const firstRecent = periodOf("minute", context.clock() - (limits.recentMinutes - 1) * MINUTE);
   if (periodOf("minute", saved.read_at) >= firstRecent) return { saved, minutes: recent };
   const read = () => readUnsettledMinutes(saved, context);
-  const reading = required(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
+  const reading = requireRead(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
   // A failure must not stop all alerts. The sweeper's task reads these minutes again.
   const earlier = await reading.catch((error) => context.logFallback?.("counters not read", error));
-  return { saved, minutes: mergeRows(earlier?.rows ?? [], recent) };
+  return { saved, minutes: mergeCounterRows(earlier?.rows ?? [], recent) };
 }
 
 /** The minutes that can still change the saved state, the oldest first. At first that is one day. */
@@ -60,6 +60,6 @@ export async function readUnsettledMinutes(saved: IgnoredColumns, context: Opera
 }
 
 /** A row that is in both lists is taken from `newer`. */
-export const mergeRows = (older: readonly CounterRow[], newer: readonly CounterRow[]) => [
+export const mergeCounterRows = (older: readonly CounterRow[], newer: readonly CounterRow[]) => [
   ...new Map([...older, ...newer].map((row) => [row.id, row])).values(),
 ];

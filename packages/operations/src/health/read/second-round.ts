@@ -10,13 +10,13 @@ import { listRows } from "../../events/events.ts";
 import type { AroundDeploy, Facts, FirstFacts, NewestRow } from "../facts.ts";
 import { readFigures } from "../metrics.ts";
 import { mayHaveMessages } from "../rules/judge.ts";
-import { sourceOf } from "../rules/outages.ts";
+import { findOutageSource } from "../rules/outages.ts";
 import { judgeQueue, type Memory } from "../rules/parts.ts";
-import { failuresOf } from "../rules/retries.ts";
+import { selectFailedRows } from "../rules/retries.ts";
 import { countOnlyIgnored, hadEvents } from "../rules/traffic.ts";
 import { withRecordedTimes } from "./lost-work.ts";
 import { completeQueue } from "./queues.ts";
-import { required, type Sources } from "./sources.ts";
+import { requireRead, type Sources } from "./sources.ts";
 import { readUnfinishedChecks } from "./unfinished-checks.ts";
 
 export async function readSecondRound(
@@ -39,17 +39,20 @@ export async function readSecondRound(
     isHeldUp: progress.state === "stalled" || rows.length > 0,
   });
   const hasPending = backlog.pending.count > 0;
-  const [publishFailure, newestRows, countedUntil, aroundDeploy, unfinishedChecks] = await required(
-    Promise.all([
-      hasPending ? readSnsSignal(context) : undefined,
-      hasPending || failuresOf(rows).some(sourceOf) ? readNewestRows(50, context) : [],
-      minutes.some(hadEvents) ? undefined : readCountedUntil(context),
-      deployedAt && countOnlyIgnored({ ...firstFacts, queues }) > 0
-        ? readAroundDeploy(deployedAt, sources.cache, context)
-        : undefined,
-      readUnfinishedChecks(firstFacts, sources.cache, context),
-    ]),
-  );
+  const [publishFailure, newestRows, countedUntil, aroundDeploy, unfinishedChecks] =
+    await requireRead(
+      Promise.all([
+        hasPending ? readSnsSignal(context) : undefined,
+        hasPending || selectFailedRows(rows).some(findOutageSource)
+          ? readNewestRows(50, context)
+          : [],
+        minutes.some(hadEvents) ? undefined : readCountedUntil(context),
+        deployedAt && countOnlyIgnored({ ...firstFacts, queues }) > 0
+          ? readAroundDeploy(deployedAt, sources.cache, context)
+          : undefined,
+        readUnfinishedChecks(firstFacts, sources.cache, context),
+      ]),
+    );
   const lostWork = await readingLostWork;
   const now = context.clock();
   return {

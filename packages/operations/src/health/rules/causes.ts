@@ -9,21 +9,26 @@ import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
 import {
   describeBehind,
-  errorsOf,
   isBehindBesides,
-  severityOfFailures,
-  severityWithoutStall,
+  judgeFailures,
+  judgeFailuresIgnoringStall,
+  selectErrorRows,
 } from "./explain.ts";
 import type { Compared } from "./handlers.ts";
 import { describeHeldGroups } from "./held-groups.ts";
-import { newlyIgnored } from "./ignored.ts";
+import { listNewlyIgnoredTypes } from "./ignored.ts";
 import { describeLostWork } from "./lost-work.ts";
-import { type Outage, type Outages, recurringOf, sourceOf } from "./outages.ts";
+import { findOutageSource, findRecurringOutages, type Outage, type Outages } from "./outages.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { type FailedRetry, failingOf, failuresOf, findEarlierAttempt } from "./retries.ts";
-import { failingOfSubscriber, missingSubscribers } from "./subscribers.ts";
-import { describeTasks } from "./sweeper.ts";
-import { ignoresSince } from "./traffic.ts";
+import {
+  type FailedRetry,
+  findEarlierAttempt,
+  selectFailedRows,
+  summarizeFailures,
+} from "./retries.ts";
+import { findMissingSubscribers, summarizeSubscriberErrors } from "./subscribers.ts";
+import { describeFailingTasks } from "./sweeper.ts";
+import { findIgnoringDeploy } from "./traffic.ts";
 import { describeWaits } from "./waits.ts";
 import { describeWebhooks } from "./webhooks.ts";
 
@@ -55,7 +60,7 @@ const INACCESSIBLE_TABLE = /\b(ResourceNotFound|AccessDenied)Exception\b/;
 const SEVERITIES = ["critical", "warning", "info"];
 
 /** The current causes, the most urgent first. A cause that only follows from another is left out. */
-export const causesOf = (situation: Situation): c.Cause[] =>
+export const findCauses = (situation: Situation): c.Cause[] =>
   [
     ...describeRecording(situation),
     ...describeWebhooks(situation),
@@ -67,7 +72,7 @@ export const causesOf = (situation: Situation): c.Cause[] =>
     ...describePublishing(situation),
     ...describeSubscribers(situation),
     ...describeSweeper(situation),
-    ...describeTasks(situation.sweeper.failing_tasks),
+    ...describeFailingTasks(situation.sweeper.failing_tasks),
     ...describeGivenUp(situation),
     ...describeAlertFailure(situation),
   ].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
@@ -114,7 +119,7 @@ function describeRecording(situation: Situation): c.Cause[] {
 
 function explainRecordingOutages(situation: Situation): Explained[] {
   const { consumerQueue: queue, probed } = situation;
-  const recurring = recurringOf(situation.minutes);
+  const recurring = findRecurringOutages(situation.minutes);
   const { state, since: stalledSince } = queue.progress;
   const sources = new Set([...situation.outages, ...recurring].map(({ source }) => source));
   sources.delete("sns");
@@ -122,7 +127,7 @@ function explainRecordingOutages(situation: Situation): Explained[] {
   return Array.from(sources, (source) => {
     const outage = findOutage(source, situation);
     const recurrenceOfSource = recurring.find((recurrence) => recurrence.source === source);
-    const failures = failuresOf(queue.rows).filter((row) => sourceOf(row) === source);
+    const failures = selectFailedRows(queue.rows).filter((row) => findOutageSource(row) === source);
     // A failed probe shows that no event can be recorded, even before an event waits. For a stall,
     // any outage is enough: the retry rows cannot show that it is the cause, because the outage can
     // keep them from being written.
@@ -131,7 +136,7 @@ function explainRecordingOutages(situation: Situation): Explained[] {
       (outage && state === "stalled");
     const isTableInaccessible =
       source === "dynamodb" && INACCESSIBLE_TABLE.test(outage?.error ?? "");
-    const usualSeverity = recurrenceOfSource ? "warning" : severityOfFailures(failures, queue);
+    const usualSeverity = recurrenceOfSource ? "warning" : judgeFailures(failures, queue);
     const cause: c.Cause = {
       code: "not_recording",
       severity: isCritical ? "critical" : usualSeverity,
@@ -148,16 +153,18 @@ function explainRecordingOutages(situation: Situation): Explained[] {
 
 /** @param hasOutage an outage already explains a stall, and makes `load` fail too */
 function explainFailingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[] {
-  const loadFailures = failuresOf(queue.rows).filter(({ reason }) => reason === "load_failed");
-  const isStalledByLoad = !hasOutage && severityOfFailures(loadFailures, queue) === "critical";
+  const loadFailures = selectFailedRows(queue.rows).filter(
+    ({ reason }) => reason === "load_failed",
+  );
+  const isStalledByLoad = !hasOutage && judgeFailures(loadFailures, queue) === "critical";
   return Array.from(
     Map.groupBy(loadFailures, ({ event_type }) => event_type),
     ([type, failures]) => {
-      const failing = failingOf(failures);
+      const failing = summarizeFailures(failures);
       const isCritical = isStalledByLoad && failing.paused_until === undefined;
       const cause: c.Cause = {
         code: "load_failing",
-        severity: isCritical ? "critical" : severityWithoutStall(failures, queue),
+        severity: isCritical ? "critical" : judgeFailuresIgnoringStall(failures, queue),
         ...failing,
         ...describeHeldGroups(failures, queue),
         count: failures.length,
@@ -173,10 +180,10 @@ function explainUncheckedCommits(
   code: "no_database" | "commit_unknown",
   queue: JudgedQueue,
 ): Explained[] {
-  const failures = failuresOf(queue.rows).filter(({ reason }) => reason === code);
+  const failures = selectFailedRows(queue.rows).filter(({ reason }) => reason === code);
   if (failures.length === 0) return [];
-  const severity = severityOfFailures(failures, queue) === "critical" ? "critical" : "warning";
-  const { since } = failingOf(failures);
+  const severity = judgeFailures(failures, queue) === "critical" ? "critical" : "warning";
+  const { since } = summarizeFailures(failures);
   const heldGroups = describeHeldGroups(failures, queue);
   return [{ cause: { code, severity, since, count: failures.length, ...heldGroups }, failures }];
 }
@@ -209,8 +216,8 @@ function describeUnexplainedDelay(
 }
 
 function describeIgnoredEvents(situation: Situation): c.Cause[] {
-  const since = ignoresSince(situation);
-  const typeCauses = newlyIgnored(situation).map(
+  const since = findIgnoringDeploy(situation);
+  const typeCauses = listNewlyIgnoredTypes(situation).map(
     ({ event_type, last_at, ...details }): c.Cause => ({
       code: "type_ignored",
       severity: "warning",
@@ -316,11 +323,11 @@ function describeSubscribers({
   probed,
   unfinishedChecks,
 }: Situation): c.Cause[] {
-  const missingCauses = (topic ? missingSubscribers(topic) : []).map(
+  const missingCauses = (topic ? findMissingSubscribers(topic) : []).map(
     (subscriber): c.Cause => ({ code: "subscriber_missing", severity: "critical", subscriber }),
   );
   const causesOfQueues = subscriberQueues.flatMap((queue) => {
-    const failing = failingOfSubscriber(queue);
+    const failing = summarizeSubscriberErrors(queue);
     const causes = probed.isDevStopped && !failing ? [] : describeSubscriberQueue(queue, failing);
     const subscriber = queue.subscriber?.name;
     const queueCauses = [...causes, ...describeWaits(queue)];
@@ -346,8 +353,8 @@ const describeSentAgain = ({ resentAt, progress }: JudgedQueue): c.Cause[] =>
 
 function describeSubscriberQueue(queue: JudgedQueue, failing: c.Subscriber["failing"]): c.Cause[] {
   const { state, since, slow, oldest_at } = queue.progress;
-  const errors = errorsOf(queue.rows);
-  const severity = severityOfFailures(errors, queue);
+  const errors = selectErrorRows(queue.rows);
+  const severity = judgeFailures(errors, queue);
   const details = {
     failed_at: failing?.failed_at,
     error: failing?.error,

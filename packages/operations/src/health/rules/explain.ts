@@ -5,20 +5,22 @@ import { hasAskedForPause, isConflict } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { type FailedRetry, failuresOf, isOverdue } from "./retries.ts";
+import { type FailedRetry, isOverdue, selectFailedRows } from "./retries.ts";
 
 /**
  * The severity of these failures. They need no action while the function makes progress and the
  * retries succeed in time.
  */
-export function severityOfFailures(
+export function judgeFailures(
   failures: readonly FailedRetry[],
   queue: JudgedQueue,
 ): c.Cause["severity"] {
-  return canExplainStall(failures, queue) ? "critical" : severityWithoutStall(failures, queue);
+  return canExplainStall(failures, queue)
+    ? "critical"
+    : judgeFailuresIgnoringStall(failures, queue);
 }
 
-export function severityWithoutStall(
+export function judgeFailuresIgnoringStall(
   failures: readonly FailedRetry[],
   queue: JudgedQueue,
 ): c.Cause["severity"] {
@@ -91,7 +93,7 @@ const listEventTypes = (rows: readonly RetryRow[]): string[] =>
 /** The details of a function that is behind: since when, and the most common reason for a retry. */
 export function describeBehind({ progress, rows }: JudgedQueue, reported: readonly FailedRetry[]) {
   const reportedRows = new Set(reported);
-  const others = failuresOf(rows).filter((row) => !reportedRows.has(row));
+  const others = selectFailedRows(rows).filter((row) => !reportedRows.has(row));
   const byReason = Map.groupBy(others, ({ reason }) => reason);
   const [mostCommon = []] = [...byReason.values()].toSorted((a, b) => b.length - a.length);
   return {
@@ -105,5 +107,5 @@ export function describeBehind({ progress, rows }: JudgedQueue, reported: readon
 }
 
 /** The failures that are errors. A conflict, or a lack of time, is no error. */
-export const errorsOf = (rows: readonly RetryRow[]): FailedRetry[] =>
-  failuresOf(rows).filter(({ reason }) => !isConflict(reason));
+export const selectErrorRows = (rows: readonly RetryRow[]): FailedRetry[] =>
+  selectFailedRows(rows).filter(({ reason }) => !isConflict(reason));

@@ -2,7 +2,7 @@
 import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { countMessagesOf, withTexts } from "./retries.ts";
+import { countRetryMessages, selectExampleRows } from "./retries.ts";
 
 type HeldGroups = Pick<c.Cause, "held_groups" | "held_messages" | "event_id" | "message_group_id">;
 
@@ -22,11 +22,11 @@ export function describeHeldGroups(
   if (!isFifo || groups.size === 0) return {};
   const otherGroupRows = rows.filter(({ message_group_id = "" }) => !groups.has(message_group_id));
   // SQS's count can be late, and the rows are not.
-  const waiting = Math.max(progress.waiting ?? 0, countMessagesOf(rows));
-  const first = withTexts(holders).reduce((a, b) => (a.first_at <= b.first_at ? a : b));
+  const waiting = Math.max(progress.waiting ?? 0, countRetryMessages(rows));
+  const first = selectExampleRows(holders).reduce((a, b) => (a.first_at <= b.first_at ? a : b));
   return {
     held_groups: groups.size,
-    held_messages: waiting - countMessagesOf([...holders, ...otherGroupRows]),
+    held_messages: waiting - countRetryMessages([...holders, ...otherGroupRows]),
     event_id: first.event_id,
     // The sweeper's snapshot of the retry rows has another name for the group, so that name is not
     // shown.

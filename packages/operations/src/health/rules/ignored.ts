@@ -13,7 +13,9 @@ export interface NewlyIgnored {
 }
 
 /** @returns one entry for each such type, the oldest first */
-export const newlyIgnored = ({ ignoredTypes }: Pick<Facts, "ignoredTypes">): NewlyIgnored[] =>
+export const listNewlyIgnoredTypes = ({
+  ignoredTypes,
+}: Pick<Facts, "ignoredTypes">): NewlyIgnored[] =>
   ignoredTypes
     .filter(isStillIgnored)
     .toSorted((a, b) => a.since - b.since)

@@ -3,16 +3,16 @@ import type * as c from "../../contract.ts";
 import { countedAt } from "../../retrying/counted-at.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { Facts } from "../facts.ts";
-import { causesOf } from "./causes.ts";
+import { findCauses } from "./causes.ts";
 import { judgeConsumerQueue, judgeSubscriberQueue } from "./give-ups.ts";
 import { compareSubscribers } from "./handlers.ts";
-import { outagesOf } from "./outages.ts";
-import { judgePublishing, type Memory, nextMemory } from "./parts.ts";
+import { findOutages } from "./outages.ts";
+import { buildNextMemory, judgePublishing, type Memory } from "./parts.ts";
 import { withRecovering } from "./recovering.ts";
-import { failuresOf } from "./retries.ts";
+import { selectFailedRows } from "./retries.ts";
 import { judgeSubscriber } from "./subscribers.ts";
 import { judgeSweeper } from "./sweeper.ts";
-import { lastEventAt, workOf } from "./traffic.ts";
+import { findLastEventTime, summarizeRecentWork } from "./traffic.ts";
 
 /**
  * Turns the facts into the overview, for the page and for the alerts. The function is pure: nothing
@@ -21,23 +21,26 @@ import { lastEventAt, workOf } from "./traffic.ts";
  *
  * @param before the `memory` of the last result, or `{}`
  */
-export function judge(facts: Facts, before: Memory): { overview: c.Overview; memory: Memory } {
+export function judgeOverview(
+  facts: Facts,
+  before: Memory,
+): { overview: c.Overview; memory: Memory } {
   const { queues, topic, backlog, probed, now } = facts;
   const [eventQueue, ...otherQueues] = queues;
-  const work = workOf(facts);
+  const work = summarizeRecentWork(facts);
   const consumerQueue = judgeConsumerQueue(facts, before, work.perMinute.finished);
   const subscriberQueues = otherQueues.map((queue) => judgeSubscriberQueue(queue, before, topic));
-  const outages = outagesOf(facts, failuresOf(consumerQueue.rows));
+  const outages = findOutages(facts, selectFailedRows(consumerQueue.rows));
   const publishing = judgePublishing(facts, outages, before);
   const sweeper = judgeSweeper(facts.sweeper, now);
   // Not the sum of the two: while the sweeper imports the queue, a notification is both stored and
   // queued.
   const undelivered = Math.max(facts.undelivered.stored, facts.undelivered.queued);
-  const last_event_at = lastEventAt(facts);
+  const last_event_at = findLastEventTime(facts);
   const unanswered = new Set(facts.unanswered);
   if (!probed.isKnown) unanswered.add("Lambda");
   const compared = compareSubscribers(facts);
-  const causes = causesOf({
+  const causes = findCauses({
     ...facts,
     ...outages,
     consumerQueue,
@@ -89,7 +92,10 @@ export function judge(facts: Facts, before: Memory): { overview: c.Overview; mem
     log_url: facts.logUrl,
     counted_at: findOldestCountTime(facts),
   };
-  return { overview, memory: nextMemory(before, [consumerQueue, publishing, ...subscriberQueues]) };
+  return {
+    overview,
+    memory: buildNextMemory(before, [consumerQueue, publishing, ...subscriberQueues]),
+  };
 }
 
 export const mayHaveMessages = ({ content }: QueueFacts): boolean =>

@@ -18,7 +18,7 @@ type LostWorkFacts = Pick<Facts, "lostWork" | "now">;
 export const describeLostWork = ({ lostWork, now }: LostWorkFacts): c.Cause[] =>
   lostWork.filter((row) => isLostWorkOpen(row, now)).map(toCause);
 
-export const describeMarked = ({ lostWork }: LostWorkFacts): c.Cause[] =>
+export const describeFixedLostWork = ({ lostWork }: LostWorkFacts): c.Cause[] =>
   lostWork.filter(isMarkedFixed).map(toCause);
 
 const toCause = (row: LostWork): c.Cause => ({

@@ -4,7 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
-import { type FailedRetry, type Failing, failingOf } from "./retries.ts";
+import { type FailedRetry, type Failing, summarizeFailures } from "./retries.ts";
 
 /** A service that failed, and has not been seen to work since. */
 export interface Outage extends Failing {
@@ -31,7 +31,7 @@ const computeRunEnd = (run: SweepRun): string =>
   isoTime(Date.parse(run.started_at) + run.duration_ms);
 
 /** The service that an event of the consumer waits for, if any. */
-export function sourceOf({ reason, dependency }: FailedRetry): c.Source | undefined {
+export function findOutageSource({ reason, dependency }: FailedRetry): c.Source | undefined {
   if (reason === "not_dead_lettered") return "dead_letters";
   return reason === "throttled" || reason === "unavailable"
     ? (dependency ?? "dynamodb")
@@ -39,7 +39,7 @@ export function sourceOf({ reason, dependency }: FailedRetry): c.Source | undefi
 }
 
 /** Finds the outages that still last. Failures come from retrying events, probes and sweeps. */
-export function outagesOf(
+export function findOutages(
   { probed, backlog, sweeper: { runs }, publishFailure: signal, newestRows: newest, now }: Facts,
   failures: readonly FailedRetry[],
 ): Outages {
@@ -51,14 +51,14 @@ export function outagesOf(
     workedAt > failedAt && now - Date.parse(failedAt) > QUIET_MILLISECONDS;
 
   const outages: Outage[] = [...probed.failing];
-  for (const [source, sourceFailures] of Map.groupBy(failures, sourceOf)) {
+  for (const [source, sourceFailures] of Map.groupBy(failures, findOutageSource)) {
     if (source === undefined) continue;
     // Event types can write to different tables, so only the same type shows a recovery.
     for (const [type, typeFailures] of Map.groupBy(
       sourceFailures,
       ({ event_type }) => event_type,
     )) {
-      const failing = failingOf(typeFailures);
+      const failing = summarizeFailures(typeFailures);
       // An event that could not become a dead letter can have any text as its type.
       const event_types = type === undefined || source === "dead_letters" ? [] : [type];
       const recordedAt = newest.find((row) => row.event_type === type)?.recorded_at;
@@ -128,7 +128,7 @@ const RARE_ONE_IN = 100;
  *
  * @param minutes the last ones, oldest first
  */
-export const recurringOf = (minutes: readonly Minute[]): Recurring[] =>
+export const findRecurringOutages = (minutes: readonly Minute[]): Recurring[] =>
   (["dynamodb", "postgres"] as const).flatMap((source) => {
     const failsAtTimes = (minute: Minute) =>
       minute.recorded > 0 && minute[`failed_${source}`] * RARE_ONE_IN > minute.recorded;

@@ -6,15 +6,15 @@ import type { RetryRow } from "../../retrying/rows.ts";
 import type { Facts } from "../facts.ts";
 import type { Outages } from "./outages.ts";
 import {
+  computeAttemptLimit,
+  judgeProgress,
   type Limits,
-  limitOf,
-  observe,
+  observeSample,
   type PartMemory,
-  progressOf,
   type Sample,
 } from "./progress.ts";
-import { queueLimits, queueSample } from "./samples.ts";
-import { workOf } from "./traffic.ts";
+import { buildQueueLimits, buildQueueSample } from "./samples.ts";
+import { summarizeRecentWork } from "./traffic.ts";
 
 /**
  * What earlier samples have shown, by part: `consumer`, `publishing`, or the ARN of a subscriber's
@@ -55,7 +55,7 @@ export interface JudgedQueue extends JudgedPart, Pick<QueueFacts, "subscriber" |
 /** Two polls of the page. */
 const QUIET_MILLISECONDS = 10_000;
 
-export const nextMemory = (before: Memory, parts: readonly JudgedPart[]): Memory => ({
+export const buildNextMemory = (before: Memory, parts: readonly JudgedPart[]): Memory => ({
   ...before,
   ...Object.fromEntries(parts.flatMap(({ key, memory }) => (memory ? [[key, memory]] : []))),
 });
@@ -63,7 +63,7 @@ export const nextMemory = (before: Memory, parts: readonly JudgedPart[]): Memory
 /** @param perMinute the consumer's rate, from its counters. A subscriber reports only a total. */
 export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number): JudgedQueue {
   const { subscriber, isFifo, report, content, resentAt: lastResend = 0 } = queue;
-  const partLimits = queueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
+  const partLimits = buildQueueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
   const { behindSeconds } = partLimits;
   const queueFields = {
@@ -77,12 +77,12 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
     return { ...queueFields, progress: { state: "unknown" }, rows: [], inFlight: 0, readAt: 0 };
   const { rows } = content.retries;
   const sample: Sample = {
-    ...queueSample(content, report ?? {}, partLimits),
+    ...buildQueueSample(content, report ?? {}, partLimits),
     finished: subscriber && report?.finished,
     mayBeSilent: report === undefined && rows.length === 0,
   };
-  const memory = observe(before[key], sample, partLimits, content.readAt, perMinute);
-  const progress = progressOf(memory, sample, partLimits, perMinute);
+  const memory = observeSample(before[key], sample, partLimits, content.readAt, perMinute);
+  const progress = judgeProgress(memory, sample, partLimits, perMinute);
   // A subscriber can leave out its last report, so `resentAt` ends after the time of one retry. By
   // then, its errors or a stall say more.
   const isRecent = content.readAt - lastResend < queue.visibilitySeconds * 1_000;
@@ -109,7 +109,7 @@ function mayBeStalling(
   partLimits: Limits,
   snapshotAt: number,
 ): boolean {
-  const limit = limitOf(partLimits);
+  const limit = computeAttemptLimit(partLimits);
   const hasWork = waiting - paused > Math.max(failedEarlier, isFailing ? 1 : 0);
   const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, limit);
   return hasWork && isQuiet && snapshotAt < stuckSince + limit;
@@ -145,7 +145,7 @@ export function judgePublishing(
     batchSize: limits.batchSize,
     lateSeconds: 0,
   };
-  const { sent } = workOf(facts).perMinute;
-  const memory = observe(before.publishing, sample, partLimits, now, sent);
-  return { key: "publishing", progress: progressOf(memory, sample, partLimits, sent), memory };
+  const { sent } = summarizeRecentWork(facts).perMinute;
+  const memory = observeSample(before.publishing, sample, partLimits, now, sent);
+  return { key: "publishing", progress: judgeProgress(memory, sample, partLimits, sent), memory };
 }

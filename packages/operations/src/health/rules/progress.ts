@@ -8,7 +8,7 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { OldestMessage } from "../../base/context.ts";
 import type * as c from "../../contract.ts";
-import { addToTally, rateOfTally, type Tally } from "./rates.ts";
+import { addToTally, computeTallyRate, type Tally } from "./rates.ts";
 
 /** What is known about one part of the pipeline at one moment. */
 export interface Sample {
@@ -120,7 +120,7 @@ const RISES = 3;
  *
  * @param finishedPerMinute for a sample without `finished`
  */
-export function observe(
+export function observeSample(
   before: PartMemory | undefined,
   sample: Sample,
   limits: Limits,
@@ -219,7 +219,7 @@ function findCurrentOldest({ oldest }: Sample, emptyAt: number): OldestMessage |
  * @param memory the result of `observeSample` for this sample
  * @param finishedPerMinute for a sample without `finished`
  */
-export function progressOf(
+export function judgeProgress(
   memory: PartMemory,
   sample: Sample,
   limits: Limits,
@@ -249,7 +249,7 @@ export function progressOf(
   };
   const state = chooseState();
   const talliedRate =
-    memory.tally && sample.finished !== undefined ? rateOfTally(memory.tally) : undefined;
+    memory.tally && sample.finished !== undefined ? computeTallyRate(memory.tally) : undefined;
   const hasReason = sample.isFailing || sample.paused !== undefined;
   // Some of the work may crash the function, while the function finishes the rest.
   const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !hasReason;
@@ -271,11 +271,11 @@ export function progressOf(
 }
 
 /** After this many milliseconds, an attempt has ended and is reported. */
-export const limitOf = ({ timeoutSeconds }: Limits): number =>
+export const computeAttemptLimit = ({ timeoutSeconds }: Limits): number =>
   timeoutSeconds * 1_000 + SLACK_MILLISECONDS;
 
 const isOld = (oldest: Sample["oldest"], limits: Limits): boolean =>
-  (oldest?.ageSeconds ?? 0) * 1_000 > limitOf(limits);
+  (oldest?.ageSeconds ?? 0) * 1_000 > computeAttemptLimit(limits);
 
 /** @returns since when work has waited without progress, if that is longer than the timeout */
 function findStallStart(
@@ -289,7 +289,9 @@ function findStallStart(
     return Math.min(oldest.at, stuckSince);
   // After a burst, the counts still show work that is finished. The rows of failures are not late.
   const certainSince = Math.min(finishedAt + limits.lateSeconds * 1_000, failingSince);
-  return now - Math.max(stuckSince, certainSince) > limitOf(limits) ? stuckSince : undefined;
+  return now - Math.max(stuckSince, certainSince) > computeAttemptLimit(limits)
+    ? stuckSince
+    : undefined;
 }
 
 function computeRates(

@@ -1,10 +1,10 @@
 import { expect, test } from "vitest";
-import { observe, type PartMemory, progressOf } from "./progress.ts";
-import { perMinuteOf } from "./rates.ts";
-import { queueLimits } from "./samples.ts";
+import { judgeProgress, observeSample, type PartMemory } from "./progress.ts";
+import { toRatePerMinute } from "./rates.ts";
+import { buildQueueLimits } from "./samples.ts";
 
 const START = 1_800_000_000;
-const part = queueLimits(30, 200);
+const part = buildQueueLimits(30, 200);
 
 /**
  * A subscriber that finishes each notification at once.
@@ -27,11 +27,11 @@ function ratesAt(sent: readonly number[], samples: readonly number[]) {
       finished: done.length,
       finishedAt,
     };
-    memory = observe(memory, sample, part, now);
+    memory = observeSample(memory, sample, part, now);
     const counted = done.filter((at) => at >= second - (second % 60) - 60).length;
     return [
-      Math.ceil(perMinuteOf(counted, now)),
-      progressOf(memory, sample, part).finished_per_minute,
+      Math.ceil(toRatePerMinute(counted, now)),
+      judgeProgress(memory, sample, part).finished_per_minute,
     ];
   });
 }

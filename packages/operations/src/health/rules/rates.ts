@@ -7,7 +7,7 @@ const MINUTE_MILLISECONDS = 60_000;
 const floorToMinute = (time: number): number => time - (time % MINUTE_MILLISECONDS);
 
 /** @param count of this minute and the one before */
-export const perMinuteOf = (count: number, now: number): number =>
+export const toRatePerMinute = (count: number, now: number): number =>
   count / (1 + (now - floorToMinute(now)) / MINUTE_MILLISECONDS);
 
 /** A total that only grows, and how much of it belongs to the last minutes. */
@@ -48,7 +48,12 @@ export function addToTally(
 }
 
 /** @returns undefined if some work of these minutes was finished before the first sample */
-export const rateOfTally = ({ at, since, thisMinute, minuteBefore }: Tally): number | undefined =>
+export const computeTallyRate = ({
+  at,
+  since,
+  thisMinute,
+  minuteBefore,
+}: Tally): number | undefined =>
   since < floorToMinute(at) - MINUTE_MILLISECONDS
-    ? perMinuteOf(Math.round(thisMinute + minuteBefore), at)
+    ? toRatePerMinute(Math.round(thisMinute + minuteBefore), at)
     : undefined;

@@ -13,7 +13,7 @@ import type { RetryRow } from "../../retrying/rows.ts";
 export type FailedRetry = RetryRow & { readonly failing_since: string };
 
 /** The rows whose last attempt has failed. A conflict is a failure too. */
-export const failuresOf = (rows: readonly RetryRow[]): FailedRetry[] =>
+export const selectFailedRows = (rows: readonly RetryRow[]): FailedRetry[] =>
   rows.filter((row): row is FailedRetry => row.failing_since !== undefined);
 
 const groupOf = (row: RetryRow): string => row.message_group_id ?? row.message_id;
@@ -28,13 +28,13 @@ export function withTheirGroups(
 }
 
 /** The rows that wait on purpose, and those behind one in its message or its FIFO group. */
-export function waitsOf(rows: readonly RetryRow[]): RetryRow[] {
+export function selectWaitingRows(rows: readonly RetryRow[]): RetryRow[] {
   const waits = rows.filter(({ reason }) => isWait(reason));
   return withTheirGroups(waits, rows).filter((row) => row.failing_since === undefined);
 }
 
 /** SQS counts messages, and one message can hold several events. */
-export const countMessagesOf = (rows: readonly RetryRow[]): number =>
+export const countRetryMessages = (rows: readonly RetryRow[]): number =>
   new Set(rows.map(({ message_id }) => message_id)).size;
 
 /**
@@ -60,14 +60,14 @@ export interface Failing extends ErrorFields {
 }
 
 /** @param failures at least one */
-export function failingOf(failures: readonly FailedRetry[]): Failing {
+export function summarizeFailures(failures: readonly FailedRetry[]): Failing {
   const first = failures.reduce((a, b) => (a.failing_since <= b.failing_since ? a : b));
   const errors = failures.filter((row) => !hasAskedForPause(row));
-  const example = lastTried(withTexts(errors.length > 0 ? errors : failures));
+  const example = findLastTried(selectExampleRows(errors.length > 0 ? errors : failures));
   const lastDue = failures.reduce((a, b) => (a.next_at >= b.next_at ? a : b));
   return {
     since: first.failing_since,
-    failed_at: lastTried(failures).last_at,
+    failed_at: findLastTried(failures).last_at,
     error: example.error ?? example.reason,
     ...toErrorFields(parseErrorFacts(example, example.error)),
     ...(errors.length === 0 && { paused_until: lastDue.next_at }),
@@ -88,14 +88,14 @@ export function findEarlierAttempt(rows: readonly RetryRow[]): EarlierAttempt {
 }
 
 /** @param rows at least one */
-export const lastTried = (rows: readonly RetryRow[]): RetryRow =>
+export const findLastTried = (rows: readonly RetryRow[]): RetryRow =>
   rows.reduce((a, b) => (a.last_at >= b.last_at ? a : b));
 
 /**
  * The rows that can serve as an example, because they have their texts. Rows from the sweeper's
  * snapshot have none. Each reason and type has some full rows: see retrying/recent.ts.
  */
-export function withTexts(rows: readonly RetryRow[]): readonly RetryRow[] {
+export function selectExampleRows(rows: readonly RetryRow[]): readonly RetryRow[] {
   const fullRows = rows.filter(({ isFromSnapshot }) => !isFromSnapshot);
   return fullRows.length > 0 ? fullRows : rows;
 }

@@ -7,17 +7,17 @@ import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { hasAskedForPause } from "@todoke/core/retrying/rows";
 import type { QueueContent } from "../../retrying/queue-facts.ts";
 import type { Retries, RetryRow } from "../../retrying/rows.ts";
-import { type Limits, limitOf, type Sample } from "./progress.ts";
+import { computeAttemptLimit, type Limits, type Sample } from "./progress.ts";
 import {
-  countMessagesOf,
-  failingOf,
-  failuresOf,
+  countRetryMessages,
   isOverdue,
-  waitsOf,
+  selectFailedRows,
+  selectWaitingRows,
+  summarizeFailures,
   withTheirGroups,
 } from "./retries.ts";
 
-export const queueLimits = (timeoutSeconds: number, retrySeconds: number): Limits => ({
+export const buildQueueLimits = (timeoutSeconds: number, retrySeconds: number): Limits => ({
   timeoutSeconds,
   behindSeconds: behindSeconds(retrySeconds),
   batchSize: limits.batchSize,
@@ -32,7 +32,7 @@ const ATTEMPT_MILLISECONDS = 10_000;
 /** Waits are guessed for this long after a read at most, because a guess can hide a stall. */
 const GUESS_MILLISECONDS = 24_000;
 
-export function queueSample(
+export function buildQueueSample(
   queue: QueueContent,
   report: ProgressColumns,
   partLimits: Limits,
@@ -42,8 +42,8 @@ export function queueSample(
   const visible = queue.waiting - delayed;
   // Rows from the cache lack the attempts since their read.
   const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
-  const answeredSince = isoTime(knownUntil - limitOf(partLimits));
-  const waits = waitsOf(rows);
+  const answeredSince = isoTime(knownUntil - computeAttemptLimit(partLimits));
+  const waits = selectWaitingRows(rows);
   const pauseRequests = rows.filter(hasAskedForPause);
   const isAnswering = [...waits, ...pauseRequests].some(({ last_at }) => last_at > answeredSince);
   // The attempt after a pause can take the timeout. While the function works through its queue, that
@@ -53,14 +53,16 @@ export function queueSample(
   );
   const held = new Set([...waits, ...withTheirGroups(pauses, rows)]);
   // A pause that has ended without another attempt does not show that the function runs.
-  const failures = failuresOf(rows).filter((row) => !held.has(row) && !hasAskedForPause(row));
-  const heldByWaits = countHeld(waits, failuresOf(rows), queue, report, partLimits);
+  const failures = selectFailedRows(rows).filter((row) => !held.has(row) && !hasAskedForPause(row));
+  const heldByWaits = countHeld(waits, selectFailedRows(rows), queue, report, partLimits);
   const heldInTotal = countHeld([...held], failures, queue, report, partLimits);
   const isInAge = waits.some(
     ({ attempts, first_at }) =>
       attempts < AGELESS_RECEIVES && now - Date.parse(first_at) > ATTEMPT_MILLISECONDS,
   );
-  const overdue = failuresOf(rows).filter((row) => isOverdue(row, partLimits.behindSeconds, now));
+  const overdue = selectFailedRows(rows).filter((row) =>
+    isOverdue(row, partLimits.behindSeconds, now),
+  );
   const finishedAt = isoTime(report.finished_at ?? 0);
   const fresh = failures.filter(({ failing_since }) => failing_since > finishedAt);
   return {
@@ -73,9 +75,9 @@ export function queueSample(
         : undefined,
     guessed: heldInTotal.guessed,
     countFirstAttempts: (at) => {
-      const [from, until] = [isoTime(at), isoTime(at + limitOf(partLimits))];
+      const [from, until] = [isoTime(at), isoTime(at + computeAttemptLimit(partLimits))];
       const ended = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
-      return countMessagesOf(ended.filter(({ sent_at = from }) => sent_at <= from));
+      return countRetryMessages(ended.filter(({ sent_at = from }) => sent_at <= from));
     },
     // With `holdsGroup`, the visible messages are already left out, and would hide those in flight.
     isAnswering: isAnswering && !heldInTotal.holdsGroup,
@@ -83,9 +85,10 @@ export function queueSample(
     retrying: rows.length,
     finishedAt: report.finished_at,
     isFailing: failures.length > 0,
-    failedEarlier: countMessagesOf(failures) - countMessagesOf(fresh),
-    failingSince: countMessagesOf(fresh) > 1 ? Date.parse(failingOf(fresh).since) : undefined,
-    overdueSince: overdue.length > 0 ? Date.parse(failingOf(overdue).since) : undefined,
+    failedEarlier: countRetryMessages(failures) - countRetryMessages(fresh),
+    failingSince:
+      countRetryMessages(fresh) > 1 ? Date.parse(summarizeFailures(fresh).since) : undefined,
+    overdueSince: overdue.length > 0 ? Date.parse(summarizeFailures(overdue).since) : undefined,
     oldest: queue.oldest,
     isAgeOfWait: delayed > 0 || heldByWaits.holdsGroup || isInAge,
   };
@@ -112,7 +115,7 @@ function countHeld(
     now - (report.late_at ?? 0) > lateSeconds * 1_000;
   const { known, begun } = countWaits(held, retries, in_flight, timeoutSeconds, now);
   // A message that is known to fail is no new wait. A few failures would vanish in the guess.
-  const withoutRow = visible + in_flight - known - countMessagesOf(failures);
+  const withoutRow = visible + in_flight - known - countRetryMessages(failures);
   const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
   return { messages: known + guessed + (holdsGroup ? visible : 0), guessed, holdsGroup };
 }
@@ -134,7 +137,7 @@ function countWaits(
   const sinceRead = Math.min(now - readAt, GUESS_MILLISECONDS);
   const from = isoTime(readAt - sinceRead - ATTEMPT_MILLISECONDS - 2 * attemptMilliseconds);
   const begun = waits.filter(({ first_at }) => first_at > from);
-  return { known: countMessagesOf(waits), begun: countMessagesOf(begun) };
+  return { known: countRetryMessages(waits), begun: countRetryMessages(begun) };
 }
 
 /** How many milliseconds the newest wait took to get its row. */

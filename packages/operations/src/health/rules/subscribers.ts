@@ -1,9 +1,9 @@
 import type * as c from "../../contract.ts";
 import type { SubscriptionFacts, TopicFacts } from "../../retrying/queue-facts.ts";
-import { errorsOf } from "./explain.ts";
+import { selectErrorRows } from "./explain.ts";
 import type { Compared } from "./handlers.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { failingOf } from "./retries.ts";
+import { summarizeFailures } from "./retries.ts";
 
 /** A subscription of the topic, with its progress, its failures and its undelivered notifications. */
 export function judgeSubscriber(
@@ -14,7 +14,7 @@ export function judgeSubscriber(
   // Another app's queue has no progress: that app may read it once a day on purpose.
   const queue = queues.find(({ key }) => key === queueArn);
   const progress = queue?.progress;
-  const failing = queue && failingOfSubscriber(queue);
+  const failing = queue && summarizeSubscriberErrors(queue);
   const { notes = [] } = compared.get(queueArn) ?? {};
   const chooseState = (): c.Subscriber["state"] => {
     if (!isConfirmed) return "unconfirmed";
@@ -33,17 +33,17 @@ export function judgeSubscriber(
   };
 }
 
-export function failingOfSubscriber({ rows }: JudgedQueue): c.Subscriber["failing"] {
-  const errors = errorsOf(rows);
+export function summarizeSubscriberErrors({ rows }: JudgedQueue): c.Subscriber["failing"] {
+  const errors = selectErrorRows(rows);
   if (errors.length === 0) return undefined;
   return {
-    ...failingOf(errors),
+    ...summarizeFailures(errors),
     failures: errors.reduce((sum, { attempts }) => sum + attempts, 0),
   };
 }
 
 /** The names of the subscribers that `subscribe` has made, and whose subscription or queue is gone. */
-export const missingSubscribers = ({ inboxes, subscriptions }: TopicFacts): string[] =>
+export const findMissingSubscribers = ({ inboxes, subscriptions }: TopicFacts): string[] =>
   inboxes
     .filter((table) => !subscriptions.some(({ inbox }) => inbox === table))
     // SST names the table APP-STAGE-NAMEInboxTable-SUFFIX.

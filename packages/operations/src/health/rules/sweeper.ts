@@ -16,7 +16,7 @@ const FAILING_MILLISECONDS = 5 * 60_000;
 export const keepsFailing = ({ since, failed_at }: FailedTask): boolean =>
   Date.parse(failed_at) - Date.parse(since) >= FAILING_MILLISECONDS;
 
-export function failingTasksOf(flag: SweeperFacts["flag"]): c.Sweeper["failing_tasks"] {
+export function listFailingTasks(flag: SweeperFacts["flag"]): c.Sweeper["failing_tasks"] {
   const failing = Object.entries(flag?.failed_tasks ?? {})
     .map(([name, task]) => ({ name, ...task }))
     .filter(keepsFailing)
@@ -24,7 +24,7 @@ export function failingTasksOf(flag: SweeperFacts["flag"]): c.Sweeper["failing_t
   return failing.length > 0 ? failing : undefined;
 }
 
-export const describeTasks = (tasks: c.Sweeper["failing_tasks"] = []): c.Cause[] =>
+export const describeFailingTasks = (tasks: c.Sweeper["failing_tasks"] = []): c.Cause[] =>
   tasks.map(({ name, ...failure }) => ({
     code: "task_failing",
     severity: "warning",
@@ -58,7 +58,7 @@ export function judgeSweeper(
   };
   return {
     state: chooseState(),
-    failing_tasks: failingTasksOf(flag),
+    failing_tasks: listFailingTasks(flag),
     pause,
     last_run: lastRun,
     missed_runs: missedRuns,

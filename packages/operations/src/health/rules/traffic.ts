@@ -3,7 +3,7 @@
 import { isoTime } from "@todoke/core/base/time";
 import type * as c from "../../contract.ts";
 import type { Facts, FirstFacts } from "../facts.ts";
-import { perMinuteOf } from "./rates.ts";
+import { toRatePerMinute } from "./rates.ts";
 
 /** After a deploy, Lambda can run the old code for a few more seconds. */
 export const ROLLOUT_MILLISECONDS = 10_000;
@@ -19,10 +19,11 @@ const countHandled = (figures: c.Figures): number =>
 export type Counters = Pick<Facts, "minutes" | "minutesReadAt">;
 
 /** What the consumer and the sweeper have done in this minute and the one before. */
-export function workOf({ minutes, minutesReadAt }: Counters) {
+export function summarizeRecentWork({ minutes, minutesReadAt }: Counters) {
   const sum = (count: (figures: c.Figures) => number) =>
     minutes.slice(-2).reduce((total, minute) => total + count(minute), 0);
-  const rate = (count: (figures: c.Figures) => number) => perMinuteOf(sum(count), minutesReadAt);
+  const rate = (count: (figures: c.Figures) => number) =>
+    toRatePerMinute(sum(count), minutesReadAt);
   return {
     recorded: sum((minute) => minute.recorded + minute.duplicates + minute.superseded),
     refused: sum((minute) => minute.given_back),
@@ -45,7 +46,7 @@ export const hadEvents = (figures: c.Figures): boolean =>
   countHandled(figures) + figures.ignored + figures.given_back > 0;
 
 /** The end of the last minute in which the consumer had an event, or of the hour if that has expired. */
-export function lastEventAt({ minutes, countedUntil, now }: Facts): string | undefined {
+export function findLastEventTime({ minutes, countedUntil, now }: Facts): string | undefined {
   const recent = minutes.findLast(hadEvents);
   const end = recent ? Date.parse(recent.at) + 60_000 : countedUntil;
   return end === undefined ? undefined : isoTime(Math.min(now, end));
@@ -75,7 +76,9 @@ export function countOnlyIgnored(facts: Traffic): number {
  *
  * @returns the time of that deploy
  */
-export function ignoresSince(facts: Traffic & Pick<Facts, "aroundDeploy">): string | undefined {
+export function findIgnoringDeploy(
+  facts: Traffic & Pick<Facts, "aroundDeploy">,
+): string | undefined {
   const { aroundDeploy, deployedAt } = facts;
   if (!aroundDeploy || isAfterDeploy(aroundDeploy.lastRecordedAt, facts)) return undefined;
   const { recorded, ignored } = aroundDeploy.hourBefore;

@@ -5,7 +5,7 @@ import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import { describeHeldGroups } from "./held-groups.ts";
 import type { JudgedQueue } from "./parts.ts";
-import { findEarlierAttempt, lastTried, withTexts } from "./retries.ts";
+import { findEarlierAttempt, findLastTried, selectExampleRows } from "./retries.ts";
 
 /**
  * So many late events of one function need action. A single event can wait for something that will
@@ -45,13 +45,13 @@ export function describeWaits(queue: JudgedQueue): c.Cause[] {
   return Array.from(
     Map.groupBy(shownWaits, ({ event_type }) => event_type),
     ([type, typeWaits]) => {
-      const first = findEarliest("first_at", withTexts(typeWaits));
+      const first = findEarliest("first_at", selectExampleRows(typeWaits));
       const past_half = typeWaits.filter((row) => late.has(row)).length;
       return {
         code: "not_yet",
         severity: past_half > 0 && lateOrHeld.length >= SEVERAL ? "warning" : "info",
         since: findEarliest("first_at", typeWaits).first_at,
-        failed_at: lastTried(typeWaits).last_at,
+        failed_at: findLastTried(typeWaits).last_at,
         deadline: findEarliest("deadline", typeWaits).deadline,
         error: first.waits_for,
         ...findEarlierAttempt(typeWaits),

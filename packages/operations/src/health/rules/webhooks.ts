@@ -31,7 +31,7 @@ function chooseQuietMilliseconds({ is_mixed, returns, count }: WebhookRefusals):
   return isFixed ? QUIET_MILLISECONDS : LONG_QUIET_MILLISECONDS;
 }
 
-export function isOpen(
+export function isRefusalOpen(
   refusal: WebhookRefusals,
   refusals: readonly WebhookRefusals[],
   readAt: number,
@@ -49,7 +49,7 @@ export function isOpen(
   const others = refusals.filter((other) => other !== refusal && other.since <= refusal.last_at);
   return (
     quietMilliseconds < LONG_QUIET_MILLISECONDS ||
-    others.some((other) => isOpen(other, refusals, readAt))
+    others.some((other) => isRefusalOpen(other, refusals, readAt))
   );
 }
 
@@ -58,7 +58,7 @@ export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "no
   if (webhooks === undefined) return [];
   const { refusals, read_at, failure } = webhooks;
   const causes = refusals
-    .filter((refusal) => isOpen(refusal, refusals, read_at))
+    .filter((refusal) => isRefusalOpen(refusal, refusals, read_at))
     .toSorted((a, b) => b.count - a.count)
     .map(
       (refusal): c.Cause => ({
