@@ -13,7 +13,7 @@ import { createOperationsContext } from "@todoke/local/web/web";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { countDeadLetters } from "@todoke/operations/dead-letters/groups";
 import { createJob } from "@todoke/operations/jobs/jobs";
-import { getJob } from "@todoke/operations/jobs/view";
+import { loadJob } from "@todoke/operations/jobs/view";
 import { startWhole } from "@todoke/testing/app/whole";
 import { counting } from "@todoke/testing/domain";
 import { beforeAll, expect, test } from "vitest";
@@ -143,7 +143,7 @@ async function runJob(action: "dead_letters.redrive" | "dead_letters.discard", n
   );
   await sweep();
   await untilProcessed();
-  const job = await getJob(id, context);
+  const job = await loadJob(id, context);
   expect(job.state).toBe("done");
   return job.outcomes
     .map(({ outcome, count }) => `${count} ${outcome.replace("already_", "")}`)

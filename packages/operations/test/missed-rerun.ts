@@ -7,7 +7,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
-import { reopenAll } from "@todoke/operations/jobs/rerun";
+import { reopenReceipts } from "@todoke/operations/jobs/rerun";
 import { type Event, keyOf, type Subscriber, type Surroundings } from "./missed-subscriber.ts";
 
 /** @returns one try of the job. That resolves to false if it has crashed. */
@@ -44,7 +44,7 @@ export function createRerun(
   return async () => {
     callsLeft = random() < 0.4 ? Math.floor(random() * (2 * events.length + 2)) : Infinity;
     try {
-      const states = await reopenAll(receipts, clock(), target, worker);
+      const states = await reopenReceipts(receipts, clock(), target, worker);
       for (const event of events.filter((_, index) => states[index] === "waiting")) {
         countCall();
         subscriber.enqueue(event, true);

@@ -5,7 +5,7 @@ import { pass } from "@todoke/local/faults/gateway";
 import type { Call } from "@todoke/local/faults/wire";
 import { createOperationsContext } from "@todoke/local/web/web";
 import { createJob } from "@todoke/operations/jobs/jobs";
-import { getJob } from "@todoke/operations/jobs/view";
+import { loadJob } from "@todoke/operations/jobs/view";
 import { app, appFile } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
@@ -87,7 +87,7 @@ test.each([
       await system.sweeper.run();
       await untilHandled();
 
-      expect(await getJob(id, context), `after point ${point}`).toMatchObject({
+      expect(await loadJob(id, context), `after point ${point}`).toMatchObject({
         state: "done",
         outcomes: [
           { outcome: "sent", count: 3 },

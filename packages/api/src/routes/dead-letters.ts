@@ -8,8 +8,8 @@ import {
   viewDeadLetter,
   viewOriginal,
 } from "@todoke/operations/dead-letters/view";
-import { checkBody, correct } from "@todoke/operations/jobs/correct";
-import { getJob } from "@todoke/operations/jobs/view";
+import { checkCorrectedBody, correctDeadLetter } from "@todoke/operations/jobs/correct";
+import { loadJob } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { getRequestActor, route } from "../route.ts";
@@ -85,7 +85,10 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
       async (http) => {
         const { message_id } = http.req.valid("param");
         const text = http.req.valid("json").body;
-        return http.json(await checkBody(message_id, text, http.var.timeLeft, context), 200);
+        return http.json(
+          await checkCorrectedBody(message_id, text, http.var.timeLeft, context),
+          200,
+        );
       },
     )
     .openapi(
@@ -101,13 +104,13 @@ export const deadLetterRoutes = (context: ApiContext, cache: Cache = createCache
         const { timeLeft } = http.var;
         const { message_id } = http.req.valid("param");
         const request = http.req.valid("json");
-        const jobId = await correct(
+        const jobId = await correctDeadLetter(
           message_id,
           request,
           getRequestActor(http, request),
           timeLeft,
           context,
         );
-        return http.json(await getJob(jobId, context), 200);
+        return http.json(await loadJob(jobId, context), 200);
       },
     );

@@ -3,7 +3,7 @@ import * as c from "@todoke/operations/contract";
 import { createJob, stopJob } from "@todoke/operations/jobs/jobs";
 import { previewJob } from "@todoke/operations/jobs/preview";
 import { countReplay } from "@todoke/operations/jobs/replay-selection";
-import { listJobs, listResults } from "@todoke/operations/jobs/view";
+import { listJobs, listResultsOfJob } from "@todoke/operations/jobs/view";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { getRequestActor, route } from "../route.ts";
@@ -37,7 +37,7 @@ export const jobRoutes = (context: ApiContext) =>
       async (http) => {
         const { job_id } = http.req.valid("param");
         const { caller } = http.var;
-        const { job, items } = await listResults(job_id, { limit: 1_000 }, caller, context);
+        const { job, items } = await listResultsOfJob(job_id, { limit: 1_000 }, caller, context);
         return http.json({ ...job, events: items }, 200);
       },
     )
@@ -48,7 +48,12 @@ export const jobRoutes = (context: ApiContext) =>
       }),
       async (http) => {
         const { job_id } = http.req.valid("param");
-        const page = await listResults(job_id, http.req.valid("query"), http.var.caller, context);
+        const page = await listResultsOfJob(
+          job_id,
+          http.req.valid("query"),
+          http.var.caller,
+          context,
+        );
         return http.json(page, 200);
       },
     )

@@ -379,7 +379,7 @@ async function redriveEnded(system: System, progress: Progress): Promise<void> {
   const deadLetters = await readDeadLetters(system);
   if (!deadLetters.some((deadLetter) => deadLetter.isOpen && deadLetter.reason === reason)) return;
   const { createJob } = await import("@todoke/operations/jobs/jobs");
-  const { getJob } = await import("@todoke/operations/jobs/view");
+  const { loadJob } = await import("@todoke/operations/jobs/view");
   const { createOperationsContext } = await import("../web/web.ts");
   const redrive = {
     action: "dead_letters.redrive",
@@ -397,6 +397,6 @@ async function redriveEnded(system: System, progress: Progress): Promise<void> {
   while (job.state === "running" && Date.now() < started + 600_000) {
     progress("Redriving the messages that became dead letters because of the crashes");
     await wait(100);
-    job = await getJob(job.id, context);
+    job = await loadJob(job.id, context);
   }
 }

@@ -19,7 +19,7 @@ import { createSortableId } from "../base/items.ts";
 import { ApiProblem } from "../base/problem.ts";
 import * as c from "../contract.ts";
 import { findRecorded, requireDeadLetter } from "../dead-letters/view.ts";
-import { newJobWrites, runJob } from "./jobs.ts";
+import { buildJobWrites, runJob } from "./jobs.ts";
 
 /** Reads an open dead letter, and builds its message with another body. */
 async function loadWithNewBody(id: string, body: string, context: OperationsContext) {
@@ -44,7 +44,7 @@ async function loadWithNewBody(id: string, body: string, context: OperationsCont
 }
 
 /** Asks the deployed consumer whether it accepts a body. Only the consumer knows the schemas. */
-export async function checkBody(
+export async function checkCorrectedBody(
   id: string,
   body: string,
   timeLeft: TimeLeft,
@@ -84,7 +84,7 @@ export async function checkBody(
  *
  * @returns the id of the job
  */
-export async function correct(
+export async function correctDeadLetter(
   id: string,
   { body, revision }: c.CorrectBody,
   by: Actor,
@@ -114,7 +114,7 @@ export async function correct(
   };
   const effects = [
     ...(await writesOf([{ before: row, after, packed }], timeLeft, context)),
-    ...(await newJobWrites(job_id, redrive, entry, timeLeft, context)),
+    ...(await buildJobWrites(job_id, redrive, entry, timeLeft, context)),
   ];
   await commitAction({ entry, effects, key: by.key }, timeLeft, context);
   await runJob(job_id, timeLeft, context);

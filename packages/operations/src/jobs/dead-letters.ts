@@ -21,16 +21,16 @@ import { type SendOutcome, sendToQueue } from "@todoke/core/messages/queue";
 import { markResent } from "@todoke/core/messages/resent";
 import { saveResendTime } from "@todoke/core/ops/subscribers";
 import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
-import { reportMissed } from "./missed.ts";
-import { removeCopies } from "./remove-copies.ts";
-import { hasQueued, readOutcomes } from "./rows.ts";
+import { saveMissedResults } from "./missed.ts";
+import { removeQueuedCopies } from "./remove-copies.ts";
+import { hasQueued, readJobOutcomes } from "./rows.ts";
 import {
+  buildActionFilter,
   type DeadLetterAction,
   type DeadLetterRequest,
-  filterOf,
   type Rows,
+  readSelectedDeadLetters,
   SCOPES,
-  selectedRows,
   wasTakenBy,
 } from "./selection.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
@@ -47,7 +47,7 @@ export async function workOnDeadLetters(
   if (job.state === "watching") return waitForResults(worker);
   const act = await prepareAction(request.action, worker);
   const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
-  for await (const page of selectedRows(request, worker)) {
+  for await (const page of readSelectedDeadLetters(request, worker)) {
     for (const batch of inBatches(page, { maxEntries })) {
       if (!(await worker.pace(batch.length))) return "running";
       await act(batch, worker);
@@ -55,17 +55,17 @@ export async function workOnDeadLetters(
       await worker.save({ cursor, progress_at: isoTime(context.clock()), error: "" });
     }
   }
-  if (!(await reportMissed(request, worker))) return "running";
+  if (!(await saveMissedResults(request, worker))) return "running";
   if (request.action === "dead_letters.restore") return "done";
   if (worker.timeLeft() < 2 * STEP_MILLISECONDS) return "running";
-  await removeCopies(listSelectedKinds(request), worker);
+  await removeQueuedCopies(listSelectedKinds(request), worker);
   if (request.action !== "dead_letters.redrive") return "done";
   await worker.save({ state: "watching" });
   return waitForResults(worker);
 }
 
 function listSelectedKinds({ action, letters }: DeadLetterRequest) {
-  if (!("message_ids" in letters)) return [filterOf(action, letters).kind];
+  if (!("message_ids" in letters)) return [buildActionFilter(action, letters).kind];
   return deadLetterKinds.filter((kind) => kind === (SCOPES[action].kind ?? kind));
 }
 
@@ -89,7 +89,7 @@ async function prepareAction(action: DeadLetterAction, { context }: Worker) {
  * only the name of its subscriber. If the notification went to another subscriber with that name,
  * the row would be closed, and its own subscriber would never get it.
  */
-export function queuesByName(subscriptions: readonly Subscription[]) {
+export function mapQueuesBySubscriber(subscriptions: readonly Subscription[]) {
   const candidates = subscriptions.filter(({ isOfOtherComponent }) => !isOfOtherComponent);
   const byName = Map.groupBy(candidates, ({ name }) => name);
   return new Map(
@@ -164,7 +164,7 @@ async function resend(
   subscriptions: readonly Subscription[],
   worker: Worker,
 ): Promise<void> {
-  const queues = queuesByName(subscriptions);
+  const queues = mapQueuesBySubscriber(subscriptions);
   const expired = rows.filter(lacksNotification);
   if (expired.length > 0)
     await changeRows(expired, worker, (row) => ["not_sent", row, "event_expired"]);
@@ -239,7 +239,7 @@ const POLL_MILLISECONDS = 500;
 /** Keeps the job open while the consumer writes the results. Later results are still counted. */
 async function waitForResults({ job, context, timeLeft }: Worker): Promise<"watching" | "done"> {
   const end = Date.parse(job.progress_at) + WATCH_MILLISECONDS;
-  while (context.clock() < end && hasQueued(await readOutcomes(job, context))) {
+  while (context.clock() < end && hasQueued(await readJobOutcomes(job, context))) {
     if (timeLeft() < STEP_MILLISECONDS + POLL_MILLISECONDS) return "watching";
     await context.sleep(POLL_MILLISECONDS);
     await applyWaitingResults(timeLeft, context);

@@ -17,7 +17,7 @@ export type Reaction = Extract<
  *
  * @returns a function that gives the reaction to each of the events
  */
-export async function readReactions(
+export async function readSubscriberReactions(
   { endpoint, inbox }: Subscription,
   events: readonly EventName[],
   context: OperationsContext,
@@ -25,20 +25,20 @@ export async function readReactions(
   if (inbox === undefined || events.length === 0) return () => "unchecked";
   const report = (await readSubscriberReport(endpoint, context)) ?? {};
   const readReceipts = createReceiptReader(report, inbox, context);
-  const distinct = new Map(events.map((event) => [keyOf(event), event]));
+  const distinct = new Map(events.map((event) => [toEventNameKey(event), event]));
   const receipts = (await readReceipts?.([...distinct.values()])) ?? [];
-  const handled = new Set(receipts.map(({ event }) => keyOf(event)));
+  const handled = new Set(receipts.map(({ event }) => toEventNameKey(event)));
   // After a change of `name`, a receipt under the new name alone makes the subscriber skip the event.
   const isCertain =
     readReceipts && new Set(parseStoredNames(report).map(({ name }) => name)).size === 1;
   return (event) => {
-    if (handled.has(keyOf(event))) return "handled";
+    if (handled.has(toEventNameKey(event))) return "handled";
     if (reportsNoHandler(report, event.eventType)) return "no_handler";
     return isCertain ? "gets" : "unchecked";
   };
 }
 
-export const nameOf = (row: Pick<c.Receipt, "event_id" | "event_type">): EventName => ({
+export const toEventName = (row: Pick<c.Receipt, "event_id" | "event_type">): EventName => ({
   eventId: row.event_id,
   eventType: row.event_type ?? "",
 });
@@ -47,5 +47,5 @@ export const nameOf = (row: Pick<c.Receipt, "event_id" | "event_type">): EventNa
  * The key includes the type, because two components on one topic can publish the same id with
  * different types.
  */
-export const keyOf = ({ eventId, eventType }: EventName): string =>
+export const toEventNameKey = ({ eventId, eventType }: EventName): string =>
   JSON.stringify([eventId, eventType]);

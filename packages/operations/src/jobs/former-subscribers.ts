@@ -11,7 +11,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type { Subscription } from "../base/subscriptions.ts";
 import type * as c from "../contract.ts";
-import { nameOf } from "./forecast.ts";
+import { toEventName } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 
 /** An undelivered notification can be sent after its inbox row has expired. */
@@ -78,7 +78,7 @@ async function findFormerDeployed(
 ): Promise<Former[]> {
   if (inbox === undefined) return [];
   const events = rows
-    .map(nameOf)
+    .map(toEventName)
     .filter(
       ({ eventType: type }) => types?.includes(type) === false || reportsNoHandler(report, type),
     );

@@ -15,13 +15,13 @@ import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { countEvents } from "../events/events.ts";
 import { workOnDeadLetters } from "./dead-letters.ts";
-import { isReplay, replayEvents, replayTotal } from "./replay.ts";
-import { earliest } from "./replay-selection.ts";
+import { isReplay, queryReplayTotal, replayEvents } from "./replay.ts";
+import { chooseEarlierTime } from "./replay-selection.ts";
 import { republishEvents } from "./republish.ts";
-import { expiredBeforeOf } from "./retention.ts";
+import { findJobRetentionEnd } from "./retention.ts";
 import type { JobRow } from "./rows.ts";
-import { filterOf } from "./selection.ts";
-import { getJob } from "./view.ts";
+import { buildActionFilter } from "./selection.ts";
+import { loadJob } from "./view.ts";
 import { LeaseLost, startWorker, type Worker } from "./worker.ts";
 
 // A job is an action on many events or dead letters. The API starts a job, and the sweeper function
@@ -51,14 +51,14 @@ export async function createJob(
   const id = createSortableId(context);
   const by = { name: caller.name, reason: request.reason };
   const entry = createAuditEntry(request.action, by, context, { job_id: id });
-  const effects = await newJobWrites(id, request, entry, timeLeft, context);
+  const effects = await buildJobWrites(id, request, entry, timeLeft, context);
   await commitAction({ entry, effects, key }, timeLeft, context);
   await runJob(id, timeLeft, context);
-  return getJob(id, context);
+  return loadJob(id, context);
 }
 
 /** The writes that create a job, for the transaction of its audit row. */
-export async function newJobWrites(
+export async function buildJobWrites(
   id: string,
   request: c.JobBody,
   { at, actor, reason }: AuditEntry,
@@ -69,7 +69,7 @@ export async function newJobWrites(
   const job: Job = {
     id,
     ...buildActionColumns(request),
-    expired_before: expiredBeforeOf(request, Date.parse(at), context),
+    expired_before: findJobRetentionEnd(request, Date.parse(at), context),
     actor,
     reason,
     rate_per_second,
@@ -92,7 +92,7 @@ function buildActionColumns(request: c.JobBody): Pick<JobRow, "action" | "replay
   if (!isReplay(request)) return { action: request.action };
   const { subscriber, events, confirmed } = request;
   const { event_type, event_types = event_type ? [event_type] : undefined, from } = events;
-  const to = events.to && earliest(events.to, confirmed?.at);
+  const to = events.to && chooseEarlierTime(events.to, confirmed?.at);
   const is_rerun = request.action === "subscriber.rerun" || undefined;
   return { action: "undelivered.resend", replay: { subscriber, event_types, from, to }, is_rerun };
 }
@@ -119,7 +119,7 @@ async function queryTotal(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<number | undefined> {
-  if (isReplay(request)) return replayTotal(request, timeLeft, context);
+  if (isReplay(request)) return queryReplayTotal(request, timeLeft, context);
   if (request.action === "event.republish") {
     if ("event_ids" in request.events) return new Set(request.events.event_ids).size;
     if (request.confirmed) return request.confirmed.count;
@@ -132,7 +132,8 @@ async function queryTotal(
     return new Set(request.letters.message_ids.map((id) => rowIds.get(id) ?? id)).size;
   }
   return (
-    request.confirmed?.count ?? countMatches(filterOf(request.action, request.letters), context)
+    request.confirmed?.count ??
+    countMatches(buildActionFilter(request.action, request.letters), context)
   );
 }
 
@@ -143,11 +144,11 @@ export async function stopJob(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<c.Job> {
-  await getJob(id, context);
+  await loadJob(id, context);
   const entry = createAuditEntry("job.stop", by, context, { job_id: id });
   const effects = markJobStopped(context.tables.Ops, id, entry.at);
   await commitAction({ entry, effects, key: by.key }, timeLeft, context);
-  return getJob(id, context);
+  return loadJob(id, context);
 }
 
 /**

@@ -12,8 +12,8 @@ import {
   jobResultId,
 } from "@todoke/core/ops/job-results";
 import type * as c from "../contract.ts";
-import { readOutcomes } from "./rows.ts";
-import { type DeadLetterRequest, filterAsSeen, SCOPES, wasTakenBy } from "./selection.ts";
+import { readJobOutcomes } from "./rows.ts";
+import { buildFilterAsSeen, type DeadLetterRequest, SCOPES, wasTakenBy } from "./selection.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A selected dead letter can leave the selection before the job reaches it, usually because another
@@ -40,7 +40,10 @@ const RESULTS_PER_TRANSACTION = 50;
  *
  * @returns false if the time ran out
  */
-export async function reportMissed(request: DeadLetterRequest, worker: Worker): Promise<boolean> {
+export async function saveMissedResults(
+  request: DeadLetterRequest,
+  worker: Worker,
+): Promise<boolean> {
   const { action, letters } = request;
   if ((await countMissing(worker)) <= 0) return true;
   if (!("message_ids" in letters)) return searchLists(request, letters, worker);
@@ -57,7 +60,7 @@ export async function reportMissed(request: DeadLetterRequest, worker: Worker): 
 }
 
 const countMissing = async ({ job, context }: Worker): Promise<number> =>
-  (job.total ?? 0) - sumCounts(await readOutcomes(job, context));
+  (job.total ?? 0) - sumCounts(await readJobOutcomes(job, context));
 
 async function searchLists(
   request: DeadLetterRequest,
@@ -65,7 +68,7 @@ async function searchLists(
   worker: Worker,
 ): Promise<boolean> {
   const { job, context } = worker;
-  const { filter, wasSeen } = filterAsSeen(request, conditions, job);
+  const { filter, wasSeen } = buildFilterAsSeen(request, conditions, job);
   const { kind, from, to } = filter;
   let { list, read, cursor } = job.missed ?? { list: 0, read: 0 };
   for (let status = STATUSES[list]; status !== undefined; status = STATUSES[list]) {

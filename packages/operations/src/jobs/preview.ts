@@ -15,14 +15,20 @@ import { Instant } from "../contract/common.ts";
 import type * as c from "../contract.ts";
 import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
 import { listRows, readReceipts, readRows } from "../events/events.ts";
-import { lacksNotification, queuesByName } from "./dead-letters.ts";
-import { keyOf, nameOf, type Reaction, readReactions } from "./forecast.ts";
+import { lacksNotification, mapQueuesBySubscriber } from "./dead-letters.ts";
+import { type Reaction, readSubscriberReactions, toEventName, toEventNameKey } from "./forecast.ts";
 import { type Former, findFormerSubscribers } from "./former-subscribers.ts";
-import { earliest, obstacleOf, type Skip, skipOf, wasCounted } from "./replay-selection.ts";
-import { findTarget, type Target } from "./replay-target.ts";
+import {
+  chooseEarlierTime,
+  findReplayObstacle,
+  findSkipReason,
+  type Skip,
+  wasCounted,
+} from "./replay-selection.ts";
+import { findReplayTarget, type Target } from "./replay-target.ts";
 import { readRerunnable } from "./rerun.ts";
-import { expiredBeforeOf } from "./retention.ts";
-import { filterAsSeen } from "./selection.ts";
+import { findJobRetentionEnd } from "./retention.ts";
+import { buildFilterAsSeen } from "./selection.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
 // The preview of a job that sends notifications again: which events the job would send, and what
@@ -67,10 +73,10 @@ export async function previewJob(
 ): Promise<c.JobPreview> {
   const isFirst = request.cursor === undefined;
   const start = decodeCursor(request.cursor, Position) ?? {
-    at: earliest(isoTime(context.clock()), request.confirmed?.at),
+    at: chooseEarlierTime(isoTime(context.clock()), request.confirmed?.at),
   };
   const target =
-    "subscriber" in request ? await findTarget(request.subscriber, context) : undefined;
+    "subscriber" in request ? await findReplayTarget(request.subscriber, context) : undefined;
   // Not from the cache: sending again often follows the deploy that adds a type.
   const subscriptions = await listSubscriptions(context, { isFresh: isFirst });
   const forecasts: Forecast[] = [];
@@ -95,7 +101,7 @@ export async function previewJob(
       ...countEqual(forecasts.map(({ event_type, job }) => ({ forecast: job, event_type }))),
     ],
     former_subscribers: former.length > 0 ? countEqual(former) : undefined,
-    expired_before: expiredBeforeOf(request, context.clock(), context),
+    expired_before: findJobRetentionEnd(request, context.clock(), context),
     at: start.at,
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
     ...(isFirst &&
@@ -184,7 +190,7 @@ async function readEvents(request: EventsRequest, position: Position, context: O
   }
   const { at, cursor } = position;
   const { event_types, ...filter }: c.ReplayEvents = request.events;
-  const to = earliest(at, filter.to);
+  const to = chooseEarlierTime(at, filter.to);
   // DynamoDB refuses a range that ends before it begins.
   if (filter.from !== undefined && filter.from > to)
     return { rows: [], missing: 0, next: undefined };
@@ -267,21 +273,23 @@ async function forecastRepublish(
   context: OperationsContext,
 ): Promise<Forecast[]> {
   const forecastJob = (row: InboxRow): c.JobForecast => {
-    const obstacle = obstacleOf(row);
+    const obstacle = findReplayObstacle(row);
     if (obstacle === "pending") return "sent";
     return obstacle ?? (force ? "sent" : "already_sent");
   };
-  const published = rows.filter((row) => forecastJob(row) === "sent").map(nameOf);
+  const published = rows.filter((row) => forecastJob(row) === "sent").map(toEventName);
   const forecasters = await Promise.all(
     subscriptions.map(async (subscription) => {
       const { name: subscriber, subscriptionArn, types, isFilterDenied } = subscription;
       const takes = (type: string) => types?.includes(type) ?? true;
       const taken = published.filter(({ eventType }) => takes(eventType));
-      const reactionTo = await readReactions(subscription, taken, context).catch(assumeUnchecked);
+      const reactionTo = await readSubscriberReactions(subscription, taken, context).catch(
+        assumeUnchecked,
+      );
       const forecastDelivery = (row: InboxRow): c.SubscriberForecast => {
         if (!subscriptionArn.startsWith("arn:")) return "unconfirmed";
         if (!takes(row.event_type ?? "")) return "filtered";
-        const reaction = reactionTo(nameOf(row));
+        const reaction = reactionTo(toEventName(row));
         if (reaction === "handled" || reaction === "no_handler") return reaction;
         return isFilterDenied ? "unchecked" : reaction;
       };
@@ -303,10 +311,10 @@ async function forecastReplay(
 ): Promise<Forecast[]> {
   const target = subscriptions.find(({ own, name }) => own && name === subscriber);
   if (target === undefined) throw new ApiProblem("not_found");
-  const reactionTo = await readReactions(target, rows.map(nameOf), context);
+  const reactionTo = await readSubscriberReactions(target, rows.map(toEventName), context);
   return rows.map((row) => {
-    const reaction = reactionTo(nameOf(row));
-    const skip = skipOf(row, target.types, reaction === "handled" ? reaction : undefined);
+    const reaction = reactionTo(toEventName(row));
+    const skip = findSkipReason(row, target.types, reaction === "handled" ? reaction : undefined);
     return toSubscriberForecast(row, subscriber, skip, reaction);
   });
 }
@@ -320,7 +328,7 @@ async function forecastRerun(
   const getVerdict = await readRerunnable(rows, { handledBy }, target, context);
   return rows.map((row) => {
     const { skip: byReceipt, wasReopened } = getVerdict(row);
-    const skip = skipOf(row, target.types, byReceipt);
+    const skip = findSkipReason(row, target.types, byReceipt);
     return toSubscriberForecast(
       row,
       target.name,
@@ -360,7 +368,7 @@ async function readUndeliveredPage(
     return { rows, closed: pageIds.length - open.length, next };
   }
   const { at, cursor } = position;
-  const { filter, wasSeen } = filterAsSeen(request, letters, { created_at: at });
+  const { filter, wasSeen } = buildFilterAsSeen(request, letters, { created_at: at });
   const page = await queryRows(filter, { limit: PAGE_SIZE, cursor, oldestFirst: true }, context);
   const next = page.next_cursor ? { at, cursor: page.next_cursor } : undefined;
   return { rows: page.rows.filter(wasSeen), closed: 0, next };
@@ -382,7 +390,7 @@ async function previewUndelivered(
   context: OperationsContext,
 ): Promise<Page> {
   const { rows, closed, next } = await readUndeliveredPage(request, position, context);
-  const queues = queuesByName(subscriptions);
+  const queues = mapQueuesBySubscriber(subscriptions);
   const sendable = rows.filter((row) => !lacksNotification(row));
   const forecasts = [
     ...createUnsentForecasts("closed", closed),
@@ -396,15 +404,15 @@ async function previewUndelivered(
     );
     const events = subscriberRows.flatMap((row) => findEventName(row) ?? []);
     const reactionTo =
-      target && (await readReactions(target, events, context).catch(assumeUnchecked));
+      target && (await readSubscriberReactions(target, events, context).catch(assumeUnchecked));
     const seenKeys = new Set<string>();
     const forecastDelivery = (row: DeadLetterRow): c.SubscriberForecast => {
       const event = findEventName(row);
       if (reactionTo === undefined) return "no_queue";
       if (event === undefined) return "unchecked";
       // Each failed copy of a notification has a row. The first that is handled leaves the receipt.
-      const isCopy = seenKeys.has(keyOf(event));
-      seenKeys.add(keyOf(event));
+      const isCopy = seenKeys.has(toEventNameKey(event));
+      seenKeys.add(toEventNameKey(event));
       return isCopy && reactionTo(event) === "gets" ? "handled" : reactionTo(event);
     };
     for (const row of subscriberRows) {
@@ -434,9 +442,11 @@ async function readRecordedEvents(rows: readonly DeadLetterRow[], context: Opera
     rows.flatMap((row) => row.event_id ?? []),
     context,
   );
-  const times = new Map(receipts.map((receipt) => [keyOf(nameOf(receipt)), receipt.recorded_at]));
+  const times = new Map(
+    receipts.map((receipt) => [toEventNameKey(toEventName(receipt)), receipt.recorded_at]),
+  );
   const events = rows.map(({ event_id = "", event_type, sent_at }) => {
-    const key = keyOf(nameOf({ event_id, event_type }));
+    const key = toEventNameKey(toEventName({ event_id, event_type }));
     return [key, { event_id, event_type, recorded_at: times.get(key) ?? sent_at }] as const;
   });
   return [...new Map(events).values()];

@@ -8,7 +8,7 @@ import {
   mayReceive,
   type QueueFindings,
 } from "../dead-letters/queue.ts";
-import { readOutcomes } from "./rows.ts";
+import { readJobOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
 /** The operator waits for the job. What is not done in this time is left to the sweeper. */
@@ -22,7 +22,10 @@ const LONG_GROUPS_MAX_DEPTH = 500;
  * copies of a job's dead letters, so that the queue agrees with the job when the job ends. Never
  * throws: the rows are already changed, and the sweeper deletes the copies that are left.
  */
-export async function removeCopies(kinds: Iterable<DeadLetterKind>, worker: Worker): Promise<void> {
+export async function removeQueuedCopies(
+  kinds: Iterable<DeadLetterKind>,
+  worker: Worker,
+): Promise<void> {
   for (const kind of kinds) await removeCopiesOfKind(kind, worker).catch(() => undefined);
 }
 
@@ -34,7 +37,7 @@ async function removeCopiesOfKind(
   if (url === undefined || !(await mayReceive(kind, context))) return;
   const [{ waiting, in_flight }, outcomes, { left: imported = 0 }] = await Promise.all([
     countMessages(url, context),
-    readOutcomes(job, context),
+    readJobOutcomes(job, context),
     readLastImport(kind, context),
   ]);
   const wanted = sumCounts(outcomes);

@@ -15,10 +15,10 @@ import {
   readTimeline,
   sortInRecordedOrder,
 } from "../events/timeline.ts";
-import { nameOf } from "./forecast.ts";
+import { toEventName } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
-import { findTarget, type Target } from "./replay-target.ts";
-import { expiredBefore } from "./retention.ts";
+import { findReplayTarget, type Target } from "./replay-target.ts";
+import { findRetentionEnd } from "./retention.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
 // Which events a replay sends, and in which order. A replay sends stored notifications to one
@@ -42,10 +42,10 @@ export type JudgeReceipts = (
 ) => Promise<(row: InboxRow) => Partial<Pick<SelectedEvent, "skip" | "key">>>;
 
 /** A replay skips what the subscriber had handled at this time, in epoch milliseconds. */
-export const forReplay =
+export const createReplayJudge =
   (handledBy: number, target: Target): JudgeReceipts =>
   async (rows) => {
-    const handled = await target.handledBy(handledBy, rows.map(nameOf));
+    const handled = await target.handledBy(handledBy, rows.map(toEventName));
     return ({ event_id }) => (handled.has(event_id) ? { skip: "handled" } : {});
   };
 
@@ -70,7 +70,7 @@ interface Page {
 }
 
 /** Reads the oldest few hundred events of a selection. */
-export async function readPage(
+export async function readReplayPage(
   selection: Selection,
   target: Target,
   context: OperationsContext,
@@ -93,7 +93,7 @@ const IDS_PER_PAGE = 400;
  *
  * @returns a function that reads the page which begins at a position
  */
-export async function openIds(
+export async function openSelectionByIds(
   eventIds: readonly string[],
   judge: JudgeReceipts,
   target: Target,
@@ -114,8 +114,8 @@ async function toEvents(rows: readonly InboxRow[], judge: JudgeReceipts, target:
   return rows
     .map((row): SelectedEvent => {
       const { skip: byReceipt, key } = getVerdict(row);
-      const skip = skipOf(row, target.types, byReceipt);
-      return { ...nameOf(row), position: computeEventPosition(row), skip, key };
+      const skip = findSkipReason(row, target.types, byReceipt);
+      return { ...toEventName(row), position: computeEventPosition(row), skip, key };
     })
     .toSorted(byPosition);
 }
@@ -128,7 +128,7 @@ export const wasCounted = (
 ): boolean => !state || (sent_at <= countedAt && parked_at <= countedAt);
 
 /** Why a replay to a subscriber with these types leaves an event out. */
-export function skipOf(
+export function findSkipReason(
   row: InboxRow,
   types: Target["types"],
   byReceipt: Skip | undefined,
@@ -137,11 +137,13 @@ export function skipOf(
   // not help.
   const isSilent = row.no_notification && row.erased_at === undefined;
   if (types?.includes(row.event_type ?? "") === false && !isSilent) return "filtered";
-  return byReceipt === "handled" ? byReceipt : (obstacleOf(row) ?? byReceipt);
+  return byReceipt === "handled" ? byReceipt : (findReplayObstacle(row) ?? byReceipt);
 }
 
 /** Why a row's notification cannot be replayed. A pending one will reach the subscriber through SNS. */
-export function obstacleOf(row: InboxRow): "erased" | "no_notification" | "pending" | undefined {
+export function findReplayObstacle(
+  row: InboxRow,
+): "erased" | "no_notification" | "pending" | undefined {
   if (row.erased_at !== undefined) return "erased";
   if (row.no_notification) return "no_notification";
   return row.status === "pending" ? "pending" : undefined;
@@ -157,14 +159,14 @@ export async function countReplay(
   context: OperationsContext,
 ): Promise<c.ReplayCount> {
   const now = context.clock();
-  const target = await findTarget(query.subscriber, context);
+  const target = await findReplayTarget(query.subscriber, context);
   const rest = decodeCursor(query.cursor, Rest);
-  const to = rest?.to ?? earliest(isoTime(now), query.to);
+  const to = rest?.to ?? chooseEarlierTime(isoTime(now), query.to);
   const events: SelectedEvent[] = [];
   let from = rest?.from ?? query.from;
   for (let pages = 0; pages < PAGES_PER_STEP; pages++) {
-    const page = await readPage(
-      { ...query, from, to, judge: forReplay(now, target), countedAt: isoTime(now) },
+    const page = await readReplayPage(
+      { ...query, from, to, judge: createReplayJudge(now, target), countedAt: isoTime(now) },
       target,
       context,
     );
@@ -187,10 +189,10 @@ export async function countReplay(
     to,
     oldest_at: oldest.map(({ time }) => time).toSorted()[0],
     retention_days: context.retentionDays ?? limits.defaultRetentionDays,
-    expired_before: expiredBefore(query, now, context),
+    expired_before: findRetentionEnd(query, now, context),
     next_cursor: from && encodeCursor({ from, to }),
   };
 }
 
-export const earliest = (time: string, other: string | undefined): string =>
+export const chooseEarlierTime = (time: string, other: string | undefined): string =>
   other !== undefined && other < time ? other : time;

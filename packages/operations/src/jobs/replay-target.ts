@@ -28,7 +28,7 @@ export interface Target {
  * @throws ApiProblem unless this component's `subscribe` has made the subscriber, and its types can
  * be read
  */
-export async function findTarget(name: string, context: OperationsContext): Promise<Target> {
+export async function findReplayTarget(name: string, context: OperationsContext): Promise<Target> {
   // Not from the cache: a replay often follows the deploy that adds a type, and would skip that type.
   const subscriptions = await listSubscriptions(context, { isFresh: true });
   const { endpoint, queueUrl, inbox, types, isFilterDenied } =

@@ -17,19 +17,19 @@ import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";
 import { createHandlerCheck, type HandlerDetail } from "./replay-handlers.ts";
 import {
+  chooseEarlierTime,
   countReplay,
-  earliest,
-  forReplay,
+  createReplayJudge,
+  findReplayObstacle,
   type JudgeReceipts,
-  obstacleOf,
-  openIds,
-  readPage,
+  openSelectionByIds,
+  readReplayPage,
   type SelectedEvent,
   type Skip,
 } from "./replay-selection.ts";
-import { findTarget, type Target } from "./replay-target.ts";
-import { readRerunnable, reopenAll } from "./rerun.ts";
-import { type JobRow, kindOf, readOutcomes } from "./rows.ts";
+import { findReplayTarget, type Target } from "./replay-target.ts";
+import { readRerunnable, reopenReceipts } from "./rerun.ts";
+import { getJobKind, type JobRow, readJobOutcomes } from "./rows.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A replay sends stored notifications straight to one subscriber's queue. It does not use the
@@ -55,13 +55,13 @@ const RESULTS_PER_TRANSACTION = 50;
  *
  * @throws ApiProblem if it cannot send to the subscriber
  */
-export async function replayTotal(
+export async function queryReplayTotal(
   { subscriber, events, confirmed }: ReplayRequest,
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<number | undefined> {
   if (confirmed || events.event_ids) {
-    await findTarget(subscriber, context);
+    await findReplayTarget(subscriber, context);
     return events.event_ids ? new Set(events.event_ids).size : confirmed?.count;
   }
   const { items, next_cursor } = await countReplay({ subscriber, ...events }, timeLeft, context);
@@ -80,23 +80,23 @@ export async function replayEvents(
 ): Promise<"running" | "done"> {
   const { subscriber, events, confirmed } = request;
   const { job, context, timeLeft } = worker;
-  const target = await findTarget(subscriber, context);
+  const target = await findReplayTarget(subscriber, context);
   const isRerun = request.action === "subscriber.rerun";
   const checkHandlers = createHandlerCheck(target, worker);
-  const countedAt = earliest(job.created_at, confirmed?.at);
+  const countedAt = chooseEarlierTime(job.created_at, confirmed?.at);
   const handledBy = Date.parse(countedAt);
   const eventTypes = isRerun ? request.confirmed?.event_types : undefined;
   const judge: JudgeReceipts = isRerun
     ? (rows) => readRerunnable(rows, { jobId: job.id, handledBy, eventTypes }, target, context)
     : // Not the current time: after a crash, an event that this job has sent would look skipped.
-      forReplay(Date.parse(job.created_at), target);
-  const selection = { ...events, to: earliest(countedAt, events.to), countedAt, judge };
+      createReplayJudge(Date.parse(job.created_at), target);
+  const selection = { ...events, to: chooseEarlierTime(countedAt, events.to), countedAt, judge };
   const readPageAt = events.event_ids
-    ? await openIds(events.event_ids, judge, target, context)
-    : (from: string | undefined) => readPage({ ...selection, from }, target, context);
+    ? await openSelectionByIds(events.event_ids, judge, target, context)
+    : (from: string | undefined) => readReplayPage({ ...selection, from }, target, context);
   const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
   const maxEvents = (events.event_ids ? undefined : confirmed?.count) ?? Number.POSITIVE_INFINITY;
-  let room = maxEvents - sumCounts(await readOutcomes(job, context));
+  let room = maxEvents - sumCounts(await readJobOutcomes(job, context));
   for (let from = job.cursor ?? events.from; room > 0; ) {
     if (timeLeft() < STEP_MILLISECONDS) return "running";
     const page = await readPageAt(from);
@@ -164,8 +164,12 @@ async function loadMessages(events: readonly SelectedEvent[], worker: Worker): P
   for (const event of events) {
     const row = rows.get(event.eventId);
     if (row === undefined) results.push({ event, outcome: "not_found" });
-    else if (obstacleOf(row) || row.notification === undefined) {
-      results.push({ event, outcome: "ignored", detail: obstacleOf(row) ?? "no_notification" });
+    else if (findReplayObstacle(row) || row.notification === undefined) {
+      results.push({
+        event,
+        outcome: "ignored",
+        detail: findReplayObstacle(row) ?? "no_notification",
+      });
     } else {
       // The id includes the job's id. So SQS drops a repetition after a crash, but not the message
       // of another replay.
@@ -187,7 +191,7 @@ async function reopenBatch(
   worker: Worker,
 ): Promise<Batch> {
   const receipts = batch.outgoing.map(({ event }) => ({ ...event, key: event.key ?? "" }));
-  const states = await reopenAll(receipts, handledBy, target, worker);
+  const states = await reopenReceipts(receipts, handledBy, target, worker);
   const results = [...batch.results];
   const outgoing: Outgoing[] = [];
   for (const [index, message] of batch.outgoing.entries()) {
@@ -230,7 +234,7 @@ async function storeResults(results: readonly Result[], worker: Worker): Promise
     ({ event, outcome, detail }): JobResultRow => ({
       id: toResultId(event, job),
       job_id: job.id,
-      action: kindOf(job),
+      action: getJobKind(job),
       actor: job.actor,
       at,
       subscriber: job.replay?.subscriber,

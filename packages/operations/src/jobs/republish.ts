@@ -7,7 +7,7 @@ import type * as c from "../contract.ts";
 import { republish } from "../events/actions.ts";
 import { listRows } from "../events/events.ts";
 import { wasCounted } from "./replay-selection.ts";
-import { mergeOutcomes, type ResultRow, readResults } from "./rows.ts";
+import { mergeOutcomes, type ResultRow, readJobResults } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
 type RepublishRequest = Extract<c.JobBody, { action: "event.republish" }>;
@@ -58,7 +58,7 @@ async function readStoredOutcomes({ job, context }: Worker): Promise<Map<string,
   const outcomeById = new Map<string, c.JobOutcome>();
   let cursor: string | undefined;
   do {
-    const page = await readResults(job.id, { cursor }, context);
+    const page = await readJobResults(job.id, { cursor }, context);
     for (const { event_id = "", outcome } of page.rows) outcomeById.set(event_id, outcome);
     cursor = page.next_cursor;
   } while (cursor !== undefined);

@@ -16,7 +16,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { toInboxClient } from "../base/items.ts";
 import { readSubscriberItems } from "../base/subscriber-receipts.ts";
 import type * as c from "../contract.ts";
-import { nameOf } from "./forecast.ts";
+import { toEventName } from "./forecast.ts";
 import { reportsNoHandler } from "./replay-handlers.ts";
 import type { Target } from "./replay-target.ts";
 import type { Worker } from "./worker.ts";
@@ -58,13 +58,13 @@ export async function readRerunnable(
   const { inbox, report } = target;
   const names = [...new Set(parseStoredNames(report).map((stored) => stored.name))];
   const findItem = await readSubscriberItems(
-    rows.map(nameOf),
+    rows.map(toEventName),
     { inbox, names },
     REOPEN_COLUMNS,
     context,
   );
   return (row) => {
-    const event = nameOf(row);
+    const event = toEventName(row);
     // The report can be older than a deploy, and so be wrong. Skipping is still safer: a skipped
     // event can be selected again, but a removed receipt cannot be restored.
     if (reportsNoHandler(report, event.eventType)) return { skip: "handler_gone" };
@@ -93,7 +93,7 @@ export async function readRerunnable(
  *
  * @returns the result of {@link reopenReceipt} for each event, in the order given
  */
-export async function reopenAll(
+export async function reopenReceipts(
   events: readonly (EventName & { readonly key: string })[],
   handledBy: number,
   { name: subscriber, inbox }: Target,

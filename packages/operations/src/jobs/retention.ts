@@ -6,7 +6,7 @@ import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
 /** @returns where the retention ends, if the selection begins before that. Only sent events expire. */
-export function expiredBefore(
+export function findRetentionEnd(
   { from = "", state = "sent", event_ids }: c.ReplayEvents,
   now: number,
   { retentionDays = limits.defaultRetentionDays }: OperationsContext,
@@ -19,11 +19,11 @@ export function expiredBefore(
  * Like `findRetentionEnd`, for a job or its preview. Without `force`, a republish takes no sent
  * event.
  */
-export function expiredBeforeOf(
+export function findJobRetentionEnd(
   request: c.JobBody | c.JobPreviewBody,
   now: number,
   context: OperationsContext,
 ): string | undefined {
   if (!("events" in request) || ("force" in request && !request.force)) return undefined;
-  return expiredBefore(request.events, now, context);
+  return findRetentionEnd(request.events, now, context);
 }

@@ -13,7 +13,7 @@ export interface ResultRow extends JobResultRow {
 }
 
 /** The `action` of the request that has started the job. */
-export function kindOf({ action, replay, is_rerun }: JobRow): c.Job["kind"] {
+export function getJobKind({ action, replay, is_rerun }: JobRow): c.Job["kind"] {
   if (replay === undefined) return action;
   return is_rerun ? "subscriber.rerun" : "subscriber.replay";
 }
@@ -22,7 +22,7 @@ export function kindOf({ action, replay, is_rerun }: JobRow): c.Job["kind"] {
 export const toJobRow = (job: Job): JobRow => job as JobRow;
 
 /** A job's results in order. Without a limit: as many as one query returns. */
-export async function readResults(
+export async function readJobResults(
   id: string,
   { limit, cursor }: { readonly limit?: number; readonly cursor?: string | undefined },
   context: OperationsContext,
@@ -51,7 +51,7 @@ export function mergeOutcomes(outcomes: Outcomes): Outcomes {
 }
 
 /** A job's current outcomes. Those of a redrive change even after its end: the consumer writes them. */
-export async function readOutcomes(job: JobRow, context: OperationsContext): Promise<Outcomes> {
+export async function readJobOutcomes(job: JobRow, context: OperationsContext): Promise<Outcomes> {
   if (job.action === "event.republish") return job.outcomes;
   // Results have only the API's outcomes.
   const counted = (await listOutcomeCounts(job.id, context)) as Outcomes;

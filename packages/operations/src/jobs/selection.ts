@@ -8,7 +8,7 @@ import {
 } from "@todoke/core/dead-letters/queries";
 import { type DeadLetterRow, type JobResult, listingAt } from "@todoke/core/dead-letters/row";
 import type * as c from "../contract.ts";
-import { type JobRow, readOutcomes } from "./rows.ts";
+import { type JobRow, readJobOutcomes } from "./rows.ts";
 import type { Worker } from "./worker.ts";
 
 // Which dead letters a job works on.
@@ -29,7 +29,7 @@ export const SCOPES: Record<
   "dead_letters.restore": { status: "discarded" },
 };
 
-export const filterOf = (
+export const buildActionFilter = (
   action: DeadLetterAction,
   filter: c.DeadLetterFilter,
 ): DeadLetterFilter => ({
@@ -42,19 +42,19 @@ export const wasTakenBy = (jobId: string, row: DeadLetterRow): boolean =>
   row.job?.id === jobId || row.history.some(({ job_id }) => job_id === jobId);
 
 /** A filter selects what matched when the operator saw its count, or else when the job was created. */
-export function filterAsSeen(
+export function buildFilterAsSeen(
   { action, confirmed }: Pick<DeadLetterRequest, "action" | "confirmed">,
   conditions: c.DeadLetterFilter,
   { created_at }: Pick<JobRow, "created_at">,
 ) {
   const at = confirmed && confirmed.at < created_at ? confirmed.at : created_at;
   const to = conditions.to && conditions.to < at ? conditions.to : at;
-  const filter = filterOf(action, { ...conditions, to });
+  const filter = buildActionFilter(action, { ...conditions, to });
   return { filter, wasSeen: (row: DeadLetterRow) => isListed(listingAt(row, at), filter) };
 }
 
 /** The selected dead letters after the job's cursor, oldest first, in pages. */
-export async function* selectedRows(
+export async function* readSelectedDeadLetters(
   request: DeadLetterRequest,
   { job, context }: Worker,
 ): AsyncGenerator<Rows> {
@@ -69,13 +69,13 @@ export async function* selectedRows(
       .toSorted(byPosition);
     return;
   }
-  const { filter, wasSeen } = filterAsSeen(request, letters, job);
+  const { filter, wasSeen } = buildFilterAsSeen(request, letters, job);
   // The job takes at most as many rows as the operator confirmed. A row that was being written
   // during the count has an earlier time, but was not counted.
   let room =
     confirmed?.count === undefined
       ? Number.POSITIVE_INFINITY
-      : confirmed.count - sumCounts(await readOutcomes(job, context));
+      : confirmed.count - sumCounts(await readJobOutcomes(job, context));
   do {
     const page = await queryRows(filter, { limit: 200, cursor, oldestFirst: true }, context);
     // After a crash, the rows of the repeated batch are already among the outcomes.

@@ -12,13 +12,13 @@ import { ApiProblem } from "../base/problem.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import {
+  getJobKind,
   hasQueued,
   type JobRow,
-  kindOf,
   mergeOutcomes,
   type ResultRow,
-  readOutcomes,
-  readResults,
+  readJobOutcomes,
+  readJobResults,
   toJobRow,
 } from "./rows.ts";
 
@@ -33,7 +33,7 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const missing = countsMissing && total !== undefined ? total - sumCounts(outcomes) : 0;
   return {
     id,
-    kind: kindOf(row),
+    kind: getJobKind(row),
     action,
     replay,
     expired_before: row.expired_before,
@@ -50,7 +50,7 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
 }
 
 const loadJobViews = (rows: readonly JobRow[], context: OperationsContext) =>
-  pMap(rows, async (row) => toJob(row, await readOutcomes(row, context)), {
+  pMap(rows, async (row) => toJob(row, await readJobOutcomes(row, context)), {
     concurrency: 16,
   });
 
@@ -64,7 +64,7 @@ export async function readJobs(
 }
 
 /** @throws ApiProblem `not_found` */
-export async function getJob(id: string, context: OperationsContext): Promise<c.Job> {
+export async function loadJob(id: string, context: OperationsContext): Promise<c.Job> {
   const job = (await readJobs([id], context)).get(id);
   if (job === undefined) throw new ApiProblem("not_found");
   return job;
@@ -77,7 +77,7 @@ export async function listJobs(page: PageRequest, context: OperationsContext): P
   return { items: await loadJobViews(rows.map(toJobRow), context), total, next_cursor };
 }
 
-export async function listResults(
+export async function listResultsOfJob(
   id: string,
   page: PageRequest,
   caller: Caller,
@@ -86,9 +86,9 @@ export async function listResults(
   // The job first: if it is done, the results that are read afterwards are final.
   const [row] = (await findJobs([id], context)).map(toJobRow);
   if (row === undefined) throw new ApiProblem("not_found");
-  const outcomes = await readOutcomes(row, context);
+  const outcomes = await readJobOutcomes(row, context);
   const job = toJob(row, outcomes);
-  const { rows, next_cursor } = await readResults(id, page, context);
+  const { rows, next_cursor } = await readJobResults(id, page, context);
   // Saves the reads of errors and ids that a viewer would not get.
   const results = hasRole(caller, "operator") ? await loadResultDetails(id, rows, context) : rows;
   return {

@@ -16,7 +16,7 @@ import type { InboxRow } from "@todoke/core/inbox/row";
 import type { MissedCheck as Check, CheckedType } from "@todoke/core/ops/missed-checks";
 import type { EventName } from "@todoke/core/subscriber/key";
 import type * as c from "../contract.ts";
-import { obstacleOf } from "../jobs/replay-selection.ts";
+import { findReplayObstacle } from "../jobs/replay-selection.ts";
 import type { QueueFacts } from "../retrying/queue-facts.ts";
 
 const MINUTE = 60_000;
@@ -65,7 +65,7 @@ export interface CheckedEvent extends EventName {
  * alarm, and could block the check permanently.
  */
 export function toCheckedEvent(row: InboxRow): CheckedEvent | [] {
-  const obstacle = obstacleOf(row);
+  const obstacle = findReplayObstacle(row);
   if (obstacle && (obstacle !== "pending" || row.parked_at !== undefined)) return [];
   const recordedAt = Date.parse(row.recorded_at ?? "");
   const sentAt = obstacle ? undefined : Date.parse(row.sent_at ?? "") || recordedAt;
