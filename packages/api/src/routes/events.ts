@@ -8,7 +8,7 @@ import { toEvent } from "@todoke/operations/events/view";
 import { readEventSummary } from "@todoke/operations/health/summary";
 import { readDeliveries } from "@todoke/operations/lookup/deliveries";
 import { viewBusinessRow, viewEvent } from "@todoke/operations/lookup/event-detail";
-import { withRetries } from "@todoke/operations/lookup/retried";
+import { addRetriedBy } from "@todoke/operations/lookup/retried";
 import { withUndelivered } from "@todoke/operations/lookup/undelivered";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
@@ -27,7 +27,7 @@ export const eventsRoutes = (context: ApiContext, cache: Cache) =>
         const events = rows.map((row) => toEvent(row, context.clock()));
         const marked = include ? await withUndelivered(events, context) : events;
         const items =
-          include === "undelivered,retrying" ? await withRetries(marked, context) : marked;
+          include === "undelivered,retrying" ? await addRetriedBy(marked, context) : marked;
         return http.json({ items, ...(next_cursor && { next_cursor }) }, 200);
       },
     )

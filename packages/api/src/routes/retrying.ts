@@ -1,7 +1,7 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { Cache } from "@todoke/operations/base/cache";
 import * as c from "@todoke/operations/contract";
-import { searchTerms } from "@todoke/operations/lookup/search-terms";
+import { toSearchTerms } from "@todoke/operations/lookup/search-terms";
 import { listRetrying } from "@todoke/operations/retrying/list";
 import { retriesOfEvent } from "@todoke/operations/retrying/of-event";
 import type { ApiContext } from "../context.ts";
@@ -16,7 +16,7 @@ export const retryingRoutes = (context: ApiContext, cache: Cache) =>
       }),
       async (http) => {
         const { text, ...filter } = http.req.valid("query");
-        const terms = text === undefined ? undefined : searchTerms(text);
+        const terms = text === undefined ? undefined : toSearchTerms(text);
         return http.json(
           await listRetrying({ ...filter, terms }, http.var.caller, cache, context),
           200,

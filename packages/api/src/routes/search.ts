@@ -1,8 +1,8 @@
 import { OpenAPIHono } from "@hono/zod-openapi";
 import * as c from "@todoke/operations/contract";
 import { searchDeadLetters } from "@todoke/operations/dead-letters/search";
-import { lookUp, searchEvents } from "@todoke/operations/lookup/search";
-import { searchTerms } from "@todoke/operations/lookup/search-terms";
+import { lookUpEvents, searchEvents } from "@todoke/operations/lookup/search";
+import { toSearchTerms } from "@todoke/operations/lookup/search-terms";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
@@ -16,7 +16,7 @@ export const searchRoutes = (context: ApiContext) =>
         query: c.SearchQuery,
       }),
       async (http) =>
-        http.json(await lookUp(http.req.valid("query").text, http.var.caller, context), 200),
+        http.json(await lookUpEvents(http.req.valid("query").text, http.var.caller, context), 200),
     )
     .openapi(
       route("get", "/search/events", "viewer", "Search inside events", c.EventHits, step),
@@ -34,7 +34,7 @@ export const searchRoutes = (context: ApiContext) =>
       ),
       async (http) => {
         const { text, cursor } = http.req.valid("query");
-        const query = { terms: searchTerms(text), cursor };
+        const query = { terms: toSearchTerms(text), cursor };
         return http.json(await searchDeadLetters(query, http.var.caller, context), 200);
       },
     );

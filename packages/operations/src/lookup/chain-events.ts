@@ -33,16 +33,16 @@ export interface FoundEvent extends Reference, Pick<c.ChainEvent, "state" | "at"
 const hasType = ({ event_type }: Reference, type: string | undefined): boolean =>
   event_type === undefined || type === undefined || event_type === type;
 
-export async function findEvent(
+export async function findChainEvent(
   reference: Reference,
   context: OperationsContext,
 ): Promise<FoundEvent> {
-  const [found] = await findEvents([reference], context);
+  const [found] = await findChainEvents([reference], context);
   return found?.event ?? { ...reference, state: "unknown" };
 }
 
 /** @returns each reference with its event, in the order given */
-export async function findEvents<Ref extends Reference>(
+export async function findChainEvents<Ref extends Reference>(
   references: readonly Ref[],
   context: OperationsContext,
 ): Promise<{ readonly reference: Ref; readonly event: FoundEvent }[]> {
@@ -118,7 +118,7 @@ async function findUnrecorded(
 }
 
 /** @returns the text that names the event's cause, if it has one */
-export async function readCauseOf(
+export async function readEventCause(
   { caused_by, deadLetter }: FoundEvent,
   context: OperationsContext,
 ): Promise<string | undefined> {

@@ -12,10 +12,10 @@ import { requireDeadLetter } from "../dead-letters/view.ts";
 import { listOwnSubscriptions } from "../retrying/readers.ts";
 import {
   type FoundEvent,
-  findEvent,
-  findEvents,
+  findChainEvent,
+  findChainEvents,
   type Reference,
-  readCauseOf,
+  readEventCause,
 } from "./chain-events.ts";
 
 /**
@@ -104,11 +104,11 @@ function isSame(reference: Reference, other: Reference | undefined): boolean {
 type Path = readonly [FoundEvent, ...FoundEvent[]];
 
 async function readPath(start: Reference, context: OperationsContext): Promise<Path> {
-  let path: Path = [await findEvent(start, context)];
+  let path: Path = [await findChainEvent(start, context)];
   while (path.length <= MAX_CAUSES) {
-    const cause = readCausedBy(await readCauseOf(path[0], context));
+    const cause = readCausedBy(await readEventCause(path[0], context));
     if (cause === undefined || path.some((event) => isSame(event, cause))) break;
-    path = [await findEvent(cause, context), ...path];
+    path = [await findChainEvent(cause, context), ...path];
   }
   return path;
 }
@@ -155,7 +155,7 @@ async function addFollowUps(
       node.unfinished = nodeHandlings.flatMap(({ subscriber, item }) =>
         item.done_at ? [] : (subscriber ?? []),
       );
-      const events = await findEvents(chosen, context);
+      const events = await findChainEvents(chosen, context);
       node.followUps = events.map(({ reference, event }) => toNode(event, reference));
     });
     await Promise.all(adding);

@@ -11,7 +11,7 @@ import { listSubscriptions, type Subscription } from "../base/subscriptions.ts";
 import type { Caller } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
 import { readDeadLettersOfEvent } from "../dead-letters/search.ts";
-import { type PublishedEvent, whyNotSeen } from "./not-seen.ts";
+import { findNotSeenReason, type PublishedEvent } from "./not-seen.ts";
 import { hasHandled, isUndelivered } from "./undelivered.ts";
 
 /**
@@ -53,7 +53,11 @@ export async function readDeliveries(
     // it got the event.
     if (evidence.state !== "not_seen" || evidence.reason || event === undefined)
       return { subscriber, ...evidence };
-    return { subscriber, ...evidence, reason: await whyNotSeen(event, subscription, context) };
+    return {
+      subscriber,
+      ...evidence,
+      reason: await findNotSeenReason(event, subscription, context),
+    };
   });
   // A subscriber that was removed or renamed meanwhile has still not got the notification.
   const ofRemovedSubscribers = missed.filter(

@@ -35,7 +35,7 @@ export async function viewEvent(
     findActionsOnEvent(eventId, context),
     readDeadLettersOfEvent(eventId, caller, context),
   ]);
-  const common = { event_id: eventId, dead_letters, log_url: logUrl(context, eventId) };
+  const common = { event_id: eventId, dead_letters, log_url: buildLogUrl(context, eventId) };
   // Only on request: existing scripts expect 404 for an expired event, not a response without
   // `event`.
   const [receipt] = item || include !== "receipt" ? [] : await readReceipts([eventId], context);
@@ -106,10 +106,13 @@ export async function viewBusinessRow(
   return readBusinessRow(written, context);
 }
 
-const toRowName = (row: WrittenRow): c.BusinessRow => ({ table: row.table, key: keyText(row) });
+const toRowName = (row: WrittenRow): c.BusinessRow => ({
+  table: row.table,
+  key: formatBusinessKey(row),
+});
 
 /** A key as the page shows it, and as search finds it. */
-export function keyText({ key }: WrittenRow): string {
+export function formatBusinessKey({ key }: WrittenRow): string {
   // DynamoDB returns the attributes of a key in any order.
   const names = Object.keys(key).toSorted();
   return names.map((name) => String(key[name])).join(" / ");
@@ -148,7 +151,7 @@ function formatItem(item: Item): string {
  *
  * @see https://docs.aws.amazon.com/AmazonCloudWatch/latest/logs/FilterAndPatternSyntax.html
  */
-export function logUrl(context: HealthContext, eventId?: string): string | undefined {
+export function buildLogUrl(context: HealthContext, eventId?: string): string | undefined {
   if (context.settings.logs === undefined) return undefined;
   const { region, group } = context.settings.logs;
   // The console encodes its fragment twice, with `$` for `%`.

@@ -17,7 +17,7 @@ export interface PublishedEvent {
 }
 
 /** @returns undefined if no reason is known, as for a notification that is still in the queue */
-export async function whyNotSeen(
+export async function findNotSeenReason(
   event: PublishedEvent,
   subscription: Subscription,
   context: OperationsContext,

@@ -11,7 +11,7 @@ import type * as c from "../contract.ts";
 import { rowsOf } from "../retrying/of-event.ts";
 import { listOwnSubscriptions } from "../retrying/readers.ts";
 import { FIRST_ROWS, type RetryRow, readFirstRetries } from "../retrying/rows.ts";
-import { handledLater } from "./undelivered.ts";
+import { findHandledLater } from "./undelivered.ts";
 
 type SubscriberRetry = RetryRow & { readonly subscriber: string };
 
@@ -19,7 +19,7 @@ type SubscriberRetry = RetryRow & { readonly subscriber: string };
  * Adds `retried_by`, the names of those subscribers. If nothing is retried, this takes one call to AWS,
  * and four more for each subscriber.
  */
-export async function withRetries(
+export async function addRetriedBy(
   events: readonly c.Event[],
   context: OperationsContext,
 ): Promise<c.Event[]> {
@@ -30,7 +30,7 @@ export async function withRetries(
     typeById.has(event_id) && typeById.get(event_id) === event_type;
   const failures = (await readRetries(events, context)).filter(isInList).filter(isFailure);
   // SNS can deliver two copies. If one has succeeded, the row of the other stays until its next attempt.
-  const handled = await handledLater(failures, context).catch((): SubscriberRetry[] => []);
+  const handled = await findHandledLater(failures, context).catch((): SubscriberRetry[] => []);
   const retriesByEvent = Map.groupBy(
     failures.filter((row) => !handled.includes(row)),
     ({ event_id }) => event_id,

@@ -19,7 +19,7 @@ const LABELLED = [
  * What to look for: the text as typed, which may be an id, then its form without full-width
  * characters, then its value without a label.
  */
-export function searchTerms(text: string): string[] {
+export function toSearchTerms(text: string): string[] {
   const plain = text.normalize("NFKC");
   const value = LABELLED.map((pattern) => pattern.exec(plain)?.[1]?.trim()).find(Boolean);
   return [...new Set([text, plain, value ?? text])].filter(

@@ -26,9 +26,9 @@ import {
 import { toEvent } from "../events/view.ts";
 import { findRetrying } from "../retrying/list.ts";
 import { retriesOfEvent } from "../retrying/of-event.ts";
-import { keyText } from "./event-detail.ts";
-import { withRetries } from "./retried.ts";
-import { searchTerms } from "./search-terms.ts";
+import { formatBusinessKey } from "./event-detail.ts";
+import { addRetriedBy } from "./retried.ts";
+import { toSearchTerms } from "./search-terms.ts";
 import { withUndelivered } from "./undelivered.ts";
 
 // Search has no index of its own, which every event would pay for. `lookUpEvents` answers at once
@@ -38,12 +38,12 @@ import { withUndelivered } from "./undelivered.ts";
 const MAX_LOOKUP_HITS = 50;
 
 /** Finds events by id, by the beginning of an id, or by the key of a business row. */
-export async function lookUp(
+export async function lookUpEvents(
   text: string,
   caller: Caller,
   context: OperationsContext,
 ): Promise<c.Found> {
-  const terms = searchTerms(text);
+  const terms = toSearchTerms(text);
   const isOperator = hasRole(caller, "operator");
   const [byPrefix, writers, deadLetters, retrying, byText, queue] = await Promise.all([
     queryIdsByPrefix(terms, context),
@@ -84,7 +84,7 @@ export async function lookUp(
 const loadEventMarks = async (
   events: readonly c.Event[],
   context: OperationsContext,
-): Promise<c.Event[]> => withRetries(await withUndelivered(events, context), context);
+): Promise<c.Event[]> => addRetriedBy(await withUndelivered(events, context), context);
 
 async function readReceipts(ids: readonly string[], context: OperationsContext) {
   const options = createReadOptions(() => limits.callTimeoutMilliseconds);
@@ -175,7 +175,7 @@ export async function searchEvents(
   caller: Caller,
   context: OperationsContext,
 ): Promise<c.EventHits> {
-  const terms = searchTerms(text).map(foldText);
+  const terms = toSearchTerms(text).map(foldText);
   const now = context.clock();
   const progress = decodeShardProgress(cursor);
   const hits: string[] = [];
@@ -225,7 +225,7 @@ export async function searchEvents(
 
 function buildSearchText(id: string, row: InboxRow | undefined): string {
   const { subject = "", body = "", attributes = {} } = row?.notification ?? {};
-  const keys = row?.wrote.map(keyText) ?? [];
+  const keys = row?.wrote.map(formatBusinessKey) ?? [];
   // A trace id is random digits, so some traces would contain any order number by chance. The depth
   // is no content either.
   const { traceparent: _, tracestate: __, [DEPTH_ATTRIBUTE]: ___, ...appAttributes } = attributes;

@@ -56,7 +56,7 @@ export async function withUndelivered(
     return !event_id_guessed && types.has(event_id) && isUndelivered(row, types.get(event_id));
   });
   // Without the receipts, the notification is still undelivered as far as is known.
-  const handled = await handledLater(rows, context).catch((): DeadLetterRow[] => []);
+  const handled = await findHandledLater(rows, context).catch((): DeadLetterRow[] => []);
   const missed = Map.groupBy(
     rows.filter((row) => !handled.includes(row)),
     ({ event_id }) => event_id,
@@ -87,7 +87,7 @@ async function readUndelivered(events: readonly c.Event[], context: Context) {
  * The rows whose subscriber has a receipt by now. Their status does not show that: the sweeper
  * closes only open rows, and only later.
  */
-export async function handledLater<
+export async function findHandledLater<
   Row extends Pick<DeadLetterRow, "subscriber" | "event_id" | "event_type">,
 >(rows: readonly Row[], context: OperationsContext): Promise<Row[]> {
   if (rows.length === 0) return [];

@@ -17,7 +17,7 @@ import {
   readUrgentGroups,
 } from "../../dead-letters/groups.ts";
 import { countUnreadMessages, NONE_QUEUED } from "../../dead-letters/unread.ts";
-import { logUrl } from "../../lookup/event-detail.ts";
+import { buildLogUrl } from "../../lookup/event-detail.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import { trackIgnored } from "../../stats/ignored-types.ts";
 import { readConsumerAfter } from "../consumer.ts";
@@ -100,7 +100,7 @@ export async function readFirstRound(
     deployedAt: deploys?.[0]?.at,
     ignored,
     ignoredTypes: trackIgnored(ignored.saved, ignored.minutes).types,
-    logUrl: logUrl(context),
+    logUrl: buildLogUrl(context),
     sweeper,
     deadLetters: openRows.deadLetters,
     queuedDeadLetters,
