@@ -9,7 +9,7 @@ import { localTableNames } from "@todoke/core/dynamodb/tables";
 import type { Facts } from "@todoke/operations/health/facts";
 import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
-import { findMissed } from "@todoke/operations/missed/check";
+import { findMissedNotifications } from "@todoke/operations/missed/check";
 import type { Run } from "@todoke/operations/missed/report";
 import { factsAt, queueAt, runAt } from "@todoke/testing/facts";
 import { sentRow, undelivered } from "@todoke/testing/fill";
@@ -136,7 +136,7 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
     };
     const { overview, memory: next } = judgeOverview(facts, memory);
     memory = next;
-    await findMissed({ overview, facts }, createRun(fault)).catch((error) => {
+    await findMissedNotifications({ overview, facts }, createRun(fault)).catch((error) => {
       if (!fault || !String(error).includes(fault)) throw error;
     });
     if (!fault) for (const oracle of oracles.values()) oracle.noteSweep(now);

@@ -14,7 +14,7 @@ import { createMemoryStore } from "@todoke/operations/health/memory";
 import type { Sources } from "@todoke/operations/health/read/sources";
 import { readTopic } from "@todoke/operations/health/read/subscribers";
 import { judgeOverview } from "@todoke/operations/health/rules/judge";
-import { findMissed, type Reading } from "@todoke/operations/missed/check";
+import { findMissedNotifications, type Reading } from "@todoke/operations/missed/check";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
@@ -54,7 +54,12 @@ async function sweepAfter(
 ) {
   world.time.ahead += minutes * MINUTE;
   const startedAt = world.clock();
-  await findMissed(await read(), { ...world.context, ...world.sweeper, startedAt, timeLeft });
+  await findMissedNotifications(await read(), {
+    ...world.context,
+    ...world.sweeper,
+    startedAt,
+    timeLeft,
+  });
 }
 
 /** A miss needs two looks at the queue. */

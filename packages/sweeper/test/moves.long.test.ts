@@ -4,7 +4,7 @@ import { ChangeMessageVisibilityCommand } from "@aws-sdk/client-sqs";
 import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
 import type { Overview } from "@todoke/operations/contract";
-import { findMissed } from "@todoke/operations/missed/check";
+import { findMissedNotifications } from "@todoke/operations/missed/check";
 import { createAlerter } from "@todoke/sweeper/alerts/alerter";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
@@ -139,7 +139,7 @@ async function startMissed() {
       const { overview, facts } = await readOverview();
       // As under traffic. This consumer writes no counters, and an idle check reads only twice an hour.
       const pipeline = { ...overview.pipeline, last_event_at: isoTime(world.clock()) };
-      await findMissed({ overview: { ...overview, pipeline }, facts }, run);
+      await findMissedNotifications({ overview: { ...overview, pipeline }, facts }, run);
     }
   }
   async function lose(): Promise<void> {

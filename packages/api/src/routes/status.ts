@@ -12,7 +12,7 @@ import { readMetrics } from "@todoke/operations/health/metrics";
 import { readOverview, readSubscribers } from "@todoke/operations/health/overview";
 import { createProber } from "@todoke/operations/health/read/prober";
 import type { Sources } from "@todoke/operations/health/read/sources";
-import { statusOf } from "@todoke/operations/missed/status";
+import { computeMissedCheckStatus } from "@todoke/operations/missed/status";
 import { readRecentRetries } from "@todoke/operations/retrying/recent";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
@@ -60,7 +60,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
         ]);
         const items = subscribers.map(({ shown, facts }) => ({
           ...shown,
-          check: statusOf(facts, queues, checks, context.clock()),
+          check: computeMissedCheckStatus(facts, queues, checks, context.clock()),
         }));
         return http.json({ items, total: items.length }, 200);
       },

@@ -6,7 +6,7 @@ import { saveMissedCheck } from "@todoke/core/ops/missed-checks";
 import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { toOpsTable } from "@todoke/core/ops/table";
 import { NAME_TAG } from "@todoke/operations/base/subscriptions";
-import { newCheck } from "@todoke/operations/missed/rule";
+import { createMissedCheck } from "@todoke/operations/missed/rule";
 import { type LocalNames, subscriberQueueName } from "../base/names.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import { toInboxLinkName } from "../lambda/environment.ts";
@@ -32,6 +32,6 @@ export async function restartMissedChecks(
     const otherQueue = { name: subscriberQueueName(name, !queue.name.endsWith(".fifo")) };
     if (wasRunning && messaging.oldestIn(otherQueue) === undefined) continue;
     const { Tags } = await clients.sqs.send(new ListQueueTagsCommand({ QueueUrl: queue.url }));
-    await saveMissedCheck(Tags?.[NAME_TAG] ?? name, newCheck(inbox, clock()), table);
+    await saveMissedCheck(Tags?.[NAME_TAG] ?? name, createMissedCheck(inbox, clock()), table);
   }
 }

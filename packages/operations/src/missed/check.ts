@@ -25,7 +25,7 @@ import { checkResent } from "./resent.ts";
 import * as rule from "./rule.ts";
 import {
   type CheckedSubscriber,
-  queueOf,
+  findSubscriberQueue,
   readAttempted,
   readFilterHold,
   toCheckedSubscriber,
@@ -61,7 +61,7 @@ interface Turn<Subscriber = CheckedSubscriber> {
  * @returns an error, if a check cannot go on without a permission
  * @throws the first error, after the other subscribers have had their turn
  */
-export async function findMissed(
+export async function findMissedNotifications(
   { overview, facts }: Reading,
   run: Run,
 ): Promise<string | undefined> {
@@ -94,12 +94,12 @@ export async function findMissed(
     const { name, inbox } = subscription;
     if (inbox === undefined || !topic.inboxes.includes(inbox)) continue;
     const before =
-      saved.get(missedCheckId(name, inbox)) ?? rule.newCheck(inbox, now, lastSweepAt ?? 0);
+      saved.get(missedCheckId(name, inbox)) ?? rule.createMissedCheck(inbox, now, lastSweepAt ?? 0);
     const subscriber = toCheckedSubscriber(subscription, queues);
     const { progress } = overview.subscribers?.find((listed) => listed.name === name) ?? {};
     if (typeof subscriber === "string") {
       // A subscriber that has only failed so far is later checked from here.
-      const queue = queueOf(subscription, queues);
+      const queue = findSubscriberQueue(subscription, queues);
       const check = queue ? rule.lookAtQueue(before, queue, progress, now) : before;
       reopenedOnlyTurns.push({ subscriber: { name }, check });
       continue;
@@ -117,7 +117,7 @@ export async function findMissed(
   });
   const lastEventAt = Date.parse(overview.pipeline.last_event_at ?? "");
   const isDue = ({ check, error }: Turn) =>
-    error === undefined && !isHeldByFilter(check) && rule.isDue(check, lastEventAt, now);
+    error === undefined && !isHeldByFilter(check) && rule.isCheckDue(check, lastEventAt, now);
   await checkEvents(turns.filter(isDue), run);
   await Promise.all(allTurns.map(({ subscriber, check }) => save(subscriber.name, check)));
   for (const { error } of allTurns) if (error !== undefined) throw error;
@@ -165,7 +165,8 @@ async function recheckFilter(
   const isDue = now - (check.filter_read_at ?? 0) >= FILTER_REREAD_MILLISECONDS;
   if (!isHeldByFilter(check) || !isDue) return check;
   const hold = await readFilterHold(subscriber, run);
-  if (hold === undefined && check.hold === "own_filter") return rule.afterOwnFilter(check, now);
+  if (hold === undefined && check.hold === "own_filter")
+    return rule.noteOwnFilterRemoved(check, now);
   return { ...check, hold, filter_read_at: now };
 }
 
@@ -174,7 +175,7 @@ async function recheckFilter(
  * goes last.
  */
 async function checkEvents(turns: readonly Turn[], run: Run): Promise<void> {
-  const to = run.startedAt - rule.SETTLE;
+  const to = run.startedAt - rule.MISSED_AFTER_MILLISECONDS;
   let openTurns = turns;
   while (openTurns.length > 0 && hasTime(run)) {
     const from = Math.max(...openTurns.map(({ check }) => check.checked_to));

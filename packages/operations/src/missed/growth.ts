@@ -8,14 +8,14 @@ import { missedCheckId, readMissedChecks } from "@todoke/core/ops/missed-checks"
 import type { OperationsContext } from "../base/context.ts";
 import type { MessagingFacts } from "../retrying/queue-facts.ts";
 import { readReopened } from "./reopened.ts";
-import { hasPassed } from "./rule.ts";
+import { hasCheckPassed } from "./rule.ts";
 import { toCheckedSubscriber } from "./subscriber.ts";
 
 /**
  * @param from when the group's first row was found, if that is known
  * @returns the group's newest resolved row and its newest discarded row, as far as they exist
  */
-export async function readLastClosed(
+export async function readLastClosedRows(
   group: string,
   from: string | undefined,
   context: OperationsContext,
@@ -32,7 +32,7 @@ export async function readLastClosed(
  *
  * @param rows of one subscriber
  */
-export async function canFindMore(
+export async function canFindMoreMissed(
   rows: readonly DeadLetterRow[],
   { topic, queues }: MessagingFacts,
   context: OperationsContext,
@@ -47,5 +47,5 @@ export async function canFindMore(
   const subscriber = toCheckedSubscriber(subscription, queues);
   if (typeof subscriber === "string") return false;
   const check = checks.get(missedCheckId(subscriber.name, subscriber.inbox));
-  return check !== undefined && check.hold !== "own_filter" && !hasPassed(check, closedAt);
+  return check !== undefined && check.hold !== "own_filter" && !hasCheckPassed(check, closedAt);
 }

@@ -15,9 +15,9 @@ import {
 import type { OpsTable } from "@todoke/core/ops/table";
 import { toInboxClient } from "../base/items.ts";
 import { isImported } from "../dead-letters/unread.ts";
-import { countOpen, hasTime, type Run, storeMissed } from "./report.ts";
-import { isRowOfRerun, waitOf } from "./rule.ts";
-import { ATTEMPTED_COLUMNS, readRowsOf, toAttempted } from "./subscriber.ts";
+import { countOpenMissed, hasTime, type Run, storeMissed } from "./report.ts";
+import { findWaitReason, isRowOfRerun } from "./rule.ts";
+import { ATTEMPTED_COLUMNS, queryUndeliveredRows, toAttempted } from "./subscriber.ts";
 
 const BATCHES_PER_PAGE = 25;
 
@@ -48,7 +48,7 @@ export async function checkReopened(
   for (let page = oldest; page[0] !== undefined; ) {
     // One at a time, so that the rows keep the order of a FIFO group.
     for (const batch of page) {
-      if (!hasTime(run) || waitOf(check, { sentAt: batch.at })) return;
+      if (!hasTime(run) || findWaitReason(check, { sentAt: batch.at })) return;
       if (!(await reportBatch(batch, check, run))) return;
       await deleteReopened(batch, run);
     }
@@ -69,9 +69,9 @@ async function reportBatch(batch: ReopenedBatch, { inbox }: Check, run: Run): Pr
   });
   if (unhandled.length === 0) return true;
   if (!(await isImported("undelivered", run.startedAt, run))) return false;
-  if ((await countOpen(subscriber, run)) >= limits.maxOpenMissed) return false;
+  if ((await countOpenMissed(subscriber, run)) >= limits.maxOpenMissed) return false;
   const missed = unhandled.map(async (event) => {
-    const rows = await readRowsOf(event, subscriber, run);
+    const rows = await queryUndeliveredRows(event, subscriber, run);
     return rows.some((row) => isRowOfRerun(row, batch.at)) ? [] : event;
   });
   await storeMissed((await Promise.all(missed)).flat(), subscriber, run);

@@ -12,8 +12,13 @@ import type { OperationsContext } from "../base/context.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { ENVELOPE_COLUMNS, toEnvelope } from "../events/envelope.ts";
 import { readRows } from "../events/events.ts";
-import { type Guess, type Unhandled, waitOf, wasHandled } from "./rule.ts";
-import { type CheckedSubscriber, readAttempted, readFilterHold, readRowsOf } from "./subscriber.ts";
+import { findWaitReason, type Guess, type Unhandled, wasHandled } from "./rule.ts";
+import {
+  type CheckedSubscriber,
+  queryUndeliveredRows,
+  readAttempted,
+  readFilterHold,
+} from "./subscriber.ts";
 
 /** One invocation of the sweeper function. */
 export interface Run extends OperationsContext {
@@ -48,20 +53,20 @@ export async function reportMissed(
     const stop = (hold: Check["hold"], at = events[0]) => at && { checked_to: at.recordedAt, hold };
     if (!hasTime(run)) return stop("behind");
     const unaccounted = await findUnaccounted(events, subscriber, run);
-    const waiting = unaccounted.find((event) => waitOf(check, event));
+    const waiting = unaccounted.find((event) => findWaitReason(check, event));
     const missed = waiting ? unaccounted.slice(0, unaccounted.indexOf(waiting)) : unaccounted;
     if (missed.length > 0) {
       if (room === undefined) {
         const hold = await readFilterHold(subscriber, run);
         if (hold) return stop(hold);
         if (!(await isImported("undelivered", run.startedAt, run))) return stop("queue");
-        room = Math.max(0, limits.maxOpenMissed - (await countOpen(subscriber, run)));
+        room = Math.max(0, limits.maxOpenMissed - (await countOpenMissed(subscriber, run)));
       }
       await storeMissed(missed.slice(0, room), subscriber, run);
       if (missed.length > room) return stop("too_many", missed[room]);
       room -= missed.length;
     }
-    if (waiting) return stop(waitOf(check, waiting), waiting);
+    if (waiting) return stop(findWaitReason(check, waiting), waiting);
   }
   return undefined;
 }
@@ -77,7 +82,7 @@ async function findUnaccounted(
 ): Promise<Unhandled[]> {
   const [attempted, ...rows] = await Promise.all([
     readAttempted(events, subscriber, run),
-    ...events.map((event) => readRowsOf(event, subscriber, run)),
+    ...events.map((event) => queryUndeliveredRows(event, subscriber, run)),
   ]);
   return events.filter(
     (event, index) => !wasHandled(attempted.get(event)) && rows[index]?.length === 0,
@@ -86,7 +91,7 @@ async function findUnaccounted(
 
 type Named = Pick<CheckedSubscriber, "name">;
 
-export const countOpen = ({ name: subscriber }: Named, run: Run): Promise<number> =>
+export const countOpenMissed = ({ name: subscriber }: Named, run: Run): Promise<number> =>
   countMatches({ kind: "undelivered", status: "open", reason: "missed", subscriber }, run);
 
 interface Missed extends EventName {

@@ -10,8 +10,8 @@ import type { MissedCheck as Check } from "@todoke/core/ops/missed-checks";
 import { wasSentAgain } from "../dead-letters/receipts.ts";
 import { isImported } from "../dead-letters/unread.ts";
 import { hasTime, type Run, STEP } from "./report.ts";
-import { isMissedAgain, waitOf } from "./rule.ts";
-import { type CheckedSubscriber, readAttempted, readRowsOf } from "./subscriber.ts";
+import { findWaitReason, isMissedAgain } from "./rule.ts";
+import { type CheckedSubscriber, queryUndeliveredRows, readAttempted } from "./subscriber.ts";
 
 const ROWS_PER_PAGE = 100;
 /** A job notes its time before it sends, and closes the rows in the same invocation. */
@@ -33,7 +33,10 @@ export async function checkResent(
   // A round keeps its `to`, so that a steady flow of resends cannot postpone the check forever.
   let { to, cursor } = check.resend ?? { to: latest };
   if (to <= check.resent_to) return check;
-  if (waitOf(check, { sentAt: to }) || !(await isImported("undelivered", run.startedAt, run)))
+  if (
+    findWaitReason(check, { sentAt: to }) ||
+    !(await isImported("undelivered", run.startedAt, run))
+  )
     return { ...check, resend: { to, cursor } };
 
   const isInRound = (row: DeadLetterRow) => {
@@ -65,7 +68,8 @@ async function reopenMissed(
   const attempted = await readAttempted(events, subscriber, run);
   const missed = events.map(async (event) => {
     const item = attempted.get(event);
-    const eventRows = item?.doneAt === undefined ? await readRowsOf(event, subscriber, run) : [];
+    const eventRows =
+      item?.doneAt === undefined ? await queryUndeliveredRows(event, subscriber, run) : [];
     return isMissedAgain(check, event.row, item, eventRows) ? event.row : [];
   });
   await reopenRows((await Promise.all(missed)).flat(), MISSED_AGAIN, run.timeLeft, run);

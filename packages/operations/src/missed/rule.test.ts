@@ -1,7 +1,7 @@
 import type { MissedCheck } from "@todoke/core/ops/missed-checks";
 import { queueAt } from "@todoke/testing/facts";
 import { expect, test } from "vitest";
-import { judgeEvents, lookAtQueue, newCheck, trackHandlers } from "./rule.ts";
+import { createMissedCheck, judgeEvents, lookAtQueue, trackHandlers } from "./rule.ts";
 
 const MINUTE = 60_000;
 const DAY = 24 * 60;
@@ -11,7 +11,7 @@ type Story = Record<number, readonly string[] | "handled" | "claimed" | "skipped
 
 /** @returns the minute and the guess of each unhandled refund */
 function play(story: Story, hasFilter = false) {
-  let check = newCheck("Inbox", 0);
+  let check = createMissedCheck("Inbox", 0);
   const events = [];
   const attempted = new Map();
   const found = new Map();
@@ -71,7 +71,7 @@ test.each([
 ])("after a new filter and %s, a late report goes back to the right minute", (_, batch, back) => {
   const sweep = (check: MissedCheck, handlers: string[], reported: number, now: number) =>
     trackHandlers(check, { handlers, reportedAt: reported * MINUTE, types: ON }, now * MINUTE);
-  const listed = sweep(sweep(newCheck("Inbox", 0), OFF, 50, 100), OFF, batch, 120);
+  const listed = sweep(sweep(createMissedCheck("Inbox", 0), OFF, 50, 100), OFF, batch, 120);
   const event = { eventId: "R", eventType: "refund", recordedAt: 105 * MINUTE, sentAt: 0 };
   const passed = {
     ...judgeEvents(listed, [event], new Map()).check,
@@ -85,7 +85,7 @@ test("a filter that is removed can still drop an old type for 15 minutes", () =>
   const events = [1, 214, 215].map((minute) => {
     return { eventId: `${minute}`, eventType: "refund", recordedAt: minute * MINUTE, sentAt: 0 };
   });
-  const filtered = trackHandlers(newCheck("Inbox", 0), { ...all, types: ["order"] }, 0);
+  const filtered = trackHandlers(createMissedCheck("Inbox", 0), { ...all, types: ["order"] }, 0);
   const passed = judgeEvents(filtered, events.slice(0, 1), new Map()).check;
   const check = trackHandlers(passed, all, 200 * MINUTE);
   expect(judgeEvents(check, events, new Map()).unhandled).toMatchObject([{ eventId: "215" }]);
@@ -97,5 +97,7 @@ test.each([
   [false, "flowing", undefined],
 ] as const)("the age of a queue with waiting messages counts: FIFO %s, %s", (isFifo, state, to) => {
   const queue = queueAt(40 * MINUTE, { waiting: 5, noneBefore: 30 * MINUTE }, { isFifo });
-  expect(lookAtQueue(newCheck("Inbox", 0), queue, { state }, 40 * MINUTE).look?.to).toBe(to);
+  expect(lookAtQueue(createMissedCheck("Inbox", 0), queue, { state }, 40 * MINUTE).look?.to).toBe(
+    to,
+  );
 });

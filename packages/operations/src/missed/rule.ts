@@ -20,7 +20,7 @@ import { findReplayObstacle } from "../jobs/replay-selection.ts";
 import type { QueueFacts } from "../retrying/queue-facts.ts";
 
 const MINUTE = 60_000;
-export const SETTLE = limits.missedAfterSeconds * 1_000;
+export const MISSED_AFTER_MILLISECONDS = limits.missedAfterSeconds * 1_000;
 const LATE_HANDLER_MILLISECONDS = limits.lateHandlerSeconds * 1_000;
 const RETURNING_HANDLER_MILLISECONDS = daysToSeconds(limits.returningHandlerDays) * 1_000;
 /** After a deploy, Lambda can run the old code for this long. */
@@ -30,10 +30,10 @@ const OLD_FILTER_MILLISECONDS = 15 * MINUTE;
 /** The time between two looks at a queue. SQS's counts can be a minute late. */
 const SECOND_LOOK_MILLISECONDS = 90_000;
 /** Without new events, the inbox is still read this often. A crash can lose the counters that show them. */
-export const IDLE_READ = 30 * MINUTE;
+export const IDLE_READ_MILLISECONDS = 30 * MINUTE;
 
 /** @param lastSweepAt the check begins there, because a new subscriber may have got notifications since then */
-export const newCheck = (inbox: string, now: number, lastSweepAt = now): Check => ({
+export const createMissedCheck = (inbox: string, now: number, lastSweepAt = now): Check => ({
   inbox,
   started_at: now,
   checked_to: Math.max(lastSweepAt, now - RETURNING_HANDLER_MILLISECONDS),
@@ -42,14 +42,14 @@ export const newCheck = (inbox: string, now: number, lastSweepAt = now): Check =
 });
 
 /** Whether this run must read events. */
-export function isDue({ checked_to, hold }: Check, lastEventAt: number, now: number): boolean {
-  const uncheckedMilliseconds = now - SETTLE - checked_to;
+export function isCheckDue({ checked_to, hold }: Check, lastEventAt: number, now: number): boolean {
+  const uncheckedMilliseconds = now - MISSED_AFTER_MILLISECONDS - checked_to;
   const mayHaveEvents = hold !== undefined || checked_to <= lastEventAt + MINUTE;
-  return uncheckedMilliseconds >= (mayHaveEvents ? 0 : IDLE_READ);
+  return uncheckedMilliseconds >= (mayHaveEvents ? 0 : IDLE_READ_MILLISECONDS);
 }
 
 /** Whether the check has passed every event that a fault could lose, if that was fixed by `fixedAt`. */
-export const hasPassed = ({ checked_to, has_filter }: Check, fixedAt: number): boolean =>
+export const hasCheckPassed = ({ checked_to, has_filter }: Check, fixedAt: number): boolean =>
   checked_to > fixedAt + (has_filter ? OLD_FILTER_MILLISECONDS : OLD_CODE_MILLISECONDS);
 
 // 1. Which events count
@@ -188,8 +188,9 @@ function withFilterTime(state: CheckedType, wanted: Wanted, now: number): Checke
 }
 
 /** The app has removed its own SNS filter. That filter may have been a mistake, so each handler counts as back. */
-export function afterOwnFilter(check: Check, now: number): Check {
-  if (now - check.checked_to > RETURNING_HANDLER_MILLISECONDS) return newCheck(check.inbox, now);
+export function noteOwnFilterRemoved(check: Check, now: number): Check {
+  if (now - check.checked_to > RETURNING_HANDLER_MILLISECONDS)
+    return createMissedCheck(check.inbox, now);
   const types = check.types.map((state) => (state.is_wanted ? { ...state, back_at: now } : state));
   return { ...check, hold: undefined, types };
 }
@@ -280,7 +281,7 @@ export function lookAtQueue(
 ): Check {
   const oldest = findOldestSentTime(queue, progress, now);
   if (oldest === undefined) return { ...check, look: undefined, clear_to: undefined };
-  const to = oldest - SETTLE;
+  const to = oldest - MISSED_AFTER_MILLISECONDS;
   const { look, clear_to = 0 } = check;
   // A look between the two can only move both times back.
   if (look && now < look.due_at) {
@@ -326,7 +327,7 @@ function findOldestSentTime(queue: QueueFacts, progress: c.Progress | undefined,
 }
 
 /** @returns why a notification without a receipt can still get one, or undefined if it cannot */
-export function waitOf({ clear_to = 0 }: Check, { sentAt }: Pick<CheckedEvent, "sentAt">) {
+export function findWaitReason({ clear_to = 0 }: Check, { sentAt }: Pick<CheckedEvent, "sentAt">) {
   if (sentAt === undefined) return "pending";
   return sentAt > clear_to ? "queue" : undefined;
 }
@@ -334,7 +335,7 @@ export function waitOf({ clear_to = 0 }: Check, { sentAt }: Pick<CheckedEvent, "
 // 4. What an operator already knows
 
 /** Whether this is the subscriber's undelivered row of the event. A closed row counts too: an operator has decided about it. */
-export const isRowOf = (
+export const isUndeliveredRow = (
   row: DeadLetterRow,
   subscriber: string,
   { eventType }: EventName,

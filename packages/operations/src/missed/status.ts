@@ -4,7 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { type MissedCheck as Check, missedCheckId } from "@todoke/core/ops/missed-checks";
 import type * as c from "../contract.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
-import { IDLE_READ, SETTLE } from "./rule.ts";
+import { IDLE_READ_MILLISECONDS, MISSED_AFTER_MILLISECONDS } from "./rule.ts";
 import { toCheckedSubscriber } from "./subscriber.ts";
 
 /** By the id of their row. */
@@ -14,10 +14,10 @@ type Checks = ReadonlyMap<string, Check>;
  * A check counts as behind after this time, because a task that does not run cannot store that
  * itself.
  */
-const BEHIND_MILLISECONDS = SETTLE + IDLE_READ + 5 * 60_000;
+const BEHIND_MILLISECONDS = MISSED_AFTER_MILLISECONDS + IDLE_READ_MILLISECONDS + 5 * 60_000;
 
 /** @param now epoch milliseconds */
-export function statusOf(
+export function computeMissedCheckStatus(
   subscription: SubscriptionFacts,
   queues: readonly QueueFacts[],
   checks: Checks,

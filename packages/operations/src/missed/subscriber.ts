@@ -12,7 +12,7 @@ import { isFilterDenial } from "../base/filters.ts";
 import { toInboxClient } from "../base/items.ts";
 import { listSubscriptions } from "../base/subscriptions.ts";
 import type { QueueFacts, SubscriptionFacts } from "../retrying/queue-facts.ts";
-import { type Attempted, isRowOf, type Wanted } from "./rule.ts";
+import { type Attempted, isUndeliveredRow, type Wanted } from "./rule.ts";
 
 export interface CheckedSubscriber extends Wanted {
   /** As given to `subscribe`. */
@@ -23,8 +23,10 @@ export interface CheckedSubscriber extends Wanted {
   readonly queue: QueueFacts;
 }
 
-export const queueOf = ({ queueArn }: SubscriptionFacts, queues: readonly QueueFacts[]) =>
-  queues.find((queue) => queueArn && queue.subscriber?.queueArn === queueArn);
+export const findSubscriberQueue = (
+  { queueArn }: SubscriptionFacts,
+  queues: readonly QueueFacts[],
+) => queues.find((queue) => queueArn && queue.subscriber?.queueArn === queueArn);
 
 /** @returns the subscriber, or why it cannot be checked */
 export function toCheckedSubscriber(
@@ -32,7 +34,7 @@ export function toCheckedSubscriber(
   queues: readonly QueueFacts[],
 ): CheckedSubscriber | "external" | "not_run" | "several_names" | "other_inbox" {
   const { name, inbox, types } = subscription;
-  const queue = queueOf(subscription, queues);
+  const queue = findSubscriberQueue(subscription, queues);
   if (queue === undefined || inbox === undefined) return "external";
   const { report = {} } = queue;
   const { handlers, handlers_at: reportedAt } = report;
@@ -88,13 +90,13 @@ export async function readAttempted(
 const ROWS_PER_EVENT = 500;
 
 /** The subscriber's undelivered notifications of one event, open or closed. */
-export async function readRowsOf(
+export async function queryUndeliveredRows(
   event: EventName,
   { name }: Pick<CheckedSubscriber, "name">,
   context: OperationsContext,
 ) {
   const rows = await queryByEvent(event.eventId, ROWS_PER_EVENT, context);
-  return rows.filter((row) => isRowOf(row, name, event));
+  return rows.filter((row) => isUndeliveredRow(row, name, event));
 }
 
 /**

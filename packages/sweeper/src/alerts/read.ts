@@ -9,7 +9,7 @@ import { Cause } from "@todoke/operations/contract/status";
 import { filterForRole } from "@todoke/operations/contract/visibility";
 import type { Facts } from "@todoke/operations/health/facts";
 import { describeFailingTasks, listFailingTasks } from "@todoke/operations/health/rules/sweeper";
-import { canFindMore, readLastClosed } from "@todoke/operations/missed/growth";
+import { canFindMoreMissed, readLastClosedRows } from "@todoke/operations/missed/growth";
 import pMap from "p-map";
 import {
   type ClosedGroup,
@@ -107,9 +107,9 @@ async function readMissedState(
   facts: Facts,
   context: OperationsContext,
 ): Promise<MissedState> {
-  const readClosed = () => readLastClosed(group.id, findEarliestPosition(group), context);
+  const readClosed = () => readLastClosedRows(group.id, findEarliestPosition(group), context);
   if (open === undefined)
-    return (await canFindMore(await readClosed(), facts, context)) ? "incomplete" : undefined;
+    return (await canFindMoreMissed(await readClosed(), facts, context)) ? "incomplete" : undefined;
   const isAfterAlert = (time = "") => Date.parse(time) > group.lastAt;
   if (!isAfterAlert(open.last_at)) return undefined;
   if (isAfterAlert(open.first_at)) return "refilled";

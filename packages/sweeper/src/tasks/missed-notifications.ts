@@ -1,6 +1,6 @@
 import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
-import { findMissed } from "@todoke/operations/missed/check";
+import { findMissedNotifications } from "@todoke/operations/missed/check";
 import type { Run } from "@todoke/operations/missed/report";
 import { NOT_RUN } from "../runner/run-tasks.ts";
 import type { OverviewReading } from "./overview.ts";
@@ -22,5 +22,5 @@ export async function findMissedAfterSweep(
   await Promise.race([sweepEnded, wait(waitMilliseconds, undefined, { ref: false })]);
   const reading = getReading();
   if (!reading?.facts.topic || run.timeLeft() <= LEAST_MILLISECONDS) return NOT_RUN;
-  return findMissed(reading, run);
+  return findMissedNotifications(reading, run);
 }

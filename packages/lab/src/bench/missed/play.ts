@@ -5,7 +5,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { readMissedChecks } from "@todoke/core/ops/missed-checks";
 import { toNameSet } from "@todoke/core/telemetry/subscriber-names";
-import { findMissed, type Reading } from "@todoke/operations/missed/check";
+import { findMissedNotifications, type Reading } from "@todoke/operations/missed/check";
 import type { Run } from "@todoke/operations/missed/report";
 import type { QueueFacts, SubscriptionFacts } from "@todoke/operations/retrying/queue-facts";
 import { NO_RETRIES } from "@todoke/operations/retrying/rows";
@@ -58,7 +58,7 @@ export async function play(traffic: Traffic): Promise<Figures[]> {
     const timeLeft = () => (limits.sweeperTimeoutSeconds - SWEEP_SECONDS) * 1_000 - elapsed();
     const run: Partial<Run> = { ...host, startedAt, timeLeft };
     // While nothing is missed, the check needs only DynamoDB.
-    await findMissed(buildHealthyReading(traffic, startedAt), run as Run);
+    await findMissedNotifications(buildHealthyReading(traffic, startedAt), run as Run);
     const [after, cpuAfter, milliseconds] = [used(), checkCpu(), elapsed()];
 
     const checkedTo = [...(await readMissedChecks(host)).values()].map((check) => check.checked_to);

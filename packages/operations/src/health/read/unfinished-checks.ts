@@ -4,7 +4,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { queryRows } from "@todoke/core/dead-letters/queries";
 import type { Cache } from "../../base/cache.ts";
 import type { HealthContext } from "../../base/context.ts";
-import { canFindMore } from "../../missed/growth.ts";
+import { canFindMoreMissed } from "../../missed/growth.ts";
 import type { FirstFacts } from "../facts.ts";
 
 /** Twice the time that an idle check needs. Without a recent Send again, the overview reads nothing here. */
@@ -27,7 +27,7 @@ export async function readUnfinishedChecks(
       from,
     } as const;
     const { rows } = await queryRows(filter, { limit: 1 }, context);
-    return (await canFindMore(rows, facts, context)) ? [subscriber] : [];
+    return (await canFindMoreMissed(rows, facts, context)) ? [subscriber] : [];
   }
   const names = (facts.topic?.subscriptions ?? []).map(({ name, undelivered }) => {
     const { resentAt = 0 } = facts.queues.find((queue) => queue.subscriber?.name === name) ?? {};
