@@ -3,7 +3,7 @@ import type { Cache } from "@todoke/operations/base/cache";
 import * as c from "@todoke/operations/contract";
 import { toSearchTerms } from "@todoke/operations/lookup/search-terms";
 import { listRetrying } from "@todoke/operations/retrying/list";
-import { retriesOfEvent } from "@todoke/operations/retrying/of-event";
+import { readRetriesOfEvent } from "@todoke/operations/retrying/of-event";
 import type { ApiContext } from "../context.ts";
 import type { Env } from "../middleware.ts";
 import { route } from "../route.ts";
@@ -34,6 +34,6 @@ export const retryingRoutes = (context: ApiContext, cache: Cache) =>
       ),
       async (http) => {
         const { event_id } = http.req.valid("param");
-        return http.json({ items: await retriesOfEvent(event_id, context) }, 200);
+        return http.json({ items: await readRetriesOfEvent(event_id, context) }, 200);
       },
     );

@@ -11,7 +11,7 @@ import type { OperationsContext } from "../base/context.ts";
 import { toInboxClient } from "../base/items.ts";
 import type * as c from "../contract.ts";
 import { computeEventState, readRows } from "../events/events.ts";
-import { consumerRetriesOf } from "../retrying/of-event.ts";
+import { readConsumerRetries } from "../retrying/of-event.ts";
 
 /** What a request, a cause or a follow-up says about an event. */
 export interface Reference {
@@ -92,7 +92,7 @@ async function findUnrecorded(
 ): Promise<FoundEvent> {
   const { event_id } = reference;
   const [retries, deadLettersWithId] = await Promise.all([
-    event_id === undefined ? [] : consumerRetriesOf(event_id, context),
+    event_id === undefined ? [] : readConsumerRetries(event_id, context),
     event_id === undefined ? [] : queryByEvent(event_id, 10, context),
   ]);
   const retry = retries.find(({ event_type }) => hasType(reference, event_type));

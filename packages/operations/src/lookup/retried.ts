@@ -8,7 +8,7 @@ import { isWait } from "@todoke/core/retrying/rows";
 import pMap from "p-map";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { rowsOf } from "../retrying/of-event.ts";
+import { pickCurrentRetries } from "../retrying/of-event.ts";
 import { listOwnSubscriptions } from "../retrying/readers.ts";
 import { FIRST_ROWS, type RetryRow, readFirstRetries } from "../retrying/rows.ts";
 import { findHandledLater } from "./undelivered.ts";
@@ -66,7 +66,7 @@ async function readRetries(
     { concurrency: limits.concurrency },
   );
   return firstPages.flatMap(({ subscriber, reader, rows: firstRows, isCapped }) => {
-    const rows = isCapped ? rowsOf(reader, itemsOfEvents.flat(), context) : firstRows;
+    const rows = isCapped ? pickCurrentRetries(reader, itemsOfEvents.flat(), context) : firstRows;
     return rows.map((row) => ({ ...row, subscriber }));
   });
 }

@@ -25,7 +25,7 @@ import {
 } from "../events/events.ts";
 import { toEvent } from "../events/view.ts";
 import { findRetrying } from "../retrying/list.ts";
-import { retriesOfEvent } from "../retrying/of-event.ts";
+import { readRetriesOfEvent } from "../retrying/of-event.ts";
 import { formatBusinessKey } from "./event-detail.ts";
 import { addRetriedBy } from "./retried.ts";
 import { toSearchTerms } from "./search-terms.ts";
@@ -51,7 +51,7 @@ export async function lookUpEvents(
     Promise.all(
       terms.map((id) => readDeadLettersOfEvent(id, caller, context, { bodies: id === text })),
     ),
-    Promise.all(terms.map((id) => retriesOfEvent(id, context))),
+    Promise.all(terms.map((id) => readRetriesOfEvent(id, context))),
     isOperator ? findRetrying(terms, caller, context) : undefined,
     // The hits are still useful while SQS is unavailable.
     countMessages(context.queues.events, context).catch(() => undefined),

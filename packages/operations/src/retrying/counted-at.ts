@@ -6,7 +6,7 @@ import type { Retries } from "./rows.ts";
  * snapshot, and this returns when the oldest such list was read. Undefined if all lists are short,
  * and so are current.
  */
-export const countedAt = (lists: readonly Retries[]): string | undefined =>
+export const findOldestReadTime = (lists: readonly Retries[]): string | undefined =>
   lists
     .filter(({ source }) => source !== "table")
     .map(({ readAt }) => isoTime(readAt))

@@ -10,8 +10,13 @@ import { ApiProblem } from "../base/problem.ts";
 import { countMessages } from "../base/queues.ts";
 import { type Caller, hasRole } from "../contract/caller.ts";
 import type * as c from "../contract.ts";
-import { countedAt } from "./counted-at.ts";
-import { consumerOf, listSubscribers, OPTIONAL_READ_MILLISECONDS, type Reader } from "./readers.ts";
+import { findOldestReadTime } from "./counted-at.ts";
+import {
+  createConsumerReader,
+  listSubscriberReaders,
+  OPTIONAL_READ_MILLISECONDS,
+  type Reader,
+} from "./readers.ts";
 import { readRecentRetries } from "./recent.ts";
 import {
   FIRST_ROWS,
@@ -60,8 +65,8 @@ export async function listRetrying(
   }
   const isMatch = createMatcher(filter, caller);
   const after = decodeCursor(filter.cursor, Cursor)?.after ?? "";
-  const subscribers = filter.reader === "consumer" ? [] : await listSubscribers(context);
-  const readers = [consumerOf(context), ...(subscribers ?? [])].filter(({ name }) =>
+  const subscribers = filter.reader === "consumer" ? [] : await listSubscriberReaders(context);
+  const readers = [createConsumerReader(context), ...(subscribers ?? [])].filter(({ name }) =>
     filter.reader === "subscribers" ? name !== "consumer" : (filter.reader ?? name) === name,
   );
   const readPage = async (read: typeof readAllRetries) => {
@@ -80,7 +85,7 @@ export async function listRetrying(
       scanned: lists.reduce((sum, { scanned }) => sum + scanned, 0),
       queues: parts.map(({ queue }) => queue),
       subscribers_unknown: subscribers === undefined,
-      counted_at: countedAt(lists),
+      counted_at: findOldestReadTime(lists),
     };
     return { page, isMostlyFinished: page.items.length < chosen.length / 2 };
   };
@@ -99,13 +104,13 @@ export async function findRetrying(
   caller: Caller,
   context: OperationsContext,
 ) {
-  const subscribers = await listSubscribers(context);
+  const subscribers = await listSubscriberReaders(context);
   const isMatch = createMatcher({ terms }, caller);
   const readForReader = async (reader: Reader) => {
     const { rows, isCapped } = await readFirstRetries(reader.key, FIRST_ROWS, context);
     return { matches: findMatches(reader, rows, isMatch), isCapped };
   };
-  const parts = await pMap([consumerOf(context), ...(subscribers ?? [])], readForReader, {
+  const parts = await pMap([createConsumerReader(context), ...(subscribers ?? [])], readForReader, {
     concurrency: 8,
   });
   const matches = parts.flatMap((part) => part.matches).toSorted(byPosition);

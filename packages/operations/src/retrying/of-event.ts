@@ -6,7 +6,7 @@ import type { Stored } from "@todoke/core/ops/table";
 import { pickRetryRows } from "@todoke/core/retrying/reads";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { consumerOf, listSubscribers } from "./readers.ts";
+import { createConsumerReader, listSubscriberReaders } from "./readers.ts";
 import { isRetrying } from "./rows.ts";
 import { toRetryingEvent } from "./view.ts";
 
@@ -14,27 +14,30 @@ import { toRetryingEvent } from "./view.ts";
  * Where one event is retrying, the consumer first. It reads an index, so the length of the list does
  * not matter. Subscribers are missing while SNS does not answer.
  */
-export async function retriesOfEvent(
+export async function readRetriesOfEvent(
   eventId: string,
   context: OperationsContext,
 ): Promise<c.RetryingEvent[]> {
   const items = await findRetryItemsOfEvent(eventId, context);
   if (items.length === 0) return [];
-  const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
+  const readers = [
+    createConsumerReader(context),
+    ...((await listSubscriberReaders(context)) ?? []),
+  ];
   return readers.flatMap((reader) =>
-    rowsOf(reader.key, items, context).map((row) => toRetryingEvent(row, reader)),
+    pickCurrentRetries(reader.key, items, context).map((row) => toRetryingEvent(row, reader)),
   );
 }
 
 /** The consumer's rows for one event. They can hold payload. */
-export const consumerRetriesOf = async (
+export const readConsumerRetries = async (
   eventId: string,
   context: OperationsContext,
 ): Promise<Stored<RetryColumns>[]> =>
-  rowsOf("consumer", await findRetryItemsOfEvent(eventId, context), context);
+  pickCurrentRetries("consumer", await findRetryItemsOfEvent(eventId, context), context);
 
 /** The current retries of one reader among these items of Ops. */
-export const rowsOf = (
+export const pickCurrentRetries = (
   reader: QueueReader,
   items: readonly Item[],
   { clock }: OperationsContext,

@@ -19,7 +19,7 @@ export interface Reader {
  */
 export const OPTIONAL_READ_MILLISECONDS = 3_000;
 
-export const consumerOf = ({ queues }: OperationsContext): Reader => ({
+export const createConsumerReader = ({ queues }: OperationsContext): Reader => ({
   name: "consumer",
   key: "consumer",
   queueUrl: queues.events,
@@ -34,7 +34,9 @@ export async function listOwnSubscriptions(
 }
 
 /** Only the subscribers that `subscribe` has made can write retry rows. */
-export async function listSubscribers(context: OperationsContext): Promise<Reader[] | undefined> {
+export async function listSubscriberReaders(
+  context: OperationsContext,
+): Promise<Reader[] | undefined> {
   const subscriptions = await listOwnSubscriptions(context);
   return subscriptions?.flatMap(({ name, endpoint, queueUrl }) =>
     queueUrl ? { name: `subscriber:${name}`, key: { queueArn: endpoint }, queueUrl } : [],

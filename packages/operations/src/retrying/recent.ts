@@ -14,7 +14,7 @@ import {
   readAllRetries,
   readFirstRetries,
 } from "./rows.ts";
-import { readSnapshot } from "./snapshot.ts";
+import { readRetrySnapshot } from "./snapshot.ts";
 
 /** The next run of the sweeper replaces a snapshot after this time. */
 const SWEEP_MILLISECONDS = 60_000;
@@ -56,7 +56,7 @@ function readCurrentSnapshot(reader: QueueReader, cache: Cache, context: Operati
     computeAge(readAt) < SWEEP_MILLISECONDS + GRACE_MILLISECONDS;
   return cache(
     `retry snapshot ${JSON.stringify(reader)}`,
-    () => readSnapshot(reader, isCurrent, context),
+    () => readRetrySnapshot(reader, isCurrent, context),
     (snapshot) =>
       snapshot ? SWEEP_MILLISECONDS - computeAge(snapshot.readAt) : GRACE_MILLISECONDS,
   );

@@ -18,7 +18,7 @@ const LEAST_ROWS = 1_000;
 const TIMEOUT_MILLISECONDS = 3_000;
 
 /** @throws the error of DynamoDB */
-export async function saveSnapshot(
+export async function saveRetrySnapshot(
   reader: QueueReader,
   { rows, isCapped, readAt }: Retries,
   context: OperationsContext,
@@ -65,7 +65,7 @@ function withoutTexts(rows: readonly RetryRow[]): RetryRow[] {
  * @param isCurrent by the time of the sweeper's read, in epoch milliseconds
  * @returns undefined if there is no current snapshot, or if its parts are from different runs
  */
-export async function readSnapshot(
+export async function readRetrySnapshot(
   reader: QueueReader,
   isCurrent: (readAt: number) => boolean,
   context: OperationsContext,

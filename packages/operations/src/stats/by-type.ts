@@ -14,8 +14,8 @@ import pMap from "p-map";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
-import { countedAt } from "../retrying/counted-at.ts";
-import { listSubscribers, type Reader } from "../retrying/readers.ts";
+import { findOldestReadTime } from "../retrying/counted-at.ts";
+import { listSubscriberReaders, type Reader } from "../retrying/readers.ts";
 import { readRecentRetries } from "../retrying/recent.ts";
 import { periodOf, readCounterRows } from "./counter-rows.ts";
 import { sumIgnored } from "./ignored-counts.ts";
@@ -183,7 +183,7 @@ async function countOpen(kind: DeadLetterKind, context: OperationsContext): Prom
 
 async function countRetrying(cache: Cache, context: OperationsContext) {
   const readSubscribers = async () => {
-    const subscribers = await listSubscribers(context);
+    const subscribers = await listSubscriberReaders(context);
     const read = ({ key }: Reader) => readRecentRetries(key, cache, context);
     return subscribers && pMap(subscribers, read, { concurrency: 8 });
   };
@@ -198,7 +198,7 @@ async function countRetrying(cache: Cache, context: OperationsContext) {
       new Map(),
       rows.map(({ event_type = NO_TYPE }) => [event_type, 1]),
     ),
-    countedAt: countedAt(lists),
+    countedAt: findOldestReadTime(lists),
     isLowerBound: subscribers === undefined || lists.some(({ isCapped }) => isCapped),
     scanned: lists.reduce((sum, { scanned }) => sum + scanned, 0),
   };

@@ -9,7 +9,7 @@ import { readOverview } from "@todoke/operations/health/overview";
 import { createProber, type Prober } from "@todoke/operations/health/read/prober";
 import { saveWaitingSample } from "@todoke/operations/health/waiting";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
-import { saveSnapshot } from "@todoke/operations/retrying/snapshot";
+import { saveRetrySnapshot } from "@todoke/operations/retrying/snapshot";
 
 /** The overview, with the facts that later tasks of the same run use. */
 export type OverviewReading = Awaited<ReturnType<typeof readOverview>>;
@@ -39,7 +39,7 @@ export function createScheduledOverview(
     const readRetries = async (reader: QueueReader) => {
       const retries = await readAllRetries(reader, noCache, context);
       // Without a snapshot, the API reads all rows itself.
-      const save = saveSnapshot(reader, retries, context);
+      const save = saveRetrySnapshot(reader, retries, context);
       saves.push(save.catch((error) => context.logFallback?.("retry snapshot not saved", error)));
       return retries;
     };

@@ -11,7 +11,11 @@ import { listRetryKinds } from "@todoke/core/retrying/rows";
 import type { HealthContext } from "@todoke/operations/base/context";
 import { countMessages } from "@todoke/operations/base/queues";
 import { countUnreadMessages } from "@todoke/operations/dead-letters/unread";
-import { consumerOf, listSubscribers, type Reader } from "@todoke/operations/retrying/readers";
+import {
+  createConsumerReader,
+  listSubscriberReaders,
+  type Reader,
+} from "@todoke/operations/retrying/readers";
 import pMap from "p-map";
 
 // A retry row is normally removed by a later attempt. After a purge of the queue, no attempt
@@ -66,7 +70,10 @@ export function createRetryCleaner(context: HealthContext) {
 }
 
 async function startPass(context: HealthContext): Promise<Position[]> {
-  const readers = [consumerOf(context), ...((await listSubscribers(context)) ?? [])];
+  const readers = [
+    createConsumerReader(context),
+    ...((await listSubscriberReaders(context)) ?? []),
+  ];
   return readers.flatMap((reader) => listRetryKinds(reader.key).map((kind) => ({ reader, kind })));
 }
 

@@ -1,6 +1,6 @@
 import { isoTime } from "@todoke/core/base/time";
 import type * as c from "../../contract.ts";
-import { countedAt } from "../../retrying/counted-at.ts";
+import { findOldestReadTime } from "../../retrying/counted-at.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { Facts } from "../facts.ts";
 import { findCauses } from "./causes.ts";
@@ -112,7 +112,9 @@ function countRetrying(queues: readonly QueueFacts[]): c.Count | undefined {
 }
 
 function findOldestCountTime({ queues, backlogCountedAt }: Facts): string | undefined {
-  const retriesCountedAt = countedAt(queues.flatMap(({ content }) => content?.retries ?? []));
+  const retriesCountedAt = findOldestReadTime(
+    queues.flatMap(({ content }) => content?.retries ?? []),
+  );
   const backlogTime = backlogCountedAt === undefined ? undefined : isoTime(backlogCountedAt);
   // Undefined sorts last.
   return [retriesCountedAt, backlogTime].toSorted()[0];
