@@ -17,7 +17,7 @@ import { readProbe } from "@todoke/core/telemetry/probe";
 import { noCache } from "@todoke/operations/base/cache";
 import { readIgnored } from "@todoke/operations/health/read/ignored";
 import { listNewlyIgnoredTypes } from "@todoke/operations/health/rules/ignored";
-import { periodOf } from "@todoke/operations/stats/counter-rows";
+import { toCounterPeriod } from "@todoke/operations/stats/counter-rows";
 import { trackIgnored } from "@todoke/operations/stats/ignored-types";
 import { trackIgnoredTypes } from "@todoke/sweeper/tasks/ignored-types";
 import fc from "fast-check";
@@ -74,7 +74,7 @@ function startSystem() {
     },
     event(type: string, rule: Rule) {
       for (const kind of ["minute", "hour"] as const) {
-        const id = periodOf(kind, now);
+        const id = toCounterPeriod(kind, now);
         const row = { ...(rows.get(id) ?? { kind: { S: kind }, id: { S: id } }) };
         for (const [how, column, value] of changesOf(type, rule, now, kind === "minute")) {
           const sum = { N: String(Number(row[column]?.N ?? 0) + Number(value.N)) };
@@ -84,7 +84,10 @@ function startSystem() {
       }
     },
     async problems(isSweeper: boolean): Promise<string[]> {
-      const read = { flag, minuteItems: rowsFrom("minute", periodOf("minute", now - 9 * MINUTE)) };
+      const read = {
+        flag,
+        minuteItems: rowsFrom("minute", toCounterPeriod("minute", now - 9 * MINUTE)),
+      };
       const reading = await readIgnored(read, noCache, context);
       const ignoredTypes = trackIgnored(reading.saved, reading.minutes).types;
       if (isSweeper) await trackIgnoredTypes(reading, isoTime(deployedAt), context);

@@ -17,9 +17,9 @@ import type * as c from "../contract.ts";
 import { findOldestReadTime } from "../retrying/counted-at.ts";
 import { listSubscriberReaders, type Reader } from "../retrying/readers.ts";
 import { readRecentRetries } from "../retrying/recent.ts";
-import { periodOf, readCounterRows } from "./counter-rows.ts";
+import { readCounterRows, toCounterPeriod } from "./counter-rows.ts";
 import { sumIgnored } from "./ignored-counts.ts";
-import { latestOfEach, readKnownTypes } from "./known-types.ts";
+import { pickLatestPerType, readKnownTypes } from "./known-types.ts";
 import { countStoredRows } from "./stored-rows.ts";
 
 const RANGES = {
@@ -116,7 +116,12 @@ async function readCounted(
   const [knownTypes, recent] = await Promise.all([
     readKnownTypes(context),
     readCounterRows(
-      { ...newestFirst, step, from: periodOf(step, wantedFrom), to: periodOf(step, now) },
+      {
+        ...newestFirst,
+        step,
+        from: toCounterPeriod(step, wantedFrom),
+        to: toCounterPeriod(step, now),
+      },
       context,
     ),
   ]);
@@ -124,7 +129,12 @@ async function readCounted(
   const from = recent.isCapped ? (recent.rows.at(-1)?.start ?? now) + milliseconds : wantedFrom;
   const [earlier, stored] = await Promise.all([
     readCounterRows(
-      { ...newestFirst, step: "hour", from: knownTypes.read_to, to: periodOf("hour", from - 1) },
+      {
+        ...newestFirst,
+        step: "hour",
+        from: knownTypes.read_to,
+        to: toCounterPeriod("hour", from - 1),
+      },
       context,
     ),
     countStoredRows(from, cache, context),
@@ -141,7 +151,7 @@ async function readCounted(
   const storedLasts = [...stored]
     .filter(([event_type]) => event_type !== NO_TYPE)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
-  const lasts = latestOfEach(
+  const lasts = pickLatestPerType(
     [...knownTypes.types, ...rows.flatMap((row) => row.lasts), ...storedLasts],
     now,
   );

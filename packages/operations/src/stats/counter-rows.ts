@@ -37,7 +37,7 @@ export interface CounterRow {
 }
 
 /** @param time epoch milliseconds */
-export const periodOf = (step: Step, time: number): string =>
+export const toCounterPeriod = (step: Step, time: number): string =>
   isoTime(time).slice(0, STEPS[step].idLength);
 
 export async function readCounterRows(

@@ -38,7 +38,7 @@ export const NOTHING_TRACKED: IgnoredColumns = {
 export const isStillIgnored = ({ last_at, handled_at }: IgnoredType): boolean =>
   last_at > 0 && last_at >= handled_at;
 
-export function stateOf(type: TrackedType): "handled" | "unreported" | "reported" {
+export function classifyTrackedType(type: TrackedType): "handled" | "unreported" | "reported" {
   if (!isStillIgnored(type)) return "handled";
   return type.sweeps_left > 0 ? "unreported" : "reported";
 }
@@ -52,7 +52,7 @@ const listIgnoredCounts = (rows: readonly CounterRow[]): InMinute[] =>
     )
     .filter(({ eventType }) => eventType !== NO_TYPE);
 
-export const wildcardTypesIn = (rows: readonly CounterRow[]): string[] => [
+export const listWildcardTypes = (rows: readonly CounterRow[]): string[] => [
   ...new Set(listIgnoredCounts(rows).flatMap((entry) => (entry.byWildcard ? entry.eventType : []))),
 ];
 
@@ -73,7 +73,7 @@ export function trackIgnored(
   const recorded = new Set([...knownHashes, ...[...lasts.keys()].map(shortHash)]);
   const ignored = Map.groupBy(listIgnoredCounts(rows), (entry) => entry.eventType);
   const tracked = new Map(state.types.map((type) => [type.event_type, type]));
-  const lostTypeNames = wildcardTypesIn(rows).filter((name) => recorded.has(shortHash(name)));
+  const lostTypeNames = listWildcardTypes(rows).filter((name) => recorded.has(shortHash(name)));
   const types = [...new Set([...tracked.keys(), ...lostTypeNames])]
     .slice(0, MOST_TRACKED)
     .map((name) => {
@@ -118,7 +118,7 @@ function advanceType(before: TrackedType, seen: Seen): TrackedType {
 }
 
 function computeNextState(before: TrackedType, last_at: number, seen: Seen): TrackedType {
-  switch (stateOf(before)) {
+  switch (classifyTrackedType(before)) {
     case "handled": {
       const handled_at = Math.max(before.handled_at, ...listHandledTimes(before, last_at, seen));
       const sweeps_left = last_at >= handled_at ? limits.sweepsPerAlert : before.sweeps_left;

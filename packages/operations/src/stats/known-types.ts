@@ -7,7 +7,7 @@ import type { KnownTypesColumns, LastOfType } from "@todoke/core/ops/columns";
 import { readTypeSummary, saveTypeSummary } from "@todoke/core/ops/event-types";
 import { STEPS } from "@todoke/core/telemetry/counters";
 import type { OperationsContext } from "../base/context.ts";
-import { periodOf, readCounterRows } from "./counter-rows.ts";
+import { readCounterRows, toCounterPeriod } from "./counter-rows.ts";
 
 const HOUR_MILLISECONDS = STEPS.hour.milliseconds;
 /** A type that comes once a month stays listed, and one that the app has removed does not stay forever. */
@@ -19,7 +19,7 @@ const SUMMARY_BYTES = 300_000;
 const BYTES_BESIDE_NAME = 45;
 
 /** The latest entry of each type within the look-back, the newest first. */
-export function latestOfEach(lasts: readonly LastOfType[], now: number): LastOfType[] {
+export function pickLatestPerType(lasts: readonly LastOfType[], now: number): LastOfType[] {
   const latest = new Map<string, LastOfType>();
   for (const entry of lasts) {
     const current = latest.get(entry.event_type);
@@ -41,7 +41,10 @@ const isBetter = (candidate: LastOfType, other: LastOfType): boolean =>
 export async function readKnownTypes(context: OperationsContext): Promise<KnownTypesColumns> {
   const stored = await readTypeSummary(context, { isConsistent: false });
   return (
-    stored ?? { read_to: periodOf("hour", context.clock() - LOOK_BACK_MILLISECONDS), types: [] }
+    stored ?? {
+      read_to: toCounterPeriod("hour", context.clock() - LOOK_BACK_MILLISECONDS),
+      types: [],
+    }
   );
 }
 
@@ -54,14 +57,17 @@ export async function readKnownTypes(context: OperationsContext): Promise<KnownT
 export async function extendKnownTypes(context: OperationsContext): Promise<boolean> {
   const now = context.clock();
   const summary = await readKnownTypes(context);
-  const to = periodOf("hour", now - SETTLED_MILLISECONDS);
+  const to = toCounterPeriod("hour", now - SETTLED_MILLISECONDS);
   const { rows, isCapped } = await readCounterRows(
     { step: "hour", from: summary.read_to, to, isNewestFirst: false, mostPages: 1 },
     context,
   );
   const read_to = rows.at(-1)?.id;
   if (read_to === undefined || read_to === summary.read_to) return false;
-  const latestTypes = latestOfEach([...summary.types, ...rows.flatMap(({ lasts }) => lasts)], now);
+  const latestTypes = pickLatestPerType(
+    [...summary.types, ...rows.flatMap(({ lasts }) => lasts)],
+    now,
+  );
   const [types = []] = inBatches(latestTypes, {
     maxEntries: latestTypes.length,
     maxBytes: SUMMARY_BYTES,

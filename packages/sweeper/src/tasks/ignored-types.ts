@@ -21,13 +21,17 @@ import {
 } from "@todoke/operations/health/read/ignored";
 import { requireRead } from "@todoke/operations/health/read/sources";
 import { ROLLOUT_MILLISECONDS } from "@todoke/operations/health/rules/traffic";
-import { type CounterRow, periodOf, readCounterRows } from "@todoke/operations/stats/counter-rows";
 import {
+  type CounterRow,
+  readCounterRows,
+  toCounterPeriod,
+} from "@todoke/operations/stats/counter-rows";
+import {
+  classifyTrackedType,
   forgetBefore,
   isStillIgnored,
-  stateOf,
+  listWildcardTypes,
   trackIgnored,
-  wildcardTypesIn,
 } from "@todoke/operations/stats/ignored-types";
 import { readKnownTypes } from "@todoke/operations/stats/known-types";
 import { countStoredRows } from "@todoke/operations/stats/stored-rows";
@@ -121,7 +125,7 @@ async function trackWithHistory(
   rows: readonly CounterRow[],
   context: OperationsContext,
 ) {
-  const unchecked = wildcardTypesIn(rows)
+  const unchecked = listWildcardTypes(rows)
     .map(shortHash)
     .filter((hash) => !state.checked.includes(hash))
     .slice(0, MOST_CHECKED - state.checked.length);
@@ -129,7 +133,7 @@ async function trackWithHistory(
     return { next: trackIgnored(state, rows), isComplete: true };
   }
   const knownTypes = await readKnownTypes(context);
-  const range = { from: knownTypes.read_to, to: periodOf("hour", context.clock()) };
+  const range = { from: knownTypes.read_to, to: toCounterPeriod("hour", context.clock()) };
   const [hours, stored] = await Promise.all([
     readCounterRows(
       { ...range, step: "hour", isNewestFirst: true, mostPages: MOST_PAGES },
@@ -161,7 +165,7 @@ async function probeHandledTypes(
   { consumer, dynamodb, tables, clock }: OperationsContext,
 ): Promise<IgnoredColumns> {
   const types = state.types.flatMap((type) =>
-    stateOf(type) === "reported" ? type.event_type : [],
+    classifyTrackedType(type) === "reported" ? type.event_type : [],
   );
   const now = clock();
   // Under `sst dev`, a probe waits long for a machine that may be off.

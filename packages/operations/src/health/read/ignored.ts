@@ -7,8 +7,8 @@ import type { Cache } from "../../base/cache.ts";
 import type { OperationsContext } from "../../base/context.ts";
 import {
   type CounterRow,
-  periodOf,
   readCounterRows,
+  toCounterPeriod,
   toCounterRow,
 } from "../../stats/counter-rows.ts";
 import { NOTHING_TRACKED } from "../../stats/ignored-types.ts";
@@ -38,8 +38,11 @@ export async function readIgnored(
   context: OperationsContext,
 ): Promise<IgnoredReading> {
   const recent = minuteItems.map((item) => toCounterRow("minute", item));
-  const firstRecent = periodOf("minute", context.clock() - (limits.recentMinutes - 1) * MINUTE);
-  if (periodOf("minute", saved.read_at) >= firstRecent) return { saved, minutes: recent };
+  const firstRecent = toCounterPeriod(
+    "minute",
+    context.clock() - (limits.recentMinutes - 1) * MINUTE,
+  );
+  if (toCounterPeriod("minute", saved.read_at) >= firstRecent) return { saved, minutes: recent };
   const read = () => readUnsettledMinutes(saved, context);
   const reading = requireRead(cache(`minutes from ${saved.read_from}`, read, () => MINUTE));
   // A failure must not stop all alerts. The sweeper's task reads these minutes again.
@@ -51,7 +54,7 @@ export async function readIgnored(
 export async function readUnsettledMinutes(saved: IgnoredColumns, context: OperationsContext) {
   const now = context.clock();
   const from = saved.read_from || now - 24 * 60 * MINUTE;
-  const range = { from: periodOf("minute", from), to: periodOf("minute", now) };
+  const range = { from: toCounterPeriod("minute", from), to: toCounterPeriod("minute", now) };
   const { rows, isCapped } = await readCounterRows(
     { ...range, step: "minute", isNewestFirst: false, mostPages: MOST_PAGES },
     context,
