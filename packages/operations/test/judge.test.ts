@@ -6,8 +6,8 @@ import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { firesActionNeeded } from "@todoke/functions/alarmed-causes";
-import { cardsOf } from "@todoke/i18n/format/cards";
-import { headingOf } from "@todoke/i18n/format/heading";
+import { buildCards } from "@todoke/i18n/format/cards";
+import { chooseOverviewHeading } from "@todoke/i18n/format/heading";
 import { Overview } from "@todoke/operations/contract";
 import { type CauseCode, causeTable } from "@todoke/operations/contract/causes";
 import { filterForRole } from "@todoke/operations/contract/visibility";
@@ -380,8 +380,8 @@ const factsOf = (change: Change, now = NOW): Facts => ({ ...factsAt(now), ...cha
 function pageOf(change: Change, language: "en" | "ja" = "en", memory: Memory = {}) {
   const { overview } = judgeOverview(factsOf(change), memory);
   const format = createAlertFormat({ name: "", language }, () => NOW);
-  const cards = cardsOf(overview, format);
-  const { verdict, why } = headingOf(overview, cards, format);
+  const cards = buildCards(overview, format);
+  const { verdict, why } = chooseOverviewHeading(overview, cards, format);
   return { overview, cards, heading: why ? `${verdict} ${why}` : verdict };
 }
 
@@ -732,7 +732,7 @@ describe("on FIFO, an event holds back 20 messages", () => {
     expect(cards[0]?.effect).toContain(`Event O-1 holds back the message group K-0815. ${counts}`);
     expect(cards[0]?.advice).not.toContain("other events continue");
     const format = createAlertFormat({ name: "" }, () => NOW);
-    const [card] = cardsOf(filterForRole(Overview, overview, "viewer"), format);
+    const [card] = buildCards(filterForRole(Overview, overview, "viewer"), format);
     expect(card?.effect).toContain(`1 message group is held back. ${counts}`);
   });
 

@@ -4,7 +4,7 @@
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
-import { activityOf } from "@todoke/i18n/format/heading";
+import { describePipelineActivity } from "@todoke/i18n/format/heading";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
 import { judgeOverview } from "@todoke/operations/health/rules/judge";
@@ -264,7 +264,7 @@ export function createModel(options: Options = {}) {
       state: slow ? "flowing slowly" : state,
       progress,
       causes: overview.causes,
-      activity: activityOf(overview, format),
+      activity: describePipelineActivity(overview, format),
       alerts:
         now % 60 === 0 ? alertsOf(overview, now * 1_000, undefined, findUnreadQueues(facts)) : [],
     };

@@ -2,7 +2,7 @@
 
 import { globSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { type Card, cardsOf } from "@todoke/i18n/format/cards";
+import { buildCards, type Card } from "@todoke/i18n/format/cards";
 import { Cause, Overview } from "@todoke/operations/contract/status";
 import { createAlertFormat } from "@todoke/sweeper/alerts/message";
 import { buildAlertSubject } from "@todoke/sweeper/alerts/subject";
@@ -42,7 +42,7 @@ function draw(schema: z.core.$ZodType, field = ""): fc.Arbitrary<unknown> {
 
 function describe(cause: Cause, overview: Overview): Card[] {
   try {
-    return cardsOf({ ...overview, causes: [cause] }, format);
+    return buildCards({ ...overview, causes: [cause] }, format);
   } catch (error) {
     // It lacks a time that a real cause with this code always has.
     if (error instanceof RangeError) return [];

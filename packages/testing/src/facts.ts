@@ -4,7 +4,7 @@ import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { SweepRun } from "@todoke/core/ops/sweeper-runs";
 import { counterNames } from "@todoke/core/telemetry/counters";
-import { cardsOf } from "@todoke/i18n/format/cards";
+import { buildCards } from "@todoke/i18n/format/cards";
 import * as c from "@todoke/operations/contract";
 import { filterForRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
@@ -136,7 +136,7 @@ export function createAlerts(stored: KnownCauses = {}) {
     time = now;
     const overview = filterForRole(c.Overview, fullOverview, "viewer");
     const openGroups = new Map(overview.groups.map((group) => [group.id, group]));
-    const cards = cardsOf(overview, format);
+    const cards = buildCards(overview, format);
     const plan = planAlerts(knownCauses, {
       overview,
       cards,

@@ -1,5 +1,10 @@
 import { describeEarlierAttempt, type EarlierAttempt } from "@todoke/i18n/format/earlier-attempt";
-import { type Advised, adviceOf, isMissed, titleOfReason } from "@todoke/i18n/format/reasons";
+import {
+  type Advised,
+  buildReasonAdvice,
+  formatReasonTitle,
+  isMissed,
+} from "@todoke/i18n/format/reasons";
 import type { DeadLetter, DeadLetterGroup } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
 import { Pill, type Tone } from "../components/pill.tsx";
@@ -12,8 +17,8 @@ import { ListTable } from "./list-table.tsx";
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
 
 export const reasonTitle = (reason: string, error_case?: Advised["error_case"]): string =>
-  titleOfReason({ reason, error_case }, format);
-export const adviceText = (group: Advised): string => adviceOf(group, format);
+  formatReasonTitle({ reason, error_case }, format);
+export const adviceText = (group: Advised): string => buildReasonAdvice(group, format);
 
 /** A text that marks code with backticks. */
 export function WithCode(props: { text: string }): JSX.Element {
@@ -28,7 +33,7 @@ export function WithCode(props: { text: string }): JSX.Element {
 export function Advice(props: Advised & { isBrief?: boolean }): JSX.Element {
   return (
     <p class="quiet small">
-      <WithCode text={adviceOf(props, format, props)} />
+      <WithCode text={buildReasonAdvice(props, format, props)} />
     </p>
   );
 }

@@ -2,9 +2,9 @@ import type { Cause, DeadLetterGroup, Overview } from "@todoke/operations/contra
 import { expect, test } from "vitest";
 import { words as en } from "../locales/en.ts";
 import { words as ja } from "../locales/ja.ts";
-import { cardsOf } from "./cards.ts";
+import { buildCards } from "./cards.ts";
 import { createFormat } from "./format.ts";
-import { standingOfGroup } from "./reasons.ts";
+import { describeGroupStanding } from "./reasons.ts";
 
 const at = (second: number) => new Date(second * 1_000).toISOString();
 const format = createFormat({ t: () => en, language: () => "en", zone: () => "UTC", now: () => 0 });
@@ -25,7 +25,7 @@ function cardOf(cause: Omit<Cause, "severity">, change: Partial<Overview> = {}, 
     sweeper: { state: "on_schedule", missed_runs: 0, interval_seconds: 60, max_attempts: 10 },
     ...change,
   };
-  const [card] = cardsOf(overview, words);
+  const [card] = buildCards(overview, words);
   return {
     ...card,
     lines: [card?.title, card?.error, card?.effect, card?.errorHint, card?.advice].filter(Boolean),
@@ -250,7 +250,7 @@ test.each([
   [0, 2, "None for 2s"],
 ])("failures from second 0 to %i, read at %i: %s", (last, read, text) => {
   const group = { first_at: at(0), last_at: at(last) };
-  expect(standingOfGroup(group, at(read), format).text).toBe(text);
+  expect(describeGroupStanding(group, at(read), format).text).toBe(text);
 });
 
 test.each([en, ja])(

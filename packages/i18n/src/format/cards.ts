@@ -4,9 +4,9 @@ import type { Cause, Overview } from "@todoke/operations/contract";
 import { causeTable } from "@todoke/operations/contract/causes";
 import type { Card, Wording } from "./cards/card.ts";
 import { consumerCards } from "./cards/consumer.ts";
-import { countOf } from "./cards/count.ts";
-import { saysNothing } from "./cards/errors.ts";
-import { type CardFacts, factsOf } from "./cards/facts.ts";
+import { formatCauseCount } from "./cards/count.ts";
+import { isEmptyError } from "./cards/errors.ts";
+import { buildCardFacts, type CardFacts } from "./cards/facts.ts";
 import { groupCards } from "./cards/groups.ts";
 import { intakeCards } from "./cards/intake.ts";
 import { lostWorkCards } from "./cards/lost-work.ts";
@@ -17,8 +17,8 @@ import { waitCards } from "./cards/waits.ts";
 import type { Format } from "./format.ts";
 
 export type { Card } from "./cards/card.ts";
-export { retryingPath } from "./cards/facts.ts";
-export { taskCard } from "./cards/tasks.ts";
+export { buildRetryingPath } from "./cards/facts.ts";
+export { buildTaskCard } from "./cards/tasks.ts";
 
 function getRank({ code, severity }: Cause): number {
   const { rank, rankAsInfo = rank } = causeTable[code];
@@ -28,14 +28,14 @@ function getRank({ code, severity }: Cause): number {
 const PENDING_PATH = "/events?state=pending";
 
 /** One card per cause, or per group of dead letters, in the order of their effect. */
-export const cardsOf = (overview: Overview, format: Format): Card[] =>
+export const buildCards = (overview: Overview, format: Format): Card[] =>
   overview.causes
     .toSorted((a, b) => getRank(a) - getRank(b))
-    .map((cause) => factsOf(cause, overview, format))
+    .map((cause) => buildCardFacts(cause, overview, format))
     .flatMap((facts) =>
       [describeCause(facts)].flat().map((wording) => ({
         cause: facts.cause,
-        count: countOf(facts),
+        count: formatCauseCount(facts),
         effect: "",
         ...chooseShownError(facts, wording.title),
         notes: [],
@@ -45,19 +45,19 @@ export const cardsOf = (overview: Overview, format: Format): Card[] =>
     );
 
 /** The tab of the events that are not sent. The tab Pending lacks the overdue ones, which matter more. */
-export const unsentPath = (overview: Overview | undefined): string =>
+export const chooseUnsentPath = (overview: Overview | undefined): string =>
   overview?.backlog.stale.count ? "/events?state=stale" : PENDING_PATH;
 
 function choosePage({ code }: Cause, overview: Overview): string {
   const { page } = causeTable[code];
-  return page === PENDING_PATH ? unsentPath(overview) : page;
+  return page === PENDING_PATH ? chooseUnsentPath(overview) : page;
 }
 
 function chooseShownError(
   { cause, cards }: CardFacts,
   title: string,
 ): Pick<Card, "error" | "errorHint"> {
-  if (saysNothing(cause))
+  if (isEmptyError(cause))
     return { error: undefined, errorHint: cards.errorHint(cause.error_function) };
   // A viewer's error can be cut down to "Postgres", which the title has said.
   return { error: title.includes(cause.error ?? "") ? undefined : cause.error };

@@ -12,7 +12,11 @@ export interface Heading {
   readonly why?: string;
 }
 
-export function headingOf(overview: Overview, cards: readonly Card[], { t }: Format): Heading {
+export function chooseOverviewHeading(
+  overview: Overview,
+  cards: readonly Card[],
+  { t }: Format,
+): Heading {
   const { state } = t().overview;
   if (cards.some(({ cause }) => cause.severity !== "info")) return { verdict: state.act };
   // If a service does not answer, the absence of errors proves nothing.
@@ -31,7 +35,10 @@ export function headingOf(overview: Overview, cards: readonly Card[], { t }: For
 }
 
 /** What a pipeline without problems has done in this minute and the one before. */
-export function activityOf({ pipeline, event_queue }: Overview, format: Format): string {
+export function describePipelineActivity(
+  { pipeline, event_queue }: Overview,
+  format: Format,
+): string {
   const { activity } = format.t().overview;
   const { consumer, publishing, recorded_per_minute, ignored_per_minute, last_event_at } = pipeline;
   if (recorded_per_minute > 0)

@@ -3,22 +3,24 @@ import { MissedCheck } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { words as en } from "../locales/en.ts";
 import { createFormat } from "./format.ts";
-import { describeCheck } from "./missed-check.ts";
+import { describeMissedCheck } from "./missed-check.ts";
 
 const format = createFormat({ t: () => en, language: () => "en", zone: () => "UTC", now: () => 0 });
 const checked_to = "1970-01-01T09:30:00.000Z";
 
 test("the numbers are core's limits", () => {
-  expect(describeCheck({ state: "starting" }, format)).toContain(
+  expect(describeMissedCheck({ state: "starting" }, format)).toContain(
     ` ${limits.missedAfterSeconds / 60} minutes`,
   );
-  expect(describeCheck({ state: "too_many" }, format)).toContain(
+  expect(describeMissedCheck({ state: "too_many" }, format)).toContain(
     ` ${limits.maxOpenMissed.toLocaleString("en")} open`,
   );
 });
 
 test("each state has its own words, and claims no check without a time", () => {
-  const texts = MissedCheck.shape.state.options.map((state) => describeCheck({ state }, format));
+  const texts = MissedCheck.shape.state.options.map((state) =>
+    describeMissedCheck({ state }, format),
+  );
   expect(new Set(texts).size).toBe(texts.length);
   for (const text of texts) expect(text).toMatch(/^Not checked/);
 });
@@ -28,5 +30,5 @@ test.each([
   ["queue", /up to 09:30:00\. The check waits/],
   ["own_filter", /^Not checked for missed notifications\. Its subscription/],
 ] as const)("a check that has begun, and is now %s", (state, text) => {
-  expect(describeCheck({ state, checked_to }, format)).toMatch(text);
+  expect(describeMissedCheck({ state, checked_to }, format)).toMatch(text);
 });

@@ -19,7 +19,7 @@ const NEED_ACTION: States = ["behind", "too_many", "failed", "filter_denied"];
 export const needsAction = ({ state }: MissedCheck): boolean => NEED_ACTION.includes(state);
 
 /** The text marks code with backticks. */
-export function describeCheck(
+export function describeMissedCheck(
   { state, checked_to }: MissedCheck,
   { t, moment, longDuration, number }: Format,
 ): string {
@@ -31,5 +31,5 @@ export function describeCheck(
 }
 
 /** Why a healthy check is never up to date. */
-export const explainCheck = ({ t, longDuration }: Format): string =>
+export const explainMissedCheck = ({ t, longDuration }: Format): string =>
   t().missed.how(longDuration(LIMITS.missedAfterSeconds));

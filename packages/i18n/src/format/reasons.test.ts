@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 import { words as en } from "../locales/en.ts";
 import { words as ja } from "../locales/ja.ts";
 import { createFormat } from "./format.ts";
-import { type Advised, adviceOf } from "./reasons.ts";
+import { type Advised, buildReasonAdvice } from "./reasons.ts";
 
 describe.each([
   ["en", en],
@@ -14,7 +14,7 @@ describe.each([
     zone: () => "UTC",
     now: () => 0,
   });
-  const onCard = (group: Advised) => adviceOf(group, format, { isBrief: true });
+  const onCard = (group: Advised) => buildReasonAdvice(group, format, { isBrief: true });
 
   test("names Postgres only if it alone knows the id", () => {
     const reason = "payload_mismatch";
@@ -42,6 +42,6 @@ describe.each([
     ["not_json", "gzip"],
   ])("leaves the rare causes of %s to the dead letter's page", (reason, rare) => {
     expect(onCard({ reason })).not.toContain(rare);
-    expect(adviceOf({ reason }, format)).toContain(rare);
+    expect(buildReasonAdvice({ reason }, format)).toContain(rare);
   });
 });

@@ -26,7 +26,7 @@ export const lacksNotification = ({ error_case }: Pick<Advised, "error_case">): 
   error_case === "rerun_expired";
 
 /** @returns undefined for a reason that this version does not know */
-export function textsOf({ reason, error_case }: Advised, { t }: Format) {
+export function findReasonTexts({ reason, error_case }: Advised, { t }: Format) {
   const { reasons, undeliveredReasons } = t().deadLetters;
   const allReasons: ReasonWords<string> = { ...reasons, ...undeliveredReasons };
   const cases: ReasonWords<string> = t().missed.cases;
@@ -43,8 +43,8 @@ const OWN_TEXTS: Readonly<Record<OwnTextReason, true>> = {
 /** Whether the error is the app's own text, which may not say what has happened. */
 export const hasOwnText = (reason: string): boolean => Object.hasOwn(OWN_TEXTS, reason);
 
-export const titleOfReason = (cause: Advised, format: Format): string =>
-  textsOf(cause, format)?.title ?? cause.reason;
+export const formatReasonTitle = (cause: Advised, format: Format): string =>
+  findReasonTexts(cause, format)?.title ?? cause.reason;
 
 /** @returns what to do, if the stored facts show which of a reason's causes it is */
 function chooseActionByFacts(
@@ -60,7 +60,7 @@ function chooseActionByFacts(
  *
  * @param isBrief only what to do about the likely cause. A dead letter's own page has the rare ones too.
  */
-export function adviceOf(
+export function buildReasonAdvice(
   group: Advised,
   format: Format,
   { isBrief }: { readonly isBrief?: boolean } = {},
@@ -69,7 +69,7 @@ export function adviceOf(
   const words = format.t().deadLetters;
   if (error_case === "unconfirmed_subscription") return words.unconfirmed;
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
-  const texts = textsOf(group, format);
+  const texts = findReasonTexts(group, format);
   if (texts === undefined) return "";
   const byFacts = chooseActionByFacts(group, format);
   const steps = isBrief
@@ -87,7 +87,7 @@ const STILL_MILLISECONDS = 60_000;
  *
  * @param readAt when the group was read. The page knows nothing about the time since.
  */
-export function standingOfGroup(
+export function describeGroupStanding(
   group: Pick<DeadLetterGroup, "first_at" | "last_at" | "quiet_since_deploy_at">,
   readAt: string,
   { t, duration }: Format,

@@ -3,7 +3,7 @@
 import { errorText } from "@todoke/core/base/errors";
 import type { TimeLeft } from "@todoke/core/base/time";
 import { type Alerts, readAlerts, saveAlerts } from "@todoke/core/ops/alerts";
-import { cardsOf, taskCard } from "@todoke/i18n/format/cards";
+import { buildCards, buildTaskCard } from "@todoke/i18n/format/cards";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import type { Overview } from "@todoke/operations/contract";
 import type { Facts } from "@todoke/operations/health/facts";
@@ -90,14 +90,14 @@ export function createAlerter(
 
   async function plan(knownProblems: KnownCauses, reading: Reading): Promise<Plan> {
     if (reading === undefined) {
-      const cards = (await readTaskCauses(context)).map((cause) => taskCard(cause, format));
+      const cards = (await readTaskCauses(context)).map((cause) => buildTaskCard(cause, format));
       return planWithoutOverview(knownProblems, cards, clock());
     }
     const { overview, facts } = reading;
     const groups = await readGroupStates(listReportedGroups(knownProblems), reading, context);
     // An alert leaves the AWS account, and an event id can hold personal data.
     const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
-    const cards = cardsOf({ ...overview, causes }, format);
+    const cards = buildCards({ ...overview, causes }, format);
     const unread = findUnreadQueues(facts, context.queues.deadLettersSupplied);
     const marked = describeFixedLostWork(facts);
     return planAlerts(knownProblems, { overview, cards, ...groups, unread, marked, now: clock() });

@@ -1,4 +1,4 @@
-import { cardsOf } from "@todoke/i18n/format/cards";
+import { buildCards } from "@todoke/i18n/format/cards";
 import type { Overview } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
 import { createAlertFormat } from "./message.ts";
@@ -24,7 +24,7 @@ function createRuns(stored: KnownCauses = {}) {
       backlog: { pending: { count: 0 } },
       ...change,
     }) as Overview;
-    const cards = cardsOf(
+    const cards = buildCards(
       overview,
       createAlertFormat({ name: "" }, () => 0),
     );

@@ -1,4 +1,4 @@
-import { isMissed, lacksNotification, standingOfGroup } from "@todoke/i18n/format/reasons";
+import { describeGroupStanding, isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
@@ -69,7 +69,7 @@ function Group(props: {
     return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);
   };
   const filter = () => ({ group: props.group.id, ...props.period });
-  const standing = () => standingOfGroup(props.group, props.countedAt, format);
+  const standing = () => describeGroupStanding(props.group, props.countedAt, format);
   return (
     <article class="line row dead-letter-group" aria-label={title()}>
       <div>

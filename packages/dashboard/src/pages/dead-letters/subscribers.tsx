@@ -1,5 +1,9 @@
-import { retryingPath } from "@todoke/i18n/format/cards";
-import { describeCheck, explainCheck, needsAction } from "@todoke/i18n/format/missed-check";
+import { buildRetryingPath } from "@todoke/i18n/format/cards";
+import {
+  describeMissedCheck,
+  explainMissedCheck,
+  needsAction,
+} from "@todoke/i18n/format/missed-check";
 import type { Subscriber } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
 import { api, askCount, until } from "../../api/client.ts";
@@ -116,7 +120,7 @@ export function SubscribersPage(): JSX.Element {
             </ul>
             <p class="quiet small">
               {t().common.total(number(page().total))} · {t().overview.delays}{" "}
-              {explainCheck(format)}
+              {explainMissedCheck(format)}
             </p>
           </Show>
         )}
@@ -194,7 +198,7 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
         <Show when={subscriber().progress?.retrying}>
           {(count) => (
             <Fact name={t().overview.retrying}>
-              <a href={retryingPath(subscriber().name)}>{number(count())}</a>
+              <a href={buildRetryingPath(subscriber().name)}>{number(count())}</a>
             </Fact>
           )}
         </Show>
@@ -232,7 +236,7 @@ function SubscriberItem(props: { subscriber: Subscriber; onSendAgain: () => void
       <Show when={subscriber().check}>
         {(check) => (
           <p class={needsAction(check()) ? "caution" : "quiet small"}>
-            <WithCode text={describeCheck(check(), format)} />
+            <WithCode text={describeMissedCheck(check(), format)} />
           </p>
         )}
       </Show>

@@ -3,10 +3,10 @@
 // expired.
 import { useLocation } from "@solidjs/router";
 import {
-  affectedPath,
-  describeMark,
-  findEffect,
-  formatTitle,
+  buildAffectedEventsPath,
+  describeFixedMark,
+  findLostWorkEffect,
+  formatLostWorkTitle,
 } from "@todoke/i18n/format/cards/lost-work";
 import type { Cause } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
@@ -50,7 +50,7 @@ export function AffectedEvents(): JSX.Element {
  */
 function chooseRepair(cause: Cause): "sendAgain" | "runAgain" | undefined {
   if (cause.reason === "handler_removed") return "sendAgain";
-  return findEffect(cause) === "lost" ? "runAgain" : undefined;
+  return findLostWorkEffect(cause) === "lost" ? "runAgain" : undefined;
 }
 
 function IdList(props: { cause: Cause }): JSX.Element {
@@ -72,12 +72,12 @@ function IdList(props: { cause: Cause }): JSX.Element {
         when={props.cause.event_ids}
         fallback={
           <p class="caution">
-            <a href={affectedPath(props.cause)}>{words().inexact}</a>
+            <a href={buildAffectedEventsPath(props.cause)}>{words().inexact}</a>
           </p>
         }
       >
         <Panel
-          title={formatTitle(props.cause, format)}
+          title={formatLostWorkTitle(props.cause, format)}
           note={t().common.total(number(ids().length))}
           actions={
             <ExportButton
@@ -91,7 +91,7 @@ function IdList(props: { cause: Cause }): JSX.Element {
             <p>{words().warning(props.cause)}</p>
             <p class="caution">
               {words().exactList}
-              {describeMark(props.cause, format)}
+              {describeFixedMark(props.cause, format)}
               {repair() && words().fixFirst}
             </p>
             <Show when={repair()}>

@@ -2,9 +2,9 @@
 // step ended without an error, but its work was lost or done twice.
 
 import {
-  affectedPath,
-  findEffect,
-  formatTitle,
+  buildAffectedEventsPath,
+  findLostWorkEffect,
+  formatLostWorkTitle,
   hasAffectedEvents,
 } from "@todoke/i18n/format/cards/lost-work";
 import type { Cause, EventDetail } from "@todoke/operations/contract";
@@ -36,7 +36,7 @@ export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
       return since <= to && (to < failed_at || from > recorded_from);
     });
   const formatCauseTitle = (cause: Cause) =>
-    t().overview.state.sentence(formatTitle(cause, format));
+    t().overview.state.sentence(formatLostWorkTitle(cause, format));
   return (
     <Show
       when={causes().length > 0}
@@ -44,7 +44,8 @@ export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
         <Show when={grownCause()}>
           {(cause) => (
             <p class="caution">
-              {formatCauseTitle(cause())} <a href={affectedPath(cause())}>{t().lostWork.showAll}</a>
+              {formatCauseTitle(cause())}{" "}
+              <a href={buildAffectedEventsPath(cause())}>{t().lostWork.showAll}</a>
             </p>
           )}
         </Show>
@@ -83,6 +84,6 @@ export function describeLoss(
   if (cause === undefined) return undefined;
   const words = t().lostWork;
   return exactCause
-    ? { tone: "warn", note: words.affected(findEffect(cause)), error: words.warning(cause) }
-    : { tone: "warn", note: `${words.mayBeAffected(findEffect(cause))} · ${cause.reason}` };
+    ? { tone: "warn", note: words.affected(findLostWorkEffect(cause)), error: words.warning(cause) }
+    : { tone: "warn", note: `${words.mayBeAffected(findLostWorkEffect(cause))} · ${cause.reason}` };
 }

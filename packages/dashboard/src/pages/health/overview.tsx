@@ -1,5 +1,9 @@
-import { type Card, cardsOf } from "@todoke/i18n/format/cards";
-import { activityOf, type Heading, headingOf } from "@todoke/i18n/format/heading";
+import { buildCards, type Card } from "@todoke/i18n/format/cards";
+import {
+  chooseOverviewHeading,
+  describePipelineActivity,
+  type Heading,
+} from "@todoke/i18n/format/heading";
 import { createMemo, type JSX, Show } from "solid-js";
 import { aheadMilliseconds, now, Refused, reach } from "../../api/client.ts";
 import { paused } from "../../api/live.ts";
@@ -37,7 +41,7 @@ export function OverviewPage(): JSX.Element {
   const summary = pollSummary(15);
   // The first card is the reason for the verdict.
   const cards = createMemo(() =>
-    (overview.data ? cardsOf(overview.data, format) : []).toSorted(
+    (overview.data ? buildCards(overview.data, format) : []).toSorted(
       (a, b) => Number(needsAction(b)) - Number(needsAction(a)),
     ),
   );
@@ -54,7 +58,7 @@ export function OverviewPage(): JSX.Element {
   const title = () => (paused() === "hidden" ? t().frame.places.overview : verdict());
   const isHealthy = () => verdict() === t().overview.state.healthy;
   const why = () =>
-    isHealthy() && overview.data ? activityOf(overview.data, format) : heading().why;
+    isHealthy() && overview.data ? describePipelineActivity(overview.data, format) : heading().why;
   const tone = (): keyof typeof icons => {
     const [first] = cards();
     if (isHealthy()) return "good";
@@ -139,7 +143,7 @@ function buildHeading(cards: readonly Card[]): Heading {
     return { verdict: state.unknown, why };
   }
   if (data === undefined) return { verdict: state.loading };
-  const heading = headingOf(data, cards, format);
+  const heading = chooseOverviewHeading(data, cards, format);
   return isOld()
     ? { ...heading, verdict: state.old(moment(answeredAt()), heading.verdict) }
     : heading;

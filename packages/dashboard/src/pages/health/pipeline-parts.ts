@@ -1,6 +1,6 @@
 // Turns the overview into the boxes of the pipeline picture: consumer, topic and subscribers.
 // `pipeline.tsx` draws them.
-import { retryingPath, unsentPath } from "@todoke/i18n/format/cards";
+import { buildRetryingPath, chooseUnsentPath } from "@todoke/i18n/format/cards";
 import type { Cause, Overview, Progress, Subscriber } from "@todoke/operations/contract";
 import { type CauseRow, causeTable } from "@todoke/operations/contract/causes";
 import type { IconName } from "../../components/icon.tsx";
@@ -77,7 +77,7 @@ const formatFigure = (
 
 const toRetryingLink = ({ retrying }: Progress, subscriber?: string): Part["retrying"] =>
   retrying
-    ? { text: t().pipeline.retrying(number(retrying)), href: retryingPath(subscriber) }
+    ? { text: t().pipeline.retrying(number(retrying)), href: buildRetryingPath(subscriber) }
     : undefined;
 
 const UNKNOWN = { state: "unknown", isStuck: false } as const;
@@ -91,7 +91,7 @@ export function partsOf(overview: Overview | undefined): Parts {
     {
       name: topic,
       icon: "subscribers",
-      href: unsentPath(overview),
+      href: chooseUnsentPath(overview),
       ...(statuses?.topic ?? UNKNOWN),
     },
   ];

@@ -5,7 +5,7 @@ import type { Format } from "../format.ts";
 import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
-import { likelyCauseOf } from "./outages.ts";
+import { chooseOutageAdvice } from "./outages.ts";
 import { describeRequestedPause } from "./pause.ts";
 
 export const consumerCards = {
@@ -23,7 +23,7 @@ export const consumerCards = {
         advice: takesNothing ? cards.advice.notInvoked : cards.advice.stalled,
       };
     }
-    const advice = cards.advice[likelyCauseOf(source, cause)];
+    const advice = cards.advice[chooseOutageAdvice(source, cause)];
     if (cause.failed_minutes) {
       return {
         ...buildCommonWording(facts),

@@ -1,7 +1,13 @@
 import type { CardFacts } from "./facts.ts";
 
 /** How much work a cause concerns, with its unit. @returns undefined if that is not known, or if the title has it */
-export function countOf({ cause, overview, format, its, pending }: CardFacts): string | undefined {
+export function formatCauseCount({
+  cause,
+  overview,
+  format,
+  its,
+  pending,
+}: CardFacts): string | undefined {
   const { units } = format.t().overview;
   const { event_queue: queue } = overview;
   const formatWithUnit = (unit: keyof typeof units, count: number | undefined) =>

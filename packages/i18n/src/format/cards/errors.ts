@@ -6,7 +6,7 @@ import { formatShortError } from "@todoke/operations/contract/causes";
  * message can quote a payload, so viewers and alerts do not get it. They may then get only "write()
  * failed: Error".
  */
-export function saysNothing(
+export function isEmptyError(
   fields: Pick<Cause, "error" | "error_function" | "error_class">,
 ): boolean {
   const { error, error_class = "Error" } = fields;

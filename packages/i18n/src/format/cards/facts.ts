@@ -4,7 +4,7 @@ import type { Format } from "../format.ts";
 import { describeHeldGroups } from "../held-groups.ts";
 
 /** The path of the page that lists the events which the consumer, or a subscriber, retries. */
-export function retryingPath(
+export function buildRetryingPath(
   subscriber: string | undefined,
   filter: Readonly<Partial<Record<"reason" | "type" | "group", string | undefined>>> = {},
 ): string {
@@ -18,10 +18,10 @@ export function retryingPath(
 /** If the last failure is older than this, the page does not claim that a service still fails. */
 const CURRENT_MILLISECONDS = 25_000;
 
-export type CardFacts = ReturnType<typeof factsOf>;
+export type CardFacts = ReturnType<typeof buildCardFacts>;
 
 /** A cause, with the figures and phrases that several cards use. */
-export function factsOf(cause: Cause, overview: Overview, format: Format) {
+export function buildCardFacts(cause: Cause, overview: Overview, format: Format) {
   const { t, moment, relative, duration, number, countText } = format;
   const { backlog, event_queue: queue, deployed_at } = overview;
   const { cards, buttons } = t().overview;
@@ -52,9 +52,9 @@ export function factsOf(cause: Cause, overview: Overview, format: Format) {
     earlierAttempt: describeEarlierAttemptOfAny(cause, format),
     // Messages that crash the consumer, or that it has not received, are in no list. Only its log can name them.
     isListed: Boolean(progress?.retrying && (cause.error || cause.reason)),
-    toRetrying: (filter?: Parameters<typeof retryingPath>[1]) => ({
+    toRetrying: (filter?: Parameters<typeof buildRetryingPath>[1]) => ({
       button: buttons.retrying,
-      href: retryingPath(cause.subscriber, filter),
+      href: buildRetryingPath(cause.subscriber, filter),
     }),
     outageTitle: (current: string, name: string) =>
       !cause.failed_at || format.now() - Date.parse(cause.failed_at) < CURRENT_MILLISECONDS

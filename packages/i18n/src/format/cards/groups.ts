@@ -4,15 +4,15 @@ import type { DeadLetterGroup, Overview } from "@todoke/operations/contract";
 import { describeEarlierAttemptOfAny } from "../earlier-attempt.ts";
 import type { Format } from "../format.ts";
 import {
-  adviceOf,
+  buildReasonAdvice,
+  findReasonTexts,
+  formatReasonTitle,
   hasOwnText,
   isMissed,
   lacksNotification,
-  textsOf,
-  titleOfReason,
 } from "../reasons.ts";
 import type { Wording } from "./card.ts";
-import { saysNothing } from "./errors.ts";
+import { isEmptyError } from "./errors.ts";
 import type { CardFacts } from "./facts.ts";
 
 export const groupCards = {
@@ -74,7 +74,7 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       : cards.failed(count, type);
   };
   const text = group.example ?? group.error;
-  const isEmpty = saysNothing({ ...group, error: text });
+  const isEmpty = isEmptyError({ ...group, error: text });
   // The title names a crash.
   const error = isCrash || isEmpty ? undefined : text;
   const isCauseStated = isCrash || (error && !hasOwnText(reason));
@@ -83,11 +83,11 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: chooseTitle(),
-    effect: isCauseStated ? "" : t().overview.state.sentence(titleOfReason(group, format)),
+    effect: isCauseStated ? "" : t().overview.state.sentence(formatReasonTitle(group, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
         ? (sendAgain + describeEarlierAttemptOfAny(group, format)).trim()
-        : adviceOf(group, format, { isBrief: true }),
+        : buildReasonAdvice(group, format, { isBrief: true }),
     group,
     error,
     errorHint: isEmpty && !group.example ? cards.errorHint(group.error_function) : undefined,
@@ -126,7 +126,7 @@ function withJob(
 
 function describeMissed(group: DeadLetterGroup, format: Format): Partial<Wording> {
   const { t, moment, relative } = format;
-  const { means = "", action = "" } = textsOf(group, format) ?? {};
+  const { means = "", action = "" } = findReasonTexts(group, format) ?? {};
   const sinceNote = t().missed.foundAt(moment(group.first_at));
   return {
     effect: `${means} `,

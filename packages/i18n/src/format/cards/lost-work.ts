@@ -25,11 +25,11 @@ const EFFECTS: Readonly<Record<string, Effect>> = {
   sql_nested_transaction: "lost",
 } satisfies Record<LostWorkCode, Effect>;
 
-export const findEffect = ({ reason = "" }: Cause): Effect => EFFECTS[reason] ?? "unknown";
+export const findLostWorkEffect = ({ reason = "" }: Cause): Effect => EFFECTS[reason] ?? "unknown";
 
-export function formatTitle(cause: Cause, { t }: Format): string {
+export function formatLostWorkTitle(cause: Cause, { t }: Format): string {
   const { subscriber = t().overview.cards.sources.consumer, event_types } = cause;
-  return t().lostWork.title(subscriber, event_types?.[0] ?? "", findEffect(cause));
+  return t().lostWork.title(subscriber, event_types?.[0] ?? "", findLostWorkEffect(cause));
 }
 
 /**
@@ -43,7 +43,7 @@ export const hasAffectedEvents = ({ code, reason }: Cause): boolean =>
  * The list has exactly the problem's events if all their ids are stored. Otherwise it has all
  * events of the problem's time.
  */
-export function affectedPath(cause: Cause): string {
+export function buildAffectedEventsPath(cause: Cause): string {
   const {
     event_types,
     event_ids,
@@ -60,7 +60,10 @@ export function affectedPath(cause: Cause): string {
 }
 
 /** What the card adds if an operator has marked the problem as fixed, and it has returned. */
-export function describeMark({ fixed_up_to, since = "" }: Cause, { t, moment }: Format): string {
+export function describeFixedMark(
+  { fixed_up_to, since = "" }: Cause,
+  { t, moment }: Format,
+): string {
   if (fixed_up_to === undefined) return "";
   const words = t().lostWork;
   // The card says which events were already marked, because they must not be repaired twice.
@@ -76,17 +79,17 @@ export const lostWorkCards = {
     const fix = reason === "handler_removed" ? words.handlerRemoved : words.advice;
     const list = cause.event_ids ? words.exactList : words.list;
     const next = hasAffectedEvents(cause)
-      ? { advice: fix + list, button: buttons.events, href: affectedPath(cause) }
+      ? { advice: fix + list, button: buttons.events, href: buildAffectedEventsPath(cause) }
       : { advice: words.renamed, button: buttons.subscribers, href: "/subscribers" };
     return {
       ...next,
-      title: formatTitle(cause, format),
+      title: formatLostWorkTitle(cause, format),
       effect: words.warning(cause),
-      advice: describeMark(cause, format) + next.advice + lastSeen,
+      advice: describeFixedMark(cause, format) + next.advice + lastSeen,
       // An alert has no link to the list. A list up to this moment would lack the later losses, and
       // those get no alert.
       ...(hasAffectedEvents(cause) && {
-        inAlert: { advice: describeMark(cause, format) + fix + lastSeen, href: "/" },
+        inAlert: { advice: describeFixedMark(cause, format) + fix + lastSeen, href: "/" },
       }),
       afterwards: lastSeen + words.mayRemain,
       notes: [

@@ -30,7 +30,7 @@ const SIGNS: Readonly<Record<Source, readonly Sign[]>> = {
   ],
 };
 
-export function likelyCauseOf(source: Source, { error = "", error_case }: Cause): Advice {
+export function chooseOutageAdvice(source: Source, { error = "", error_case }: Cause): Advice {
   if (error_case === "table_inaccessible") return "table";
   return SIGNS[source].find(([sign]) => sign.test(error))?.[1] ?? source;
 }

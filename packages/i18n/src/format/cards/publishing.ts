@@ -2,7 +2,7 @@
 
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
-import { likelyCauseOf } from "./outages.ts";
+import { chooseOutageAdvice } from "./outages.ts";
 
 export const publishingCards = {
   not_announcing({
@@ -16,7 +16,7 @@ export const publishingCards = {
   }: CardFacts): Wording {
     const { sweeper } = overview;
     const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
-    const refused = cards.advice[likelyCauseOf("sns", cause)] + cards.sentAfterwards;
+    const refused = cards.advice[chooseOutageAdvice("sns", cause)] + cards.sentAfterwards;
     const urgent = cause.source || cause.error ? refused : cards.advice.publishing;
     return {
       title: cause.source ? outageTitle(cards.outages.sns(since), "SNS") : cards.notSent(since),

@@ -9,7 +9,7 @@ import type { CardFacts } from "./facts.ts";
 const DENIED = /AccessDenied|Authorization/;
 
 /** Takes no overview, because the task that reads the overview can fail too. */
-export function taskCard(cause: Cause, { t, moment, relative }: Format): Card {
+export function buildTaskCard(cause: Cause, { t, moment, relative }: Format): Card {
   const { reason: name = "", error = "", since = "", failed_at = "" } = cause;
   const { cards, buttons } = t().overview;
   const words = t().sweeper.tasks;
@@ -31,5 +31,5 @@ export function taskCard(cause: Cause, { t, moment, relative }: Format): Card {
 }
 
 export const taskCards = {
-  task_failing: ({ cause, format }: CardFacts): Card => taskCard(cause, format),
+  task_failing: ({ cause, format }: CardFacts): Card => buildTaskCard(cause, format),
 };
