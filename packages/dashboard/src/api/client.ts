@@ -14,7 +14,7 @@ export const api = hc<Api>("", { fetch: fetchFromApi }).api.v1;
  *
  * @throws Refused if the API answers with a problem, Unanswered if it does not answer
  */
-export async function ask<R extends { json(): Promise<unknown> }>(
+export async function sendRequest<R extends { json(): Promise<unknown> }>(
   request: Promise<R>,
 ): Promise<R extends ClientResponse<infer Body, 200, "json"> ? Body : never> {
   const response = await request;
@@ -26,15 +26,15 @@ export async function ask<R extends { json(): Promise<unknown> }>(
  * As {@link sendRequest}, for a response with a count. `read_at` is the API's time just before it
  * counted.
  */
-export async function askCount<R extends { json(): Promise<unknown>; headers: Headers }>(
+export async function sendCountRequest<R extends { json(): Promise<unknown>; headers: Headers }>(
   request: Promise<R>,
 ) {
   const read_at = (await request).headers.get("x-time") ?? new Date(now()).toISOString();
-  return Object.assign({ read_at }, await ask(request));
+  return Object.assign({ read_at }, await sendRequest(request));
 }
 
 /** Request options that cancel the request when `signal` aborts. */
-export const until = (signal: AbortSignal) => ({ init: { signal } });
+export const withAbortSignal = (signal: AbortSignal) => ({ init: { signal } });
 
 /** The API answered with a problem. */
 export class Refused extends Error {
@@ -181,7 +181,7 @@ const TOKEN = "todoke.token";
 let tokenInMemory: string | null = null;
 
 /** Uses session storage, so that closing the tab signs the user out. */
-export function keepToken(token: string | null): void {
+export function storeToken(token: string | null): void {
   tokenInMemory = token;
   try {
     if (token === null) sessionStorage.removeItem(TOKEN);

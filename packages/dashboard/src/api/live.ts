@@ -40,7 +40,7 @@ export function paused(): "off" | "hidden" | "dialog" | "selecting" | undefined 
  * The pause between two polls of a route that counts its rows. It grows with them, so that an open
  * page reads the same number of rows in an hour, however many there are.
  */
-export const secondsForCounting = (rows = 0): number =>
+export const computePollSeconds = (rows = 0): number =>
   Math.max(POLL_SECONDS, rows / ROWS_PER_SECOND);
 
 /** Reloads everything that is shown. */
@@ -50,7 +50,7 @@ export const refresh = (): void => void setRefreshes((before) => before + 1);
 export const onRefresh = (forget: () => void): void => createComputed(on(refreshes, forget));
 
 /** Polls faster for a while, so that the effect of an action appears quickly. */
-export function boost(): void {
+export function boostPolling(): void {
   refresh();
   clearTimeout(boostEnds);
   setBoosted(true);
@@ -58,7 +58,10 @@ export function boost(): void {
 }
 
 /** Pauses polling while `when` is true and the component is mounted. */
-export function createHold(reason: "dialog" | "selecting", when: () => boolean = () => true): void {
+export function createPollingHold(
+  reason: "dialog" | "selecting",
+  when: () => boolean = () => true,
+): void {
   createEffect(() => {
     if (!when()) return;
     setHolds((before) => [...before, reason]);

@@ -2,7 +2,7 @@ import { useBeforeLeave } from "@solidjs/router";
 import type { Role } from "@todoke/operations/contract";
 import { createSignal, type JSX, onCleanup, Show } from "solid-js";
 import { Refused } from "../api/client.ts";
-import { boost } from "../api/live.ts";
+import { boostPolling } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import type { IconName } from "../components/icon.tsx";
 import { ProblemNote } from "../components/loaded.tsx";
@@ -96,7 +96,7 @@ export function ActionDialog(props: {
   }
   function finish(toast: Toast | undefined): void {
     if (toast) showToast(toast);
-    boost();
+    boostPolling();
     props.onClose();
   }
 

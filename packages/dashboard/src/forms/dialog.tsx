@@ -1,5 +1,5 @@
 import { createSignal, createUniqueId, type JSX, onCleanup, onMount, Show } from "solid-js";
-import { createHold } from "../api/live.ts";
+import { createPollingHold } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { t } from "../text/text.ts";
 
@@ -24,7 +24,7 @@ export function Dialog(props: {
   ref?: (ask: AskToLeave) => void;
   children: JSX.Element;
 }): JSX.Element {
-  createHold("dialog");
+  createPollingHold("dialog");
   const titleId = createUniqueId();
   const previousFocus = document.activeElement;
   let dialog!: HTMLDialogElement;

@@ -1,5 +1,5 @@
 import { For, type JSX, Show } from "solid-js";
-import { keepToken, readToken } from "../api/client.ts";
+import { readToken, storeToken } from "../api/client.ts";
 import { Button } from "../components/button.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { Checkbox, Segments } from "../forms/fields.tsx";
@@ -51,7 +51,7 @@ export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
         <div class="line dialog-actions">
           <Button
             onPress={() => {
-              keepToken(null);
+              storeToken(null);
               // Reloading drops all data that was loaded with the token.
               location.reload();
             }}

@@ -1,5 +1,5 @@
 import { createSignal, type JSX, Match, onMount, Show, Switch } from "solid-js";
-import { keepToken, reach, type SignedOut, signedOut } from "../api/client.ts";
+import { reach, type SignedOut, signedOut, storeToken } from "../api/client.ts";
 import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Empty } from "../components/loaded.tsx";
@@ -73,7 +73,7 @@ function SignIn(props: { why: SignedOut }): JSX.Element {
   onMount(() => form.querySelector("input")?.focus());
   function submit(): void {
     if (token().trim() === "") return;
-    keepToken(token().trim());
+    storeToken(token().trim());
     refresh();
   }
   return (

@@ -3,7 +3,7 @@
 import { Navigate, useLocation } from "@solidjs/router";
 import type { Chain, ChainEvent } from "@todoke/operations/contract";
 import { For, Index, type JSX, Match, Show, Switch } from "solid-js";
-import { api, ask, until } from "../api/client.ts";
+import { api, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled, type Polled } from "../api/live.ts";
 import { ProblemNote } from "../components/loaded.tsx";
 import { Panel } from "../components/panel.tsx";
@@ -16,7 +16,7 @@ import { number, t } from "../text/text.ts";
 export function EventChain(props: { id: string }): JSX.Element {
   const param = { event_id: encodeURIComponent(props.id) };
   const chain = createPolled(`chain of ${props.id}`, (signal) =>
-    ask(api.events[":event_id"].chain.$get({ param }, until(signal))),
+    sendRequest(api.events[":event_id"].chain.$get({ param }, withAbortSignal(signal))),
   );
   return <Tree of={chain} />;
 }
@@ -25,7 +25,7 @@ export function EventChain(props: { id: string }): JSX.Element {
 export function DeadLetterChain(props: { id: string }): JSX.Element {
   const param = { message_id: encodeURIComponent(props.id) };
   const chain = createPolled(`chain of dead letter ${props.id}`, (signal) =>
-    ask(api["dead-letters"][":message_id"].chain.$get({ param }, until(signal))),
+    sendRequest(api["dead-letters"][":message_id"].chain.$get({ param }, withAbortSignal(signal))),
   );
   return <Tree of={chain} />;
 }
@@ -40,7 +40,7 @@ export function OpenLinkedDeadLetter(): JSX.Element {
   if (typeof message !== "string" || message === "") return undefined;
   const param = { message_id: encodeURIComponent(message) };
   const deadLetter = createPolled(`linked dead letter ${message}`, (signal) =>
-    ask(api["dead-letters"][":message_id"].$get({ param }, until(signal))),
+    sendRequest(api["dead-letters"][":message_id"].$get({ param }, withAbortSignal(signal))),
   );
   return (
     <Show when={deadLetter.data}>

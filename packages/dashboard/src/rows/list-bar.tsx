@@ -1,5 +1,5 @@
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
-import { api, ask, now, until } from "../api/client.ts";
+import { api, now, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Select, TextField } from "../forms/fields.tsx";
@@ -83,7 +83,7 @@ function TypeField(props: FilterProps): JSX.Element {
     isUsed()
       ? createPolled(
           "event types",
-          (signal) => ask(api["event-types"].$get({}, until(signal))),
+          (signal) => sendRequest(api["event-types"].$get({}, withAbortSignal(signal))),
           "once",
         )
       : undefined,

@@ -1,6 +1,6 @@
 import type { Count, EventSummary, Overview } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
-import { api, ask, until } from "../api/client.ts";
+import { api, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { overview } from "../state/session.ts";
 import { countText, number, t } from "../text/text.ts";
@@ -39,7 +39,7 @@ export function recountInbox(total: () => number | undefined): void {
 export function pollSummary(everySeconds: number): () => EventSummary | undefined {
   const summary = createPolled(
     "summary",
-    (signal) => ask(api["event-summary"].$get({}, until(signal))),
+    (signal) => sendRequest(api["event-summary"].$get({}, withAbortSignal(signal))),
     everySeconds,
   );
   // The overview is polled more often. An event that has left its backlog must appear under Sent.

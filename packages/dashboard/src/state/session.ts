@@ -1,6 +1,6 @@
 import type { Role } from "@todoke/operations/contract";
 import { createEffect, createMemo, createRoot, createSignal, on, onCleanup } from "solid-js";
-import { api, ask, until } from "../api/client.ts";
+import { api, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled, POLL_SECONDS } from "../api/live.ts";
 import { t } from "../text/text.ts";
 
@@ -13,11 +13,12 @@ const [followers, setFollowers] = createSignal(0);
 
 export const { me, overview } = createRoot(() => ({
   /** The user and the stage. */
-  me: createPolled("me", (signal) => ask(api.me.$get({}, until(signal))), 60),
+  me: createPolled("me", (signal) => sendRequest(api.me.$get({}, withAbortSignal(signal))), 60),
   /** For the overview, the badges and the banners. */
   overview: createPolled(
     "overview",
-    (signal) => ask(api.overview.$get({ query: { counts: "cached" } }, until(signal))),
+    (signal) =>
+      sendRequest(api.overview.$get({ query: { counts: "cached" } }, withAbortSignal(signal))),
     () => (followers() > 0 ? POLL_SECONDS : BADGE_SECONDS),
   ),
 }));

@@ -1,7 +1,7 @@
 import type { AuditEntry } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
-import { createList, secondsForCounting } from "../../api/live.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
+import { computePollSeconds, createList } from "../../api/live.ts";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, ListError, Skeleton } from "../../components/loaded.tsx";
 import { More } from "../../components/table.tsx";
@@ -15,9 +15,10 @@ import { JobLink, JobProgress } from "./jobs.tsx";
 export function ActivityPage(): JSX.Element {
   const { list, more, reload } = createList<AuditEntry>(
     "activity",
-    (cursor, signal) => ask(api.activity.$get({ query: { cursor } }, until(signal))),
+    (cursor, signal) =>
+      sendRequest(api.activity.$get({ query: { cursor } }, withAbortSignal(signal))),
     ({ id }) => id,
-    { prepends: true, everySeconds: secondsForCounting },
+    { prepends: true, everySeconds: computePollSeconds },
   );
   return (
     <>
@@ -33,8 +34,8 @@ export function ActivityPage(): JSX.Element {
             name="activity"
             columns={["at", "action", "actor", "reason", "event_id", "job_id", "target", "up_to"]}
             load={async (cursor, signal) => {
-              const page = await ask(
-                api.activity.$get({ query: { cursor, limit: 200 } }, until(signal)),
+              const page = await sendRequest(
+                api.activity.$get({ query: { cursor, limit: 200 } }, withAbortSignal(signal)),
               );
               return {
                 ...page,

@@ -1,8 +1,8 @@
 import { useParams } from "@solidjs/router";
 import type { Job, JobBody, JobResult, JobResultPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, For, type JSX, on, Show } from "solid-js";
-import { api, ask, Refused, until } from "../../api/client.ts";
-import { boost, createPolled, secondsForCounting } from "../../api/live.ts";
+import { api, Refused, sendRequest, withAbortSignal } from "../../api/client.ts";
+import { boostPolling, computePollSeconds, createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded, ProblemNote } from "../../components/loaded.tsx";
@@ -33,7 +33,7 @@ export async function untilAccepted(response: Promise<unknown>): Promise<undefin
     response,
     new Promise((resolve) => setTimeout(resolve, ACCEPT_WAIT_MILLISECONDS)),
   ]);
-  response.then(boost, (error: unknown) => {
+  response.then(boostPolling, (error: unknown) => {
     // A lost response does not stop the job.
     if (error instanceof Refused)
       showToast({ tone: "bad", text: t().problems[error.problem.code] });
@@ -44,7 +44,7 @@ export const expiredText = (before: string): string => t().sendAgain.expiredBefo
 
 export const startJob = (json: JobBody, idempotency: Once): Promise<undefined> =>
   untilAccepted(
-    ask(api.jobs.$post({ json, ...idempotency })).then(({ expired_before }) => {
+    sendRequest(api.jobs.$post({ json, ...idempotency })).then(({ expired_before }) => {
       // Without a chosen time, the note on the job is enough.
       const hasTime = "events" in json && "from" in json.events && json.events.from;
       if (expired_before && hasTime) showToast({ tone: "warn", text: expiredText(expired_before) });
@@ -141,11 +141,11 @@ export function JobProgress(props: { job: Job }): JSX.Element {
     try {
       const param = { job_id: encodeURIComponent(props.job.id) };
       const json = { reason: t().jobs.stopReason };
-      await ask(api.jobs[":job_id"].stop.$post({ param, json, header: {} }));
+      await sendRequest(api.jobs[":job_id"].stop.$post({ param, json, header: {} }));
     } catch (failure) {
       setError(failure);
     }
-    boost();
+    boostPolling();
   }
   return (
     <div class="line job">
@@ -247,13 +247,15 @@ export function JobsUnderWay(props: {
   const jobs = createPolled(
     "jobs",
     async (signal) => {
-      const page = await ask(api.jobs.$get({ query: { limit: 10 } }, until(signal)));
+      const page = await sendRequest(
+        api.jobs.$get({ query: { limit: 10 } }, withAbortSignal(signal)),
+      );
       setDismissed((ids) => ids ?? page.items.filter((job) => !isOpen(job)).map(({ id }) => id));
       return page;
     },
     // Each poll counts all jobs, so polls get rarer as jobs are added. While a job is open, poll at
     // the normal rate anyway, to show its progress.
-    (page) => secondsForCounting(page?.items.some(isOpen) ? 0 : page?.total),
+    (page) => computePollSeconds(page?.items.some(isOpen) ? 0 : page?.total),
   );
   const shown = createMemo(() => {
     const related = (jobs.data?.items ?? []).filter((job) =>
@@ -305,10 +307,10 @@ export function JobPage(): JSX.Element {
 function JobResults(props: { id: string }): JSX.Element {
   const job_id = props.id; // Constant: another value creates the component again.
   const load = (cursor: string | undefined, signal: AbortSignal, limit = RESULTS_PER_PAGE) =>
-    ask(
+    sendRequest(
       api.jobs[":job_id"].results.$get(
         { param: { job_id }, query: { cursor, limit } },
-        until(signal),
+        withAbortSignal(signal),
       ),
     );
   let wantedPages = PAGES_PER_STEP;

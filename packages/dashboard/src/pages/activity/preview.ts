@@ -2,7 +2,7 @@
 // that says what a job would do with them.
 import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
+import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { fromField, toField } from "../../text/text.ts";
 import { countOf } from "./jobs.tsx";
@@ -87,7 +87,7 @@ export function createPreview(options: {
     if (json === undefined) return undefined;
     return createSteps(async (cursor, signal) => {
       const step = { json: { ...json, cursor }, header: {} };
-      const response = await ask(api["job-preview"].$post(step, until(signal)));
+      const response = await sendRequest(api["job-preview"].$post(step, withAbortSignal(signal)));
       onAnswer?.(response);
       return response;
     });

@@ -1,7 +1,7 @@
 // "Repeat handler": one subscriber's handler runs once more for notifications that it has handled.
 import type { JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal, type JSX, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Id } from "../../components/values.tsx";
@@ -133,7 +133,7 @@ export function RunAgainDialog(
 }
 
 async function loadSubscribers(signal: AbortSignal) {
-  const { items } = await ask(api.subscribers.$get({}, until(signal)));
+  const { items } = await sendRequest(api.subscribers.$get({}, withAbortSignal(signal)));
   // Only subscribers that were created with `subscribe` have `progress`.
   const names = items.flatMap(({ name, progress }) => (progress ? name : []));
   return { names: names.toSorted(), next_cursor: undefined };

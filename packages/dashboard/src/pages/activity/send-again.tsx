@@ -1,6 +1,6 @@
 import type { JobBody, JobPreview, JobPreviewBody } from "@todoke/operations/contract";
 import { createMemo, createSignal, type JSX, Show } from "solid-js";
-import { api, ask } from "../../api/client.ts";
+import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
 import { ActionDialog, type Once } from "../../forms/action-dialog.tsx";
@@ -143,7 +143,7 @@ function SendForm(
       const param = { event_id: encodeURIComponent(event.event_id) };
       const json = { reason, force: force() };
       const route = api.events[":event_id"].republish;
-      const { outcome, error } = await ask(route.$post({ param, json, ...idempotency }));
+      const { outcome, error } = await sendRequest(route.$post({ param, json, ...idempotency }));
       if (outcome !== "sent") return { tone: "warn", text: words().stillPending(error ?? "") };
       return warning
         ? { tone: "warn", text: `${words().done} ${warning}` }

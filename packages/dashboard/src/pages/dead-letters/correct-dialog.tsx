@@ -1,6 +1,6 @@
 import type { BodyCheck, DeadLetterDetail } from "@todoke/operations/contract";
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
-import { api, ask } from "../../api/client.ts";
+import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Pill } from "../../components/pill.tsx";
@@ -58,7 +58,7 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
   async function check(): Promise<void> {
     const json = { body: body() };
     setBusy(true);
-    const response = ask(routes.check.$post({ param, json, header: {} }));
+    const response = sendRequest(routes.check.$post({ param, json, header: {} }));
     setChecked({ ...json, ...(await response.catch((error: unknown) => ({ error }))) });
     setBusy(false);
   }
@@ -78,7 +78,7 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
       onClose={props.onClose}
       act={(reason, idempotency) => {
         const json = { body: body(), reason, revision };
-        return untilAccepted(ask(routes.correct.$post({ param, json, ...idempotency })));
+        return untilAccepted(sendRequest(routes.correct.$post({ param, json, ...idempotency })));
       }}
     >
       <OrderWarning />

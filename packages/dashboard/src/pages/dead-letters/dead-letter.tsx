@@ -2,7 +2,7 @@ import { useParams } from "@solidjs/router";
 import { isMissed, lacksNotification } from "@todoke/i18n/format/reasons";
 import type { DeadLetterDetail } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { Loaded } from "../../components/loaded.tsx";
@@ -47,7 +47,7 @@ function Details(props: { id: string }): JSX.Element {
   const { id } = props; // Constant: another value creates the component again.
   const words = () => t().deadLetters;
   const polled = createPolled(`dead letter ${id}`, (signal) =>
-    ask(routes.$get(toRouteParams(id), until(signal))),
+    sendRequest(routes.$get(toRouteParams(id), withAbortSignal(signal))),
   );
   const kind = () => polled.data?.kind ?? "dead_letter";
   const name = () => polled.data?.event_id ?? id;
@@ -213,7 +213,8 @@ function Fields(props: {
 /** Loads the body as the producer sent it. */
 function WithOriginal(props: { id: string; children: (body: string) => JSX.Element }): JSX.Element {
   const { id } = props; // Constant: another value creates the component again.
-  const load = (signal: AbortSignal) => ask(routes.original.$get(toRouteParams(id), until(signal)));
+  const load = (signal: AbortSignal) =>
+    sendRequest(routes.original.$get(toRouteParams(id), withAbortSignal(signal)));
   const original = createPolled(`original ${id}`, load, "once");
   return <Loaded of={original}>{(response) => props.children(response().body)}</Loaded>;
 }

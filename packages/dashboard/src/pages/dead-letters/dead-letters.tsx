@@ -1,8 +1,8 @@
 import { Navigate, useLocation, useSearchParams } from "@solidjs/router";
 import type { DeadLetter, DeadLetterGroup, DeadLetterPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
-import { api, askCount, until } from "../../api/client.ts";
-import { createHold, createList, createPolled, secondsForCounting } from "../../api/live.ts";
+import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
+import { computePollSeconds, createList, createPolled, createPollingHold } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded, ProblemNote, Skeleton } from "../../components/loaded.tsx";
@@ -57,7 +57,10 @@ const fetchPage = (
   limit: number,
   cursor: string | undefined,
   signal: AbortSignal,
-) => askCount(routes.list.$get({ query: { ...filter, cursor, limit } }, until(signal)));
+) =>
+  sendCountRequest(
+    routes.list.$get({ query: { ...filter, cursor, limit } }, withAbortSignal(signal)),
+  );
 
 const csvColumns = [
   "message_id",
@@ -197,11 +200,13 @@ function Matches(props: {
    * The polling interval. With a period, the requests for the groups and for the list each count
    * its rows, so each row counts twice.
    */
-  const secondsForPeriod = (count = 0) => secondsForCounting(hasPeriod ? 2 * count : 0);
+  const secondsForPeriod = (count = 0) => computePollSeconds(hasPeriod ? 2 * count : 0);
   const groups = createPolled(
     `groups ${kind} ${period.from} ${period.to}`,
     (signal) =>
-      askCount(routes.groups.$get({ query: { kind, ...period, limit: 200 } }, until(signal))),
+      sendCountRequest(
+        routes.groups.$get({ query: { kind, ...period, limit: 200 } }, withAbortSignal(signal)),
+      ),
     (page) => secondsForPeriod(page?.count),
   );
   recountTabs(() => groups.data?.count);
@@ -212,10 +217,10 @@ function Matches(props: {
    * match.
    */
   const everySeconds = (total: number | undefined) => {
-    if (!hasGroups) return isNarrowed(filter) ? undefined : secondsForCounting(total);
+    if (!hasGroups) return isNarrowed(filter) ? undefined : computePollSeconds(total);
     if (hasPeriod) return secondsForPeriod(groups.data?.count);
     const readsOnePage = filter.group || !isNarrowed(filter);
-    return secondsForCounting(readsOnePage ? 0 : groups.data?.count);
+    return computePollSeconds(readsOnePage ? 0 : groups.data?.count);
   };
   const rows = createList<DeadLetter>(
     JSON.stringify(filter),
@@ -230,7 +235,7 @@ function Matches(props: {
   const { list } = rows;
   const [selected, setSelected] = createSignal<ReadonlySet<string>>(new Set());
   const clearSelection = () => void setSelected(new Set<string>());
-  createHold("selecting", () => selected().size > 0);
+  createPollingHold("selecting", () => selected().size > 0);
 
   const matchesFilter = (group: DeadLetterGroup) =>
     (filter.group ?? group.id) === group.id &&

@@ -6,7 +6,7 @@ import {
 } from "@todoke/i18n/format/missed-check";
 import type { Subscriber } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
-import { api, askCount, until } from "../../api/client.ts";
+import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
@@ -49,7 +49,8 @@ function rankSubscriber(subscriber: Subscriber): number {
   ].indexOf(true);
 }
 
-const fetchSubscribers = (signal: AbortSignal) => askCount(api.subscribers.$get({}, until(signal)));
+const fetchSubscribers = (signal: AbortSignal) =>
+  sendCountRequest(api.subscribers.$get({}, withAbortSignal(signal)));
 
 export function SubscribersPage(): JSX.Element {
   followOverview();

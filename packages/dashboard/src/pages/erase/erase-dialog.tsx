@@ -1,6 +1,6 @@
 import type { ContentHit } from "@todoke/operations/contract";
 import { createSignal, type JSX, Show } from "solid-js";
-import { api, ask } from "../../api/client.ts";
+import { api, sendRequest } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox } from "../../forms/fields.tsx";
 import type { Toast } from "../../state/toasts.ts";
@@ -31,7 +31,7 @@ export function EraseDialog(props: {
     let changed = 0;
     for (let start = 0; start < items.length; start += ITEMS_PER_REQUEST) {
       const json = { items: items.slice(start, start + ITEMS_PER_REQUEST), value, reason };
-      const response = await ask(api.erase.$post({ json, header: {} }));
+      const response = await sendRequest(api.erase.$post({ json, header: {} }));
       changed += response.items.filter(({ outcome }) =>
         ["unfinished", "queued", "conflict"].includes(outcome),
       ).length;

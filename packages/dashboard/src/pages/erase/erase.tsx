@@ -1,6 +1,6 @@
 import type { ContentHit } from "@todoke/operations/contract";
 import { createMemo, createSignal, For, type JSX, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { Button } from "../../components/button.tsx";
 import { Empty, ProblemNote } from "../../components/loaded.tsx";
@@ -76,7 +76,9 @@ function Results(props: { value: string; onErased: () => void }): JSX.Element {
   const words = () => t().erase;
   const { value } = props; // Constant: another value creates the component again.
   const steps = createSteps((cursor, signal) =>
-    ask(api.erase.search.$post({ json: { value, cursor }, header: {} }, until(signal))),
+    sendRequest(
+      api.erase.search.$post({ json: { value, cursor }, header: {} }, withAbortSignal(signal)),
+    ),
   );
   // A dead letter that is closed during the search is found twice. The later hit is right.
   const hits = createMemo(() => {

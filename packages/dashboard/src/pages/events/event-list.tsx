@@ -14,7 +14,7 @@ import {
   Switch,
 } from "solid-js";
 import { now } from "../../api/client.ts";
-import { createHold } from "../../api/live.ts";
+import { createPollingHold } from "../../api/live.ts";
 import { STEPS_WITHOUT_ASKING } from "../../api/steps.ts";
 import { Button } from "../../components/button.tsx";
 import { ListError, Skeleton } from "../../components/loaded.tsx";
@@ -51,7 +51,7 @@ export function EventList(
   const hasSelection = () => selection.ids().size > 0;
   const areLoadedSelected = () =>
     list.items.length > 0 && selection.ids().size === list.items.length;
-  createHold("selecting", hasSelection);
+  createPollingHold("selecting", hasSelection);
   // "Select all that match" must name the number of events that it would act on.
   const mayNeedTotal = createMemo(areLoadedSelected);
   createEffect(on(mayNeedTotal, (isNeeded) => isNeeded && props.onRecount(), { defer: true }));

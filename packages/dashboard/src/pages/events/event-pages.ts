@@ -1,7 +1,7 @@
 // Loads the pages of the list of events, and keeps them current by polling.
 import type { Event, EventPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, on } from "solid-js";
-import { api, askCount, until } from "../../api/client.ts";
+import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
 import { createList, POLL_SECONDS } from "../../api/live.ts";
 import { overview } from "../../state/session.ts";
 import type { createChangeReader, Load } from "./changes.ts";
@@ -43,7 +43,7 @@ export function createEventPages(
     const load: Load = (pageQuery) => {
       const include = pageQuery.include && chooseMarks();
       const query = { ...filterQuery, ...pageQuery, include } as const;
-      return askCount(api.events.$get({ query }, until(signal)));
+      return sendCountRequest(api.events.$get({ query }, withAbortSignal(signal)));
     };
     const include = isUnsent(options.filter) ? undefined : "undelivered";
     // Without a filter, a poll requests only the events that can have changed.

@@ -8,7 +8,7 @@ import type {
   RetryingEvent,
 } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Show } from "solid-js";
-import { api, ask, now, Refused, until } from "../../api/client.ts";
+import { api, now, Refused, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { Icon } from "../../components/icon.tsx";
@@ -47,10 +47,15 @@ export function EventPage(): JSX.Element {
 function OneEvent(props: { id: string }): JSX.Element {
   const param = { event_id: encodeURIComponent(props.id) };
   const detail = createPolled(`event ${props.id}`, (signal) =>
-    ask(api.events[":event_id"].$get({ param, query: { include: "receipt" } }, until(signal))),
+    sendRequest(
+      api.events[":event_id"].$get(
+        { param, query: { include: "receipt" } },
+        withAbortSignal(signal),
+      ),
+    ),
   );
   const retrying = createPolled(`retries of ${props.id}`, (signal) =>
-    ask(api.events[":event_id"].retrying.$get({ param }, until(signal))),
+    sendRequest(api.events[":event_id"].retrying.$get({ param }, withAbortSignal(signal))),
   );
   const retries = () => retrying.data?.items ?? [];
   const event = () => detail.data?.event;
@@ -185,7 +190,9 @@ function OneEvent(props: { id: string }): JSX.Element {
           onClose={close}
           act={async (reason, idempotency) => {
             const json = { reason };
-            await ask(api.events[":event_id"].unpark.$post({ param, json, ...idempotency }));
+            await sendRequest(
+              api.events[":event_id"].unpark.$post({ param, json, ...idempotency }),
+            );
             return { tone: "good", text: t().event.restarting.done };
           }}
         >
@@ -353,7 +360,10 @@ function OmittedRow(props: { row: BusinessRow; eventId: string; index: number })
     const param = { event_id: encodeURIComponent(props.eventId), index: props.index };
     const row = createPolled(
       `row ${props.index} ${props.eventId}`,
-      (signal) => ask(api.events[":event_id"].rows[":index"].$get({ param }, until(signal))),
+      (signal) =>
+        sendRequest(
+          api.events[":event_id"].rows[":index"].$get({ param }, withAbortSignal(signal)),
+        ),
       "once",
     );
     return <Loaded of={row}>{(loadedRow) => <RowItem row={loadedRow()} />}</Loaded>;

@@ -2,7 +2,7 @@
 import { useLocation, useNavigate } from "@solidjs/router";
 import type { EventPage } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, type JSX, on, Show } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
+import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { onRefresh } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
@@ -127,7 +127,9 @@ function FilteredEvents(): JSX.Element {
                     limit: 200,
                     include: "undelivered,retrying",
                   } as const;
-                  const page = await ask(api.events.$get({ query }, until(signal)));
+                  const page = await sendRequest(
+                    api.events.$get({ query }, withAbortSignal(signal)),
+                  );
                   const items = page.items.map((event) => ({
                     ...event,
                     undelivered_to: event.undelivered_to?.join(", "),

@@ -9,7 +9,7 @@ import {
   type JSX,
   Show,
 } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
 import { Button } from "../../components/button.tsx";
@@ -62,7 +62,8 @@ function LookUp(props: { text: string; opensExact: boolean }): JSX.Element {
   const lookup = createPolled(
     // A unique name, so that the result of an earlier search is never shown.
     `search ${createUniqueId()}`,
-    (signal) => ask(api.search.$get({ query: { text: props.text } }, until(signal))),
+    (signal) =>
+      sendRequest(api.search.$get({ query: { text: props.text } }, withAbortSignal(signal))),
     "once",
   );
   const opensEvent = () => props.opensExact && lookup.data?.exact;
@@ -95,15 +96,17 @@ function Results(props: { text: string; found: Found }): JSX.Element {
   const words = () => t().search;
   const { text } = props;
   const eventSearch = createSteps((cursor, signal) =>
-    ask(api.search.events.$get({ query: { text, cursor } }, until(signal))),
+    sendRequest(api.search.events.$get({ query: { text, cursor } }, withAbortSignal(signal))),
   );
   const deadLetterSearch = createSteps((cursor, signal) =>
-    ask(api.search["dead-letters"].$get({ query: { text, cursor } }, until(signal))),
+    sendRequest(
+      api.search["dead-letters"].$get({ query: { text, cursor } }, withAbortSignal(signal)),
+    ),
   );
   const retryingSearch = createSteps(async (_, signal) => {
     const query = { text, limit: ROWS_AT_ONCE };
     // One page is enough. The Retrying page has the others.
-    const page = await ask(api.retrying.$get({ query }, until(signal)));
+    const page = await sendRequest(api.retrying.$get({ query }, withAbortSignal(signal)));
     return { ...page, next_cursor: undefined };
   });
   // Only the progress bar needs the count, so it must not delay the first hits.
@@ -112,7 +115,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
     hasBegun()
       ? createPolled(
           "events to search",
-          (signal) => ask(api["event-count"].$get({ query: {} }, until(signal))),
+          (signal) => sendRequest(api["event-count"].$get({ query: {} }, withAbortSignal(signal))),
           "once",
         )
       : undefined,

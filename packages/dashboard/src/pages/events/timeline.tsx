@@ -1,6 +1,6 @@
 import type { Delivery, EventDetail, RetryingEvent, Step } from "@todoke/operations/contract";
 import { createMemo, For, type JSX, on, Show } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
+import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { Icon, type IconName } from "../../components/icon.tsx";
@@ -161,7 +161,7 @@ export function createDeliveries(detail: () => EventDetail | undefined) {
 function pollDeliveries(eventId: string) {
   const param = { event_id: encodeURIComponent(eventId) };
   return createPolled(`deliveries ${eventId}`, (signal) =>
-    ask(api.events[":event_id"].deliveries.$get({ param }, until(signal))),
+    sendRequest(api.events[":event_id"].deliveries.$get({ param }, withAbortSignal(signal))),
   );
 }
 

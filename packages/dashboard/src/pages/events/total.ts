@@ -1,5 +1,5 @@
 import { createMemo } from "solid-js";
-import { api, askCount, until } from "../../api/client.ts";
+import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
 import { type Filter, pathOf, toQuery } from "./filter.ts";
@@ -21,7 +21,9 @@ const RECOUNT_MILLISECONDS = 300_000;
  */
 export function createTotal(filter: Filter) {
   const fetchStep = (cursor: string | undefined, signal: AbortSignal) =>
-    askCount(api["event-count"].$get({ query: { ...toQuery(filter), cursor } }, until(signal)));
+    sendCountRequest(
+      api["event-count"].$get({ query: { ...toQuery(filter), cursor } }, withAbortSignal(signal)),
+    );
   let latest: (Awaited<ReturnType<typeof fetchStep>> & { readonly at: number }) | undefined;
   const first = createPolled(
     `count ${pathOf(filter)}`,

@@ -1,5 +1,5 @@
 import { createSignal, type JSX, Show } from "solid-js";
-import { api, ask } from "../../api/client.ts";
+import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { t } from "../../text/text.ts";
@@ -29,7 +29,7 @@ export function ConsumerSwitch(props: {
             needs="operator"
             onClose={() => setChosen(undefined)}
             act={async (reason, idempotency) => {
-              await ask(api.consumer[action].$post({ json: { reason }, ...idempotency }));
+              await sendRequest(api.consumer[action].$post({ json: { reason }, ...idempotency }));
               return { tone: "good", text: words().done };
             }}
           >

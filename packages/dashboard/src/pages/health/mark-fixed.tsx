@@ -1,6 +1,6 @@
 import type { Cause } from "@todoke/operations/contract";
 import type { JSX } from "solid-js";
-import { api, ask } from "../../api/client.ts";
+import { api, sendRequest } from "../../api/client.ts";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { moment, t } from "../../text/text.ts";
 
@@ -21,7 +21,7 @@ export function MarkFixedDialog(props: {
       onClose={props.onClose}
       act={async (reason, idempotency) => {
         const request = { json: { ...seen, reason }, ...idempotency };
-        const { still_open } = await ask(api["lost-work"]["mark-fixed"].$post(request));
+        const { still_open } = await sendRequest(api["lost-work"]["mark-fixed"].$post(request));
         return still_open
           ? { tone: "warn", text: words().stillOpen }
           : { tone: "good", text: words().done };

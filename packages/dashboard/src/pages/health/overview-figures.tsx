@@ -1,6 +1,6 @@
 import type { EventSummary, Sweeper } from "@todoke/operations/contract";
 import { type JSX, Show } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
+import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Loaded } from "../../components/loaded.tsx";
 import { Figure, Panel } from "../../components/panel.tsx";
@@ -16,7 +16,7 @@ export function TtlPanel(): JSX.Element {
   const words = () => t().overview.ttl;
   const expiry = createPolled(
     "expiry",
-    (signal) => ask(api["event-expiry"].$get({}, until(signal))),
+    (signal) => sendRequest(api["event-expiry"].$get({}, withAbortSignal(signal))),
     60,
   );
   const toExpiringPath = (days: number) =>

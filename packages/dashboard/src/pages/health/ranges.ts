@@ -1,7 +1,7 @@
 // The time range of the overview's charts.
 import type { Metrics } from "@todoke/operations/contract";
 import { createEffect, createSignal, on } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
+import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 
 export const PERIOD_MILLISECONDS = { minute: 60_000, hour: 3_600_000 } as const;
@@ -61,7 +61,7 @@ export function createMetrics() {
         from: new Date(computeRangeStart(requestedRange, now())).toISOString(),
         step: chooseStep(requestedRange),
       } as const;
-      const response = await ask(api.metrics.$get({ query }, until(signal)));
+      const response = await sendRequest(api.metrics.$get({ query }, withAbortSignal(signal)));
       return range ? { ...response, range } : fitRangeToData(response);
     },
     15,

@@ -1,8 +1,8 @@
 import type { Card } from "@todoke/i18n/format/cards";
 import type { Event, RecoveryStep, Sandbox } from "@todoke/operations/contract";
 import { createSignal, type JSX, onCleanup, Show } from "solid-js";
-import { api, ask } from "../../api/client.ts";
-import { boost } from "../../api/live.ts";
+import { api, sendRequest } from "../../api/client.ts";
+import { boostPolling } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { StatePill } from "../../components/pill.tsx";
@@ -28,7 +28,7 @@ export const isOfDemo = ({ cause: { code, severity } }: Card): boolean =>
 
 function showStep(step: RecoveryStep): void {
   setSteps([...steps(), step]);
-  boost();
+  boostPolling();
 }
 
 function clear(): void {
@@ -40,12 +40,12 @@ async function runDemo(): Promise<void> {
   clear();
   setBusy(true);
   try {
-    const stuck = await ask(api.sandbox.refuse.$post({ json: {}, header: {} }));
+    const stuck = await sendRequest(api.sandbox.refuse.$post({ json: {}, header: {} }));
     showStep(stuck);
     if (stuck.event?.state === "pending") {
       await new Promise((resolve) => setTimeout(resolve, READING_MILLISECONDS));
       const json = { event_id: stuck.event.event_id };
-      showStep(await ask(api.sandbox.recover.$post({ json, header: {} })));
+      showStep(await sendRequest(api.sandbox.recover.$post({ json, header: {} })));
     }
   } catch (failure) {
     setError(failure);
@@ -70,7 +70,7 @@ export function RecoveryDemo(props: { isQuiet: boolean }): JSX.Element {
 
 function Demo(props: { isQuiet: boolean }): JSX.Element {
   const [sandbox, setSandbox] = createSignal<Sandbox>();
-  if (has("operator")) ask(api.sandbox.$get()).then(setSandbox, setError);
+  if (has("operator")) sendRequest(api.sandbox.$get()).then(setSandbox, setError);
   const isEmpty = () => overview.data?.is_new !== false;
   // An app without demo events can only send one of its own again.
   const lacksEvent = () => overview.data?.is_new && sandbox()?.has_demo === false;

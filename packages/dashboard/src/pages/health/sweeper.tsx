@@ -1,6 +1,6 @@
 import type { Pause, Sweeper, SweepRun } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, Match, Show, Switch } from "solid-js";
-import { api, ask, now, until } from "../../api/client.ts";
+import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createList } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
@@ -58,7 +58,7 @@ export function SweeperPage(): JSX.Element {
             needs="operator"
             onClose={close}
             act={async (reason, idempotency) => {
-              await ask(api.sweeper.resume.$post({ json: { reason }, ...idempotency }));
+              await sendRequest(api.sweeper.resume.$post({ json: { reason }, ...idempotency }));
               return { tone: "good", text: words().resume.done };
             }}
           >
@@ -71,7 +71,9 @@ export function SweeperPage(): JSX.Element {
             needs="operator"
             onClose={close}
             act={async (reason, idempotency) => {
-              const run = await ask(api.sweeper.run.$post({ json: { reason }, ...idempotency }));
+              const run = await sendRequest(
+                api.sweeper.run.$post({ json: { reason }, ...idempotency }),
+              );
               const text = words().run.done(number(run.sent), number(run.remaining));
               return { tone: run.failed > 0 || run.status !== "done" ? "warn" : "good", text };
             }}
@@ -145,7 +147,8 @@ function Runs(): JSX.Element {
   const words = () => t().sweeper.runs;
   const { list, more, reload } = createList<SweepRun>(
     "runs",
-    (cursor, signal) => ask(api.sweeper.runs.$get({ query: { cursor } }, until(signal))),
+    (cursor, signal) =>
+      sendRequest(api.sweeper.runs.$get({ query: { cursor } }, withAbortSignal(signal))),
     ({ id }) => id,
     { prepends: true },
   );
@@ -166,7 +169,9 @@ function Runs(): JSX.Element {
             name="sweeper-runs"
             columns={[...columns, "trigger", "error"]}
             load={(cursor, signal) =>
-              ask(api.sweeper.runs.$get({ query: { cursor, limit: 200 } }, until(signal)))
+              sendRequest(
+                api.sweeper.runs.$get({ query: { cursor, limit: 200 } }, withAbortSignal(signal)),
+              )
             }
           />
         </>
@@ -289,7 +294,9 @@ function PauseDialog(props: { onClose: () => void }): JSX.Element {
       needs="operator"
       onClose={props.onClose}
       act={async (reason, idempotency) => {
-        await ask(api.sweeper.pause.$post({ json: { reason, until: end() }, ...idempotency }));
+        await sendRequest(
+          api.sweeper.pause.$post({ json: { reason, until: end() }, ...idempotency }),
+        );
         return { tone: "good", text: words().done };
       }}
     >

@@ -1,6 +1,6 @@
 import type { Check, Deploy } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
-import { aheadMilliseconds, api, ask, until } from "../../api/client.ts";
+import { aheadMilliseconds, api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { Icon } from "../../components/icon.tsx";
 import { Loaded } from "../../components/loaded.tsx";
@@ -27,7 +27,7 @@ export function SystemPage(): JSX.Element {
   followOverview();
   const checks = createPolled(
     "checks",
-    (signal) => ask(api.system.checks.$get({}, until(signal))),
+    (signal) => sendRequest(api.system.checks.$get({}, withAbortSignal(signal))),
     60,
   );
   return (

@@ -5,8 +5,8 @@ import type {
   RetryReason,
 } from "@todoke/operations/contract";
 import { createEffect, createMemo, createSignal, type JSX, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
-import { createList, secondsForCounting } from "../../api/live.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
+import { computePollSeconds, createList } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { CountedAt } from "../../components/counted-at.tsx";
 import { ExportButton } from "../../components/export.tsx";
@@ -71,7 +71,8 @@ const fetchPage = (
   limit: number,
   cursor: string | undefined,
   signal: AbortSignal,
-) => ask(api.retrying.$get({ query: { ...filter, cursor, limit } }, until(signal)));
+) =>
+  sendRequest(api.retrying.$get({ query: { ...filter, cursor, limit } }, withAbortSignal(signal)));
 
 const csvColumns = [
   "event_id",
@@ -226,7 +227,7 @@ function Matches(props: {
     {
       drains: true,
       everySeconds: () =>
-        secondsForCounting((props.firstPage?.scanned ?? 0) / ROWS_PER_COUNTED_ROW),
+        computePollSeconds((props.firstPage?.scanned ?? 0) / ROWS_PER_COUNTED_ROW),
       seen: () => {
         const rows = [...document.querySelectorAll("[data-row]")];
         return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);

@@ -1,7 +1,7 @@
 import type { Sandbox, SandboxChange } from "@todoke/operations/contract";
 import { createSignal, For, type JSX, onCleanup, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
-import { boost, createPolled, POLL_SECONDS } from "../../api/live.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
+import { boostPolling, createPolled, POLL_SECONDS } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { Empty, Loaded, ProblemNote } from "../../components/loaded.tsx";
 import { Panel } from "../../components/panel.tsx";
@@ -53,11 +53,11 @@ async function runAction(act: () => Promise<string | undefined>): Promise<void> 
     setError(failure);
   }
   setBusy(false);
-  boost();
+  boostPolling();
 }
 
 const changeSandbox = (json: SandboxChange) =>
-  runAction(async () => void (await ask(api.sandbox.$put({ json, header }))));
+  runAction(async () => void (await sendRequest(api.sandbox.$put({ json, header }))));
 
 function Failure(): JSX.Element {
   return (
@@ -68,7 +68,9 @@ function Failure(): JSX.Element {
 }
 
 function SandboxPanels(): JSX.Element {
-  const sandbox = createPolled("sandbox", (signal) => ask(api.sandbox.$get({}, until(signal))));
+  const sandbox = createPolled("sandbox", (signal) =>
+    sendRequest(api.sandbox.$get({}, withAbortSignal(signal))),
+  );
   const summary = pollSummary(POLL_SECONDS);
   followOverview();
   onCleanup(() => setError());
@@ -98,7 +100,7 @@ function SandboxPanels(): JSX.Element {
 }
 
 async function createStoppedEvent(): Promise<string> {
-  const { event_id } = await ask(api.sandbox.park.$post({ json: {}, header }));
+  const { event_id } = await sendRequest(api.sandbox.park.$post({ json: {}, header }));
   return t().sandbox.stop.done(event_id);
 }
 
@@ -122,7 +124,7 @@ function SendPanel(props: PanelProps): JSX.Element {
       duplicate_share: duplicate_share(),
       malformed_share: malformed_share(),
     };
-    const sent = await ask(api.sandbox.events.$post({ json, header }));
+    const sent = await sendRequest(api.sandbox.events.$post({ json, header }));
     return words().done(number(sent.messages), number(sent.duplicates), number(sent.malformed));
   }
   return (
@@ -189,7 +191,9 @@ function CustomMessagesPanel(): JSX.Element {
   const [text, setText] = createSignal("");
   const messages = () => splitMessages(text());
   async function send(): Promise<string> {
-    const sent = await ask(api.sandbox.messages.$post({ json: { messages: messages() }, header }));
+    const sent = await sendRequest(
+      api.sandbox.messages.$post({ json: { messages: messages() }, header }),
+    );
     return words().done(number(sent.messages));
   }
   return (
@@ -297,7 +301,9 @@ function ClockPanel(props: PanelProps): JSX.Element {
   const words = () => t().sandbox.clock;
   const ahead = () => props.sandbox.clock_ahead_seconds;
   async function advance(seconds: number): Promise<string> {
-    const { rows_deleted } = await ask(api.sandbox.clock.$post({ json: { seconds }, header }));
+    const { rows_deleted } = await sendRequest(
+      api.sandbox.clock.$post({ json: { seconds }, header }),
+    );
     return words().done(number(rows_deleted));
   }
   return (
@@ -321,7 +327,7 @@ function ResetPanel(): JSX.Element {
   const [open, setOpen] = createSignal(false);
   const [consent, setConsent] = createSignal(false);
   async function reset(): Promise<string> {
-    await ask(api.sandbox.reset.$post({ json: {}, header }));
+    await sendRequest(api.sandbox.reset.$post({ json: {}, header }));
     setOpen(false);
     return words().done;
   }

@@ -1,8 +1,8 @@
 import { useSearchParams } from "@solidjs/router";
 import type { FiguresOfType, TypeFigures } from "@todoke/operations/contract";
 import { createMemo, For, type JSX, on, Show } from "solid-js";
-import { api, ask, until } from "../../api/client.ts";
-import { createPolled, secondsForCounting } from "../../api/live.ts";
+import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
+import { computePollSeconds, createPolled } from "../../api/live.ts";
 import { CountedAt } from "../../components/counted-at.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded } from "../../components/loaded.tsx";
@@ -46,7 +46,7 @@ const RETRYING_PER_COUNTED_ROW = 10;
 const EXACT_EVENTS = 1_000;
 
 const fetchFigures = (range: Range, signal: AbortSignal) =>
-  ask(api["type-figures"].$get({ query: { range } }, until(signal)));
+  sendRequest(api["type-figures"].$get({ query: { range } }, withAbortSignal(signal)));
 
 /** The figures of each event type. They show which type fails, or has gone quiet. */
 export function TypesPage(): JSX.Element {
@@ -97,7 +97,7 @@ function RangeFigures(props: { range: Range; order: Order }): JSX.Element {
     `types ${range}`,
     (signal) => fetchFigures(range, signal),
     (last) =>
-      secondsForCounting(last && last.scanned + last.scanned_retrying / RETRYING_PER_COUNTED_ROW),
+      computePollSeconds(last && last.scanned + last.scanned_retrying / RETRYING_PER_COUNTED_ROW),
   );
   return (
     <Loaded of={figures}>
