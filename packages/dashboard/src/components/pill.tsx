@@ -65,7 +65,7 @@ export const progressTones = {
 
 export type ShownState = keyof typeof progressTones;
 
-export function shownState({ state, giving_up, recovering }: Progress): ShownState {
+export function toShownState({ state, giving_up, recovering }: Progress): ShownState {
   if (recovering) return "recovering";
   return giving_up ? "givingUp" : state;
 }

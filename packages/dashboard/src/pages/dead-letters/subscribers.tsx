@@ -12,7 +12,7 @@ import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Empty, Loaded } from "../../components/loaded.tsx";
 import { Fact, Finding } from "../../components/panel.tsx";
-import { Pill, progressTones, shownState } from "../../components/pill.tsx";
+import { Pill, progressTones, toShownState } from "../../components/pill.tsx";
 import { Moment } from "../../components/values.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { WithCode } from "../../rows/dead-letter-table.tsx";
@@ -28,7 +28,7 @@ const tones = { ...progressTones, unconfirmed: "warn", unmonitored: "idle" } as 
  * labels beside it.
  */
 const classifySubscriber = ({ state, progress }: Subscriber) =>
-  state === "unconfirmed" ? state : progress ? shownState(progress) : "unmonitored";
+  state === "unconfirmed" ? state : progress ? toShownState(progress) : "unmonitored";
 
 /**
  * The sort order: subscribers with a problem come first. Idle and flowing have the same rank, so

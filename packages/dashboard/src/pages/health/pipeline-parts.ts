@@ -4,7 +4,7 @@ import { buildRetryingPath, chooseUnsentPath } from "@todoke/i18n/format/cards";
 import type { Cause, Overview, Progress, Subscriber } from "@todoke/operations/contract";
 import { type CauseRow, causeTable } from "@todoke/operations/contract/causes";
 import type { IconName } from "../../components/icon.tsx";
-import { type ShownState, shownState } from "../../components/pill.tsx";
+import { type ShownState, toShownState } from "../../components/pill.tsx";
 import { countText, number, t } from "../../text/text.ts";
 
 /** One box of the pipeline picture. */
@@ -123,7 +123,7 @@ function buildMainStatuses(overview: Overview): Record<"consumer" | "topic", Sta
   const { consumer, publishing } = overview.pipeline;
   const chooseMarkAt = (place: CauseRow["part"]) =>
     chooseMark(overview.causes.filter((cause) => locateCause(cause, overview) === place));
-  const isStalled = shownState(consumer) === "stalled";
+  const isStalled = toShownState(consumer) === "stalled";
   // On a FIFO queue, an outage of SNS stalls the consumer too. The consumer then has no cause of
   // its own.
   const isHeldBack =
@@ -134,7 +134,7 @@ function buildMainStatuses(overview: Overview): Record<"consumer" | "topic", Sta
     );
   return {
     consumer: {
-      state: shownState(consumer),
+      state: toShownState(consumer),
       isStuck: isStalled && !isHeldBack,
       waiting: formatFigure(words.waiting, consumer.waiting),
       arriving: formatFigure(words.arriving, consumer.arriving_per_minute),
@@ -144,8 +144,8 @@ function buildMainStatuses(overview: Overview): Record<"consumer" | "topic", Sta
       retrying: toRetryingLink(consumer),
     },
     topic: {
-      state: shownState(publishing),
-      isStuck: shownState(publishing) === "stalled",
+      state: toShownState(publishing),
+      isStuck: toShownState(publishing) === "stalled",
       waiting: words.pending(countText(overview.backlog.pending)),
       rate: formatFigure(words.sent, publishing.finished_per_minute),
       mark: chooseMarkAt("topic"),
@@ -178,7 +178,7 @@ function buildSubscriberParts({ subscribers = [], causes }: Overview): Part[] {
     const { name, progress } = subscriber;
     if (progress === undefined) return [];
     const status: Status = {
-      state: shownState(progress),
+      state: toShownState(progress),
       isStuck: progress.state === "stalled",
       waiting: formatFigure(words.waiting, progress.waiting),
       rate: formatFigure(words.finished, progress.finished_per_minute),
