@@ -16,7 +16,7 @@ const REASON_MIN = 3;
 const REASON_MAX = 500;
 
 /** The header that makes a request safe to retry. */
-export interface Once {
+export interface IdempotencyHeader {
   readonly header: { readonly "idempotency-key": string };
 }
 
@@ -42,7 +42,7 @@ export function ActionDialog(props: {
    */
   edited?: boolean;
   /** @returns the toast to show afterwards */
-  act: (reason: string, idempotency: Once) => Promise<Toast | undefined>;
+  act: (reason: string, idempotency: IdempotencyHeader) => Promise<Toast | undefined>;
   onRefused?: (error: Refused) => void;
   onClose: () => void;
   children?: JSX.Element;

@@ -10,7 +10,7 @@ import { Panel } from "../../components/panel.tsx";
 import { Pill } from "../../components/pill.tsx";
 import { More, Table } from "../../components/table.tsx";
 import { EventLink, Id, Moment } from "../../components/values.tsx";
-import type { Once } from "../../forms/action-dialog.tsx";
+import type { IdempotencyHeader } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
@@ -42,7 +42,7 @@ export async function untilAccepted(response: Promise<unknown>): Promise<undefin
 
 export const expiredText = (before: string): string => t().sendAgain.expiredBefore(moment(before));
 
-export const startJob = (json: JobBody, idempotency: Once): Promise<undefined> =>
+export const startJob = (json: JobBody, idempotency: IdempotencyHeader): Promise<undefined> =>
   untilAccepted(
     sendRequest(api.jobs.$post({ json, ...idempotency })).then(({ expired_before }) => {
       // Without a chosen time, the note on the job is enough.

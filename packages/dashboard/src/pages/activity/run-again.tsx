@@ -5,7 +5,7 @@ import { api, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Id } from "../../components/values.tsx";
-import { ActionDialog, type Once } from "../../forms/action-dialog.tsx";
+import { ActionDialog, type IdempotencyHeader } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, rerunCauses, startJob } from "./jobs.tsx";
@@ -68,7 +68,7 @@ export function RunAgainDialog(
     return count() === 0 ? noEventsReason() : undefined;
   }
 
-  async function startRerun(reason: string, idempotency: Once): Promise<undefined> {
+  async function startRerun(reason: string, idempotency: IdempotencyHeader): Promise<undefined> {
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // The key depends on the subscriber. If a response is lost and the admin then chooses another
     // subscriber, the API must not take the new job for a repetition.

@@ -3,7 +3,7 @@ import { createMemo, createSignal, type JSX, Show } from "solid-js";
 import { api, sendRequest } from "../../api/client.ts";
 import { Button } from "../../components/button.tsx";
 import { Id } from "../../components/values.tsx";
-import { ActionDialog, type Once } from "../../forms/action-dialog.tsx";
+import { ActionDialog, type IdempotencyHeader } from "../../forms/action-dialog.tsx";
 import { Checkbox, Select } from "../../forms/fields.tsx";
 import type { Toast } from "../../state/toasts.ts";
 import { number, t } from "../../text/text.ts";
@@ -136,7 +136,7 @@ function SendForm(
     return event && asksConsent() && !force() ? words().consentFirst : undefined;
   }
 
-  async function send(reason: string, idempotency: Once): Promise<Toast | undefined> {
+  async function send(reason: string, idempotency: IdempotencyHeader): Promise<Toast | undefined> {
     // Without the preview's verdict, "Sent" would read as if a mail had gone out.
     const warning = isCounted() && verdict();
     if (event && isToAll()) {
