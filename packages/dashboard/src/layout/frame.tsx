@@ -25,7 +25,7 @@ import { PlaceLink, places, Search, shownPlaces, tabs } from "./navigation.tsx";
 const PAGES_IN_PHONE_BAR = 4;
 
 /** The previous URL in this tab, or "". */
-export let cameFrom = "";
+export let previousUrl = "";
 
 /** The layout around every page: the navigation, banners, toasts and global shortcuts. */
 export function Frame(props: { children?: JSX.Element }): JSX.Element {
@@ -39,7 +39,7 @@ export function Frame(props: { children?: JSX.Element }): JSX.Element {
     on(
       () => route.pathname + route.search,
       (_, previous = "") => {
-        cameFrom = previous;
+        previousUrl = previous;
       },
     ),
   );

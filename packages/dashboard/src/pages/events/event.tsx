@@ -17,7 +17,7 @@ import { Fact, Facts, Panel } from "../../components/panel.tsx";
 import { Pill, StatePill } from "../../components/pill.tsx";
 import { CodeBlock, Id } from "../../components/values.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
-import { cameFrom } from "../../layout/frame.tsx";
+import { previousUrl } from "../../layout/frame.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { EventChain, OpenLinkedDeadLetter } from "../../rows/chain.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
@@ -205,7 +205,7 @@ function OneEvent(props: { id: string }): JSX.Element {
 
 /** Goes back in the history if the user came from the list, to keep its filter and position. */
 function goBackToList(event: MouseEvent): void {
-  if (!/^\/events(\?|$)/.test(cameFrom) || event.ctrlKey || event.metaKey) return;
+  if (!/^\/events(\?|$)/.test(previousUrl) || event.ctrlKey || event.metaKey) return;
   event.preventDefault();
   history.back();
 }
