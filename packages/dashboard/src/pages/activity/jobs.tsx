@@ -28,7 +28,7 @@ const ACCEPT_WAIT_MILLISECONDS = 1_500;
  * Waits only until a job is accepted. The API works on an accepted job for up to 20 seconds before
  * it responds, but it refuses a job at once. So a short wait without a refusal counts as accepted.
  */
-export async function untilAccepted(response: Promise<unknown>): Promise<undefined> {
+export async function waitUntilJobAccepted(response: Promise<unknown>): Promise<undefined> {
   await Promise.race([
     response,
     new Promise((resolve) => setTimeout(resolve, ACCEPT_WAIT_MILLISECONDS)),
@@ -40,14 +40,16 @@ export async function untilAccepted(response: Promise<unknown>): Promise<undefin
   });
 }
 
-export const expiredText = (before: string): string => t().sendAgain.expiredBefore(moment(before));
+export const formatExpiredBefore = (before: string): string =>
+  t().sendAgain.expiredBefore(moment(before));
 
 export const startJob = (json: JobBody, idempotency: IdempotencyHeader): Promise<undefined> =>
-  untilAccepted(
+  waitUntilJobAccepted(
     sendRequest(api.jobs.$post({ json, ...idempotency })).then(({ expired_before }) => {
       // Without a chosen time, the note on the job is enough.
       const hasTime = "events" in json && "from" in json.events && json.events.from;
-      if (expired_before && hasTime) showToast({ tone: "warn", text: expiredText(expired_before) });
+      if (expired_before && hasTime)
+        showToast({ tone: "warn", text: formatExpiredBefore(expired_before) });
     }),
   );
 
@@ -60,7 +62,7 @@ type Causes = Readonly<Record<string, string>>;
 const sendCauseTexts = (): Causes => ({ ...t().sendAgain.forecasts, ...t().sendAgain.causes });
 
 /** The texts that say why an event is not run again, by code. */
-export const rerunCauses = (): Causes => ({ ...sendCauseTexts(), ...t().runAgain.skips });
+export const rerunCauseTexts = (): Causes => ({ ...sendCauseTexts(), ...t().runAgain.skips });
 
 /** The name of an outcome, and its cause if it has one. */
 function describeOutcome(
@@ -75,7 +77,7 @@ function describeOutcome(
   // The job ends when the queue has the message. It does not wait for the handler.
   if (isRerun && outcome === "sent") return [t().runAgain.queued];
   const name = replay && outcome === "ignored" ? sendAgain.skipped : jobs.outcome[outcome];
-  const causes = isRerun ? rerunCauses() : sendCauseTexts();
+  const causes = isRerun ? rerunCauseTexts() : sendCauseTexts();
   return [name, detail && (causes[detail] ?? reasonTitle(detail))];
 }
 
@@ -114,7 +116,7 @@ function isSuccess({ outcome, detail = "" }: Outcome, { action }: Job): boolean 
     : !UNSUCCESSFUL_OUTCOMES.includes(outcome);
 }
 
-export const countOf = (entries: readonly { readonly count: number }[]): number =>
+export const sumCounts = (entries: readonly { readonly count: number }[]): number =>
   entries.reduce((sum, { count }) => sum + count, 0);
 
 const tones = {
@@ -128,9 +130,9 @@ const tones = {
 /** A job's state, its outcomes so far, and the button that stops it. */
 export function JobProgress(props: { job: Job }): JSX.Element {
   const [error, setError] = createSignal<unknown>();
-  const processed = () => countOf(props.job.outcomes);
+  const processed = () => sumCounts(props.job.outcomes);
   const succeeded = () =>
-    countOf(props.job.outcomes.filter((outcome) => isSuccess(outcome, props.job)));
+    sumCounts(props.job.outcomes.filter((outcome) => isSuccess(outcome, props.job)));
   const isPartial = () => props.job.state === "done" && succeeded() < processed();
   const state = () =>
     isPartial()
@@ -166,7 +168,7 @@ export function JobProgress(props: { job: Job }): JSX.Element {
         </Show>
       </p>
       <Show when={props.job.expired_before}>
-        {(at) => <p class="small">{expiredText(at())}</p>}
+        {(at) => <p class="small">{formatExpiredBefore(at())}</p>}
       </Show>
       <Show when={isOpen(props.job)}>
         <Show when={props.job.total} fallback={<progress aria-label={state()} />}>

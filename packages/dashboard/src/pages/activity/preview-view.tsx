@@ -6,7 +6,7 @@ import { ProblemNote } from "../../components/loaded.tsx";
 import { Checkbox, TextField } from "../../forms/fields.tsx";
 import { me } from "../../state/session.ts";
 import { number, t, zoneName } from "../../text/text.ts";
-import { countOf, expiredText } from "./jobs.tsx";
+import { formatExpiredBefore, sumCounts } from "./jobs.tsx";
 import type { Items, Preview, Range } from "./preview.ts";
 
 export function RangeFields(props: { range: Range; preview: Preview }): JSX.Element {
@@ -67,7 +67,7 @@ export function Forecast(props: {
           <For each={[...Map.groupBy(shown(), props.lineOf)]}>
             {([line, sameLineItems]) => (
               <p>
-                {line} {props.hasCounts && `(${number(countOf(sameLineItems))})`}
+                {line} {props.hasCounts && `(${number(sumCounts(sameLineItems))})`}
               </p>
             )}
           </For>
@@ -81,7 +81,7 @@ export function Forecast(props: {
           {(error) => <ProblemNote error={error()} onRetry={resume} />}
         </Show>
       </Show>
-      <Show when={first()?.expired_before}>{(at) => <p>{expiredText(at())}</p>}</Show>
+      <Show when={first()?.expired_before}>{(at) => <p>{formatExpiredBefore(at())}</p>}</Show>
       <FormerSubscribers preview={props.preview} />
       <OrderWarning />
     </>
@@ -107,7 +107,7 @@ function FormerSubscribers(props: { preview: Preview }): JSX.Element {
             <p>
               {line}{" "}
               {[...Map.groupBy(entries, (entry) => entry.event_type)]
-                .map(([type, pages]) => `${type} (${number(countOf(pages))})`)
+                .map(([type, pages]) => `${type} (${number(sumCounts(pages))})`)
                 .join(t().jobs.list)}
             </p>
           )}

@@ -5,7 +5,7 @@ import { createMemo, createSignal } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
 import { fromField, toField } from "../../text/text.ts";
-import { countOf } from "./jobs.tsx";
+import { sumCounts } from "./jobs.tsx";
 
 /**
  * The events that a dialog acts on. Without `event` and `events`, the dialog asks for times and
@@ -22,15 +22,15 @@ export interface Selection {
     | undefined;
 }
 
-export const exactCountOf = (total: Selection["total"]): number | undefined =>
+export const toExactCount = (total: Selection["total"]): number | undefined =>
   total?.capped ? undefined : total?.count;
 
 /**
  * Builds `confirmed` for a job's request. It limits a job with a filter to the events that the list
  * has counted.
  */
-export const confirmedOf = (total: Selection["total"]): JobPreviewBody["confirmed"] =>
-  total?.read_at ? { at: total.read_at, count: exactCountOf(total) } : undefined;
+export const toConfirmedTotal = (total: Selection["total"]): JobPreviewBody["confirmed"] =>
+  total?.read_at ? { at: total.read_at, count: toExactCount(total) } : undefined;
 
 const DAY_MILLISECONDS = 86_400_000;
 
@@ -115,9 +115,9 @@ export function createPreview(options: {
     items,
     types,
     countOfType: (type: string) =>
-      countOf(filterJobItems(allItems()).filter((item) => item.event_type === type)),
+      sumCounts(filterJobItems(allItems()).filter((item) => item.event_type === type)),
     countWith: (...forecasts: Items[number]["forecast"][]) =>
-      countOf(items().filter(({ forecast }) => forecasts.includes(forecast))),
+      sumCounts(items().filter(({ forecast }) => forecasts.includes(forecast))),
     formerSubscribers: () =>
       responses()
         .flatMap((response) => response.former_subscribers ?? [])
@@ -128,7 +128,7 @@ export function createPreview(options: {
       const event_types = types().filter(isTicked);
       const selected = items().filter((item) => !ticks() || event_types.includes(item.event_type));
       if (isCounted())
-        job.confirmed = { at: first()?.at ?? "", count: countOf(filterJobItems(selected)) };
+        job.confirmed = { at: first()?.at ?? "", count: sumCounts(filterJobItems(selected)) };
       if ("subscriber" in job && ticks()) job.events = { ...job.events, event_types };
       if (job.action === "subscriber.rerun" && job.confirmed) {
         const running = selected.filter(({ forecast }) => forecast === "sent");

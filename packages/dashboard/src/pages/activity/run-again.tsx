@@ -8,14 +8,14 @@ import { Id } from "../../components/values.tsx";
 import { ActionDialog, type IdempotencyHeader } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { number, t } from "../../text/text.ts";
-import { type Rate, RateField, rerunCauses, startJob } from "./jobs.tsx";
+import { type Rate, RateField, rerunCauseTexts, startJob } from "./jobs.tsx";
 import {
-  confirmedOf,
   createPreview,
   createRange,
   type Items,
   type Selection,
   type Times,
+  toConfirmedTotal,
 } from "./preview.ts";
 import { Forecast, RangeFields } from "./preview-view.tsx";
 
@@ -36,7 +36,7 @@ export function RunAgainDialog(
   const range = createRange("none", props.times);
   const events = event ? { event_ids: [event.event_id] } : props.events;
   const total = events && props.total;
-  const confirmed = confirmedOf(total);
+  const confirmed = toConfirmedTotal(total);
   const isMany = !event && total?.count !== 1;
   const [rate, setRate] = createSignal<Rate>(10);
 
@@ -143,5 +143,5 @@ function formatForecastLine({ forecast }: Items[number]): string {
   const { runs, notRun } = t().runAgain;
   return forecast === "runs_again" || forecast === "repeats_rerun"
     ? runs
-    : notRun(rerunCauses()[forecast] ?? forecast);
+    : notRun(rerunCauseTexts()[forecast] ?? forecast);
 }

@@ -9,13 +9,13 @@ import type { Toast } from "../../state/toasts.ts";
 import { number, t } from "../../text/text.ts";
 import { type Rate, RateField, startJob } from "./jobs.tsx";
 import {
-  confirmedOf,
   createPreview,
   createRange,
-  exactCountOf,
   type Items,
   type Range,
   type Selection,
+  toConfirmedTotal,
+  toExactCount,
 } from "./preview.ts";
 import { Forecast, RangeFields } from "./preview-view.tsx";
 import { RunAgainDialog } from "./run-again.tsx";
@@ -65,7 +65,7 @@ function SendForm(
   const words = () => t().sendAgain;
   // Not reactive: the selection must not change while the operator reads the dialog.
   const { event, events, letters, subscriber, total, range } = props;
-  const exactTotal = exactCountOf(total);
+  const exactTotal = toExactCount(total);
   const [isOnlyUndelivered, setOnlyUndelivered] = createSignal(!!letters);
   const [recipients, setRecipients] = createSignal<JobPreview["recipients"]>();
   const [chosen, setChosen] = createSignal(subscriber);
@@ -92,7 +92,7 @@ function SendForm(
 
   function request(): JobPreviewBody {
     const undeliveredSelection = undelivered();
-    const confirmed = isRange() ? undefined : confirmedOf(total);
+    const confirmed = isRange() ? undefined : toConfirmedTotal(total);
     if (undeliveredSelection)
       return { action: "undelivered.resend", letters: undeliveredSelection, confirmed };
     const selected = event ? { event_ids: [event.event_id] } : (events ?? range.filter());

@@ -13,7 +13,7 @@ type Period = Pick<ListFilter, "from" | "to">;
 
 const GROUPS_PER_STEP = 10;
 
-export const groupTitle = ({
+export const formatGroupTitle = ({
   subscriber,
   event_type,
   reason,
@@ -63,7 +63,7 @@ function Group(props: {
   hasButton: boolean;
 }): JSX.Element {
   const words = () => t().deadLetters;
-  const title = () => groupTitle(props.group);
+  const title = () => formatGroupTitle(props.group);
   const amount = () => {
     const { count, out_of = 0 } = props.group;
     return out_of > count ? words().outOf(number(count), number(out_of)) : number(count);

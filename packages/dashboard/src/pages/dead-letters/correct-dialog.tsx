@@ -9,7 +9,7 @@ import { Checkbox, TextArea } from "../../forms/fields.tsx";
 import { reasonTitle } from "../../rows/dead-letter-table.tsx";
 import { editable, splitSnsEnvelope } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
-import { untilAccepted } from "../activity/jobs.tsx";
+import { waitUntilJobAccepted } from "../activity/jobs.tsx";
 import { OrderWarning } from "../activity/preview-view.tsx";
 
 const routes = api["dead-letters"][":message_id"];
@@ -78,7 +78,9 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
       onClose={props.onClose}
       act={(reason, idempotency) => {
         const json = { body: body(), reason, revision };
-        return untilAccepted(sendRequest(routes.correct.$post({ param, json, ...idempotency })));
+        return waitUntilJobAccepted(
+          sendRequest(routes.correct.$post({ param, json, ...idempotency })),
+        );
       }}
     >
       <OrderWarning />

@@ -19,7 +19,7 @@ import { overview, recountTabs } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { DeadLetterActions } from "./actions.tsx";
-import { Causes, groupTitle } from "./causes.tsx";
+import { Causes, formatGroupTitle } from "./causes.tsx";
 
 const kinds = ["dead_letter", "undelivered"] as const;
 const statuses = ["open", "resolved", "discarded"] as const;
@@ -120,7 +120,7 @@ function Filters(props: {
   const cause = () => (props.filter.group ? GROUP : (props.filter.reason ?? ""));
   function formatCause(value: string): string {
     if (value !== GROUP) return reasonTitle(value);
-    return props.group ? groupTitle(props.group) : words().oneGroup;
+    return props.group ? formatGroupTitle(props.group) : words().oneGroup;
   }
   return (
     <ListBar

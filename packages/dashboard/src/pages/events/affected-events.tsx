@@ -21,13 +21,13 @@ import { format, number, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
-import { openOfType } from "./lost-work.tsx";
+import { findLostWorkCauses } from "./lost-work.tsx";
 
 export function AffectedEvents(): JSX.Element {
   followOverview();
   const { query } = useLocation();
   const cause = () =>
-    openOfType(query.event_type?.toString()).find(
+    findLostWorkCauses(query.event_type?.toString()).find(
       ({ reason, subscriber }) => reason === query.warning && subscriber === query.subscriber,
     );
   return (

@@ -2,7 +2,7 @@
 import type { Delivery, RetryingEvent, Step } from "@todoke/operations/contract";
 import { hasFailed, retryReasonText } from "../../rows/retrying-table.tsx";
 import { t } from "../../text/text.ts";
-import { isRerunOf } from "./timeline-order.ts";
+import { isRerunOfDelivery } from "./timeline-order.ts";
 
 export interface DeliveryView {
   readonly tone: "idle" | "good" | "warn" | "bad" | "accent";
@@ -62,7 +62,7 @@ export function describeDelivery(
     return { tone: "accent", title, note: words.notSeen.reopened, at, error: undefined };
   }
   // After Repeat handler, "2 attempts" would suggest that the first one has failed.
-  const wasRerun = attempts !== 1 && steps.some((step) => isRerunOf(delivery, step));
+  const wasRerun = attempts !== 1 && steps.some((step) => isRerunOfDelivery(delivery, step));
   const formatAttempts = wasRerun ? t().runAgain.starts : words.steps.attempts;
   const missedNote = delivery.missed ? t().missed.inTimeline : "";
   const isAddedLater = reason === "added_later";

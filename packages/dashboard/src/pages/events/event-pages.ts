@@ -5,7 +5,7 @@ import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
 import { createList, POLL_SECONDS } from "../../api/live.ts";
 import { overview } from "../../state/session.ts";
 import type { createChangeReader, Load } from "./changes.ts";
-import { type Filter, isFinal, isNarrowed, isUnsent, toQuery } from "./filter.ts";
+import { type Filter, isFinal, isNarrowed, isUnsent, toEventQuery } from "./filter.ts";
 
 export interface EventPagesOptions {
   /** The list's address, which has its filter. */
@@ -37,7 +37,7 @@ export function createEventPages(
 ): ReturnType<typeof createList<Event>> {
   options.changes.forget();
   const isUnfiltered = !options.filter.state && !isNarrowed(options.filter);
-  const filterQuery = toQuery(options.filter);
+  const filterQuery = toEventQuery(options.filter);
 
   async function loadPage(cursor: string | undefined, signal: AbortSignal) {
     const load: Load = (pageQuery) => {

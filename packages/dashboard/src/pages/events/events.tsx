@@ -22,13 +22,13 @@ import {
   type Filter,
   isNarrowed,
   isUnsent,
-  pathOf,
-  readFilter,
+  parseEventFilter,
   senders,
-  toQuery,
+  toEventListPath,
+  toEventQuery,
 } from "./filter.ts";
 import { LostWorkNotes } from "./lost-work.tsx";
-import { createTotal, type Total } from "./total.ts";
+import { createEventTotal, type Total } from "./total.ts";
 
 /** An older total is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
@@ -54,18 +54,18 @@ function FilteredEvents(): JSX.Element {
     (previous) => (route.pathname === "/events" ? route.search : previous),
     "",
   );
-  const address = createMemo(() => pathOf(readFilter(search())));
-  const filter = createMemo(on(address, () => readFilter(search())));
+  const address = createMemo(() => toEventListPath(parseEventFilter(search())));
+  const filter = createMemo(on(address, () => parseEventFilter(search())));
   const tab = createMemo(() => filter().state ?? "recorded");
   const change = (changes: Filter) =>
-    navigate(pathOf({ ...filter(), ...changes }), { scroll: false });
+    navigate(toEventListPath({ ...filter(), ...changes }), { scroll: false });
   // Counting reads far more than the first page does, so it starts after that page has arrived.
   const [listed, setListed] = createSignal<{ name: string; page: EventPage }>();
   const firstPage = () => (listed()?.name === address() ? listed()?.page : undefined);
   const filterOfLongList = createMemo(() => (firstPage()?.next_cursor ? filter() : undefined));
   const total = createMemo(() => {
     const countedFilter = filterOfLongList();
-    return countedFilter && createTotal(countedFilter);
+    return countedFilter && createEventTotal(countedFilter);
   });
   const changes = createChangeReader();
   onRefresh(changes.forget);
@@ -122,7 +122,7 @@ function FilteredEvents(): JSX.Element {
                 columns={[...csvColumns, "undelivered_to", "retried_by"]}
                 load={async (cursor, signal) => {
                   const query = {
-                    ...toQuery(current),
+                    ...toEventQuery(current),
                     cursor,
                     limit: 200,
                     include: "undelivered,retrying",
@@ -162,11 +162,11 @@ function FilteredEvents(): JSX.Element {
       <Show keyed when={filter()}>
         {(current) => (
           <EventList
-            name={pathOf(current)}
+            name={toEventListPath(current)}
             filter={current}
             total={count()}
             changes={changes}
-            onListed={(page) => setListed({ name: pathOf(current), page })}
+            onListed={(page) => setListed({ name: toEventListPath(current), page })}
             onRecount={() => total()?.recount()}
           />
         )}

@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
-import { pathOf, readFilter, toJobFilter, toQuery } from "./filter.ts";
+import { parseEventFilter, toEventListPath, toEventQuery, toJobFilter } from "./filter.ts";
 
 const at = "2026-05-20T00:00:00.000Z";
 
 test("a filter is written to the URL in a fixed order and read back", () => {
   const filter = { to: at, event_type: "order placed & paid" };
   const search = "?event_type=order+placed+%26+paid&to=2026-05-20T00%3A00%3A00.000Z";
-  expect(pathOf(filter)).toBe(`/events${search}`);
-  expect(readFilter(search)).toEqual(filter);
+  expect(toEventListPath(filter)).toBe(`/events${search}`);
+  expect(parseEventFilter(search)).toEqual(filter);
 });
 
 test.each([
@@ -18,19 +18,19 @@ test.each([
   [`?event_type=${"x".repeat(201)}`, {}],
   ["?%", {}],
 ])("invalid values in %s are ignored", (address, filter) => {
-  expect(readFilter(address)).toEqual(filter);
+  expect(parseEventFilter(address)).toEqual(filter);
 });
 
 test("Pending leaves out overdue events, also in a job", () => {
-  const filter = readFilter("?state=pending");
-  expect([toQuery(filter), toJobFilter(filter)]).toEqual([
+  const filter = parseEventFilter("?state=pending");
+  expect([toEventQuery(filter), toJobFilter(filter)]).toEqual([
     { state: "on_time" },
     { state: "on_time" },
   ]);
 });
 
 test("with a sender, times are those of sending, and no job takes the filter", () => {
-  const filter = readFilter(`?state=sent&sent_by=sweeper&from=${at}`);
-  expect(toQuery(filter)).toEqual({ state: "sent", sent_by: "sweeper", sent_from: at });
+  const filter = parseEventFilter(`?state=sent&sent_by=sweeper&from=${at}`);
+  expect(toEventQuery(filter)).toEqual({ state: "sent", sent_by: "sweeper", sent_from: at });
   expect(toJobFilter(filter)).toBeUndefined();
 });

@@ -23,7 +23,7 @@ export const isNarrowed = ({ state, ...conditions }: Filter): boolean =>
   Object.values(conditions).some(Boolean);
 
 /** Ignores invalid values: a URL may be truncated or typed by hand. */
-export function readFilter(search: string): Filter {
+export function parseEventFilter(search: string): Filter {
   const params = new URLSearchParams(search);
   const sent_by = senders.find((sender) => sender === params.get("sent_by"));
   const state =
@@ -32,7 +32,7 @@ export function readFilter(search: string): Filter {
 }
 
 /** @returns a URL with its parameters always in the same order: equal filters are equal URLs */
-export const pathOf = ({ state, sent_by, event_type, from, to }: Filter): string =>
+export const toEventListPath = ({ state, sent_by, event_type, from, to }: Filter): string =>
   `/events${toSearch({ state, sent_by, event_type, from, to })}`;
 
 /** @returns the filter as a job takes it; undefined if a job cannot apply all of it */
@@ -41,7 +41,7 @@ export function toJobFilter({ state, sent_by, ...others }: Filter): EventFilter 
 }
 
 /** The filter for the API's list and count. */
-export function toQuery(filter: Filter): EventListFilter {
+export function toEventQuery(filter: Filter): EventListFilter {
   const { sent_by, event_type, from, to } = filter;
   // With `sent_by`, filter by the time of sending: the sweeper can send an event hours after it was
   // recorded.

@@ -13,14 +13,14 @@ import { overview } from "../../state/session.ts";
 import { format, t } from "../../text/text.ts";
 import type { Filter } from "./filter.ts";
 
-export const openOfType = (type: string | undefined): Cause[] =>
+export const findLostWorkCauses = (type: string | undefined): Cause[] =>
   (overview.data?.causes ?? []).filter(
     (cause) => hasAffectedEvents(cause) && cause.event_types?.[0] === type,
   );
 
 /** The note above the list of events, when the user came from a problem's card on the overview. */
 export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
-  const causesOfType = () => (props.filter.to ? openOfType(props.filter.event_type) : []);
+  const causesOfType = () => (props.filter.to ? findLostWorkCauses(props.filter.event_type) : []);
   const causes = () =>
     causesOfType().filter(
       ({ recorded_from, failed_at }) =>
@@ -69,7 +69,7 @@ export function describeLoss(
   subscriber: string | undefined,
 ): { tone: "warn"; note: string; error?: string } | undefined {
   const at = event?.recorded_at ?? "";
-  const stepCauses = openOfType(event?.event_type).filter(
+  const stepCauses = findLostWorkCauses(event?.event_type).filter(
     (candidate) => candidate.subscriber === subscriber,
   );
   const exactCause = stepCauses.find(

@@ -5,7 +5,7 @@ import { has } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 
 /** What the requests of one search have returned so far. */
-export interface Searched {
+export interface SearchProgress {
   readonly found: Found;
   readonly eventSteps: readonly EventHits[];
   readonly retrying: RetryingPage | undefined;
@@ -14,7 +14,7 @@ export interface Searched {
 }
 
 /** One line for each kind of event that was read, but whose content could not be compared. */
-export function hiddenContent({ eventSteps, retrying }: Searched): string[] {
+export function listHiddenContent({ eventSteps, retrying }: SearchProgress): string[] {
   const words = t().search.gaps;
   if (!has("operator")) return [words.role];
   const lines = (["no_notification", "keys_missing", "erased"] as const).flatMap((gap) => {
@@ -28,7 +28,7 @@ export function hiddenContent({ eventSteps, retrying }: Searched): string[] {
 }
 
 /** One line for each place that was not read. */
-function listUnreadPlaces({ found: { waiting }, retrying, stopped }: Searched): string[] {
+function listUnreadPlaces({ found: { waiting }, retrying, stopped }: SearchProgress): string[] {
   const words = t().search.gaps;
   const lines = stopped.map((part) => words.stopped[part]);
   if (waiting === undefined) lines.push(words.queueUnknown);
@@ -39,8 +39,8 @@ function listUnreadPlaces({ found: { waiting }, retrying, stopped }: Searched): 
 }
 
 /** Where a match is still possible. Only what applies to this search is listed. */
-export const gapsOf = (progress: Searched): string[] => [
-  ...hiddenContent(progress),
+export const listSearchGaps = (progress: SearchProgress): string[] => [
+  ...listHiddenContent(progress),
   ...listUnreadPlaces(progress),
 ];
 

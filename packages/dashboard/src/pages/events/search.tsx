@@ -25,7 +25,12 @@ import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
 import { countText, fullMoment, number, t } from "../../text/text.ts";
-import { gapsOf, hiddenContent, type Searched, SearchGaps } from "./search-gaps.tsx";
+import {
+  listHiddenContent,
+  listSearchGaps,
+  SearchGaps,
+  type SearchProgress,
+} from "./search-gaps.tsx";
 
 /**
  * Searches events, dead letters and retrying events for a text. The exact id of an event opens that
@@ -164,7 +169,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       ({ length }) => length === 0,
     );
   const parts = { events: eventSearch, deadLetters: deadLetterSearch, retrying: retryingSearch };
-  const progress = (): Searched => ({
+  const progress = (): SearchProgress => ({
     found: props.found,
     eventSteps: eventSearch.answers(),
     retrying: retryingSearch.answers()[0],
@@ -172,7 +177,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       (part) => parts[part].state() === "paused",
     ),
   });
-  const gaps = createMemo(() => gapsOf(progress()));
+  const gaps = createMemo(() => listSearchGaps(progress()));
   // The summary never says "complete": receipts are in no index, so expired events cannot be
   // counted.
   const summary = () => {
@@ -294,7 +299,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         {(shown) => <DeadLetterTable letters={shown()} />}
       </Hits>
       <SearchGaps gaps={gaps()} />
-      <Show when={events().length > 0 && hiddenContent(progress()).length > 0}>
+      <Show when={events().length > 0 && listHiddenContent(progress()).length > 0}>
         <p class="quiet small">{words().followUps}</p>
       </Show>
     </>

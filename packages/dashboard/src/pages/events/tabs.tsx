@@ -6,7 +6,7 @@ import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
 import { type Tab, tabName } from "../../rows/tabs.ts";
 import { overview } from "../../state/session.ts";
 import { t } from "../../text/text.ts";
-import { readFilter } from "./filter.ts";
+import { parseEventFilter } from "./filter.ts";
 
 /** Events: one tab for each state. Each tab has an address of its own, and its list is a child route. */
 export function EventsPage(props: { children?: JSX.Element }): JSX.Element {
@@ -21,7 +21,7 @@ export function EventsPage(props: { children?: JSX.Element }): JSX.Element {
     if (route.pathname.startsWith("/dead-letters")) {
       return [kind === "undelivered" ? "undelivered" : "letters"];
     }
-    return [readFilter(route.search).state ?? "recorded"];
+    return [parseEventFilter(route.search).state ?? "recorded"];
   };
   const name = () => t().frame.places.events;
   return (

@@ -1,6 +1,6 @@
 import type { Delivery, Step } from "@todoke/operations/contract";
 import { expect, test } from "vitest";
-import { inTimeOrder } from "./timeline-order.ts";
+import { mergeTimeline } from "./timeline-order.ts";
 
 const at = (second: number) => `2026-05-20T03:00:0${second}.000Z`;
 
@@ -16,7 +16,7 @@ test("a replay stands between the subscribers that handled the event before and 
     { subscriber: "Mail", state: "handled", at: at(4) },
     { subscriber: "Quick", state: "handled", at: at(1) },
   ];
-  const names = inTimeOrder(steps, deliveries).map((one) =>
+  const names = mergeTimeline(steps, deliveries).map((one) =>
     "kind" in one ? one.kind : one.subscriber,
   );
   expect(names).toEqual(["recorded", "sent", "Quick", "Mail", "action", "Audit", "Failing"]);
@@ -33,5 +33,5 @@ test("a delivery follows its own Repeat handler, also if it has finished before 
   } as const;
   const mail = { subscriber: "Mail", state: "handled", at: at(4) } as const;
   const audit = { ...mail, subscriber: "Audit" };
-  expect(inTimeOrder([sent, rerun], [mail, audit])).toEqual([sent, audit, rerun, mail]);
+  expect(mergeTimeline([sent, rerun], [mail, audit])).toEqual([sent, audit, rerun, mail]);
 });

@@ -1,6 +1,6 @@
 import type { Delivery, Step } from "@todoke/operations/contract";
 
-export const isRerunOf = ({ subscriber }: Delivery, entry: Step | Delivery): boolean =>
+export const isRerunOfDelivery = ({ subscriber }: Delivery, entry: Step | Delivery): boolean =>
   "action" in entry && entry.action === "subscriber.rerun" && entry.subscriber === subscriber;
 
 /**
@@ -11,7 +11,7 @@ export const isRerunOf = ({ subscriber }: Delivery, entry: Step | Delivery): boo
  * its own Repeat handler. An unfinished delivery comes last: each attempt changes its time, and
  * would move it.
  */
-export function inTimeOrder(
+export function mergeTimeline(
   steps: readonly Step[],
   deliveries: readonly Delivery[],
 ): (Step | Delivery)[] {
@@ -26,7 +26,7 @@ export function inTimeOrder(
     }
     const causeIndex = Math.max(
       firstSent,
-      entries.findLastIndex((entry) => isRerunOf(delivery, entry)),
+      entries.findLastIndex((entry) => isRerunOfDelivery(delivery, entry)),
     );
     const laterIndex = entries.findIndex(
       (entry, index) => index > causeIndex && (entry.at ?? "") > at,

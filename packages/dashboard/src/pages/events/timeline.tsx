@@ -12,7 +12,7 @@ import { number, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
 import { describeDelivery, isSkipped } from "./delivery.ts";
 import { describeLoss } from "./lost-work.tsx";
-import { inTimeOrder } from "./timeline-order.ts";
+import { mergeTimeline } from "./timeline-order.ts";
 
 /** One event from the event queue to each subscriber, and then its expiry. */
 export function Timeline(props: {
@@ -31,7 +31,7 @@ export function Timeline(props: {
   const mayRunAgain = () =>
     has("admin") && props.detail.event?.state === "sent" && !props.detail.event.erased_at;
   const entries = () =>
-    inTimeOrder(
+    mergeTimeline(
       steps().filter(({ kind }) => kind !== "expires"),
       deliveries().filter((delivery) => !isSkipped(delivery, props.retries)),
     );

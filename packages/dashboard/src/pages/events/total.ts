@@ -2,7 +2,7 @@ import { createMemo } from "solid-js";
 import { api, sendCountRequest, withAbortSignal } from "../../api/client.ts";
 import { createPolled } from "../../api/live.ts";
 import { createSteps } from "../../api/steps.ts";
-import { type Filter, pathOf, toQuery } from "./filter.ts";
+import { type Filter, toEventListPath, toEventQuery } from "./filter.ts";
 
 export interface Total {
   readonly count: number;
@@ -19,14 +19,17 @@ const RECOUNT_MILLISECONDS = 300_000;
  * last step has responded. Counting reads every key, so it is not polled: only the user's actions
  * repeat it.
  */
-export function createTotal(filter: Filter) {
+export function createEventTotal(filter: Filter) {
   const fetchStep = (cursor: string | undefined, signal: AbortSignal) =>
     sendCountRequest(
-      api["event-count"].$get({ query: { ...toQuery(filter), cursor } }, withAbortSignal(signal)),
+      api["event-count"].$get(
+        { query: { ...toEventQuery(filter), cursor } },
+        withAbortSignal(signal),
+      ),
     );
   let latest: (Awaited<ReturnType<typeof fetchStep>> & { readonly at: number }) | undefined;
   const first = createPolled(
-    `count ${pathOf(filter)}`,
+    `count ${toEventListPath(filter)}`,
     async (signal) => {
       if (!latest?.capped || Date.now() - latest.at > RECOUNT_MILLISECONDS) {
         latest = { ...(await fetchStep(undefined, signal)), at: Date.now() };

@@ -19,7 +19,7 @@ import { SweeperPanel, TtlPanel } from "./overview-figures.tsx";
 import { Pipeline } from "./pipeline.tsx";
 import { createFolds, isWait, needsAction, Problems, severityTones } from "./problems.tsx";
 import { createMetrics } from "./ranges.ts";
-import { isOfDemo, RecoveryDemo } from "./recovery-demo.tsx";
+import { isDemoCard, RecoveryDemo } from "./recovery-demo.tsx";
 
 /** The verdict's icon, by its tone. */
 const icons = { bad: "stop", warn: "warning", calm: "clock", good: "check", idle: "info" } as const;
@@ -48,7 +48,7 @@ export function OverviewPage(): JSX.Element {
   const folds = createFolds(cards);
   // The recovery demo causes a card of its own. Above the demo, that card would push the demo's
   // steps down while the user reads them.
-  const listed = createMemo(() => cards().filter((card) => !isOfDemo(card)));
+  const listed = createMemo(() => cards().filter((card) => !isDemoCard(card)));
   // A correct app can have waiting events all day. Their cards must not push the counts by state
   // down.
   const hasProblem = createMemo(() => listed().some(({ cause }) => !isWait(cause)));
@@ -104,7 +104,7 @@ export function OverviewPage(): JSX.Element {
         <Problems cards={listed()} folds={folds} />
       </Show>
       <RecoveryDemo isQuiet={cards().some(needsAction)} />
-      <Problems cards={cards().filter(isOfDemo)} folds={folds} />
+      <Problems cards={cards().filter(isDemoCard)} folds={folds} />
       <h2 class="section-title">{t().pipeline.title}</h2>
       <Pipeline overview={overview.data} isOld={isOld()} />
       <Loaded of={overview}>

@@ -83,7 +83,7 @@ const toRetryingLink = ({ retrying }: Progress, subscriber?: string): Part["retr
 const UNKNOWN = { state: "unknown", isStuck: false } as const;
 
 /** What the picture shows. Without an overview, the main parts are unknown. */
-export function partsOf(overview: Overview | undefined): Parts {
+export function buildPipelineParts(overview: Overview | undefined): Parts {
   const { consumer, topic } = t().pipeline;
   const statuses = overview && buildMainStatuses(overview);
   const main: Part[] = [

@@ -3,7 +3,13 @@ import { createMemo, Index, type JSX, Show } from "solid-js";
 import { Icon } from "../../components/icon.tsx";
 import { ProgressPill, progressTones } from "../../components/pill.tsx";
 import { number, t } from "../../text/text.ts";
-import { asUnknown, hasProblem, type Mark, type Part, partsOf } from "./pipeline-parts.ts";
+import {
+  asUnknown,
+  buildPipelineParts,
+  hasProblem,
+  type Mark,
+  type Part,
+} from "./pipeline-parts.ts";
 
 /** With more subscribers than this, those without a problem are folded into one row. */
 const SUBSCRIBER_ROWS = 3;
@@ -11,7 +17,7 @@ const SUBSCRIBER_ROWS = 3;
 /** The path of an event from the consumer to each subscriber, and where events are stuck. */
 export function Pipeline(props: { overview: Overview | undefined; isOld: boolean }): JSX.Element {
   const words = () => t().pipeline;
-  const lastKnown = createMemo(() => partsOf(props.overview));
+  const lastKnown = createMemo(() => buildPipelineParts(props.overview));
   // The page computes `isOld` every second.
   const isOld = createMemo(() => props.isOld);
   const parts = createMemo(() => (isOld() ? asUnknown(lastKnown()) : lastKnown()));

@@ -23,7 +23,7 @@ const [error, setError] = createSignal<unknown>();
 const hasSteps = (): boolean => busy() || steps()[0]?.event !== undefined;
 
 /** Whether the card is about the notification that the demo has made stuck. */
-export const isOfDemo = ({ cause: { code, severity } }: Card): boolean =>
+export const isDemoCard = ({ cause: { code, severity } }: Card): boolean =>
   hasSteps() && severity === "info" && (code === "not_announcing" || code === "catching_up");
 
 function showStep(step: RecoveryStep): void {
