@@ -16,9 +16,9 @@ import { ListTable } from "./list-table.tsx";
 
 export const deadLetterPath = (id: string): string => `/dead-letters/${encodeURIComponent(id)}`;
 
-export const reasonTitle = (reason: string, error_case?: Advised["error_case"]): string =>
+export const describeReason = (reason: string, error_case?: Advised["error_case"]): string =>
   formatReasonTitle({ reason, error_case }, format);
-export const adviceText = (group: Advised): string => buildReasonAdvice(group, format);
+export const formatAdviceText = (group: Advised): string => buildReasonAdvice(group, format);
 
 /** A text that marks code with backticks. */
 export function WithCode(props: { text: string }): JSX.Element {
@@ -163,7 +163,10 @@ function Row(props: TableProps & { letter: DeadLetter }): JSX.Element {
         <Show when={!group() || props.groups?.length !== 1}>
           <p>
             <strong>
-              {[props.letter.subscriber, reasonTitle(props.letter.reason, props.letter.error_case)]
+              {[
+                props.letter.subscriber,
+                describeReason(props.letter.reason, props.letter.error_case),
+              ]
                 .filter(Boolean)
                 .join(" · ")}
             </strong>

@@ -122,7 +122,7 @@ export function EventTable(
   );
 }
 
-export const csvColumns = [
+export const eventCsvColumns = [
   "event_id",
   "state",
   "event_type",

@@ -13,7 +13,7 @@ interface FilterProps {
 }
 
 /** @returns undefined if the period has neither a start nor an end */
-export function periodText(period: Pick<ListFilter, "from" | "to">): string | undefined {
+export function formatPeriod(period: Pick<ListFilter, "from" | "to">): string | undefined {
   const [from, to] = [period.from, period.to].map((at) => at && moment(at));
   const { since, until } = t().events.filters;
   if (from && to) return `${from} – ${to}`;
@@ -41,7 +41,7 @@ export function ListBar(
   const words = () => t().events.filters;
   const [isOpen, setOpen] = createSignal(false);
   const values = () =>
-    [props.filter.event_type, periodText(props.filter), ...props.values].filter(Boolean);
+    [props.filter.event_type, formatPeriod(props.filter), ...props.values].filter(Boolean);
   return (
     <section class="list-bar" classList={{ folded: !isOpen() }} aria-label={words().label}>
       <div class="list-fold">
@@ -108,7 +108,7 @@ const RANGES = ["any", "hour", "day", "week", "custom"] as const;
 function TimeFields(props: FilterProps & { label: string }): JSX.Element {
   const words = () => t().events.filters;
   const [isCustom, setCustom] = createSignal(false);
-  const chosen = () => (isCustom() ? undefined : periodText(props.filter));
+  const chosen = () => (isCustom() ? undefined : formatPeriod(props.filter));
   function chooseRange(range: (typeof RANGES)[number] | "chosen"): void {
     setCustom(range === "custom");
     if (range === "custom" || range === "chosen") return;

@@ -8,7 +8,7 @@ export interface ListFilter {
 }
 
 /** Ignores invalid values: a URL may be truncated or typed by hand. */
-export function readListFilter(search: string): ListFilter {
+export function parseListFilter(search: string): ListFilter {
   const params = new URLSearchParams(search);
   // The tab Retrying calls this parameter `type`.
   const type = (params.get("event_type") ?? params.get("type"))?.trim();
@@ -25,7 +25,7 @@ function parseIsoTime(text: string | null): string | undefined {
 }
 
 /** @returns "?state=stale", or "" if no parameter has a value */
-export function toSearch(parameters: Readonly<Record<string, string | undefined>>): string {
+export function toQueryString(parameters: Readonly<Record<string, string | undefined>>): string {
   const entries = Object.entries(parameters).flatMap(([name, value]) =>
     value ? [[name, value]] : [],
   );

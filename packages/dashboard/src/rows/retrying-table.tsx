@@ -12,11 +12,11 @@ import { ListTable } from "./list-table.tsx";
  *
  * @param reader as in the API: `consumer`, or `subscriber:NAME`
  */
-export const readerName = (reader: string): string =>
+export const formatReaderName = (reader: string): string =>
   reader === "consumer" ? t().retrying.consumer : reader.replace("subscriber:", "");
 
 /** A newer API may have reasons that this page does not know. */
-export function retryReasonText({ reason, dependency, error_function }: RetryingEvent): string {
+export function formatRetryReason({ reason, dependency, error_function }: RetryingEvent): string {
   if (dependency === "postgres") return t().retrying.postgres;
   if (reason === "load_failed" && error_function === "transaction()")
     return t().retrying.transaction;
@@ -32,7 +32,8 @@ const WAITING_REASONS: readonly RetryReason[] = [
   "claimed",
 ];
 
-export const hasFailed = ({ reason }: RetryingEvent): boolean => !WAITING_REASONS.includes(reason);
+export const isFailedRetry = ({ reason }: RetryingEvent): boolean =>
+  !WAITING_REASONS.includes(reason);
 
 export function RetryingTable(props: {
   events: readonly RetryingEvent[];
@@ -69,8 +70,8 @@ function Row(props: { event: RetryingEvent; gone: boolean }): JSX.Element {
       <td class="cell-check" />
       <td class="cell-state">
         <Show when={!props.gone} fallback={<Pill tone="idle">{t().events.changed}</Pill>}>
-          <Pill tone={hasFailed(props.event) ? "warn" : "calm"}>
-            {hasFailed(props.event) ? words().failed : words().waiting}
+          <Pill tone={isFailedRetry(props.event) ? "warn" : "calm"}>
+            {isFailedRetry(props.event) ? words().failed : words().waiting}
           </Pill>
         </Show>
       </td>
@@ -118,7 +119,7 @@ function Reason(props: { event: RetryingEvent }): JSX.Element {
     <>
       <p>
         <strong>
-          {readerName(props.event.reader)} · {retryReasonText(props.event)}
+          {formatReaderName(props.event.reader)} · {formatRetryReason(props.event)}
         </strong>
       </p>
       <Show when={props.event.waits_for ?? props.event.error}>

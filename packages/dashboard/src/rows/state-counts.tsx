@@ -5,7 +5,7 @@ import { createPolled } from "../api/live.ts";
 import { overview } from "../state/session.ts";
 import { countText, number, t } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
-import { type Tab, tabName, tabPath } from "./tabs.ts";
+import { buildTabPath, formatTabName, type Tab } from "./tabs.ts";
 
 /** The tone of each tab while its count is above 0. */
 const TONES: Readonly<Record<Tab, string>> = {
@@ -109,11 +109,11 @@ export function StateCounts(props: {
     (props.summary?.inbox && counts().no_notification?.count !== 0);
   const renderLink = (tab: Tab) => (
     <a
-      href={tabPath(tab, props.filter)}
+      href={buildTabPath(tab, props.filter)}
       class={`tone-${counts()[tab]?.count ? TONES[tab] : "idle"}`}
       aria-current={props.current?.includes(tab) ? "page" : undefined}
     >
-      <span>{tabName(tab)}</span>{" "}
+      <span>{formatTabName(tab)}</span>{" "}
       <strong>
         <Show when={counts()[tab]} fallback={t().common.none}>
           {(tabCount) => (
@@ -138,7 +138,7 @@ export function StateCounts(props: {
         {renderLink("retrying")}
         {renderLink("letters")}
       </fieldset>
-      <fieldset class="counts-inbox" aria-label={tabName("recorded")}>
+      <fieldset class="counts-inbox" aria-label={formatTabName("recorded")}>
         <For each={["recorded", "pending", "stale", "parked", "sent"] as const}>{renderLink}</For>
         <Show when={showsNoNotification()}>{renderLink("no_notification")}</Show>
       </fieldset>

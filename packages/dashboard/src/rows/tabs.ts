@@ -1,5 +1,5 @@
 import { t } from "../text/text.ts";
-import { type ListFilter, toSearch } from "./list-filter.ts";
+import { type ListFilter, toQueryString } from "./list-filter.ts";
 
 /** The address of each tab of Events. */
 const TABS = {
@@ -16,13 +16,13 @@ const TABS = {
 } as const;
 export type Tab = keyof typeof TABS;
 
-export function tabPath(tab: Tab, { event_type, from, to }: ListFilter = {}): string {
+export function buildTabPath(tab: Tab, { event_type, from, to }: ListFilter = {}): string {
   const [path, tabParams] = TABS[tab];
   const type = path === "/retrying" ? { type: event_type } : { event_type };
-  return path + toSearch({ ...tabParams, ...type, from, to });
+  return path + toQueryString({ ...tabParams, ...type, from, to });
 }
 
-export function tabName(tab: Tab): string {
+export function formatTabName(tab: Tab): string {
   const { frame, common, counts } = t();
   return {
     ...frame.places,

@@ -13,9 +13,9 @@ import { EventLink, Id, Moment } from "../../components/values.tsx";
 import type { IdempotencyHeader } from "../../forms/action-dialog.tsx";
 import { Select } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
-import { deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { deadLetterPath, describeReason } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
-import { periodText } from "../../rows/list-bar.tsx";
+import { formatPeriod } from "../../rows/list-bar.tsx";
 import { showToast } from "../../state/toasts.ts";
 import { duration, moment, number, t } from "../../text/text.ts";
 
@@ -78,7 +78,7 @@ function describeOutcome(
   if (isRerun && outcome === "sent") return [t().runAgain.queued];
   const name = replay && outcome === "ignored" ? sendAgain.skipped : jobs.outcome[outcome];
   const causes = isRerun ? rerunCauseTexts() : sendCauseTexts();
-  return [name, detail && (causes[detail] ?? reasonTitle(detail))];
+  return [name, detail && (causes[detail] ?? describeReason(detail))];
 }
 
 /** "71 failed again (Does not fit the schema), 7 recorded" */
@@ -189,7 +189,7 @@ function formatReplaySelection(
   { subscriber, event_types, from, to }: NonNullable<Job["replay"]>,
   { kind }: Job,
 ): string {
-  const times = periodText({ from, to });
+  const times = formatPeriod({ from, to });
   const action = kind === "subscriber.rerun" && t().runAgain.title;
   return [action, t().sendAgain.to(subscriber), event_types?.join(t().jobs.list), times]
     .filter(Boolean)

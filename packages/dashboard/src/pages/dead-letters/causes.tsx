@@ -4,8 +4,13 @@ import { createSignal, For, type JSX, Show } from "solid-js";
 import { Panel } from "../../components/panel.tsx";
 import { Pill } from "../../components/pill.tsx";
 import { More } from "../../components/table.tsx";
-import { Advice, adviceText, deadLetterPath, reasonTitle } from "../../rows/dead-letter-table.tsx";
-import { type ListFilter, toSearch } from "../../rows/list-filter.ts";
+import {
+  Advice,
+  deadLetterPath,
+  describeReason,
+  formatAdviceText,
+} from "../../rows/dead-letter-table.tsx";
+import { type ListFilter, toQueryString } from "../../rows/list-filter.ts";
 import { format, moment, number, t } from "../../text/text.ts";
 import { ResendButton } from "./actions.tsx";
 
@@ -19,7 +24,7 @@ export const formatGroupTitle = ({
   reason,
   error_case,
 }: DeadLetterGroup): string =>
-  [subscriber, event_type, reasonTitle(reason, error_case)].filter(Boolean).join(" · ");
+  [subscriber, event_type, describeReason(reason, error_case)].filter(Boolean).join(" · ");
 
 /** The open dead letters, grouped by type and error. */
 export function Causes(props: {
@@ -31,7 +36,8 @@ export function Causes(props: {
 }): JSX.Element {
   const [shown, setShown] = createSignal(GROUPS_PER_STEP);
   const isFirstWithAdvice = (group: DeadLetterGroup) =>
-    props.groups.find((other) => adviceText(other) === adviceText(group))?.id === group.id;
+    props.groups.find((other) => formatAdviceText(other) === formatAdviceText(group))?.id ===
+    group.id;
   return (
     <Panel flush title={t().deadLetters.causes} note={t().common.total(number(props.total))}>
       <For each={props.groups.slice(0, shown())}>
@@ -74,7 +80,7 @@ function Group(props: {
     <article class="line row dead-letter-group" aria-label={title()}>
       <div>
         <h3>
-          <a href={`/dead-letters${toSearch({ kind: props.group.kind, ...filter() })}`}>
+          <a href={`/dead-letters${toQueryString({ kind: props.group.kind, ...filter() })}`}>
             {title()}
           </a>{" "}
           <span class="count">{amount()}</span>

@@ -6,7 +6,7 @@ import { ProblemNote } from "../../components/loaded.tsx";
 import { Pill } from "../../components/pill.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox, TextArea } from "../../forms/fields.tsx";
-import { reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { describeReason } from "../../rows/dead-letter-table.tsx";
 import { editable, splitSnsEnvelope } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
 import { waitUntilJobAccepted } from "../activity/jobs.tsx";
@@ -108,7 +108,7 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
           {({ result: verdict, reason, event_type, event_id, detail, id_taken }) => (
             <p>
               <Pill tone={verdict === "refused" ? "bad" : "good"}>
-                {verdict === "refused" ? reasonTitle(reason ?? "") : words().verdicts[verdict]}
+                {verdict === "refused" ? describeReason(reason ?? "") : words().verdicts[verdict]}
               </Pill>{" "}
               {event_type} {event_id} {detail} {id_taken && words().idTaken}
             </p>

@@ -13,8 +13,8 @@ import { DeadLetterChain } from "../../rows/chain.tsx";
 import {
   Advice,
   DeadLetterPill,
+  describeReason,
   EarlierAttemptAdvice,
-  reasonTitle,
 } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
 import { has } from "../../state/session.ts";
@@ -146,7 +146,7 @@ function explainMissingBody({ erased_at, error_case }: DeadLetterDetail): string
 function Failure(props: { of: DeadLetterDetail }): JSX.Element {
   const words = () => t().deadLetters;
   return (
-    <Panel title={reasonTitle(props.of.reason, props.of.error_case)} note={props.of.reason}>
+    <Panel title={describeReason(props.of.reason, props.of.error_case)} note={props.of.reason}>
       <Show when={!isMissed(props.of)}>
         <p class="mono">{props.of.detail}</p>
       </Show>
@@ -270,7 +270,7 @@ function History(props: { of: DeadLetterDetail }): JSX.Element {
                   </strong>{" "}
                   {entry.actor
                     ? `${t().activity.by(entry.actor)} ${t().activity.because(entry.reason ?? "")}`
-                    : reasonTitle(entry.reason ?? "")}
+                    : describeReason(entry.reason ?? "")}
                 </p>
                 <p class="mono small">{!isMissedEntry(entry) && entry.detail}</p>
                 <Show when={correctedBodyAt(index())}>

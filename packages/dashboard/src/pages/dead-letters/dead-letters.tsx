@@ -9,11 +9,11 @@ import { Empty, Loaded, ProblemNote, Skeleton } from "../../components/loaded.ts
 import { Panel } from "../../components/panel.tsx";
 import { More } from "../../components/table.tsx";
 import { Select } from "../../forms/fields.tsx";
-import { DeadLetterTable, reasonTitle } from "../../rows/dead-letter-table.tsx";
+import { DeadLetterTable, describeReason } from "../../rows/dead-letter-table.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
-import { readListFilter } from "../../rows/list-filter.ts";
+import { parseListFilter } from "../../rows/list-filter.ts";
 import { NoMatch } from "../../rows/list-table.tsx";
-import { tabPath } from "../../rows/tabs.ts";
+import { buildTabPath } from "../../rows/tabs.ts";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { overview, recountTabs } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
@@ -33,7 +33,7 @@ function readFilter(search: string) {
     group: get("group"),
     reason: get("reason"),
     subscriber: get("subscriber"),
-    ...readListFilter(search),
+    ...parseListFilter(search),
   };
 }
 type Filter = ReturnType<typeof readFilter>;
@@ -47,7 +47,7 @@ const isNarrowed = ({ kind, status, ...conditions }: Filter): boolean =>
  * @returns undefined if the filter already selects exactly those
  */
 function toUnfilteredPath(filter: Filter): string | undefined {
-  const path = tabPath(filter.kind === "dead_letter" ? "letters" : "undelivered");
+  const path = buildTabPath(filter.kind === "dead_letter" ? "letters" : "undelivered");
   return isNarrowed(filter) || filter.status !== "open" ? path : undefined;
 }
 
@@ -119,7 +119,7 @@ function Filters(props: {
     props.filter.kind === "dead_letter" ? words().reasons : words().undeliveredReasons;
   const cause = () => (props.filter.group ? GROUP : (props.filter.reason ?? ""));
   function formatCause(value: string): string {
-    if (value !== GROUP) return reasonTitle(value);
+    if (value !== GROUP) return describeReason(value);
     return props.group ? formatGroupTitle(props.group) : words().oneGroup;
   }
   return (

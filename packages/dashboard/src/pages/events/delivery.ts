@@ -1,6 +1,6 @@
 // What the timeline says about an event at one subscriber.
 import type { Delivery, RetryingEvent, Step } from "@todoke/operations/contract";
-import { hasFailed, retryReasonText } from "../../rows/retrying-table.tsx";
+import { formatRetryReason, isFailedRetry } from "../../rows/retrying-table.tsx";
 import { t } from "../../text/text.ts";
 import { isRerunOfDelivery } from "./timeline-order.ts";
 
@@ -27,7 +27,7 @@ const TONES: Readonly<Record<Delivery["state"], DeliveryView["tone"]>> = {
  */
 function findRetry({ subscriber }: Delivery, retries: readonly RetryingEvent[]) {
   const subscriberRetries = retries.filter(({ reader }) => reader === `subscriber:${subscriber}`);
-  return subscriberRetries.find(hasFailed) ?? subscriberRetries[0];
+  return subscriberRetries.find(isFailedRetry) ?? subscriberRetries[0];
 }
 
 /**
@@ -50,9 +50,9 @@ export function describeDelivery(
   // row can.
   if (retry && ["failed", "not_seen", "untracked"].includes(state)) {
     return {
-      tone: hasFailed(retry) ? "warn" : "accent",
+      tone: isFailedRetry(retry) ? "warn" : "accent",
       title: t().retrying.atSubscriber(subscriber),
-      note: `${retryReasonText(retry)} · ${words.steps.attempts(retry.attempts)}`,
+      note: `${formatRetryReason(retry)} · ${words.steps.attempts(retry.attempts)}`,
       at: retry.last_at,
       error: retry.error,
     };

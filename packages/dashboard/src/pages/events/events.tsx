@@ -7,10 +7,10 @@ import { onRefresh } from "../../api/live.ts";
 import { Button } from "../../components/button.tsx";
 import { ExportButton } from "../../components/export.tsx";
 import { Select } from "../../forms/fields.tsx";
-import { csvColumns } from "../../rows/event-row.tsx";
+import { eventCsvColumns } from "../../rows/event-row.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
 import { recountInbox } from "../../rows/state-counts.tsx";
-import { tabPath } from "../../rows/tabs.ts";
+import { buildTabPath } from "../../rows/tabs.ts";
 import { overview, recountTabs } from "../../state/session.ts";
 import { countText, moment, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
@@ -98,7 +98,7 @@ function FilteredEvents(): JSX.Element {
         filter={filter()}
         onChange={change}
         timeLabel={filter().sent_by ? words().filters.sentAt : words().columns.recorded_at}
-        unfiltered={isNarrowed(filter()) ? tabPath(tab()) : undefined}
+        unfiltered={isNarrowed(filter()) ? buildTabPath(tab()) : undefined}
         values={[describeSender(filter())]}
         total={
           <>
@@ -119,7 +119,7 @@ function FilteredEvents(): JSX.Element {
             {(current) => (
               <ExportButton
                 name="events"
-                columns={[...csvColumns, "undelivered_to", "retried_by"]}
+                columns={[...eventCsvColumns, "undelivered_to", "retried_by"]}
                 load={async (cursor, signal) => {
                   const query = {
                     ...toEventQuery(current),

@@ -1,5 +1,5 @@
 import type { Event, EventFilter, EventListFilter, EventState } from "@todoke/operations/contract";
-import { type ListFilter, readListFilter, toSearch } from "../../rows/list-filter.ts";
+import { type ListFilter, parseListFilter, toQueryString } from "../../rows/list-filter.ts";
 
 /** The filter of a list of recorded events, as it is in the URL. */
 export interface Filter extends ListFilter {
@@ -28,12 +28,12 @@ export function parseEventFilter(search: string): Filter {
   const sent_by = senders.find((sender) => sender === params.get("sent_by"));
   const state =
     states.find((candidate) => candidate === params.get("state")) ?? (sent_by && "sent");
-  return { state, sent_by: state === "sent" ? sent_by : undefined, ...readListFilter(search) };
+  return { state, sent_by: state === "sent" ? sent_by : undefined, ...parseListFilter(search) };
 }
 
 /** @returns a URL with its parameters always in the same order: equal filters are equal URLs */
 export const toEventListPath = ({ state, sent_by, event_type, from, to }: Filter): string =>
-  `/events${toSearch({ state, sent_by, event_type, from, to })}`;
+  `/events${toQueryString({ state, sent_by, event_type, from, to })}`;
 
 /** @returns the filter as a job takes it; undefined if a job cannot apply all of it */
 export function toJobFilter({ state, sent_by, ...others }: Filter): EventFilter | undefined {

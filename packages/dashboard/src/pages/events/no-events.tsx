@@ -1,7 +1,7 @@
 import { type JSX, Match, Switch } from "solid-js";
 import { Empty } from "../../components/loaded.tsx";
 import { NoMatch } from "../../rows/list-table.tsx";
-import { tabPath } from "../../rows/tabs.ts";
+import { buildTabPath } from "../../rows/tabs.ts";
 import { overview } from "../../state/session.ts";
 import { countText, t } from "../../text/text.ts";
 import { type Filter, isFinal, isNarrowed } from "./filter.ts";
@@ -26,7 +26,7 @@ export function NoEvents(props: { filter: Filter }): JSX.Element {
       }
     >
       <Match when={isNarrowed(props.filter)}>
-        <NoMatch unfiltered={tabPath(props.filter.state ?? "recorded")} />
+        <NoMatch unfiltered={buildTabPath(props.filter.state ?? "recorded")} />
       </Match>
       <Match when={overdue()}>
         {(count) => (
@@ -34,7 +34,7 @@ export function NoEvents(props: { filter: Filter }): JSX.Element {
             kind="bad"
             title={words().allOverdue}
             action={
-              <a class="button button-main" href={tabPath("stale")}>
+              <a class="button button-main" href={buildTabPath("stale")}>
                 {words().showOverdue(countText(count()))}
               </a>
             }

@@ -20,7 +20,7 @@ import { More } from "../../components/table.tsx";
 import { EventLink, Id } from "../../components/values.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
-import { csvColumns, EventRow, EventTable } from "../../rows/event-row.tsx";
+import { EventRow, EventTable, eventCsvColumns } from "../../rows/event-row.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { has } from "../../state/session.ts";
@@ -260,7 +260,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
         exportButton={() => (
           <ExportButton
             name="found-events"
-            columns={csvColumns}
+            columns={eventCsvColumns}
             load={async () => ({ items: events() })}
           />
         )}

@@ -1,9 +1,9 @@
 import { useLocation } from "@solidjs/router";
 import type { JSX } from "solid-js";
 import { PageHead } from "../../layout/page-head.tsx";
-import { readListFilter } from "../../rows/list-filter.ts";
+import { parseListFilter } from "../../rows/list-filter.ts";
 import { pollSummary, StateCounts } from "../../rows/state-counts.tsx";
-import { type Tab, tabName } from "../../rows/tabs.ts";
+import { formatTabName, type Tab } from "../../rows/tabs.ts";
 import { overview } from "../../state/session.ts";
 import { t } from "../../text/text.ts";
 import { parseEventFilter } from "./filter.ts";
@@ -26,12 +26,15 @@ export function EventsPage(props: { children?: JSX.Element }): JSX.Element {
   const name = () => t().frame.places.events;
   return (
     <>
-      <PageHead title={tabs()[0] === "recorded" ? name() : tabName(tabs()[0])} heading={name()} />
+      <PageHead
+        title={tabs()[0] === "recorded" ? name() : formatTabName(tabs()[0])}
+        heading={name()}
+      />
       <StateCounts
         overview={overview.error ? undefined : overview.data}
         summary={summary()}
         current={tabs()}
-        filter={readListFilter(route.search)}
+        filter={parseListFilter(route.search)}
       />
       {props.children}
     </>

@@ -2,7 +2,7 @@ import type { Overview, RetryingPage, RetryingQueue } from "@todoke/operations/c
 import { For, type JSX, Match, Show, Switch } from "solid-js";
 import { Empty } from "../../components/loaded.tsx";
 import { NoMatch } from "../../rows/list-table.tsx";
-import { readerName } from "../../rows/retrying-table.tsx";
+import { formatReaderName } from "../../rows/retrying-table.tsx";
 import { overview } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 
@@ -29,7 +29,7 @@ export function Gaps(props: { page: RetryingPage }): JSX.Element {
 
 function describeGaps(queue: RetryingQueue, overviewData: Overview | undefined): string[] {
   const { gaps } = t().retrying;
-  const name = readerName(queue.reader);
+  const name = formatReaderName(queue.reader);
   const isConsumer = queue.reader === "consumer";
   const causes = isConsumer ? (overviewData?.causes ?? []) : [];
   const progress = isConsumer
@@ -58,7 +58,7 @@ export function NoRetries(props: {
   const words = () => t().retrying;
   const counts = () =>
     props.page.queues.flatMap(({ reader, waiting, in_flight }) => {
-      const name = readerName(reader);
+      const name = formatReaderName(reader);
       if (waiting === undefined || in_flight === undefined) return words().queueUnknown(name);
       const messages = waiting + in_flight;
       return messages === 0 ? [] : words().inQueue(name, number(messages), number(in_flight));

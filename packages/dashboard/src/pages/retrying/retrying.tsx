@@ -14,8 +14,8 @@ import { ListError, Skeleton } from "../../components/loaded.tsx";
 import { More } from "../../components/table.tsx";
 import { Select, TextField } from "../../forms/fields.tsx";
 import { ListBar } from "../../rows/list-bar.tsx";
-import { readListFilter, toSearch } from "../../rows/list-filter.ts";
-import { RetryingTable, readerName } from "../../rows/retrying-table.tsx";
+import { parseListFilter, toQueryString } from "../../rows/list-filter.ts";
+import { formatReaderName, RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
 import { followOverview, has, me, overview } from "../../state/session.ts";
 import { countText, number, t } from "../../text/text.ts";
@@ -27,7 +27,7 @@ const reasons = () => Object.keys(t().retrying.reasons) as RetryReason[];
 function readFilter(search: string) {
   const parameters = new URLSearchParams(search);
   const get = (name: string) => parameters.get(name) || undefined;
-  const { event_type, from, to } = readListFilter(search);
+  const { event_type, from, to } = parseListFilter(search);
   return {
     reader: get("reader"),
     reason: reasons().find((reason) => reason === get("reason")),
@@ -51,7 +51,7 @@ const toTabReader = ({ reader }: Filter): string | undefined =>
 function toUnfilteredPath(filter: Filter): string | undefined {
   const { reader, ...conditions } = filter;
   const isNarrowed = reader !== toTabReader(filter) || Object.values(conditions).some(Boolean);
-  return isNarrowed ? `/retrying${toSearch({ reader: toTabReader(filter) })}` : undefined;
+  return isNarrowed ? `/retrying${toQueryString({ reader: toTabReader(filter) })}` : undefined;
 }
 
 const describeFilter = ({
@@ -60,7 +60,7 @@ const describeFilter = ({
   text,
   group,
 }: Filter): (string | false | undefined)[] => [
-  reader?.startsWith("subscriber:") && readerName(reader),
+  reader?.startsWith("subscriber:") && formatReaderName(reader),
   reason && t().retrying.reasons[reason],
   text,
   group,
@@ -108,14 +108,14 @@ export function RetryingTab(): JSX.Element {
   };
   const navigate = useNavigate();
   const changeFilter = (changes: Partial<Filter>) =>
-    navigate(`/retrying${toSearch({ ...filter(), ...changes })}`, { scroll: false });
+    navigate(`/retrying${toQueryString({ ...filter(), ...changes })}`, { scroll: false });
   createRowKeys();
   return (
     <>
       <ListBar
-        filter={readListFilter(search())}
+        filter={parseListFilter(search())}
         onChange={(changes) => {
-          const { event_type, from, to } = { ...readListFilter(search()), ...changes };
+          const { event_type, from, to } = { ...parseListFilter(search()), ...changes };
           changeFilter({ type: event_type, from, to });
         }}
         timeLabel={t().retrying.columns.first}
@@ -164,7 +164,7 @@ function Filters(props: {
     const { reader = "consumer" } = props.filter;
     const names = new Set([reader, ...monitored.map(({ name }) => `subscriber:${name}`)]);
     names.delete("subscribers");
-    return [...names].toSorted().map((value) => ({ value, label: readerName(value) }));
+    return [...names].toSorted().map((value) => ({ value, label: formatReaderName(value) }));
   };
   return (
     <>
