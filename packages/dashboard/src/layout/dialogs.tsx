@@ -3,7 +3,7 @@ import { readToken, storeToken } from "../api/client.ts";
 import { Button } from "../components/button.tsx";
 import { Dialog } from "../forms/dialog.tsx";
 import { Checkbox, Segments } from "../forms/fields.tsx";
-import { choices, choose, settings } from "../settings/settings.ts";
+import { choices, settings, updateSettings } from "../settings/settings.ts";
 import { shortcuts } from "../state/keyboard.ts";
 import { t } from "../text/text.ts";
 
@@ -15,7 +15,7 @@ export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
         label={words().theme}
         value={settings.theme}
         options={choices.theme.map((value) => ({ value, label: words().themes[value] }))}
-        onChange={(theme) => choose({ theme })}
+        onChange={(theme) => updateSettings({ theme })}
       />
       <Segments
         label={words().language}
@@ -25,25 +25,25 @@ export function SettingsDialog(props: { onClose: () => void }): JSX.Element {
           { value: "en", label: "English" },
           { value: "ja", label: "日本語" },
         ]}
-        onChange={(language) => choose({ language })}
+        onChange={(language) => updateSettings({ language })}
       />
       <Segments
         label={words().zone}
         value={settings.zone}
         options={choices.zone.map((value) => ({ value, label: words().zones[value] }))}
-        onChange={(zone) => choose({ zone })}
+        onChange={(zone) => updateSettings({ zone })}
       />
       <Checkbox
         checked={settings.live}
         hint={words().liveHint}
-        onChange={(live) => choose({ live })}
+        onChange={(live) => updateSettings({ live })}
       >
         {words().live}
       </Checkbox>
       <Checkbox
         checked={settings.shortcuts}
         hint={words().shortcutsHint}
-        onChange={(enabled) => choose({ shortcuts: enabled })}
+        onChange={(enabled) => updateSettings({ shortcuts: enabled })}
       >
         {t().frame.shortcuts.title}
       </Checkbox>

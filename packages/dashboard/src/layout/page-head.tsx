@@ -2,7 +2,7 @@ import { createEffect, type JSX, onMount, Show } from "solid-js";
 import { reach } from "../api/client.ts";
 import { paused, refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
-import { choose, settings } from "../settings/settings.ts";
+import { settings, updateSettings } from "../settings/settings.ts";
 import { me, overview } from "../state/session.ts";
 import { clock, t } from "../text/text.ts";
 
@@ -72,7 +72,7 @@ function LiveSwitch(): JSX.Element {
       type="button"
       class={`live live-${status()}`}
       title={hint()}
-      onClick={() => choose({ live: !settings.live })}
+      onClick={() => updateSettings({ live: !settings.live })}
     >
       {t().frame.live[status()]}
       <span class="unseen">. {hint()}</span>

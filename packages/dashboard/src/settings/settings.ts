@@ -24,7 +24,7 @@ const [settings, setSettings] = createStore<Settings>(readSettings());
 
 export { settings };
 
-export function choose(change: Partial<Settings>): void {
+export function updateSettings(change: Partial<Settings>): void {
   setSettings(change);
   try {
     localStorage.setItem(KEY, JSON.stringify(settings));

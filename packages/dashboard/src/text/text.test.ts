@@ -13,7 +13,7 @@ beforeAll(async () => {
 });
 
 const setLanguage = (language: "en" | "ja") => {
-  settings.choose({ language, zone: "tokyo" });
+  settings.updateSettings({ language, zone: "tokyo" });
   return text.loadWords();
 };
 
