@@ -1,6 +1,6 @@
 import type { Role } from "@todoke/operations/contract";
 import { createUniqueId, type JSX, Show } from "solid-js";
-import { refusalFor } from "../state/session.ts";
+import { explainMissingAccess } from "../state/session.ts";
 import { t } from "../text/text.ts";
 import { Icon, type IconName } from "./icon.tsx";
 
@@ -27,7 +27,7 @@ export interface ButtonProps {
 export function Button(props: ButtonProps): JSX.Element {
   const id = createUniqueId();
   const disabledReason = () =>
-    (props.needs && refusalFor(props.needs)) ??
+    (props.needs && explainMissingAccess(props.needs)) ??
     props.refusal ??
     (props.busy ? t().common.busy : undefined);
   return (

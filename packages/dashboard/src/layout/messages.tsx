@@ -5,7 +5,7 @@ import { refresh } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Icon } from "../components/icon.tsx";
 import { overview } from "../state/session.ts";
-import { dismiss, toasts } from "../state/toasts.ts";
+import { dismissToast, toasts } from "../state/toasts.ts";
 import { clock, t } from "../text/text.ts";
 
 const toastIcons = { good: "check", warn: "warning", bad: "stop" } as const;
@@ -27,7 +27,7 @@ export function Toasts(): JSX.Element {
               look="quiet"
               small
               label={t().common.close}
-              onPress={() => dismiss(toast)}
+              onPress={() => dismissToast(toast)}
             />
           </div>
         )}

@@ -43,13 +43,13 @@ export function recountTabs(total: () => number | undefined): void {
 const ROLE_ORDER: readonly Role[] = ["viewer", "operator", "admin"];
 
 /** Whether the user has at least this role. The API enforces it. */
-export const has = (role: Role): boolean =>
+export const hasRole = (role: Role): boolean =>
   me.data !== undefined && ROLE_ORDER.indexOf(me.data.role) >= ROLE_ORDER.indexOf(role);
 
 /** @returns why the user cannot do what needs this role; undefined if they can */
-export function refusalFor(role: Role): string | undefined {
+export function explainMissingAccess(role: Role): string | undefined {
   if (me.data === undefined) return t().common.loading;
   if (me.data.read_only) return t().common.readOnly;
-  if (has(role)) return undefined;
+  if (hasRole(role)) return undefined;
   return t().common.needsRole(t().common.roles[role], t().common.roles[me.data.role]);
 }

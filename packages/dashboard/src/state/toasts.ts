@@ -11,12 +11,12 @@ const [toasts, setToasts] = createSignal<readonly Toast[]>([]);
 
 export { toasts };
 
-export const dismiss = (toast: Toast): void =>
+export const dismissToast = (toast: Toast): void =>
   void setToasts((previous) => previous.filter((other) => other !== toast));
 
 /** Shows the result of an action. It disappears after a few seconds, unless it is an error. */
 export function showToast(toast: Toast): void {
   // The side column has room for two.
   setToasts((previous) => [...previous.slice(-1), toast]);
-  if (toast.tone !== "bad") setTimeout(() => dismiss(toast), SHOWN_MILLISECONDS);
+  if (toast.tone !== "bad") setTimeout(() => dismissToast(toast), SHOWN_MILLISECONDS);
 }

@@ -17,7 +17,7 @@ import {
   EarlierAttemptAdvice,
 } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
-import { has } from "../../state/session.ts";
+import { hasRole } from "../../state/session.ts";
 import { indentJson } from "../../text/indent-json.ts";
 import { splitSnsEnvelope } from "../../text/message-body.ts";
 import { moment, t } from "../../text/text.ts";
@@ -140,7 +140,7 @@ function Details(props: { id: string }): JSX.Element {
 function explainMissingBody({ erased_at, error_case }: DeadLetterDetail): string {
   if (lacksNotification({ error_case })) return t().event.expiredBody;
   if (erased_at) return t().erase.erasedAt(moment(erased_at));
-  return has("operator") ? t().deadLetters.bodyExpired : t().deadLetters.bodyHidden;
+  return hasRole("operator") ? t().deadLetters.bodyExpired : t().deadLetters.bodyHidden;
 }
 
 function Failure(props: { of: DeadLetterDetail }): JSX.Element {

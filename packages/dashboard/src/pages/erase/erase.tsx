@@ -11,7 +11,7 @@ import { TextField, Tick } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
 import { Guessed } from "../../rows/guessed.tsx";
-import { me, refusalFor } from "../../state/session.ts";
+import { explainMissingAccess, me } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { EraseDialog } from "./erase-dialog.tsx";
 
@@ -24,7 +24,8 @@ export function ErasePage(): JSX.Element {
   const [typed, setTyped] = createSignal("");
   // A new object starts a new search, also for the same value.
   const [search, setSearch] = createSignal<{ readonly value: string }>();
-  const refusal = () => refusalFor("admin") ?? (typed().trim() ? undefined : words().valueHint);
+  const refusal = () =>
+    explainMissingAccess("admin") ?? (typed().trim() ? undefined : words().valueHint);
   const start = () => refusal() === undefined && setSearch({ value: typed().trim() });
   return (
     <>
@@ -40,7 +41,7 @@ export function ErasePage(): JSX.Element {
           >
             <TextField
               label={words().value}
-              hint={refusalFor("admin") ?? words().valueHint}
+              hint={explainMissingAccess("admin") ?? words().valueHint}
               value={typed()}
               onInput={setTyped}
             />

@@ -21,7 +21,7 @@ import { ListError, Skeleton } from "../../components/loaded.tsx";
 import { Tick } from "../../forms/fields.tsx";
 import { EventRow, EventTable } from "../../rows/event-row.tsx";
 import { createRowKeys, createShortcuts } from "../../state/keyboard.ts";
-import { has } from "../../state/session.ts";
+import { hasRole } from "../../state/session.ts";
 import { countText, number, t } from "../../text/text.ts";
 import { RunAgainDialog } from "../activity/run-again.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
@@ -77,7 +77,7 @@ export function EventList(
     group: "list",
     label: () => t().sendAgain.open,
     run: () => {
-      if (!has("operator")) return;
+      if (!hasRole("operator")) return;
       const row = document.activeElement?.closest<HTMLElement>("[data-row]");
       const event = list.items.find(({ event_id }) => event_id === row?.dataset.row);
       if (hasSelection()) setRepublishing("selection");
@@ -132,7 +132,7 @@ export function EventList(
           selection={selection}
           total={props.total}
           canSelectAll={Boolean(canSelectAll())}
-          canRunAgain={has("admin") && (props.filter.state ?? "sent") === "sent"}
+          canRunAgain={hasRole("admin") && (props.filter.state ?? "sent") === "sent"}
           onRunAgain={() => setRerunning(true)}
           onSendAgain={() => setRepublishing("selection")}
         />

@@ -23,7 +23,7 @@ import { EventChain, OpenLinkedDeadLetter } from "../../rows/chain.tsx";
 import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createShortcuts } from "../../state/keyboard.ts";
-import { has } from "../../state/session.ts";
+import { hasRole } from "../../state/session.ts";
 import { moment, relative, t } from "../../text/text.ts";
 import { JobsUnderWay } from "../activity/jobs.tsx";
 import { RunAgainDialog } from "../activity/run-again.tsx";
@@ -82,7 +82,7 @@ function OneEvent(props: { id: string }): JSX.Element {
     keys: "r",
     group: "list",
     label: () => t().sendAgain.open,
-    run: () => canSend() && has("operator") && setActing("send"),
+    run: () => canSend() && hasRole("operator") && setActing("send"),
   });
   const isMissing = () =>
     detail.error instanceof Refused && detail.error.problem.code === "not_found";
@@ -223,7 +223,7 @@ function Missing(props: { id: string }): JSX.Element {
     >
       <OpenLinkedDeadLetter />
       <p>{t().event.missingBody}</p>
-      <Show when={!has("operator")}>
+      <Show when={!hasRole("operator")}>
         <p>{t().search.askOperator}</p>
       </Show>
     </Empty>

@@ -1,7 +1,7 @@
 // Tells the user what a search could not look at, and so where a match is still possible.
 import type { EventHits, Found, RetryingPage } from "@todoke/operations/contract";
 import { For, type JSX, Show } from "solid-js";
-import { has } from "../../state/session.ts";
+import { hasRole } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 
 /** What the requests of one search have returned so far. */
@@ -16,7 +16,7 @@ export interface SearchProgress {
 /** One line for each kind of event that was read, but whose content could not be compared. */
 export function listHiddenContent({ eventSteps, retrying }: SearchProgress): string[] {
   const words = t().search.gaps;
-  if (!has("operator")) return [words.role];
+  if (!hasRole("operator")) return [words.role];
   const lines = (["no_notification", "keys_missing", "erased"] as const).flatMap((gap) => {
     const count = sum(eventSteps.map(({ unsearched }) => unsearched?.[gap] ?? 0));
     return count > 0 ? words[gap](number(count)) : [];

@@ -23,7 +23,7 @@ import { DeadLetterTable } from "../../rows/dead-letter-table.tsx";
 import { EventRow, EventTable, eventCsvColumns } from "../../rows/event-row.tsx";
 import { RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
-import { has } from "../../state/session.ts";
+import { hasRole } from "../../state/session.ts";
 import { countText, fullMoment, number, t } from "../../text/text.ts";
 import {
   listHiddenContent,
@@ -181,7 +181,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
   // The summary never says "complete": receipts are in no index, so expired events cannot be
   // counted.
   const summary = () => {
-    const done = has("operator") ? words().done : words().doneWithIds;
+    const done = hasRole("operator") ? words().done : words().doneWithIds;
     return `${done(number(scannedEvents()), number(scannedDeadLetters()))} ${words().wholeId}`;
   };
   return (
@@ -219,7 +219,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       </Show>
       <Show when={isDone() && isEmpty()}>
         <Empty kind="noMatch" title={gaps().length > 0 ? words().nothingSoFar : words().nothing}>
-          <p>{has("operator") ? words().scope : words().askOperator}</p>
+          <p>{hasRole("operator") ? words().scope : words().askOperator}</p>
         </Empty>
       </Show>
       <For each={props.found.expired}>

@@ -7,7 +7,7 @@ import { Icon, type IconName } from "../../components/icon.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { Moment } from "../../components/values.tsx";
 import { deadLetterPath } from "../../rows/dead-letter-table.tsx";
-import { has } from "../../state/session.ts";
+import { hasRole } from "../../state/session.ts";
 import { number, t } from "../../text/text.ts";
 import { JobLink } from "../activity/jobs.tsx";
 import { describeDelivery, isSkipped } from "./delivery.ts";
@@ -29,7 +29,7 @@ export function Timeline(props: {
       .filter((delivery) => delivery.reason === reason && isSkipped(delivery, props.retries))
       .map(({ subscriber }) => subscriber);
   const mayRunAgain = () =>
-    has("admin") && props.detail.event?.state === "sent" && !props.detail.event.erased_at;
+    hasRole("admin") && props.detail.event?.state === "sent" && !props.detail.event.erased_at;
   const entries = () =>
     mergeTimeline(
       steps().filter(({ kind }) => kind !== "expires"),

@@ -7,7 +7,7 @@ import { Button } from "../../components/button.tsx";
 import { ProblemNote } from "../../components/loaded.tsx";
 import { StatePill } from "../../components/pill.tsx";
 import { EventLink } from "../../components/values.tsx";
-import { has, me, overview } from "../../state/session.ts";
+import { hasRole, me, overview } from "../../state/session.ts";
 import { moment, t } from "../../text/text.ts";
 
 /** How long the pending event is shown before the clock moves. */
@@ -70,7 +70,7 @@ export function RecoveryDemo(props: { isQuiet: boolean }): JSX.Element {
 
 function Demo(props: { isQuiet: boolean }): JSX.Element {
   const [sandbox, setSandbox] = createSignal<Sandbox>();
-  if (has("operator")) sendRequest(api.sandbox.$get()).then(setSandbox, setError);
+  if (hasRole("operator")) sendRequest(api.sandbox.$get()).then(setSandbox, setError);
   const isEmpty = () => overview.data?.is_new !== false;
   // An app without demo events can only send one of its own again.
   const lacksEvent = () => overview.data?.is_new && sandbox()?.has_demo === false;

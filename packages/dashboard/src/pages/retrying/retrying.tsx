@@ -17,7 +17,7 @@ import { ListBar } from "../../rows/list-bar.tsx";
 import { parseListFilter, toQueryString } from "../../rows/list-filter.ts";
 import { formatReaderName, RetryingTable } from "../../rows/retrying-table.tsx";
 import { createRowKeys } from "../../state/keyboard.ts";
-import { followOverview, has, me, overview } from "../../state/session.ts";
+import { followOverview, hasRole, me, overview } from "../../state/session.ts";
 import { countText, number, t } from "../../text/text.ts";
 import { Gaps, NoRetries } from "./gaps.tsx";
 
@@ -192,7 +192,7 @@ function Filters(props: {
         value={props.filter.text ?? ""}
         onChange={(text) => props.onChange({ text: text.trim() })}
       />
-      <Show when={props.filter.group || (me.data?.fifo && has("operator"))}>
+      <Show when={props.filter.group || (me.data?.fifo && hasRole("operator"))}>
         <TextField
           label={words().group}
           value={props.filter.group ?? ""}
