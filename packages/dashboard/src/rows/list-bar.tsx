@@ -3,7 +3,7 @@ import { api, now, sendRequest, withAbortSignal } from "../api/client.ts";
 import { createPolled } from "../api/live.ts";
 import { Button } from "../components/button.tsx";
 import { Select, TextField } from "../forms/fields.tsx";
-import { fromField, moment, t, toField, zoneName } from "../text/text.ts";
+import { moment, parseDateTimeField, t, toDateTimeField, zoneName } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
 
 interface FilterProps {
@@ -119,9 +119,9 @@ function TimeFields(props: FilterProps & { label: string }): JSX.Element {
     <TextField
       label={words().bounds[name]}
       type="datetime-local"
-      value={toField(props.filter[name])}
+      value={toDateTimeField(props.filter[name])}
       onChange={(text) => {
-        const at = fromField(text);
+        const at = parseDateTimeField(text);
         // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
         props.onChange({ [name]: name === "to" ? at?.replace("00.000Z", "59.999Z") : at });
       }}

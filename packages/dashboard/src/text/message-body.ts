@@ -48,7 +48,7 @@ export interface Editable {
 }
 
 /** @param part `payload` edits only the inside of an SNS envelope. Other bodies are always whole. */
-export function editable(body: string, part: "payload" | "whole"): Editable {
+export function toEditableBody(body: string, part: "payload" | "whole"): Editable {
   const sns = part === "payload" ? splitSnsEnvelope(body) : undefined;
   const source = indentJson(sns?.payload ?? body);
   // A text area turns each line break into "\n".
@@ -65,7 +65,7 @@ export function editable(body: string, part: "payload" | "whole"): Editable {
 }
 
 /** The body with one value per line, also inside an SNS envelope. Only for reading and comparing. */
-export function readableBody(body: string): string {
+export function toReadableBody(body: string): string {
   const indented = indentJson(body);
   const sns = splitSnsEnvelope(indented);
   if (sns === undefined) return indented;

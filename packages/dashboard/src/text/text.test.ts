@@ -39,7 +39,7 @@ test("a time omits today's date and the current year", async () => {
 });
 
 test("a field has the time zone of the page", () => {
-  expect(text.toField("2026-05-19T15:00:00.000Z")).toBe("2026-05-20T00:00");
-  expect(text.fromField("2026-05-20T00:00")).toBe("2026-05-19T15:00:00.000Z");
-  expect(text.fromField("")).toBeUndefined();
+  expect(text.toDateTimeField("2026-05-19T15:00:00.000Z")).toBe("2026-05-20T00:00");
+  expect(text.parseDateTimeField("2026-05-20T00:00")).toBe("2026-05-19T15:00:00.000Z");
+  expect(text.parseDateTimeField("")).toBeUndefined();
 });

@@ -62,14 +62,14 @@ const getZoneOffset = (at: number): number =>
     ? -new Date(at).getTimezoneOffset() * 60_000
     : { utc: 0, tokyo: TOKYO_MILLISECONDS }[settings.zone];
 
-export function toField(at: string | undefined): string {
+export function toDateTimeField(at: string | undefined): string {
   if (at === undefined) return "";
   const time = Date.parse(at);
   return new Date(time + getZoneOffset(time)).toISOString().slice(0, 16);
 }
 
 /** @returns ISO 8601 in UTC; undefined for an empty or half-filled field */
-export function fromField(text: string): string | undefined {
+export function parseDateTimeField(text: string): string | undefined {
   const asUtc = Date.parse(`${text}Z`);
   if (Number.isNaN(asUtc)) return undefined;
   return new Date(settings.zone === "local" ? text : asUtc - getZoneOffset(asUtc)).toISOString();

@@ -4,7 +4,7 @@ import type { Event, EventFilter, JobPreview, JobPreviewBody } from "@todoke/ope
 import { createMemo, createSignal } from "solid-js";
 import { api, now, sendRequest, withAbortSignal } from "../../api/client.ts";
 import { createSteps } from "../../api/steps.ts";
-import { fromField, toField } from "../../text/text.ts";
+import { parseDateTimeField, toDateTimeField } from "../../text/text.ts";
 import { sumCounts } from "./jobs.tsx";
 
 /**
@@ -46,7 +46,7 @@ export type Times = Readonly<Record<"from" | "to", string>>;
  */
 export function createRange(ticked: "all" | "none", initialTimes?: Times) {
   const openedAt = now();
-  const yesterday = toField(new Date(openedAt - DAY_MILLISECONDS).toISOString());
+  const yesterday = toDateTimeField(new Date(openedAt - DAY_MILLISECONDS).toISOString());
   const [times, setTimes] = createSignal(initialTimes ?? { from: yesterday, to: "" });
   const [toggled, setToggled] = createSignal(new Set<string>());
   return {
@@ -56,8 +56,8 @@ export function createRange(ticked: "all" | "none", initialTimes?: Times) {
     toggleType: (type: string) => setToggled(toggled().symmetricDifference(new Set([type]))),
     filter() {
       // A field has no seconds, and "to 23:59" must not leave out the last minute of the day.
-      const end = (Date.parse(fromField(times().to) ?? "") || openedAt) + 59_999;
-      return { from: fromField(times().from), to: new Date(end).toISOString() };
+      const end = (Date.parse(parseDateTimeField(times().to) ?? "") || openedAt) + 59_999;
+      return { from: parseDateTimeField(times().from), to: new Date(end).toISOString() };
     },
   };
 }

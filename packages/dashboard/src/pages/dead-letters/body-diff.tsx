@@ -1,7 +1,7 @@
 // Importing the main entry of `diff` would add all its other kinds of comparison to the bundle.
 import { diffArrays } from "diff/lib/diff/array.js";
 import { createMemo, For, type JSX, Show } from "solid-js";
-import { readableBody } from "../../text/message-body.ts";
+import { toReadableBody } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
 
 /** Comparing two long texts that have little in common would block the page. */
@@ -10,7 +10,7 @@ const MAX_CHANGED_LINES = 1_000;
 /** The lines in which a corrected body differs from the original, with long unchanged stretches left out. */
 export function BodyDiff(props: { original: string; corrected: string }): JSX.Element {
   const lines = createMemo(() => {
-    const toLines = (body: string) => readableBody(body).split("\n");
+    const toLines = (body: string) => toReadableBody(body).split("\n");
     const options = { maxEditLength: MAX_CHANGED_LINES };
     const parts = diffArrays(toLines(props.original), toLines(props.corrected), options) ?? [];
     return parts.flatMap(({ value, added, removed }) => {

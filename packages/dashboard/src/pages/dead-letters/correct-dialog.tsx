@@ -7,7 +7,7 @@ import { Pill } from "../../components/pill.tsx";
 import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { Checkbox, TextArea } from "../../forms/fields.tsx";
 import { describeReason } from "../../rows/dead-letter-table.tsx";
-import { editable, splitSnsEnvelope } from "../../text/message-body.ts";
+import { splitSnsEnvelope, toEditableBody } from "../../text/message-body.ts";
 import { t } from "../../text/text.ts";
 import { waitUntilJobAccepted } from "../activity/jobs.tsx";
 import { OrderWarning } from "../activity/preview-view.tsx";
@@ -40,13 +40,13 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
   const param = { message_id: encodeURIComponent(message_id) };
 
   const [isWhole, setWhole] = createSignal(false);
-  const [opened, setOpened] = createSignal(editable(stored, "payload"));
+  const [opened, setOpened] = createSignal(toEditableBody(stored, "payload"));
   const [text, setText] = createSignal(opened().text);
   const body = createMemo(() => opened().toBody(text()));
   const isSns = createMemo(() => splitSnsEnvelope(body()) !== undefined);
   const wasSns = isSns();
   function editWhole(whole: boolean): void {
-    const next = editable(body(), whole ? "whole" : "payload");
+    const next = toEditableBody(body(), whole ? "whole" : "payload");
     setWhole(whole);
     setOpened(next);
     setText(next.text);

@@ -14,7 +14,15 @@ import { ActionDialog } from "../../forms/action-dialog.tsx";
 import { TextField } from "../../forms/fields.tsx";
 import { PageHead } from "../../layout/page-head.tsx";
 import { followOverview, overview } from "../../state/session.ts";
-import { duration, fromField, milliseconds, moment, number, t, zoneName } from "../../text/text.ts";
+import {
+  duration,
+  milliseconds,
+  moment,
+  number,
+  parseDateTimeField,
+  t,
+  zoneName,
+} from "../../text/text.ts";
 import { SENT_BY_SWEEPER, SweeperPill } from "./overview-figures.tsx";
 
 /** The sweeper's status, its runs, and the buttons to run, pause and resume it. */
@@ -306,7 +314,7 @@ function PauseDialog(props: { onClose: () => void }): JSX.Element {
         hint={words().untilHint(zoneName())}
         type="datetime-local"
         value=""
-        onInput={(value) => setEnd(fromField(value))}
+        onInput={(value) => setEnd(parseDateTimeField(value))}
       />
     </ActionDialog>
   );
