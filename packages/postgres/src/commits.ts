@@ -9,8 +9,8 @@ import type { TransactionState } from "@todoke/core/consumer/result";
 import type { Stamp } from "@todoke/core/messages/stamp";
 import type { Database, Query } from "./database.ts";
 import { TABLE_MISSING } from "./failure.ts";
-import { firstValue, literal } from "./receipts.ts";
-import { NOW, SENT, TABLE_IDENTITY, tableHashOf } from "./stamps.ts";
+import { parseFirstValue, toSqlLiteral } from "./receipts.ts";
+import { hashTableIdentity, NOW, SENT, TABLE_IDENTITY } from "./stamps.ts";
 
 export type { SenderDatabase };
 
@@ -20,7 +20,7 @@ export type { SenderDatabase };
  */
 const WAIT_MILLISECONDS = 1_000;
 
-export const senderDatabase = (database: Database): SenderDatabase => ({
+export const createSenderDatabase = (database: Database): SenderDatabase => ({
   async readStates(stamps, milliseconds) {
     const states = new Map<string, TransactionState>();
     // With a stricter level, the insert fails if the producer commits while it waits.
@@ -30,7 +30,7 @@ export const senderDatabase = (database: Database): SenderDatabase => ({
       async (_existing, _run, _notifications, query) => {
         const stampRows = await findCommitted(stamps, query);
         for (const stamp of stamps) {
-          const state = stateOf(stamp, stampRows);
+          const state = classifyStamp(stamp, stampRows);
           if (state !== undefined) states.set(stamp.key, state);
         }
         const missing = stamps.map(({ key }) => key).filter((key) => !states.has(key));
@@ -69,11 +69,11 @@ interface StampRows {
 }
 
 async function findCommitted(stamps: readonly Stamp[], query: Query): Promise<StampRows> {
-  const [keys, identity, now] = firstValue<[string[], string, string]>(
+  const [keys, identity, now] = parseFirstValue<[string[], string, string]>(
     await query(`select json_build_array(coalesce(json_agg(event_id), '[]'), ${TABLE_IDENTITY}, ${NOW})::text as found
-from todoke_receipts where component = '${SENT}' and event_id in (${stamps.map(({ key }) => literal(key))})`),
+from todoke_receipts where component = '${SENT}' and event_id in (${stamps.map(({ key }) => toSqlLiteral(key))})`),
   );
-  return { keys: new Set(keys), table: tableHashOf(identity), now: Date.parse(now) };
+  return { keys: new Set(keys), table: hashTableIdentity(identity), now: Date.parse(now) };
 }
 
 /**
@@ -83,7 +83,7 @@ from todoke_receipts where component = '${SENT}' and event_id in (${stamps.map((
  *
  * @returns undefined if the transaction is open or rolled back
  */
-export function stateOf(
+export function classifyStamp(
   { key, origin }: Stamp,
   stampRows: StampRows,
 ): TransactionState | undefined {
@@ -107,7 +107,7 @@ async function waitForEnd(
 ): Promise<[string, TransactionState][]> {
   await query(`do $$ declare stamp text; state text; states jsonb := '{}'; begin
   perform set_config('lock_timeout', '${Math.ceil(WAIT_MILLISECONDS / keys.length)}', true);
-  foreach stamp in array array[${keys.map(literal)}] loop
+  foreach stamp in array array[${keys.map(toSqlLiteral)}] loop
     begin
       insert into todoke_receipts (component, event_id, event_type, fingerprint)
       values ('${SENT}', stamp, '', '') on conflict do nothing;
@@ -122,5 +122,5 @@ async function waitForEnd(
   perform set_config('todoke.states', states::text, true);
 end $$`);
   const rows = await query("select current_setting('todoke.states') as states");
-  return Object.entries(firstValue<Record<string, TransactionState>>(rows));
+  return Object.entries(parseFirstValue<Record<string, TransactionState>>(rows));
 }

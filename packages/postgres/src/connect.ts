@@ -5,7 +5,7 @@ import type { TransactionFailure } from "./failure.ts";
 import { Gate } from "./gate.ts";
 import { KNOWN_SETTINGS } from "./session.ts";
 import { closeSockets, watchSockets } from "./sockets.ts";
-import { type Driver, run, type Transaction } from "./transaction.ts";
+import { type Driver, runTransaction, type Transaction } from "./transaction.ts";
 
 const databases = new WeakMap<object, Database>();
 
@@ -13,7 +13,7 @@ const databases = new WeakMap<object, Database>();
  * Returns the `Database` for a client of the app, and creates it on first use. It does not open a
  * connection.
  */
-export function connect<Tx>(client: object, driver: Driver<Tx>): Database {
+export function getOrCreateDatabase<Tx>(client: object, driver: Driver<Tx>): Database {
   const database = databases.get(client) ?? createDatabase(driver);
   databases.set(client, database);
   return database;
@@ -70,7 +70,9 @@ async function runWithTimeout<Tx>(
   const timeout = Promise.withResolvers<"timeout">();
   const timer = setTimeout(timeout.resolve, milliseconds, "timeout");
   const abandoned = Promise.withResolvers<void>();
-  const running = runAs({ attempt, inApp: false }, () => run(transaction, abandoned.promise));
+  const running = runAs({ attempt, inApp: false }, () =>
+    runTransaction(transaction, abandoned.promise),
+  );
   const result = await Promise.race([running, timeout.promise]);
   clearTimeout(timer);
   const wasWriting = attempt.phase === "write";

@@ -1,15 +1,15 @@
 import { asObject } from "@todoke/core/base/object";
 import type { Pool } from "pg";
 import { currentCaller } from "./attempt.ts";
-import { type SenderDatabase, senderDatabase } from "./commits.ts";
-import { connect } from "./connect.ts";
+import { createSenderDatabase, type SenderDatabase } from "./commits.ts";
+import { getOrCreateDatabase } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
 import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
 import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
 import { isWrite } from "./sql-text.ts";
-import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
+import { createSqlWrite, type SqlTransaction, type TransactionOptions } from "./write.ts";
 
 interface DrizzleTransaction {
   execute(text: string): PromiseLike<unknown>;
@@ -36,7 +36,7 @@ export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(adaptDrizzle(db), writeRows, options, transaction);
+  return createSqlWrite(adaptDrizzle(db), writeRows, options, transaction);
 }
 
 /**
@@ -46,7 +46,7 @@ export function transaction<Tx extends DrizzleTransaction, Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(db) });
  */
 export function database<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): SenderDatabase {
-  return senderDatabase(adaptDrizzle(db));
+  return createSenderDatabase(adaptDrizzle(db));
 }
 
 const isPgPool = (client: object): client is Pool => "idleCount" in client;
@@ -61,7 +61,7 @@ function adaptDrizzle<Tx extends DrizzleTransaction>(db: Drizzle<Tx>): Database 
   // Not supported: the RDS Data API, and the driver that comes with Drizzle 1.0. That driver's bulk
   // writes would not pass the gate, which checks each query of the app's function (see gate.ts).
   const isUnsupported = "send" in client || "bulkInsert" in primary;
-  return connect<Tx>(db, {
+  return getOrCreateDatabase<Tx>(db, {
     transaction(body, isolationLevel) {
       // On a single Client, all transactions would share one session, and so one gate.
       const transactionDb = isSingleClient

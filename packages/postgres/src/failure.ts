@@ -89,13 +89,13 @@ const isRuleOfApp = ({ code, routine }: SqlError): boolean =>
   /^(23|44|P0001)/.test(code) && code !== "23502" && routine !== "ExecFindPartition";
 
 /** @see https://www.postgresql.org/docs/current/errcodes-appendix.html */
-export function sqlFailure(sqlError: SqlError): TransactionFailure {
+export function classifySqlError(sqlError: SqlError): TransactionFailure {
   const { code, message } = sqlError;
   // Data exceptions quote the value, which the definition may have derived from the payload.
   const text = code.startsWith("22") ? message.replace(/".*"|(?<=: ).*/s, "…") : message;
   const error = `Postgres ${code}: ${text}`;
   if (/^(40001|40P01|55P03)/.test(code)) return { kind: "conflict", error };
-  if (code === "25001" && /isolation/i.test(message)) return mistake(mistakes.isolation);
+  if (code === "25001" && /isolation/i.test(message)) return toMistakeFailure(mistakes.isolation);
   if (code === "26000" || code === "42P05")
     return { kind: "waiting", error: `${error}. ${PREPARED_STATEMENT_ADVICE}` };
   if (code === "42P01" && message.includes("todoke_notifications"))
@@ -116,7 +116,7 @@ const PREPARED_STATEMENT_ADVICE =
   "A pooler in transaction mode may not keep prepared statements. " +
   "With postgres.js, set `prepare: false`. With other clients, give queries no name";
 
-export const mistake = (text: string): TransactionFailure => ({
+export const toMistakeFailure = (text: string): TransactionFailure => ({
   kind: "refused",
   reason: "definition_failed",
   error: new DefinitionFault(text),
@@ -127,17 +127,18 @@ const NO_TRANSACTIONS =
   /no transactions support|transactions are not supported|support (interactive )?transactions/i;
 
 /** For an error before the app's function has started. */
-export function beginFailure(error: unknown): TransactionFailure {
+export function classifyBeginError(error: unknown): TransactionFailure {
   const sqlError = findSqlError(error);
   if (sqlError === undefined) {
-    if (errorText(error).includes("getSQL is not a function")) return mistake(mistakes.oldDrizzle);
+    if (errorText(error).includes("getSQL is not a function"))
+      return toMistakeFailure(mistakes.oldDrizzle);
     const isRefused = listCauses(error).some(({ message }) =>
       NO_TRANSACTIONS.test(String(message)),
     );
-    return isRefused ? mistake(mistakes.noTransactions) : connectionFailure(error);
+    return isRefused ? toMistakeFailure(mistakes.noTransactions) : toConnectionFailure(error);
   }
   if (sqlError.code === "42P01") return { kind: "unavailable", error: TABLE_MISSING };
-  const failure = sqlFailure(sqlError);
+  const failure = classifySqlError(sqlError);
   return failure.kind === "conflict" || failure.kind === "unavailable"
     ? failure
     : { kind: "unavailable", error: String(failure.error) };
@@ -151,7 +152,7 @@ const NOTIFICATIONS_MISSING =
   "Postgres 42P01: the table todoke_notifications does not exist, so events of this type wait in the queue. " +
   "Add the output of `npx todoke sql notifications` to your migrations and run them.";
 
-export const connectionFailure = (error: unknown): TransactionFailure => ({
+export const toConnectionFailure = (error: unknown): TransactionFailure => ({
   kind: "unavailable",
   reconnect: true,
   error: `Postgres connection failed: ${lastLine(errorText(listCauses(error).findLast((candidate) => candidate instanceof Error)))}`,
@@ -171,7 +172,7 @@ export const isConnectionError = (error: unknown): boolean =>
   );
 
 /** For an error of the app's function that did not come from the server or the connection. */
-export function definitionFailure(error: unknown): TransactionFailure {
+export function classifyDefinitionError(error: unknown): TransactionFailure {
   const { name, code, cause, message } = asObject(error);
   const fault = listCauses(error).find((candidate) => candidate instanceof DefinitionFault);
   // Prisma's messages show the query's arguments before the last line. Drizzle's have the
@@ -208,7 +209,7 @@ export function isRefusalOfApp(error: unknown): boolean {
  * Whether a rule of the app has ended the transaction. Not if the function has caught that error and
  * sent another statement, as in "insert, or else update": it wanted that statement's rows.
  */
-export const endedByRule = (failure: TransactionFailure): boolean =>
+export const isEndedByRule = (failure: TransactionFailure): boolean =>
   failure.kind === "refused" &&
   failure.isRule === true &&
   findSqlError(failure.thrown?.error)?.code !== ABORTED;

@@ -1,12 +1,12 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { CompiledQuery, type Kysely, type Transaction } from "kysely";
-import { type SenderDatabase, senderDatabase } from "./commits.ts";
-import { connect } from "./connect.ts";
+import { createSenderDatabase, type SenderDatabase } from "./commits.ts";
+import { getOrCreateDatabase } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { type Gate, intercept, watchBuilders } from "./gate.ts";
 import { mistakes } from "./messages.ts";
-import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
+import { createSqlWrite, type SqlTransaction, type TransactionOptions } from "./write.ts";
 
 /**
  * Writes an event's rows to Postgres exactly once, with Kysely. Create its pool with `guardPool`.
@@ -25,7 +25,7 @@ export function transaction<Tables, Result = unknown>(
   writeRows: (tx: Transaction<Tables>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(adaptKysely(db), writeRows, options, transaction);
+  return createSqlWrite(adaptKysely(db), writeRows, options, transaction);
 }
 
 /**
@@ -35,11 +35,11 @@ export function transaction<Tables, Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(db) });
  */
 export function database<Tables>(db: Kysely<Tables>): SenderDatabase {
-  return senderDatabase(adaptKysely(db));
+  return createSenderDatabase(adaptKysely(db));
 }
 
 function adaptKysely<Tables>(db: Kysely<Tables>): Database {
-  return connect<Transaction<Tables>>(db, {
+  return getOrCreateDatabase<Transaction<Tables>>(db, {
     transaction: (body, level) =>
       (level ? db.transaction().setIsolationLevel(level) : db.transaction()).execute(body),
     query: async (tx, text) =>

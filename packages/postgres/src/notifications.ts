@@ -1,6 +1,6 @@
 // The table `todoke_notifications` holds notifications that cannot be built again from the payload
 // alone. Receipts are permanent and hold no payload, so these notifications have their own table.
-import { firstValue, hasKey, literal } from "./receipts.ts";
+import { buildKeyCondition, parseFirstValue, toSqlLiteral } from "./receipts.ts";
 
 /** `npx todoke sql notifications` prints this text. */
 export const notificationsTable = `-- Notifications that were committed with their event's rows. Todoke deletes each row when it is no longer needed.
@@ -44,36 +44,36 @@ const RANDOM_PAGES = `tablesample system (least(100, 100.0 * ${PAGES_PER_SEARCH}
 type Query = (text: string) => PromiseLike<readonly unknown[]>;
 
 /** @param afterFunction sends a statement after the app's function, which may have changed the role */
-export const notificationsIn = (
+export const createNotificationStore = (
   component: string,
   query: Query,
   afterFunction: (text: string) => Promise<void>,
 ): Notifications => ({
   async read(eventId) {
     const text = `select coalesce(json_agg(notification), '[]')::text as found
-from todoke_notifications where ${hasKey(component, eventId)}`;
-    return firstValue<string[]>(await query(text))[0];
+from todoke_notifications where ${buildKeyCondition(component, eventId)}`;
+    return parseFirstValue<string[]>(await query(text))[0];
   },
   // A row can outlive its receipt, if `todoke_receipts` was emptied.
   save: (eventId, notification) =>
     afterFunction(`insert into todoke_notifications (component, event_id, notification)
-values (${[component, eventId, notification].map(literal)})
+values (${[component, eventId, notification].map(toSqlLiteral)})
 on conflict (component, event_id) do update set notification = excluded.notification`),
   async takeOld(limit) {
     // With `in (select …)`, the planner could choose a join that reads the whole table.
     const text = `with old as (
   update todoke_notifications set checked_at = now()
-  where component = ${literal(component)} and event_id = any (array(
+  where component = ${toSqlLiteral(component)} and event_id = any (array(
     select event_id from todoke_notifications ${RANDOM_PAGES}
-    where component = ${literal(component)} and checked_at < now() - interval '1 hour'
+    where component = ${toSqlLiteral(component)} and checked_at < now() - interval '1 hour'
     limit ${limit} for update skip locked
   )) returning event_id
 ) select coalesce(json_agg(event_id), '[]')::text as found from old`;
-    return firstValue<string[]>(await query(text));
+    return parseFirstValue<string[]>(await query(text));
   },
   async delete(eventIds) {
     if (eventIds.length === 0) return;
     await query(`delete from todoke_notifications
-where component = ${literal(component)} and event_id in (${eventIds.map(literal)})`);
+where component = ${toSqlLiteral(component)} and event_id in (${eventIds.map(toSqlLiteral)})`);
   },
 });

@@ -1,12 +1,12 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Pool, PoolClient } from "pg";
-import { type SenderDatabase, senderDatabase } from "./commits.ts";
-import { connect } from "./connect.ts";
+import { createSenderDatabase, type SenderDatabase } from "./commits.ts";
+import { getOrCreateDatabase } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { mistakes } from "./messages.ts";
 import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
-import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
+import { createSqlWrite, type SqlTransaction, type TransactionOptions } from "./write.ts";
 
 interface Session {
   readonly client: PoolClient;
@@ -33,7 +33,7 @@ export function transaction<Result = unknown>(
   writeRows: (tx: PoolClient) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(adaptPool(pool), writeRows, options, transaction);
+  return createSqlWrite(adaptPool(pool), writeRows, options, transaction);
 }
 
 /**
@@ -43,7 +43,7 @@ export function transaction<Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(pool) });
  */
 export function database(pool: Pool): SenderDatabase {
-  return senderDatabase(adaptPool(pool));
+  return createSenderDatabase(adaptPool(pool));
 }
 
 function adaptPool(pool: Pool): Database {
@@ -53,7 +53,7 @@ function adaptPool(pool: Pool): Database {
       "A Client cannot reconnect. Pass new Pool({ max: 1 }) to transaction()",
     );
   }
-  return connect<Session>(guardPool(pool), {
+  return getOrCreateDatabase<Session>(guardPool(pool), {
     async transaction(body, level) {
       const client = await pool.connect();
       const begin = level ? `begin isolation level ${level}; ` : "begin; ";

@@ -1,11 +1,11 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Sql, TransactionSql } from "postgres";
-import { type SenderDatabase, senderDatabase } from "./commits.ts";
-import { connect } from "./connect.ts";
+import { createSenderDatabase, type SenderDatabase } from "./commits.ts";
+import { getOrCreateDatabase } from "./connect.ts";
 import type { Database } from "./database.ts";
 import { mistakes } from "./messages.ts";
 import { gateSql, stopAfterDisconnect } from "./postgres-js.ts";
-import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
+import { createSqlWrite, type SqlTransaction, type TransactionOptions } from "./write.ts";
 
 /**
  * Writes an event's rows to Postgres exactly once, with postgres.js.
@@ -24,7 +24,7 @@ export function transaction<Types extends Record<string, unknown>, Result = unkn
   writeRows: (tx: TransactionSql<Types>) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(adaptPostgresJs(sql), writeRows, options, transaction);
+  return createSqlWrite(adaptPostgresJs(sql), writeRows, options, transaction);
 }
 
 /**
@@ -34,12 +34,12 @@ export function transaction<Types extends Record<string, unknown>, Result = unkn
  * createConsumer({ events: [orderPlaced], database: database(sql) });
  */
 export function database<Types extends Record<string, unknown>>(sql: Sql<Types>): SenderDatabase {
-  return senderDatabase(adaptPostgresJs(sql));
+  return createSenderDatabase(adaptPostgresJs(sql));
 }
 
 function adaptPostgresJs<Types extends Record<string, unknown>>(sql: Sql<Types>): Database {
   if (!("begin" in sql)) throw new DefinitionFault(mistakes.noTransactions);
-  return connect<TransactionSql<Types>>(sql, {
+  return getOrCreateDatabase<TransactionSql<Types>>(sql, {
     transaction: (body, level) =>
       sql.begin(level ? `isolation level ${level}` : "", stopAfterDisconnect(body)),
     query: (tx, text) => tx.unsafe(text),

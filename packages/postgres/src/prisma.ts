@@ -1,13 +1,13 @@
 import { DefinitionFault } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
-import { type SenderDatabase, senderDatabase } from "./commits.ts";
-import { connect } from "./connect.ts";
+import { createSenderDatabase, type SenderDatabase } from "./commits.ts";
+import { getOrCreateDatabase } from "./connect.ts";
 import type { Database } from "./database.ts";
 import type { Gate } from "./gate.ts";
 import { mistakes } from "./messages.ts";
 import { isPrisma8 } from "./prisma-8.ts";
 import { isWrite } from "./sql-text.ts";
-import { type SqlTransaction, sqlWrite, type TransactionOptions } from "./write.ts";
+import { createSqlWrite, type SqlTransaction, type TransactionOptions } from "./write.ts";
 
 interface PrismaTransaction {
   $queryRawUnsafe(text: string): PromiseLike<unknown>;
@@ -38,7 +38,7 @@ export function transaction<Tx extends PrismaTransaction, Result = unknown>(
   writeRows: (tx: Tx) => Result,
   options?: TransactionOptions,
 ): SqlTransaction<Awaited<Result>> {
-  return sqlWrite(adaptPrisma(prisma), writeRows, options, transaction);
+  return createSqlWrite(adaptPrisma(prisma), writeRows, options, transaction);
 }
 
 /**
@@ -48,12 +48,12 @@ export function transaction<Tx extends PrismaTransaction, Result = unknown>(
  * createConsumer({ events: [orderPlaced], database: database(prisma) });
  */
 export function database<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): SenderDatabase {
-  return senderDatabase(adaptPrisma(prisma));
+  return createSenderDatabase(adaptPrisma(prisma));
 }
 
 function adaptPrisma<Tx extends PrismaTransaction>(prisma: Prisma<Tx>): Database {
   if (isPrisma8(prisma)) throw new DefinitionFault(mistakes.prisma8);
-  return connect<Tx>(prisma, {
+  return getOrCreateDatabase<Tx>(prisma, {
     transaction: (body, level) =>
       prisma.$transaction(async (tx) => {
         if (level) await tx.$queryRawUnsafe(`set transaction isolation level ${level}`);

@@ -26,7 +26,7 @@ export interface SqlReceipt {
 export type Settings = Readonly<Record<string, string | null | undefined>>;
 
 /** The result of {@link insertReceipt}. */
-export interface Start {
+export interface TransactionStart {
   readonly transactionId: string;
   /** The session's settings from before the transaction. */
   readonly settings: Settings;
@@ -49,15 +49,15 @@ const LOCK_MILLISECONDS = 1_500;
  * @param milliseconds after which the client gives up. The server cancels a statement earlier,
  * which keeps the connection usable
  */
-export function insertReceipt(
+export function buildInsertReceipt(
   component: string,
   receipt: SqlReceipt | undefined,
   milliseconds: number,
   settingNames: Iterable<string>,
 ): string {
   const { eventId, eventType, fingerprint, digest } = receipt ?? {};
-  const values = [component, eventId, eventType, fingerprint, digest].map(literal);
-  const names = [...settingNames].map(literal);
+  const values = [component, eventId, eventType, fingerprint, digest].map(toSqlLiteral);
+  const names = [...settingNames].map(toSqlLiteral);
   const settings = names.map((name) => `current_setting(${name}, true)`);
   return `with settings as (
   select json_object(array[${names}], array[${settings}]) as before,
@@ -74,33 +74,33 @@ select json_build_object('transactionId', txid_current()::text, 'settings', befo
   'existing', case when not exists (table inserted) then (
     select json_strip_nulls(json_build_object('eventId', event_id, 'eventType', event_type,
       'fingerprint', fingerprint, 'digest', digest))
-    from todoke_receipts where ${hasKey(component, eventId)}
+    from todoke_receipts where ${buildKeyCondition(component, eventId)}
   ) end)::text as start from settings`;
 }
 
-export const updateDigest = (component: string, eventId: string, digest: string): string =>
-  `update todoke_receipts set digest = ${literal(digest)} where ${hasKey(component, eventId)}`;
+export const buildUpdateDigest = (component: string, eventId: string, digest: string): string =>
+  `update todoke_receipts set digest = ${toSqlLiteral(digest)} where ${buildKeyCondition(component, eventId)}`;
 
-export const hasKey = (component: string, eventId: string | undefined): string =>
-  `component = ${literal(component)} and event_id = ${literal(eventId)}`;
+export const buildKeyCondition = (component: string, eventId: string | undefined): string =>
+  `component = ${toSqlLiteral(component)} and event_id = ${toSqlLiteral(eventId)}`;
 
 /**
  * The statement returns a row only inside that transaction, and fails if the transaction is
  * aborted.
  */
-export const isStillOpen = ({ transactionId }: Start): string =>
-  `select 1 as open where txid_current()::text = ${literal(transactionId)}`;
+export const buildOpenCheck = ({ transactionId }: TransactionStart): string =>
+  `select 1 as open where txid_current()::text = ${toSqlLiteral(transactionId)}`;
 
 /**
  * Todoke uses no parameters, because clients differ in how they pass them and some spend a round trip
  * on it. A text with unusual characters travels as base64, which cannot end the string literal.
  */
-export function literal(text: string | undefined): string {
+export function toSqlLiteral(text: string | undefined): string {
   if (text === undefined) return "null";
   if (/^[\w./-]*$/.test(text)) return `'${text}'`;
   return `convert_from(decode('${Buffer.from(text).toString("base64")}', 'base64'), 'utf8')`;
 }
 
 /** Parses the JSON that a statement returns. By position, because clients can rename columns. */
-export const firstValue = <Value>(rows: readonly unknown[]): Value =>
+export const parseFirstValue = <Value>(rows: readonly unknown[]): Value =>
   JSON.parse(String(Object.values(asObject(rows[0]))[0]));

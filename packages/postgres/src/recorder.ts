@@ -37,7 +37,7 @@ import type {
 import type { Recorder } from "@todoke/core/recording/record";
 import type { SqlOptions, SqlRecorder, SqlWrite } from "@todoke/core/recording/sql";
 import type { Database, IsolationLevel, Work, WriteRows } from "./database.ts";
-import { endedByRule, type TransactionFailure } from "./failure.ts";
+import { isEndedByRule, type TransactionFailure } from "./failure.ts";
 import type { Notifications } from "./notifications.ts";
 import { type Cleaner, createCleaner } from "./old-notifications.ts";
 import type { SqlReceipt } from "./receipts.ts";
@@ -241,7 +241,7 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
         }
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;
         if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.()) {
-          const rule = endedByRule(failure) && ({ isRule: true } as const);
+          const rule = isEndedByRule(failure) && ({ isRule: true } as const);
           return settleSlot({
             kind: "refused",
             reason,

@@ -9,8 +9,15 @@ import { SendRefused } from "@todoke/core/sending/outgoing-event";
 import type { Query } from "./database.ts";
 import { findSqlError, isClientTimeout } from "./failure.ts";
 import { isPrisma8, PRISMA_8_RECIPE } from "./prisma-8.ts";
-import { literal } from "./receipts.ts";
-import { NOW, SEND_FAILED, SEND_REFUSED, SENT, TABLE_IDENTITY, tableHashOf } from "./stamps.ts";
+import { toSqlLiteral } from "./receipts.ts";
+import {
+  hashTableIdentity,
+  NOW,
+  SEND_FAILED,
+  SEND_REFUSED,
+  SENT,
+  TABLE_IDENTITY,
+} from "./stamps.ts";
 
 /**
  * `tx` can outlive its transaction. In a `Promise.all`, one item throws, the client rolls back, and
@@ -19,7 +26,7 @@ import { NOW, SEND_FAILED, SEND_REFUSED, SENT, TABLE_IDENTITY, tableHashOf } fro
  *
  * @throws SendRefused unless `candidate` is a transaction of one of the five clients
  */
-export function senderTransaction(candidate: unknown): SenderTransaction {
+export function createSenderTransaction(candidate: unknown): SenderTransaction {
   const { query, begin = "" } = detectClient(candidate);
   /** Postgres's id of the app's transaction, once it is known. */
   let transaction: string | undefined;
@@ -33,7 +40,7 @@ export function senderTransaction(candidate: unknown): SenderTransaction {
     const [, count, id = "", at = "", identity = ""] = /^(\d) (\d+) (\S+) (.+)$/s.exec(text) ?? [];
     if (count === undefined) throw new SendRefused(NO_TRANSACTION);
     transaction ??= id;
-    return count === "1" ? { table: tableHashOf(identity), transaction: id, at } : undefined;
+    return count === "1" ? { table: hashTableIdentity(identity), transaction: id, at } : undefined;
   }
 
   return {
@@ -84,7 +91,7 @@ const buildInTransactionCheck = (transaction: string | undefined): string =>
 const buildInsertStamp = (key: string, eventType: string, condition: string): string =>
   `with inserted as (
   insert into todoke_receipts (component, event_id, event_type, fingerprint)
-  select '${SENT}', ${literal(key)}, ${literal(eventType)}, '' where ${condition} returning 1
+  select '${SENT}', ${toSqlLiteral(key)}, ${toSqlLiteral(eventType)}, '' where ${condition} returning 1
 ) select concat_ws(' ', count(*), txid_current(), ${NOW}, ${TABLE_IDENTITY}) as stamp from inserted`;
 
 /** After this time the connection is probably dead, and `send` must not hang. */

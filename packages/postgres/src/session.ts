@@ -2,7 +2,7 @@
 // RESET ALL would be simpler, but it would also remove what the app sets when it connects.
 import type { Query } from "./database.ts";
 import type { Gate } from "./gate.ts";
-import { firstValue, literal, type Settings } from "./receipts.ts";
+import { parseFirstValue, type Settings, toSqlLiteral } from "./receipts.ts";
 
 /** These settings decide whether Todoke can reach its table. */
 const ACCESS_SETTINGS = ["role", "search_path"];
@@ -15,7 +15,7 @@ export const KNOWN_SETTINGS = [...ACCESS_SETTINGS, "datestyle"];
 
 const asRows = (settings: Settings, names: Iterable<string>): string => {
   const chosen = Object.fromEntries([...names].map((name) => [name, settings[name]]));
-  return `json_each_text(${literal(JSON.stringify(chosen))}::json)`;
+  return `json_each_text(${toSqlLiteral(JSON.stringify(chosen))}::json)`;
 };
 
 /** Runs a statement with the role and the search path from before the function. */
@@ -25,7 +25,7 @@ export async function withOriginalAccess(
   text: string,
 ): Promise<void> {
   const switchTo = async (settings: Settings): Promise<Settings | null> =>
-    firstValue(
+    parseFirstValue(
       await query(`with changed as (
   select key, current_setting(key) as before, set_config(key, value, true)
   from ${asRows(settings, ACCESS_SETTINGS)} where value <> current_setting(key)
@@ -39,7 +39,7 @@ export async function withOriginalAccess(
 
 /** A cursor, a deferred constraint or another role can prevent it. The event must still commit. */
 const dropTemporary = (table: string): string => `do $$ begin
-  execute ${literal(`drop table pg_temp.${table} cascade`)};
+  execute ${toSqlLiteral(`drop table pg_temp.${table} cascade`)};
 exception when undefined_table or invalid_schema_name or object_in_use or insufficient_privilege then null;
 end $$`;
 
@@ -60,6 +60,6 @@ export async function restoreSession(
   select key, value, current_setting(key, true) as own, set_config(key, value, false)
   from ${asRows(original, settings)}
 ) select json_agg(json_build_array(value, set_config(key, own, true)))::text as pairs from restored`);
-  const pairs = firstValue<readonly [before: string | null, own: string][]>(rows);
+  const pairs = parseFirstValue<readonly [before: string | null, own: string][]>(rows);
   return temporaryTables.size > 0 || pairs.some(([before, own]) => before !== own);
 }

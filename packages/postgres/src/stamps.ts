@@ -24,7 +24,7 @@ export const TABLE_IDENTITY = `concat_ws(' ', ${SERVER}, current_database(),
   (select oid from pg_database where datname = current_database()), 'todoke_receipts'::regclass::oid)`;
 
 /** The identity is hashed, because a message must not show the name of a database. */
-export const tableHashOf = (identity: string): string => sha256Hex(identity).slice(0, 16);
+export const hashTableIdentity = (identity: string): string => sha256Hex(identity).slice(0, 16);
 
 /** An expression for the start of the transaction, which is the default of `recorded_at`. */
 export const NOW = `to_char(now() at time zone 'UTC', 'YYYY-MM-DD"T"HH24:MI:SS.MS"Z"')`;

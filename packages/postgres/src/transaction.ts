@@ -17,21 +17,27 @@ import { type Attempt, runAs } from "./attempt.ts";
 import type { IsolationLevel, TransactionRequest, Work, WriteRows } from "./database.ts";
 import {
   ABORTED,
-  beginFailure,
-  connectionFailure,
-  definitionFailure,
-  endedByRule,
+  classifyBeginError,
+  classifyDefinitionError,
+  classifySqlError,
   findSqlError,
   isConnectionError,
+  isEndedByRule,
   isRefusalOfApp,
-  mistake,
-  sqlFailure,
   type TransactionFailure,
+  toConnectionFailure,
+  toMistakeFailure,
 } from "./failure.ts";
 import type { Gate } from "./gate.ts";
 import { mistakes } from "./messages.ts";
-import { notificationsIn } from "./notifications.ts";
-import { firstValue, insertReceipt, isStillOpen, type Start, updateDigest } from "./receipts.ts";
+import { createNotificationStore } from "./notifications.ts";
+import {
+  buildInsertReceipt,
+  buildOpenCheck,
+  buildUpdateDigest,
+  parseFirstValue,
+  type TransactionStart,
+} from "./receipts.ts";
 import { restoreSession, withOriginalAccess } from "./session.ts";
 import { closeSockets, countUsedSockets } from "./sockets.ts";
 import { SEND_FAILED, SEND_REFUSED } from "./stamps.ts";
@@ -91,7 +97,7 @@ class Rollback extends Error {
  * @param abandoned resolves after the timeout
  * @returns undefined if the server has confirmed the commit
  */
-export async function run<Tx>(
+export async function runTransaction<Tx>(
   transaction: Transaction<Tx>,
   abandoned: Promise<void>,
 ): Promise<TransactionFailure | undefined> {
@@ -134,8 +140,8 @@ async function runSteps<Tx>(
   const query = (text: string) => sendStatement(text, tx, transaction);
   if (driver.warning && !attempt.pool) attempt.warn(driver.warning);
 
-  const start = firstValue<Start>(
-    await query(insertReceipt(component, receipt, milliseconds, settingNames)),
+  const start = parseFirstValue<TransactionStart>(
+    await query(buildInsertReceipt(component, receipt, milliseconds, settingNames)),
   );
   // Another transaction committed this receipt while the insert waited for it. The statement could
   // neither insert the row nor see it. A retry sees it.
@@ -145,7 +151,7 @@ async function runSteps<Tx>(
     work(
       start.existing ?? undefined,
       (writeRows) => runAppFunction(writeRows, tx, transaction),
-      notificationsIn(component, query, afterFunction),
+      createNotificationStore(component, query, afterFunction),
       query,
     ),
     abandoned,
@@ -153,13 +159,14 @@ async function runSteps<Tx>(
 
   enterPhase("commit", attempt);
   const { connection, gate } = attempt;
-  if (connection?.inTransaction === false) throw new Rollback(mistake(mistakes.endedUnseen));
+  if (connection?.inTransaction === false)
+    throw new Rollback(toMistakeFailure(mistakes.endedUnseen));
   const newNames = [...gate.settings].filter((name) => !settingNames.has(name));
   if (newNames.length > 0) {
     for (const name of newNames) settingNames.add(name);
     throw new Rollback(NEW_SETTINGS);
   }
-  if (receipt && digest) await afterFunction(updateDigest(component, receipt.eventId, digest));
+  if (receipt && digest) await afterFunction(buildUpdateDigest(component, receipt.eventId, digest));
   gate.hasChangedSession = await restoreSession(query, start.settings, gate);
 
   // If the function has caught an SQL error, the transaction is aborted. Postgres then answers
@@ -168,9 +175,9 @@ async function runSteps<Tx>(
   // aborted.
   if (connection && !connection.lastError) return;
   const rows = await query(
-    isStillOpen(start) + (driver.needsOwnCommit ? "; commit and chain" : ""),
+    buildOpenCheck(start) + (driver.needsOwnCommit ? "; commit and chain" : ""),
   );
-  if (rows.flat().length === 0) throw new Rollback(mistake(mistakes.endedUnseen));
+  if (rows.flat().length === 0) throw new Rollback(toMistakeFailure(mistakes.endedUnseen));
 }
 
 function enterPhase(phase: Attempt["phase"], attempt: Attempt): void {
@@ -215,7 +222,7 @@ async function runAppFunction<Tx>(
     // refused: each retry would repeat that write.
     attempt.isBlocked = true;
     await closeSockets(listSockets(), mistakes.blocked);
-    throw new Rollback(mistake(mistakes.blocked));
+    throw new Rollback(toMistakeFailure(mistakes.blocked));
   }
   const result = await writing;
   if (countUsed() > 1) attempt.warn({ code: "sql_second_connection" });
@@ -224,11 +231,11 @@ async function runAppFunction<Tx>(
 
 /** For an error of Todoke's statements, or of the client's BEGIN and COMMIT. */
 function classifyOwnError(error: unknown, attempt: Attempt): TransactionFailure {
-  if (attempt.isBlocked) return mistake(mistakes.blocked);
+  if (attempt.isBlocked) return toMistakeFailure(mistakes.blocked);
   // Deferred constraints fail at COMMIT.
   const sqlError = attempt.phase === "commit" && findSqlError(error);
-  if (!sqlError) return beginFailure(error);
-  return sqlError.code === ABORTED ? classifyCaughtError(attempt) : sqlFailure(sqlError);
+  if (!sqlError) return classifyBeginError(error);
+  return sqlError.code === ABORTED ? classifyCaughtError(attempt) : classifySqlError(sqlError);
 }
 
 async function classifyWriteError<Tx>(
@@ -239,15 +246,15 @@ async function classifyWriteError<Tx>(
   // NotYet is checked first. The function may catch an SQL error, such as a missing foreign key,
   // and throw NotYet instead. The transaction is then aborted, but the event must wait.
   // The same holds for RetryAfter.
-  if (error instanceof NotYet || error instanceof RetryAfter) return definitionFailure(error);
+  if (error instanceof NotYet || error instanceof RetryAfter) return classifyDefinitionError(error);
   const failure = await findCause(error, tx, transaction);
   // The function may catch a violated constraint, and refuse in its own way. If that error has the
   // violation as its cause, the reason stays, so that a missing parent row is still awaited.
   const isRule = isRefusalOfApp(error);
   const hidden =
     (isRule || error instanceof WriteRefused) && findHiddenFailure(transaction.attempt);
-  if (failure.kind === "refused" && hidden && endedByRule(hidden))
-    return findSqlError(error) ? { ...failure, isRule } : definitionFailure(error);
+  if (failure.kind === "refused" && hidden && isEndedByRule(hidden))
+    return findSqlError(error) ? { ...failure, isRule } : classifyDefinitionError(error);
   // The function may turn every error into GiveUp. A deadlock or an outage is still retried.
   return error instanceof GiveUp && failure.kind === "refused"
     ? { kind: "refused", reason: "given_up", error }
@@ -262,15 +269,15 @@ async function findCause<Tx>(
 ): Promise<TransactionFailure> {
   const { attempt } = transaction;
   const sqlError = findSqlError(error);
-  if (sqlError && sqlError.code !== ABORTED) return sqlFailure(sqlError);
+  if (sqlError && sqlError.code !== ABORTED) return classifySqlError(sqlError);
   // A statement in `finally` or `catch` has replaced the first error.
-  if (sqlError) return findHiddenFailure(attempt) ?? mistake(mistakes.caught);
-  if (isConnectionError(error)) return connectionFailure(error);
+  if (sqlError) return findHiddenFailure(attempt) ?? toMistakeFailure(mistakes.caught);
+  if (isConnectionError(error)) return toConnectionFailure(error);
   try {
     await sendStatement(PING, tx, transaction);
-    return definitionFailure(error);
+    return classifyDefinitionError(error);
   } catch (pingError) {
-    if (findSqlError(pingError)?.code !== ABORTED) return connectionFailure(pingError);
+    if (findSqlError(pingError)?.code !== ABORTED) return toConnectionFailure(pingError);
     const failureOfSend = findSendFailure(attempt, { error });
     if (failureOfSend) return failureOfSend;
     return error instanceof DefinitionFault
@@ -284,7 +291,7 @@ const lastErrorOf = ({ connection, gate }: Attempt) => connection?.lastError ?? 
 /** Classifies the last SQL error of the transaction, which the app's function may have caught. */
 function findHiddenFailure(attempt: Attempt): TransactionFailure | undefined {
   const hidden = lastErrorOf(attempt);
-  return hidden && (findSendFailure(attempt) ?? sqlFailure(hidden));
+  return hidden && (findSendFailure(attempt) ?? classifySqlError(hidden));
 }
 
 /**
@@ -296,7 +303,7 @@ function findHiddenFailure(attempt: Attempt): TransactionFailure | undefined {
 function findSendFailure(attempt: Attempt, thrown?: Thrown): TransactionFailure | undefined {
   const code = lastErrorOf(attempt)?.code;
   if (code === SEND_REFUSED)
-    return thrown ? definitionFailure(thrown.error) : mistake(mistakes.caughtSend);
+    return thrown ? classifyDefinitionError(thrown.error) : toMistakeFailure(mistakes.caughtSend);
   if (code !== SEND_FAILED) return undefined;
   return { kind: "waiting", error: thrown ? errorText(thrown.error) : mistakes.caughtSend };
 }
@@ -305,7 +312,7 @@ function findSendFailure(attempt: Attempt, thrown?: Thrown): TransactionFailure 
 function classifyCaughtError(attempt: Attempt, text = mistakes.caught): TransactionFailure {
   const failure = findHiddenFailure(attempt);
   if (failure && failure.kind !== "refused") return failure;
-  return findSendFailure(attempt) ?? mistake(text);
+  return findSendFailure(attempt) ?? toMistakeFailure(text);
 }
 
 const SILENCES_MILLISECONDS = [3_000, 2_000];

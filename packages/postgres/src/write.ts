@@ -43,11 +43,11 @@ const OPTIONS = { isolationLevel: true } satisfies KnownNames<TransactionOptions
  *
  * @param callee the adapter's `transaction`
  */
-export function sqlWrite<Result>(
+export function createSqlWrite<Result>(
   database: Database,
   writeRows: (tx: never) => Result,
   options?: TransactionOptions,
-  callee: Call["callee"] = sqlWrite,
+  callee: Call["callee"] = createSqlWrite,
 ): SqlTransaction<Awaited<Result>> {
   const isolationLevel = options?.isolationLevel;
   if (isolationLevel !== undefined && !ISOLATION_LEVELS.includes(isolationLevel))

@@ -18,7 +18,7 @@ import {
   vi,
 } from "vitest";
 import { z } from "zod";
-import { notificationsIn, notificationsTable } from "../src/notifications.ts";
+import { createNotificationStore, notificationsTable } from "../src/notifications.ts";
 import { transaction } from "../src/pg.ts";
 import { type Client, clients } from "./clients.ts";
 import { type SqlWorld, startSqlWorld, summary } from "./world.ts";
@@ -391,7 +391,7 @@ describe("in a large table", () => {
       pages = Plan["Shared Hit Blocks"] + Plan["Shared Read Blocks"];
       return [{ found: "[]" }];
     };
-    await notificationsIn("shop/Invoices", explain, async () => {}).takeOld(500);
+    await createNotificationStore("shop/Invoices", explain, async () => {}).takeOld(500);
     expect(pages).toBeGreaterThan(40);
     expect(pages).toBeLessThan(200);
   });

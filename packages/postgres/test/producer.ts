@@ -8,7 +8,7 @@ import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { queueRecord } from "@todoke/testing/queue-record";
 import { z } from "zod";
-import { senderTransaction } from "../src/sender.ts";
+import { createSenderTransaction } from "../src/sender.ts";
 import { type SqlWorld, summary } from "./world.ts";
 
 export const invoiceSent = defineEvent({
@@ -32,7 +32,7 @@ export function createQueue(world: SqlWorld) {
     time,
     send: async (tx: unknown, payloads: unknown, { losesAnswer, ...options }: Options = {}) =>
       sendInTransaction(
-        senderTransaction(tx),
+        createSenderTransaction(tx),
         randomUUID(),
         () => toOutgoingEvents(invoiceSent, payloads),
         async (events) => {

@@ -22,7 +22,7 @@ import type { Database } from "../src/database.ts";
 import { transaction as withDrizzle } from "../src/drizzle.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
-import { sqlWrite } from "../src/write.ts";
+import { createSqlWrite } from "../src/write.ts";
 import { type Client, openPg } from "./clients.ts";
 import {
   type Invoice,
@@ -154,7 +154,9 @@ describe("two databases", () => {
         return { kind: "unavailable", error: "No answer" };
       },
     };
-    const deliver = world.consumer((one) => (one.note ? sqlWrite(down, () => 0) : write(one)));
+    const deliver = world.consumer((one) =>
+      one.note ? createSqlWrite(down, () => 0) : write(one),
+    );
     // One step commits at most 50 events.
     const batch = Array.from({ length: 60 }, (_, index) =>
       invoice({ note: index % 59 ? "" : "x" }),

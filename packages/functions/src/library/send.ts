@@ -4,7 +4,7 @@ import { sleep, type TimeLeft } from "@todoke/core/base/time";
 import { sendInTransaction } from "@todoke/core/sending/in-transaction";
 import { type OutgoingEvent, toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { type Send, sendEvents } from "@todoke/core/sending/send";
-import { senderTransaction } from "@todoke/postgres/sender";
+import { createSenderTransaction } from "@todoke/postgres/sender";
 import { Resource } from "sst";
 import { findComponentOfQueue, requireLinkedQueueUrl } from "./linked-queue.ts";
 import { createWarningLogger } from "./log.ts";
@@ -33,8 +33,11 @@ export const send: Send = async (definition, payloads, options) => {
   const toEvents = () => toOutgoingEvents(definition, payloads, options, warn);
   // An undefined `tx` is refused too. Ignoring it would remove the guarantee without a sign.
   if (options && "tx" in options) {
-    return sendInTransaction(senderTransaction(options.tx), randomUUID(), toEvents, (events) =>
-      sendToComponent(events, createSendDeadline(events), options.to),
+    return sendInTransaction(
+      createSenderTransaction(options.tx),
+      randomUUID(),
+      toEvents,
+      (events) => sendToComponent(events, createSendDeadline(events), options.to),
     );
   }
   // The caller's deadline is unknown. Each request still has its own timeout.

@@ -16,7 +16,7 @@ import { JobBody } from "@todoke/operations/contract";
 import { republish, unpark } from "@todoke/operations/events/actions";
 import { setSweeperPause } from "@todoke/operations/health/sweeper";
 import { createJob } from "@todoke/operations/jobs/jobs";
-import { sqlWrite } from "@todoke/postgres/write";
+import { createSqlWrite } from "@todoke/postgres/write";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { withoutReceipts, withSubscriberTtl } from "../decorators.ts";
@@ -91,7 +91,7 @@ function start(
 ): Promise<void> {
   return world.start(kind, description, options, (ports, database, process) => {
     const registry = createLabRegistry(
-      (writeRows) => sqlWrite(database, writeRows),
+      (writeRows) => createSqlWrite(database, writeRows),
       () => world.step,
     );
     const decorators = options.version === "0.1" ? VERSION_0_1 : world.bug;

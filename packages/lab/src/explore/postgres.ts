@@ -4,13 +4,13 @@
 import { type Clock, isoTime } from "@todoke/core/base/time";
 import type { TransactionState } from "@todoke/core/consumer/result";
 import type { StampOrigin } from "@todoke/core/messages/stamp";
-import { stateOf } from "@todoke/postgres/commits";
+import { classifyStamp } from "@todoke/postgres/commits";
 import type { Database } from "@todoke/postgres/database";
 import {
-  connectionFailure,
-  definitionFailure,
+  classifyDefinitionError,
+  classifySqlError,
   findSqlError,
-  sqlFailure,
+  toConnectionFailure,
 } from "@todoke/postgres/failure";
 import type { Notifications } from "@todoke/postgres/notifications";
 import type { SqlReceipt } from "@todoke/postgres/receipts";
@@ -179,10 +179,11 @@ export const simulatedDatabase = (call: CallPostgres, clock: Clock): Database =>
       await send({ verb: "commit" });
       return undefined;
     } catch (error) {
-      if (error instanceof Error && error.name === "TimeoutError") return connectionFailure(error);
+      if (error instanceof Error && error.name === "TimeoutError")
+        return toConnectionFailure(error);
       await send({ verb: "rollback" }).catch(() => undefined);
       const fromServer = findSqlError(error);
-      return fromServer ? sqlFailure(fromServer) : definitionFailure(error);
+      return fromServer ? classifySqlError(fromServer) : classifyDefinitionError(error);
     }
   },
 });
@@ -234,7 +235,7 @@ export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatab
       const keys = new Set(await send<string>({ verb: "select stamps", stamps }));
       const knownStates = new Map<string, TransactionState>();
       for (const stamp of requested) {
-        const state = stateOf(stamp, { keys, table: "shared", now: STAMP_TIME });
+        const state = classifyStamp(stamp, { keys, table: "shared", now: STAMP_TIME });
         if (state !== undefined) knownStates.set(stamp.key, state);
       }
       const missing = stamps.filter((key) => !knownStates.has(key));

@@ -10,7 +10,7 @@ import { queueRecord } from "@todoke/testing/queue-record";
 import type pg from "pg";
 import { expect } from "vitest";
 import { database } from "../../src/pg.ts";
-import { senderTransaction } from "../../src/sender.ts";
+import { createSenderTransaction } from "../../src/sender.ts";
 import type { SqlWorld } from "../world.ts";
 import { type Faults, injectFaults, type Transaction, withSqlFault } from "./faults.ts";
 import type { Event, State } from "./model.ts";
@@ -94,7 +94,7 @@ async function stampOf(sentIn: Message["sentIn"], pool: pg.Pool): Promise<Stamp>
     await client.query(
       "create temporary table todoke_receipts (like todoke_receipts including all) on commit drop",
     );
-  const origin = await senderTransaction(client).insertStamp(key, "");
+  const origin = await createSenderTransaction(client).insertStamp(key, "");
   await client.query(sentIn === "rollback" ? "rollback" : "commit");
   client.release();
   return { key, origin };
