@@ -1,4 +1,4 @@
-import { lineThatCalled } from "./calling-line.ts";
+import { findCallingLine } from "./calling-line.ts";
 
 /**
  * Calls `onChoice` if a transform assigns a Lambda function's architecture. The value alone cannot
@@ -9,12 +9,12 @@ export function watchArchitecture(args: { architecture?: unknown }, onChoice: ()
   let { architecture } = args;
   let lastReadLine: string | undefined;
   function get(): unknown {
-    lastReadLine = lineThatCalled(get)?.text;
+    lastReadLine = findCallingLine(get)?.text;
     return architecture;
   }
   function set(value: unknown): void {
     // `args.architecture = args.architecture ?? "x86_64"` only assigns Todoke's value again.
-    if (value !== architecture || lineThatCalled(set)?.text !== lastReadLine) onChoice();
+    if (value !== architecture || findCallingLine(set)?.text !== lastReadLine) onChoice();
     architecture = value;
   }
   Object.defineProperty(args, "architecture", { get, set, enumerable: true, configurable: true });

@@ -12,7 +12,7 @@ export interface CallingLine {
 const linesByFile = new Map<string, readonly string[]>();
 
 /** @returns the line that has called `callee`, or undefined if its file cannot be read */
-export function lineThatCalled(callee: (...args: never[]) => unknown): CallingLine | undefined {
+export function findCallingLine(callee: (...args: never[]) => unknown): CallingLine | undefined {
   // A built-in function, such as `Object.keys`, has no file.
   const site = captureCallSites(callee).find((candidate) => candidate.getFileName());
   const [file, number] = [site?.getFileName(), site?.getLineNumber()];

@@ -19,17 +19,17 @@ export const isPlain = (value: unknown): value is Record<string, unknown> =>
   typeof value === "object" && value !== null && Object.getPrototypeOf(value) === Object.prototype;
 
 /** Copies arrays and plain objects at every depth. Outputs, resources and functions stay the same. */
-export function copyOf<T>(value: T): T {
+export function deepCopy<T>(value: T): T {
   // Each branch returns the same shape, which the compiler cannot follow.
-  if (Array.isArray(value)) return value.map(copyOf) as T;
+  if (Array.isArray(value)) return value.map(deepCopy) as T;
   if (!isPlain(value)) return value;
   return Object.fromEntries(
-    Object.entries(value).map(([name, field]) => [name, copyOf(field)]),
+    Object.entries(value).map(([name, field]) => [name, deepCopy(field)]),
   ) as T;
 }
 
 /** One transform that applies several in order. Each is an object or a function, as in SST. */
-export const inOrder =
+export const chainTransforms =
   <Args extends object, Opts = unknown>(...transforms: readonly unknown[]) =>
   (args: Args, opts: Opts, name: string): undefined => {
     for (const transform of transforms) {
@@ -39,7 +39,7 @@ export const inOrder =
   };
 
 /** Empty values of the arguments that a transform adds to, so that it can change them in place. */
-export const emptyArgs = () => ({
+export const createEmptyArgs = () => ({
   environment: {},
   nodejs: {},
   permissions: [],
@@ -48,7 +48,8 @@ export const emptyArgs = () => ({
   transform: {},
 });
 
-export const isData = (value: unknown): value is object => Array.isArray(value) || isPlain(value);
+export const isArrayOrPlain = (value: unknown): value is object =>
+  Array.isArray(value) || isPlain(value);
 
 /**
  * Adds the arguments of `added` to those of `first`. An argument that neither has stays undefined,
@@ -59,16 +60,19 @@ export function addArgs(first: AddedArgs, added: AddedArgs, whenResolved: WhenRe
   const add = (name: keyof AddedArgs, combine: (both: unknown[]) => unknown) => {
     const both = [first[name], added[name]];
     const [firstValue, addedValue] = both;
-    if (addedValue === undefined || (isData(addedValue) && Object.keys(addedValue).length === 0))
+    if (
+      addedValue === undefined ||
+      (isArrayOrPlain(addedValue) && Object.keys(addedValue).length === 0)
+    )
       return firstValue;
     if (firstValue === undefined) return addedValue;
-    return both.every(isData) ? combine(both) : whenResolved(both, combine);
+    return both.every(isArrayOrPlain) ? combine(both) : whenResolved(both, combine);
   };
   const merge = (both: unknown[]) => Object.assign({}, ...both);
   const join = (both: unknown[]) => both.flatMap((list) => list ?? []);
   const inner: Record<string, unknown> = { ...first.transform };
   for (const [name, transform] of Object.entries(added.transform ?? {}))
-    inner[name] = inner[name] === undefined ? transform : inOrder(inner[name], transform);
+    inner[name] = inner[name] === undefined ? transform : chainTransforms(inner[name], transform);
   return {
     environment: add("environment", merge),
     nodejs: add("nodejs", merge),
@@ -92,7 +96,7 @@ export function withTransform<Args extends AddedArgs>(
   whenResolved: WhenResolved,
 ): Args {
   // A copy, because the functions of all components share some settings.
-  const changed = { ...copyOf(args), ...emptyArgs() };
-  inOrder(transform)(changed, opts, name);
+  const changed = { ...deepCopy(args), ...createEmptyArgs() };
+  chainTransforms(transform)(changed, opts, name);
   return { ...changed, ...addArgs(args, changed, whenResolved) };
 }

@@ -8,7 +8,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 
 /** The functions of `new Todoke(name)`, without its subscribers. */
-export const functionsOf = (name: string, hasDashboard: boolean): string[] => [
+export const listFunctionNames = (name: string, hasDashboard: boolean): string[] => [
   `${name}Consumer`,
   `${name}SweeperHandler`,
   ...(hasDashboard ? [`${name}Api`] : []),
@@ -20,17 +20,17 @@ export const functionsOf = (name: string, hasDashboard: boolean): string[] => [
  *
  * @param root the folder of `sst.config.ts`
  */
-export const folderOf = (name: string, root: string): string =>
+export const toBuildFolderKey = (name: string, root: string): string =>
   existsSync(join(root, "SST.CONFIG.TS")) ? name.toLowerCase() : name;
 
 const KEEP_NAMES =
   "Keep the names of Todoke's components and subscribers: a new name gets a new queue and inbox.";
 
-export const sharedNameFault = (name: string): string =>
+export const formatSharedNameFault = (name: string): string =>
   `Your app has a function named ${name}, and Todoke creates one with that name too. SST builds both in one folder, so one would get the other's code. Rename your own function. ${KEEP_NAMES}`;
 
-export const sharedRouteFault = (name: string): string =>
+export const formatSharedRouteFault = (name: string): string =>
   `Your site ${name} has the name of the dashboard's function. The router finds both by that name, so one would get the other's requests. Rename your site. ${KEEP_NAMES}`;
 
-export const repeatedNameFault = (name: string): string =>
+export const formatRepeatedNameFault = (name: string): string =>
   `Todoke would have two functions named ${name}. Names must be unique in the whole app. Choose another name for the subscriber or component that you have just added.`;

@@ -9,9 +9,9 @@
 //
 // The empty value must stay an ordinary list or object, so nothing can watch how it is used.
 // `structuredClone` throws for a Proxy, and libraries do not merge an object with another prototype.
-import { type CallingLine, lineThatCalled } from "./calling-line.ts";
-import { emptyArgs, isData, type WhenResolved } from "./function-args.ts";
-import { useOf } from "./read-in-line.ts";
+import { type CallingLine, findCallingLine } from "./calling-line.ts";
+import { createEmptyArgs, isArrayOrPlain, type WhenResolved } from "./function-args.ts";
+import { classifyArgUse } from "./read-in-line.ts";
 
 interface Host {
   readonly whenResolved: WhenResolved;
@@ -25,7 +25,7 @@ interface Host {
  */
 export function provideMissingArgs(args: object, host: Host): () => void {
   const missing = new Map<string | symbol, MissingArg>();
-  for (const [name, empty] of Object.entries(emptyArgs())) {
+  for (const [name, empty] of Object.entries(createEmptyArgs())) {
     const value: unknown = Reflect.get(args, name);
     addApply(value ?? empty, host);
     if (value !== undefined) continue;
@@ -34,7 +34,9 @@ export function provideMissingArgs(args: object, host: Host): () => void {
   }
   function get(target: object, key: string | symbol, receiver: unknown): unknown {
     const missingArg = missing.get(key);
-    return missingArg ? missingArg.readBy(lineThatCalled(get)) : Reflect.get(target, key, receiver);
+    return missingArg
+      ? missingArg.readBy(findCallingLine(get))
+      : Reflect.get(target, key, receiver);
   }
   // A proxy as the prototype, and not getters, because `"link" in args` must be false.
   Object.setPrototypeOf(args, new Proxy({}, { get }));
@@ -52,20 +54,21 @@ interface MissingArg {
 
 /** Apps could also rely on an `Output`, and call `args.permissions.apply(…)`. */
 function addApply(value: unknown, { whenResolved }: Host): void {
-  if (!isData(value) || Object.hasOwn(value, "apply")) return;
+  if (!isArrayOrPlain(value) || Object.hasOwn(value, "apply")) return;
   const apply = (callback: (resolved: unknown) => unknown) =>
     whenResolved([value], ([resolved]) => callback(resolved));
   Object.defineProperty(value, "apply", { value: apply, writable: true, configurable: true });
 }
 
-const isEmpty = (value: unknown): boolean => isData(value) && Object.keys(value).length === 0;
+const isEmpty = (value: unknown): boolean =>
+  isArrayOrPlain(value) && Object.keys(value).length === 0;
 
 function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
   function readBy(line: CallingLine | undefined): object | undefined {
     if (!isEmpty(empty)) return empty;
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
     if (line === undefined) return undefined;
-    const use = useOf(name, line);
+    const use = classifyArgUse(name, line);
     if (use === "tested") return undefined;
     if (use === "passed on") host.warn(formatLostDefaultWarning(name, line.text, empty));
     return empty;

@@ -103,15 +103,16 @@ function listUnknownArguments(args: unknown, shape: Shape): string[] {
   });
 }
 
-export const componentWarnings = (args: unknown): string[] => listUnknownArguments(args, COMPONENT);
-export const subscriberWarnings = (args: unknown): string[] =>
+export const listComponentWarnings = (args: unknown): string[] =>
+  listUnknownArguments(args, COMPONENT);
+export const listSubscriberWarnings = (args: unknown): string[] =>
   listUnknownArguments(args, SUBSCRIBER);
 
 /**
  * For the arguments of the app's own function. A later SST may have more arguments, so only near
  * misses count.
  */
-export const functionWarnings = (args: unknown): string[] =>
+export const listFunctionWarnings = (args: unknown): string[] =>
   findUnknownNames(args, knownNames.function)
     .filter((name) => findNearestName(name, Object.keys(knownNames.function)) !== undefined)
     .map((name) => `unknown argument ${withNearestNames([name], knownNames.function)}`);
@@ -121,11 +122,11 @@ const findTablesFault = (tables: unknown): string | undefined =>
     ? undefined
     : "tables must be a list, such as tables: [billing].";
 
-export const notATable = (index: number): string =>
+export const formatNotATable = (index: number): string =>
   `tables[${index}] is not a table. Pass the result of new sst.aws.Dynamo(…).`;
 
 /** @returns what makes `new Todoke` impossible, if anything */
-export function componentFault(args: unknown): string | undefined {
+export function findComponentFault(args: unknown): string | undefined {
   const { consumer, tables, retentionDays, quickRetries } = asObject(args);
   if (typeof consumer !== "string" && asObject(consumer).handler === undefined) {
     return 'consumer needs the path of a handler, such as consumer: "src/consumer.handler".';
@@ -139,19 +140,19 @@ export function componentFault(args: unknown): string | undefined {
 }
 
 /** @returns what makes `subscribe` impossible, if anything */
-export function subscriberFault(args: unknown): string | undefined {
+export function findSubscriberFault(args: unknown): string | undefined {
   const { handler, tables } = asObject(args);
   if (handler !== undefined) return findTablesFault(tables);
   const path = JSON.stringify(typeof args === "string" ? args : "src/mail.handler");
   return `the second argument of subscribe must be an object with a handler: { handler: ${path} }.`;
 }
 
-export const hiddenLinkWarning = (functionName: string, link: string): string =>
+export const formatHiddenLinkWarning = (functionName: string, link: string): string =>
   `${functionName} does not get the link ${link} from your transform, because Todoke uses that name itself. Rename the resource.`;
 
 export const TRANSFORM_OF_COMPONENT =
   "$transform(Todoke, …) cannot change the component's arguments, so what it sets is not applied. Pass that to new Todoke";
 
 /** @param location the file and line, if they are known */
-export const located = (text: string, location: string | undefined): string =>
+export const withLocation = (text: string, location: string | undefined): string =>
   location === undefined ? text : `${text} (at ${location})`;

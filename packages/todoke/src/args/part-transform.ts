@@ -2,7 +2,7 @@
 // part, as a `$transform` finds it in `args.transform`, and notices when one of the two loses its
 // effect.
 import { asObject } from "@todoke/core/base/object";
-import { inOrder, isPlain } from "./function-args.ts";
+import { chainTransforms, isPlain } from "./function-args.ts";
 
 export interface PartTransform {
   /**
@@ -32,7 +32,7 @@ export function createPartTransform(
   const read = new Set<string>();
   const shown: PartTransform["shown"] = (args, opts, name) => {
     isCalled = true;
-    inOrder(defaults, transform)(args, opts, name);
+    chainTransforms(defaults, transform)(args, opts, name);
   };
   const entries = Object.entries(isPlain(transform) ? transform : {});
   for (const [key, initial] of entries) {

@@ -17,7 +17,7 @@ interface Read {
   readonly end: number;
 }
 
-export function useOf(name: string, line: CallingLine): Use {
+export function classifyArgUse(name: string, line: CallingLine): Use {
   const key = findKeyAtColumn(name, line);
   if (key !== undefined) return key.endsWith(" = ") ? "tested" : "passed on";
   const reads = findReads(name, line.text);

@@ -11,15 +11,19 @@ export const API_TIMEOUT_SECONDS = 28;
  */
 const OLDEST_NODE = 22;
 
-export const usableRuntime = (runtime: string): string =>
+export const chooseUsableRuntime = (runtime: string): string =>
   Number(/^nodejs(\d+)/.exec(runtime)?.[1]) < OLDEST_NODE ? `nodejs${OLDEST_NODE}.x` : runtime;
 
 /**
  * @param isKept the runtime was set in `subscribe`, so Todoke keeps it. That handler may use none
  * of Todoke's code, and need this runtime.
  */
-export function runtimeWarning(name: string, runtime: string, isKept: boolean): string | undefined {
-  const usable = usableRuntime(runtime);
+export function findRuntimeWarning(
+  name: string,
+  runtime: string,
+  isKept: boolean,
+): string | undefined {
+  const usable = chooseUsableRuntime(runtime);
   if (usable === runtime) return undefined;
   return isKept
     ? `${name} has the runtime ${runtime}, on which createSubscriber fails for each batch. If its handler uses that, set ${usable} or a later one.`
@@ -27,13 +31,13 @@ export function runtimeWarning(name: string, runtime: string, isKept: boolean): 
 }
 
 /** For a function on arm64, if the app has not chosen that. Todoke cannot see a layer's architecture. */
-export const layerWarning = (name: string, layers: readonly unknown[]): string | undefined =>
+export const findLayerWarning = (name: string, layers: readonly unknown[]): string | undefined =>
   layers.length === 0
     ? undefined
     : `${name} has layers and runs on arm64, but SST's default is x86_64. With a layer for x86_64, it cannot start. Set architecture to "x86_64" or "arm64" where you set layers. In a transform, use = and not ??=.`;
 
 /** @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html */
-export const longTimeoutWarning = (
+export const formatLongTimeoutWarning = (
   name: string,
   seconds: number,
   visibilitySeconds: number,
@@ -42,29 +46,29 @@ export const longTimeoutWarning = (
   `${name}: its timeout of ${seconds} seconds is longer than its queue's visibility timeout of ${visibilitySeconds}. Lambda refuses to connect such a function to a queue. It runs with ${usedSeconds} seconds. If a $transform sets all timeouts, write args.timeout ??= there, so that Todoke's functions keep their own. For a slow subscriber, then pass timeout to subscribe.`;
 
 /** A function starts no work in its last seconds, so with less time it would do nothing. */
-export const isTooShort = (timeout: string | undefined): boolean =>
+export const isTimeoutTooShort = (timeout: string | undefined): boolean =>
   timeout === undefined || Number(/^([\d.]+) second/.exec(timeout)?.[1]) < limits.minTimeoutSeconds;
 
-export const shortTimeoutWarning = (name: string, keptTimeout: unknown): string =>
+export const formatShortTimeoutWarning = (name: string, keptTimeout: unknown): string =>
   `${name} keeps its timeout of ${keptTimeout}. The one from $transform is too short for it.`;
 
-export const visibilityFault = (name: string, seconds: number): string | undefined =>
+export const findVisibilityFault = (name: string, seconds: number): string | undefined =>
   seconds < limits.minTimeoutSeconds
     ? `${name}: its queue's visibility timeout of ${seconds} seconds is too short for the function. Remove it from your transform.`
     : undefined;
 
-export const eventQueueFault = (name: string, seconds: number): string | undefined =>
+export const findEventQueueFault = (name: string, seconds: number): string | undefined =>
   seconds < limits.visibilitySeconds
     ? `${name}: the queue delivers a message again after ${seconds} seconds, when a consumer may still be processing it. Set its visibilityTimeout to "${limits.visibilitySeconds} seconds".`
     : undefined;
 
-export const scheduleWarning = (name: string): string =>
+export const formatScheduleWarning = (name: string): string =>
   `${name}: a transform turns its schedule off, so the sweeper does not run on AWS. Pending notifications are not retried, undelivered ones are not stored, and no alert is sent. If you need these, leave out names that start with ${name} in the transform.`;
 
 const formatQueueType = (isFifo: boolean): string => (isFifo ? "FIFO" : "standard");
 
 /** @see https://docs.aws.amazon.com/AWSSimpleQueueService/latest/APIReference/API_CreateQueue.html */
-export const queueTypeFault = (
+export const findQueueTypeFault = (
   queue: string,
   isFifo: boolean,
   isDeadLetterQueueFifo: boolean,
@@ -78,7 +82,7 @@ export const queueTypeFault = (
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-enable-encryption-for-topic-sqs-queue-subscriptions.html
  */
-export const keyForSnsFault = (name: string, key: unknown): string | undefined =>
+export const findKeyForSnsFault = (name: string, key: unknown): string | undefined =>
   typeof key === "string" && key.endsWith("alias/aws/sqs")
     ? `${name}: SNS cannot send to a queue with the key alias/aws/sqs, so notifications would be lost. Remove kmsMasterKeyId, or use your own key with a policy that allows SNS.`
     : undefined;

@@ -1,6 +1,6 @@
 // The local system runs `sst.config.ts` without SST or AWS. These types hold what that run has
 // declared: resources, Todoke components and transforms.
-import { located as atLocation } from "../args/mistakes.ts";
+import { withLocation as atLocation } from "../args/mistakes.ts";
 import type { PartTransform } from "../args/part-transform.ts";
 import { createOutputs } from "./outputs.ts";
 import { isStandIn } from "./stand-ins.ts";

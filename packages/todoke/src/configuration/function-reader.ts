@@ -1,7 +1,7 @@
 // From the declaration of one function to its code and settings in the local system.
 import type { AppFunction } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { notATable } from "../args/mistakes.ts";
+import { formatNotATable } from "../args/mistakes.ts";
 import { codeOf } from "./code.ts";
 import { localTableName } from "./components.ts";
 import type { Declarations, OwnFunction, Resource } from "./declarations.ts";
@@ -70,7 +70,7 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     const list: unknown[] = Array.isArray(options.tables) ? options.tables : [];
     const tables = list.map((instance, index) => {
       const table = resources.get(instance);
-      if (!table || !isTable(table)) return fail(resource, notATable(index));
+      if (!table || !isTable(table)) return fail(resource, formatNotATable(index));
       if (table.args) return table;
       return fail(
         resource,

@@ -3,9 +3,9 @@
 
 import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
-import { inOrder, isPlain } from "../args/function-args.ts";
-import { hiddenLinkWarning } from "../args/mistakes.ts";
-import { usableRuntime } from "../args/settings.ts";
+import { chainTransforms, isPlain } from "../args/function-args.ts";
+import { formatHiddenLinkWarning } from "../args/mistakes.ts";
+import { chooseUsableRuntime } from "../args/settings.ts";
 import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
 import { type Environment, resolveLink, toEnvironment } from "./links.ts";
 import { Unknown } from "./outputs.ts";
@@ -74,7 +74,8 @@ export async function settingsOf(
   const warn = (text: string) => declarations.warn(`${name}: ${text}`, at);
   const args = await resolveArgs(resource, ["environment", "link"], declarations);
   const linked = [...tables, ...linkedResources(args.link, warn, declarations)].filter((target) => {
-    if (ownLinks.includes(target.name)) declarations.warn(hiddenLinkWarning(name, target.name), at);
+    if (ownLinks.includes(target.name))
+      declarations.warn(formatHiddenLinkWarning(name, target.name), at);
     return !ownLinks.includes(target.name);
   });
   const components = running
@@ -97,7 +98,7 @@ export async function settingsOf(
     delete environment.NODE_OPTIONS;
   }
   const isCorrected = resource.isOwn && typeof lambda.runtime === "string";
-  const runtime = isCorrected ? usableRuntime(String(lambda.runtime)) : lambda.runtime;
+  const runtime = isCorrected ? chooseUsableRuntime(String(lambda.runtime)) : lambda.runtime;
   return {
     environment,
     late,
@@ -123,7 +124,7 @@ async function transformLambda(
   const environment = { variables: outputs.functions.output(Object.fromEntries(nonLinkEntries)) };
   const lambda: Args = asObject(standInWith({ runtime: args.runtime, environment }));
   try {
-    inOrder(...lambdaTransforms)(lambda, standInWith({}), `${name}Function`);
+    chainTransforms(...lambdaTransforms)(lambda, standInWith({}), `${name}Function`);
   } catch (error) {
     warn(`A transform of ${name}'s Lambda function has failed here: ${error}`, error);
     return { runtime: new Unknown(), variables: {} };

@@ -6,7 +6,7 @@ import { asObject } from "@todoke/core/base/object";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { toLinkVariables } from "@todoke/functions/variables";
 import { watchArchitecture } from "../args/architecture.ts";
-import { copyOf, inOrder, isPlain } from "../args/function-args.ts";
+import { chainTransforms, deepCopy, isPlain } from "../args/function-args.ts";
 import { provideMissingArgs } from "../args/missing-args.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
 import { watchForLostDefault } from "../args/part-transform.ts";
@@ -61,7 +61,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
 
   function applyTransforms(path: string, name: string, givenArgs: Args, isOwn: boolean): Args {
     // In a deploy, a transform of the component gets none of its arguments.
-    const args = path === TODOKE ? {} : copyOf(givenArgs);
+    const args = path === TODOKE ? {} : deepCopy(givenArgs);
     const host = {
       whenResolved: outputs.whenResolved,
       warn: (text: string) => warn(text, undefined),
@@ -77,7 +77,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     const isPart = isOwn && settle === undefined;
     const checkLostDefault = isPart ? watchForLostDefault(name, args) : undefined;
     try {
-      inOrder(...(transforms.get(path) ?? []))(args, {}, name);
+      chainTransforms(...(transforms.get(path) ?? []))(args, {}, name);
       settle?.();
       const warning = checkLostDefault?.();
       if (warning) host.warn(warning);

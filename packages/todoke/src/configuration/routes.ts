@@ -4,7 +4,7 @@
 import { asObject } from "@todoke/core/base/object";
 import type { Cors, Route } from "@todoke/local/base/app";
 import { isPlain } from "../args/function-args.ts";
-import { functionWarnings } from "../args/mistakes.ts";
+import { listFunctionWarnings } from "../args/mistakes.ts";
 import type { codeOf } from "./code.ts";
 import type { Declarations, Resource } from "./declarations.ts";
 import { type FunctionSettings, resolveArgs } from "./functions.ts";
@@ -40,7 +40,7 @@ export async function readRoutes(
   /** @returns undefined if it is no route, or cannot be served */
   async function toRoute(resource: Resource): Promise<Route | undefined> {
     const warn = (text: string) => declarations.warn(`${resource.name}: ${text}`, resource.at);
-    for (const warning of functionWarnings(resource.givenArgs)) warn(warning);
+    for (const warning of listFunctionWarnings(resource.givenArgs)) warn(warning);
     const url = await outputs.resolve(resource.args?.url);
     if (!url) return;
     const link = await outputs.resolve(resource.args?.link);

@@ -3,18 +3,18 @@
 // possible without AWS.
 import { asObject } from "@todoke/core/base/object";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { inOrder, isPlain } from "../args/function-args.ts";
+import { chainTransforms, isPlain } from "../args/function-args.ts";
 import {
-  eventQueueFault,
-  isTooShort,
-  keyForSnsFault,
-  layerWarning,
-  longTimeoutWarning,
-  queueTypeFault,
-  runtimeWarning,
-  scheduleWarning,
-  shortTimeoutWarning,
-  visibilityFault,
+  findEventQueueFault,
+  findKeyForSnsFault,
+  findLayerWarning,
+  findQueueTypeFault,
+  findRuntimeWarning,
+  findVisibilityFault,
+  formatLongTimeoutWarning,
+  formatScheduleWarning,
+  formatShortTimeoutWarning,
+  isTimeoutTooShort,
 } from "../args/settings.ts";
 import type { Args, Component, Declarations, Resource } from "./declarations.ts";
 import { anything } from "./stand-ins.ts";
@@ -58,7 +58,7 @@ export async function checkSettings(
     const callbacks = [asObject(resource.args.transform)[key], ...(transforms.get(path) ?? [])];
     const planned = { ...defaults };
     try {
-      inOrder(...callbacks)(planned, {}, resource.name + path.split(".").at(-1));
+      chainTransforms(...callbacks)(planned, {}, resource.name + path.split(".").at(-1));
       return planned;
     } catch {
       // A transform may have read an argument that exists only in a deploy.
@@ -98,15 +98,15 @@ export async function checkSettings(
       typeof queue.isFifo === "boolean" &&
       typeof other === "boolean"
     )
-      refuse(queueTypeFault(queue.name, queue.isFifo, other));
+      refuse(findQueueTypeFault(queue.name, queue.isFifo, other));
   }
 
   async function resolveTimeoutSeconds({ name, args, givenArgs }: Resource): Promise<number> {
     const [changed, original] = [await resolve(args?.timeout), await resolve(givenArgs?.timeout)];
     const isKnown = changed === undefined || typeof changed === "string";
-    if (changed === original || !isKnown || !isTooShort(changed))
+    if (changed === original || !isKnown || !isTimeoutTooShort(changed))
       return parseDurationSeconds(changed);
-    warn(shortTimeoutWarning(name, original));
+    warn(formatShortTimeoutWarning(name, original));
     return parseDurationSeconds(original);
   }
 
@@ -125,15 +125,17 @@ export async function checkSettings(
       environment: anything,
     });
     const runtime = await resolve(planned?.runtime);
-    if (typeof runtime === "string") warn(runtimeWarning(name, runtime, keepsRuntime));
+    if (typeof runtime === "string") warn(findRuntimeWarning(name, runtime, keepsRuntime));
     const isChosen = withChosenArchitecture.has(name) || planned?.architectures !== architectures;
     if (!isChosen && args.architecture === "arm64") {
-      warn(layerWarning(name, [(await resolve(planned?.layers)) ?? []].flat()));
+      warn(findLayerWarning(name, [(await resolve(planned?.layers)) ?? []].flat()));
     }
     const seconds = Number(await resolve(planned?.timeout));
     if (queue && seconds > queue.visibilitySeconds) {
-      refuse(visibilityFault(name, queue.visibilitySeconds));
-      warn(longTimeoutWarning(name, seconds, queue.visibilitySeconds, queue.visibilitySeconds));
+      refuse(findVisibilityFault(name, queue.visibilitySeconds));
+      warn(
+        formatLongTimeoutWarning(name, seconds, queue.visibilitySeconds, queue.visibilitySeconds),
+      );
     }
   }
 
@@ -143,9 +145,9 @@ export async function checkSettings(
   const topic = resources.get(parts.topic);
   const { fifoTopic } = plan(topic, { fifoTopic: await isFifo(topic) }) ?? {};
   if (componentArgs.queue === undefined) checkTypes(queue, await planQueue(parts.deadLetterQueue));
-  refuse(keyForSnsFault(name, undelivered.key));
+  refuse(findKeyForSnsFault(name, undelivered.key));
   // Not refused here, because the local queue has its own settings.
-  const tooShort = eventQueueFault(name, queue.visibilitySeconds);
+  const tooShort = findEventQueueFault(name, queue.visibilitySeconds);
   warn(tooShort && `${tooShort} A deploy refuses a shorter time.`);
   await checkFunction(component.consumer.resource, tooShort ? undefined : queue);
   await checkFunction(component.sweeper.resource);
@@ -153,14 +155,14 @@ export async function checkSettings(
   for (const [subscriber, declared] of component.subscribers) {
     const subscriberQueue = await planQueue(declared.queue, fifoTopic);
     checkTypes(subscriberQueue, undelivered);
-    refuse(keyForSnsFault(subscriber, subscriberQueue.key));
+    refuse(findKeyForSnsFault(subscriber, subscriberQueue.key));
     await checkFunction(declared.resource, subscriberQueue, declared.given.runtime !== undefined);
   }
 
   const { schedule } = component;
   const state = (await resolve(schedule.args?.enabled)) === false ? "DISABLED" : "ENABLED";
   if ((await resolve(plan(schedule, { state })?.state)) === "DISABLED")
-    warn(scheduleWarning(schedule.name));
+    warn(formatScheduleWarning(schedule.name));
   for (const [part, transform] of component.partTransforms)
     if (plan(part, {})) warn(transform.warning());
 }

@@ -9,12 +9,12 @@ import { parseDeliveryOptions, toDeliverySettings } from "@todoke/core/subscribe
 import { toInboxLinkName } from "@todoke/functions/variables";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { watchArchitecture } from "../args/architecture.ts";
-import { inOrder, isPlain, withTransform } from "../args/function-args.ts";
+import { chainTransforms, isPlain, withTransform } from "../args/function-args.ts";
 import {
-  componentFault,
-  componentWarnings,
-  subscriberFault,
-  subscriberWarnings,
+  findComponentFault,
+  findSubscriberFault,
+  listComponentWarnings,
+  listSubscriberWarnings,
 } from "../args/mistakes.ts";
 import { createPartTransform } from "../args/part-transform.ts";
 import { API_TIMEOUT_SECONDS } from "../args/settings.ts";
@@ -76,7 +76,7 @@ export function declareTodoke(
       ...givenArgs,
       timeout: `${seconds} seconds`,
     };
-    const watched = inOrder(
+    const watched = chainTransforms(
       (functionArgs: Args) => watchArchitecture(functionArgs, onChoice),
       transform,
     );
@@ -148,8 +148,8 @@ export function declareTodoke(
   const isTaken = components.some((other) => other.resource.name === name);
   report(
     name,
-    [...componentWarnings(args), ...(isTaken ? [NAME_TAKEN] : [])],
-    componentFault(args),
+    [...listComponentWarnings(args), ...(isTaken ? [NAME_TAKEN] : [])],
+    findComponentFault(args),
   );
   const transform: Args = isPlain(args.transform) ? args.transform : {};
   const consumerArgs =
@@ -200,8 +200,11 @@ export function declareTodoke(
   declareChild("Dynamo", "DeadLetterRows", "deadLetters", ownTables.TodokeDeadLetters);
   subscribeByInstance.set(instance, (subscriber, subscriberArgs) => {
     const isRepeated = components.some(({ subscribers }) => subscribers.has(subscriber));
-    const warnings = [...subscriberWarnings(subscriberArgs), ...(isRepeated ? [NAME_TAKEN] : [])];
-    report(subscriber, warnings, subscriberFault(subscriberArgs));
+    const warnings = [
+      ...listSubscriberWarnings(subscriberArgs),
+      ...(isRepeated ? [NAME_TAKEN] : []),
+    ];
+    report(subscriber, warnings, findSubscriberFault(subscriberArgs));
     // Invalid options are refused later, if the component runs.
     const options = parseDeliveryOptions(subscriberArgs);
     const delivery = toDeliverySettings(typeof options === "string" ? {} : options);

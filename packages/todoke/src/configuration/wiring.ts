@@ -5,11 +5,11 @@ import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX, toInboxLinkName } from "@todoke/functions/variables";
 import type { AppFunction } from "@todoke/local/base/app";
 import {
-  folderOf,
-  functionsOf,
-  repeatedNameFault,
-  sharedNameFault,
-  sharedRouteFault,
+  formatRepeatedNameFault,
+  formatSharedNameFault,
+  formatSharedRouteFault,
+  listFunctionNames,
+  toBuildFolderKey,
 } from "../args/function-names.ts";
 import type { Component, Declarations, Resource } from "./declarations.ts";
 
@@ -38,29 +38,30 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
   const ownerByFolder = new Map<string, string>();
 
   function reserve(name: string, owner: Resource): void {
-    const earlier = ownerByFolder.get(folderOf(name, root));
+    const earlier = ownerByFolder.get(toBuildFolderKey(name, root));
     // Two components or two subscribers with one name have a warning already.
     if (earlier !== undefined && earlier !== owner.name)
-      warn(`${FAILS} ${repeatedNameFault(name)}`, owner.at);
-    ownerByFolder.set(folderOf(name, root), owner.name);
+      warn(`${FAILS} ${formatRepeatedNameFault(name)}`, owner.at);
+    ownerByFolder.set(toBuildFolderKey(name, root), owner.name);
   }
 
   for (const { resource, subscribers } of components) {
     const { dashboard } = resource.args ?? {};
-    for (const name of functionsOf(resource.name, dashboard !== false)) reserve(name, resource);
+    for (const name of listFunctionNames(resource.name, dashboard !== false))
+      reserve(name, resource);
     const router = asObject(asObject(dashboard).router).instance;
     const site = appResources.find(
       ({ name, args }) =>
         name === `${resource.name}Api` && router && asObject(args?.router).instance === router,
     );
-    if (site) warn(`${FAILS} ${sharedRouteFault(site.name)}`, site.at);
+    if (site) warn(`${FAILS} ${formatSharedRouteFault(site.name)}`, site.at);
     for (const { resource: subscriber } of subscribers.values())
       reserve(subscriber.name, subscriber);
   }
   for (const appResource of appResources) {
     const name = findFunctionName(appResource);
-    if (name && ownerByFolder.has(folderOf(name, root)))
-      warn(`${FAILS} ${sharedNameFault(name)}`, appResource.at);
+    if (name && ownerByFolder.has(toBuildFolderKey(name, root)))
+      warn(`${FAILS} ${formatSharedNameFault(name)}`, appResource.at);
   }
   for (const { subscribers } of components) {
     for (const { resource, given } of subscribers.values()) {

@@ -9,15 +9,15 @@ import { type DeliveryOptions, parseDeliveryOptions } from "@todoke/core/subscri
 import { findAlertsFault } from "@todoke/sweeper/alerts/settings";
 import { findHandler } from "../args/handler.ts";
 import {
-  componentFault,
-  componentWarnings,
+  findComponentFault,
+  findSubscriberFault,
+  formatNotATable,
   type knownNames,
-  located,
-  notATable,
-  subscriberFault,
-  subscriberWarnings,
+  listComponentWarnings,
+  listSubscriberWarnings,
+  withLocation,
 } from "../args/mistakes.ts";
-import { eventQueueFault } from "../args/settings.ts";
+import { findEventQueueFault } from "../args/settings.ts";
 import type {
   ReaderArgs,
   TodokeAlertsArgs,
@@ -90,7 +90,7 @@ function locateCall(name: string): string | undefined {
 
 /** Reports the mistakes of one call, with its file and line. @throws VisibleError for `fault` */
 function report(name: string, mistakes: readonly string[], fault: string | undefined): void {
-  const describe = (text: string) => located(`${name}: ${text}`, locateCall(name));
+  const describe = (text: string) => withLocation(`${name}: ${text}`, locateCall(name));
   for (const mistake of mistakes) warn(describe(mistake));
   if (fault) throw new VisibleError(describe(fault));
 }
@@ -99,7 +99,7 @@ function findTablesFault({
   tables = [],
 }: Pick<TodokeArgs<undefined>, "tables">): string | undefined {
   const index = tables.findIndex((table) => !(table instanceof sst.aws.Dynamo));
-  return index < 0 ? undefined : notATable(index);
+  return index < 0 ? undefined : formatNotATable(index);
 }
 
 export function checkArgs(name: string, args: TodokeArgs<undefined>): void {
@@ -110,10 +110,10 @@ export function checkArgs(name: string, args: TodokeArgs<undefined>): void {
     );
   }
   const fault =
-    componentFault(args) ??
+    findComponentFault(args) ??
     (args.alerts && findAlertsFault(args.alerts, findResourceType)) ??
     findTablesFault(args);
-  report(name, componentWarnings(args), fault);
+  report(name, listComponentWarnings(args), fault);
   for (const key of ["queue", "deadLetterQueue", "topic", "inbox"] as const) {
     checkNotBoth(name, key, args);
   }
@@ -159,7 +159,7 @@ export function checkSubscriber(
   name: string,
   args: TodokeSubscriberArgs<undefined>,
 ): DeliveryOptions {
-  report(name, subscriberWarnings(args), subscriberFault(args));
+  report(name, listSubscriberWarnings(args), findSubscriberFault(args));
   checkNotBoth(name, "inbox", args);
   const options = parseDeliveryOptions(args);
   if (typeof options === "string") throw new VisibleError(`${name}: ${options}`);
@@ -203,5 +203,7 @@ export function checkQueue(
       `${name}: the queue allows only ${maxReceiveCount} receives, so an outage would turn valid events into dead letters. Set its dlq to { queue: deadLetterQueue.arn, retry: ${limits.maxReceives} }, and pass the same deadLetterQueue to Todoke.`,
     );
   });
-  visibilityTimeoutSeconds.apply((seconds = 30) => throwIfFault(eventQueueFault(name, seconds)));
+  visibilityTimeoutSeconds.apply((seconds = 30) =>
+    throwIfFault(findEventQueueFault(name, seconds)),
+  );
 }

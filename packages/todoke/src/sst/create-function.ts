@@ -7,14 +7,18 @@ import { asObject } from "@todoke/core/base/object";
 import { watchArchitecture } from "../args/architecture.ts";
 import {
   addArgs,
-  copyOf,
+  deepCopy,
   isPlain,
   type WhenResolved,
   withTransform,
 } from "../args/function-args.ts";
 import { provideMissingArgs } from "../args/missing-args.ts";
-import { hiddenLinkWarning } from "../args/mistakes.ts";
-import { isTooShort, scheduleWarning, shortTimeoutWarning } from "../args/settings.ts";
+import { formatHiddenLinkWarning } from "../args/mistakes.ts";
+import {
+  formatScheduleWarning,
+  formatShortTimeoutWarning,
+  isTimeoutTooShort,
+} from "../args/settings.ts";
 import { warn } from "./checks.ts";
 import { define } from "./functions.ts";
 import { afterGlobalTransforms } from "./global-transforms.ts";
@@ -71,7 +75,7 @@ export function createFunction(
   opts: Opts,
   needs: Needs,
 ): sst.aws.Function {
-  const args = copyOf(original);
+  const args = deepCopy(original);
   watchArchitectureChoice(name, args);
   const settle = provideMissingArgs(args, { whenResolved, warn });
   let placed: Placed | undefined;
@@ -114,7 +118,7 @@ export function createScheduledFunction(
     (lambdaFunction) => lambdaFunction.targetArn ?? lambdaFunction.arn,
   );
   let args = original;
-  const cronFunctionArgs = copyOf(original);
+  const cronFunctionArgs = deepCopy(original);
   watchArchitectureChoice(`${name}Handler`, cronFunctionArgs);
   const settle = provideMissingArgs(cronFunctionArgs, { whenResolved, warn });
   const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: cronFunctionArgs };
@@ -131,7 +135,7 @@ export function createScheduledFunction(
   });
   const parent = new sst.aws.CronV2(name, cron, opts);
   parent.nodes.schedule.state.apply((state) => {
-    if (state === "DISABLED") warn(scheduleWarning(name));
+    if (state === "DISABLED") warn(formatScheduleWarning(name));
   });
   resolveCreated(createFunction(`${name}Handler`, args, { parent }, needs));
   return $output(created);
@@ -166,7 +170,7 @@ function withoutHidingLinks(
     $output(links.map((resource): string => resource?.urn ?? "")).apply((urns) =>
       links.filter((_, index) => {
         const linked = urns[index].split("::").at(-1) ?? "";
-        if (ownLinks.includes(linked)) warn(hiddenLinkWarning(name, linked));
+        if (ownLinks.includes(linked)) warn(formatHiddenLinkWarning(name, linked));
         return !ownLinks.includes(linked);
       }),
     ),
@@ -181,8 +185,8 @@ function correctTimeout(
 ): Partial<Args> {
   if (timeout === original) return {};
   const checked = $output([timeout, original]).apply(([changed, before]) => {
-    if (!isTooShort(changed)) return changed;
-    warn(shortTimeoutWarning(name, before));
+    if (!isTimeoutTooShort(changed)) return changed;
+    warn(formatShortTimeoutWarning(name, before));
     return before;
   });
   // Todoke gives each of its functions a timeout, so `before` is defined.

@@ -1,11 +1,11 @@
 // Checks and corrects the runtime, layers and timeout of the component's Lambda functions. This
 // happens after all transforms of the app, so it does not matter which of them has set a value.
 import {
-  layerWarning,
-  longTimeoutWarning,
-  runtimeWarning,
-  usableRuntime,
-  visibilityFault,
+  chooseUsableRuntime,
+  findLayerWarning,
+  findRuntimeWarning,
+  findVisibilityFault,
+  formatLongTimeoutWarning,
 } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
 import { warnOfInsides } from "./insides.ts";
@@ -17,8 +17,8 @@ export function withUsableRuntime(name: string, lambda: Args, isKept = false): A
   // A function from a container image has no runtime.
   if (lambda.runtime === undefined) return lambda;
   const runtime = $output(lambda.runtime).apply((wanted) => {
-    warn(runtimeWarning(name, wanted, isKept));
-    return isKept ? wanted : usableRuntime(wanted);
+    warn(findRuntimeWarning(name, wanted, isKept));
+    return isKept ? wanted : chooseUsableRuntime(wanted);
   });
   return { ...lambda, runtime };
 }
@@ -28,7 +28,7 @@ export function warnOfLayers(name: string, { layers, architectures }: Args): voi
   // chosen it.
   if (!Array.isArray(architectures) || !$util.Output.isInstance(architectures[0])) return;
   $output({ layers, architectures }).apply((resolved) => {
-    if (resolved.architectures[0] === "arm64") warn(layerWarning(name, resolved.layers ?? []));
+    if (resolved.architectures[0] === "arm64") warn(findLayerWarning(name, resolved.layers ?? []));
   });
 }
 
@@ -39,9 +39,9 @@ export function withTimeoutFor(queue: sst.aws.Queue, name: string, lambda: Args)
   const timeout = $output(both).apply(({ seconds = 3, most = 30 }) => {
     if (seconds <= most) return seconds;
     const isKept = isDeployedWithTimeout(name, seconds);
-    if (!isKept) throwIfFault(visibilityFault(name, most));
+    if (!isKept) throwIfFault(findVisibilityFault(name, most));
     const used = isKept ? seconds : most;
-    warn(longTimeoutWarning(name, seconds, most, used));
+    warn(formatLongTimeoutWarning(name, seconds, most, used));
     return used;
   });
   return { ...lambda, timeout };

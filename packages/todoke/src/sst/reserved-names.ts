@@ -1,12 +1,16 @@
 // Refuses a second function with the name of one of Todoke's, before SST builds it.
-import { folderOf, repeatedNameFault, sharedNameFault } from "../args/function-names.ts";
+import {
+  formatRepeatedNameFault,
+  formatSharedNameFault,
+  toBuildFolderKey,
+} from "../args/function-names.ts";
 import { VisibleError } from "./checks.ts";
 import { declaredBeside } from "./tree.ts";
 
 /** The components that SST builds in a folder with their name. */
 const BUILT_COMPONENTS = [sst.aws.Function, sst.cloudflare.Worker];
 
-const toBuildFolder = (name: string): string => folderOf(name, $cli.paths.root);
+const toBuildFolder = (name: string): string => toBuildFolderKey(name, $cli.paths.root);
 
 /** The folders of Todoke's functions. A value becomes true when that function is created. */
 const reserved = new Map<string, boolean>();
@@ -19,19 +23,19 @@ const reserved = new Map<string, boolean>();
  * @throws VisibleError if a function has that name. A later function with it throws too
  */
 export function reserveName(name: string, resource: $util.Resource): void {
-  if (reserved.has(toBuildFolder(name))) throw new VisibleError(repeatedNameFault(name));
+  if (reserved.has(toBuildFolder(name))) throw new VisibleError(formatRepeatedNameFault(name));
   const other = declaredBeside(resource).find(
     (declared) =>
       BUILT_COMPONENTS.some((kind) => declared.resource instanceof kind) &&
       toBuildFolder(declared.name) === toBuildFolder(name),
   );
-  if (other) throw new VisibleError(sharedNameFault(other.name));
+  if (other) throw new VisibleError(formatSharedNameFault(other.name));
   reserved.set(toBuildFolder(name), false);
 }
 
 function refuseSecondUse(_args: unknown, _opts: unknown, name: string): void {
   const isCreated = reserved.get(toBuildFolder(name));
-  if (isCreated) throw new VisibleError(sharedNameFault(name));
+  if (isCreated) throw new VisibleError(formatSharedNameFault(name));
   if (isCreated === false) reserved.set(toBuildFolder(name), true);
 }
 

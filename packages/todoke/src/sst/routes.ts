@@ -1,7 +1,7 @@
 // Refuses a deploy in which the dashboard and a site would have the same address. On an app's own
 // router, the dashboard takes every path of its domain. If a site has the same domain, or neither
 // has one, SST's router serves only one of them, and reports no error.
-import { sharedRouteFault } from "../args/function-names.ts";
+import { formatSharedRouteFault } from "../args/function-names.ts";
 import { VisibleError } from "./checks.ts";
 import { warnOfInsides } from "./insides.ts";
 import { declaredBeside } from "./tree.ts";
@@ -39,7 +39,7 @@ export function checkRoute(
   return $output({ store: ownRoute.store, host: domain, routes: others }).apply(
     ({ store, host, routes }) => {
       if (routes.some((route) => route.store === store && route.name === `${name}Api`))
-        throw new VisibleError(sharedRouteFault(`${name}Api`));
+        throw new VisibleError(formatSharedRouteFault(`${name}Api`));
       const taken = routes.find((route) => route.store === store && isRootRoute(host, route.entry));
       if (taken === undefined) return;
       throw new VisibleError(

@@ -3,7 +3,7 @@ import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
 import { createPartTransform, watchForLostDefault } from "../args/part-transform.ts";
-import { keyForSnsFault, queueTypeFault } from "../args/settings.ts";
+import { findKeyForSnsFault, findQueueTypeFault } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
 import { afterGlobalTransforms } from "./global-transforms.ts";
 import { warnOfInsides } from "./insides.ts";
@@ -145,7 +145,7 @@ function completeQueue(
 function checkTransformedTypes(name: string, queue: aws.sqs.QueueArgs): void {
   $output({ isFifo: queue.fifoQueue, policy: queue.redrivePolicy }).apply(({ isFifo, policy }) => {
     const target: string | undefined = JSON.parse(policy || "{}").deadLetterTargetArn;
-    if (target) throwIfFault(queueTypeFault(name, Boolean(isFifo), target.endsWith(".fifo")));
+    if (target) throwIfFault(findQueueTypeFault(name, Boolean(isFifo), target.endsWith(".fifo")));
   });
 }
 
@@ -164,16 +164,16 @@ export function checkQueueTypes(
   const types = $output(both.map(([, isFifo]) => isFifo));
   preflight.refuse(
     types.apply(([isQueueFifo, isDeadLetterFifo]) =>
-      queueTypeFault(name, Boolean(isQueueFifo), Boolean(isDeadLetterFifo)),
+      findQueueTypeFault(name, Boolean(isQueueFifo), Boolean(isDeadLetterFifo)),
     ),
   );
 }
 
 /** Refuses a key with which SNS cannot send to the queue. */
 export function checkKeyForSns(name: string, queue: sst.aws.Queue, preflight: Preflight): void {
-  preflight.refuse(keyForSnsFault(name, plans.get(queue)?.key));
+  preflight.refuse(findKeyForSnsFault(name, plans.get(queue)?.key));
   // A key that is an output is known only during the deploy.
-  queue.nodes.queue.kmsMasterKeyId.apply((key) => throwIfFault(keyForSnsFault(name, key)));
+  queue.nodes.queue.kmsMasterKeyId.apply((key) => throwIfFault(findKeyForSnsFault(name, key)));
 }
 
 export function createTopic(

@@ -4,7 +4,7 @@ import { kinds } from "@todoke/core/ops/kinds";
 import { hasQuickRetries, toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import { buildFilterPolicy, computeTypesTag } from "@todoke/core/subscriber/filter";
 import { buildSubscriberVariables, OWN_LINKS } from "@todoke/functions/variables";
-import { functionsOf } from "../args/function-names.ts";
+import { listFunctionNames } from "../args/function-names.ts";
 import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
 import { type Alarms, createAlarms } from "./alarms.ts";
 import type {
@@ -147,7 +147,7 @@ export class Todoke extends $util.ComponentResource {
     const findSkippedTransform = watchGlobalTransforms();
     const partOptions = createPartOptions(name, this, opts);
     const component = { name, args, parent: this, partOptions, preflight };
-    for (const functionName of functionsOf(name, Boolean(dashboard))) {
+    for (const functionName of listFunctionNames(name, Boolean(dashboard))) {
       reserveName(functionName, this);
     }
     if (dashboard) warnOfRegionWithoutUrls(name, this);

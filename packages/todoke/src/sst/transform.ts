@@ -1,4 +1,4 @@
-import { inOrder as applyInOrder } from "../args/function-args.ts";
+import { chainTransforms as applyInOrder } from "../args/function-args.ts";
 
 /**
  * Changes the arguments of a resource, as in SST's own components: an object replaces arguments,
