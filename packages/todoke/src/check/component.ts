@@ -4,12 +4,12 @@ import { needsRecord } from "@todoke/core/telemetry/probe";
 import type { Clients } from "./clients.ts";
 import {
   type Checked,
-  check,
+  combineFindings,
+  explainFailedCall,
   failure,
-  findingOf,
   isMissing,
   REDEPLOY,
-  together,
+  runCheck,
 } from "./finding.ts";
 import {
   checkConcurrency,
@@ -54,29 +54,31 @@ export async function checkComponent(
   const subscribers = checkSubscribers(component, clients);
   const checks = await Promise.all([
     consumer.then(({ checks }) => checks),
-    check("table", "inbox", () => checkTable(component.inbox, ownTables.ProcessedEvents, dynamodb)),
-    check("table", "ops", () => checkTable(component.ops, ownTables.Ops, dynamodb)),
-    check("table", "dead letters", () =>
+    runCheck("table", "inbox", () =>
+      checkTable(component.inbox, ownTables.ProcessedEvents, dynamodb),
+    ),
+    runCheck("table", "ops", () => checkTable(component.ops, ownTables.Ops, dynamodb)),
+    runCheck("table", "dead letters", () =>
       checkTable(component.deadLetters, ownTables.TodokeDeadLetters, dynamodb),
     ),
-    check("queue", "dead letters", async () =>
+    runCheck("queue", "dead letters", async () =>
       checkDeadLetterQueue(await readQueue(deadLetterQueue, sqs)),
     ),
-    check("queue", "undelivered", async () =>
+    runCheck("queue", "undelivered", async () =>
       checkDeadLetterQueue(await readQueue(undelivered, sqs), topic),
     ),
     checkSweeper(component, clients),
     subscribers.then(({ checks }) => checks),
     api === undefined
       ? []
-      : check("function", "api", () =>
-          together(
+      : runCheck("function", "api", () =>
+          combineFindings(
             checkConcurrency(api, lambda),
             probeFunction(api, {}, lambda).then(({ findings }) => findings),
           ),
         ),
-    url === undefined ? [] : check("dashboard", undefined, () => checkDashboard(url)),
-    check("alarms", undefined, () => checkAlarms(component.alarmTopic, sns)),
+    url === undefined ? [] : runCheck("dashboard", undefined, () => checkDashboard(url)),
+    runCheck("alarms", undefined, () => checkAlarms(component.alarmTopic, sns)),
   ]);
   const { checks: _, ...subscriberAnswers } = await subscribers;
   const answers = { topic, consumer: (await consumer).answer, ...subscriberAnswers };
@@ -94,10 +96,10 @@ async function checkConsumer(component: DeployedComponent, clients: Clients) {
   };
   const probed = probe();
   const checks = await Promise.all([
-    check("queue", "events", async () => checkEventQueue(await queue, deadLetterQueue, topic)),
-    check("mapping", "consumer", async () => checkMapping(await queueReader, consumer)),
-    check("function", "consumer", () =>
-      together(
+    runCheck("queue", "events", async () => checkEventQueue(await queue, deadLetterQueue, topic)),
+    runCheck("mapping", "consumer", async () => checkMapping(await queueReader, consumer)),
+    runCheck("function", "consumer", () =>
+      combineFindings(
         checkConcurrency(consumer, lambda),
         readFunction(consumer, lambda).then((config) => [
           ...checkTimeout(config),
@@ -131,8 +133,8 @@ async function checkSweeper(
 ): Promise<Checked[]> {
   const settings = readFunction(sweeper, lambda);
   const probed = probeFunction(sweeper, {}, lambda);
-  const functionCheck = await check("function", "sweeper", () =>
-    together(
+  const functionCheck = await runCheck("function", "sweeper", () =>
+    combineFindings(
       checkConcurrency(sweeper, lambda),
       settings.then((config) => [
         ...checkTimeout(config),
@@ -168,7 +170,9 @@ async function checkSubscribers(
     return { checks, subscribers: results.flatMap((result) => result.answered ?? []), otherQueues };
   } catch (error) {
     const missing = failure("They cannot be listed: the Ops table or the topic is gone.", REDEPLOY);
-    const checks = [{ id: "subscribers", ...(isMissing(error) ? missing : findingOf(error)) }];
+    const checks = [
+      { id: "subscribers", ...(isMissing(error) ? missing : explainFailedCall(error)) },
+    ];
     return { checks, subscribers: [], otherQueues: [] };
   }
 }
@@ -198,13 +202,13 @@ async function checkSubscriber(
   );
   const answering = probed.then((result) => result?.answer).catch(() => undefined);
   const checks = await Promise.all([
-    check("subscription", subject, () => checkSubscription(subscription, undelivered, sns)),
-    check("queue", subject, async () => checkSubscriberQueue(await queue, undelivered, topic)),
-    check("mapping", subject, async () => checkMapping(await queueReader)),
-    check("function", subject, async () => {
+    runCheck("subscription", subject, () => checkSubscription(subscription, undelivered, sns)),
+    runCheck("queue", subject, async () => checkSubscriberQueue(await queue, undelivered, topic)),
+    runCheck("mapping", subject, async () => checkMapping(await queueReader)),
+    runCheck("function", subject, async () => {
       const name = (await queueReader).functionName;
       if (name === undefined) return [failure("No function reads its queue.", REDEPLOY)];
-      return together(
+      return combineFindings(
         checkConcurrency(name, lambda),
         probed.then(async ({ findings, answer } = { findings: [] }) =>
           // Another handler may need less time.
@@ -218,7 +222,7 @@ async function checkSubscriber(
         ),
       );
     }),
-    check("table", subject, () => checkTable(inbox, table, dynamodb)),
+    runCheck("table", subject, () => checkTable(inbox, table, dynamodb)),
   ]);
   return { checks, answered: { subscription, answer: await answering } };
 }

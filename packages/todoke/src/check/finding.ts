@@ -47,7 +47,7 @@ const WORST_FIRST: readonly Result[] = ["failure", "unknown", "warning", "note",
  *
  * @param find lists its problems, and ends with the `ok` that is shown if there are none
  */
-export async function check(
+export async function runCheck(
   id: string,
   subject: string | undefined,
   find: () => Promise<Findings>,
@@ -69,24 +69,24 @@ export async function check(
 }
 
 const catchAsFinding = (part: Promise<Findings>): Promise<Findings> =>
-  part.catch((error: unknown) => [findingOf(error)]);
+  part.catch((error: unknown) => [explainFailedCall(error)]);
 
 /** The parts of one check. A failed call in one does not hide what the others have found. */
-export const together = async (...parts: readonly Promise<Findings>[]): Promise<Findings> =>
+export const combineFindings = async (...parts: readonly Promise<Findings>[]): Promise<Findings> =>
   (await Promise.all(parts.map(catchAsFinding))).flat();
 
 /** An error as part of a message: on one line, and with one full stop. */
-export const sentence = (error: string): string =>
+export const toSentence = (error: string): string =>
   `${printable(error.replace(/\s+/g, " ").trim(), 400).replace(/\.$/, "")}.`;
 
 export const isMissing = (error: unknown): boolean =>
   /NotFound|DoesNotExist|NonExistent/.test(errorName(error));
 
 /** Explains a failed call of the command itself. */
-export function findingOf(error: unknown): Finding {
+export function explainFailedCall(error: unknown): Finding {
   const name = errorName(error);
   const { action = "A call" } = asObject(error);
-  const text = sentence(errorText(error));
+  const text = toSentence(errorText(error));
   if (/^(AccessDenied|AuthorizationError)/.test(name)) {
     return unknown(`Your credentials do not allow ${action}.`, "Allow it: see docs/checking.md.");
   }

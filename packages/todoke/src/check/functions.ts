@@ -10,7 +10,7 @@ import {
 import { limits } from "@todoke/core/base/limits";
 import { areMetricsOff } from "@todoke/core/telemetry/metrics";
 import { type Findings, failure, note, ok, REDEPLOY, warning } from "./finding.ts";
-import { mostReceives, type Queue } from "./queues.ts";
+import { computeMaxReceives, type Queue } from "./queues.ts";
 
 export const readFunction = (
   FunctionName: string,
@@ -98,7 +98,7 @@ export function checkMapping(
 
 /** With a longer visibility timeout, fewer receives fit into the time that SQS keeps a message. */
 function describeVisibilityFix({ redrive }: Queue, seconds: number): string {
-  const maxReceives = mostReceives(seconds);
+  const maxReceives = computeMaxReceives(seconds);
   const receives =
     (redrive?.receives ?? 0) > maxReceives ? ` and its maxReceiveCount to ${maxReceives}` : "";
   return `set the queue's visibility timeout to ${seconds} seconds${receives}`;

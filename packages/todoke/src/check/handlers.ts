@@ -5,7 +5,7 @@ import type { DefinedType } from "@todoke/core/ops/columns";
 import { compareHandlers, describeMissed, describeNote } from "@todoke/core/subscriber/mismatches";
 import type { ProbeAnswer } from "@todoke/core/telemetry/probe";
 import type { Subscription } from "@todoke/operations/base/subscriptions";
-import { type Checked, check, note, ok, warning } from "./finding.ts";
+import { type Checked, note, ok, runCheck, warning } from "./finding.ts";
 
 /**
  * What the functions of one component have answered to a probe, the test invocation that the check
@@ -43,7 +43,7 @@ export async function compareWithPublished(component: Answers, components: reado
         { handlers, types: subscription.types },
         definitions,
       );
-      return check("handlers", `subscriber ${subscription.name}`, async () => [
+      return runCheck("handlers", `subscriber ${subscription.name}`, async () => [
         ...missed.map(describeMissed).map(({ message, remedy }) => warning(message, remedy)),
         ...notes.map((mismatch) => note(describeNote(mismatch))),
         ok("Each type that it handles is published."),

@@ -3,7 +3,7 @@ import type { SNSClient } from "@aws-sdk/client-sns";
 import { errorText } from "@todoke/core/base/errors";
 import { asObject } from "@todoke/core/base/object";
 import { countSubscriptions } from "@todoke/operations/health/checks";
-import { type Findings, failure, note, ok, sentence, warning } from "./finding.ts";
+import { type Findings, failure, note, ok, toSentence, warning } from "./finding.ts";
 
 // The checks of `todoke check` for what operators use to watch a stage: its alarms and its
 // dashboard.
@@ -54,6 +54,6 @@ async function checkUrl(url: string, expected: string): Promise<string | undefin
     if (!response.ok) return `${url} answers with status ${response.status}.`;
     return text.includes(expected) ? undefined : `${url} answers, but it is not the dashboard.`;
   } catch (error) {
-    return `${url} does not answer. ${sentence(errorText(asObject(error).cause ?? error))}`;
+    return `${url} does not answer. ${toSentence(errorText(asObject(error).cause ?? error))}`;
   }
 }

@@ -12,7 +12,15 @@ import {
 import { isDevStubResponse } from "@todoke/operations/base/dev-stub";
 import { type Invoked, isCannotRunError, sendProbe } from "@todoke/operations/base/invoke";
 import type { Check } from "@todoke/operations/contract";
-import { type Finding, type Findings, failure, ok, sentence, unknown, warning } from "./finding.ts";
+import {
+  type Finding,
+  type Findings,
+  failure,
+  ok,
+  toSentence,
+  unknown,
+  warning,
+} from "./finding.ts";
 
 /** A cold start may take ten seconds, and SST's stub waits sixteen for `sst dev`. */
 const TIMEOUT_MILLISECONDS = 60_000;
@@ -58,7 +66,7 @@ export async function probeFunction(
     return wasSlow ? await probe() : first;
   } catch (error) {
     if (!isCannotRunError(error) && errorName(error) !== "ResourceConflictException") throw error;
-    const text = sentence(errorText(error));
+    const text = toSentence(errorText(error));
     // Lambda also throttles a function that is only busy, so throttling is no failure here.
     // `checkConcurrency` reports a reserved concurrency of 0.
     const finding = /^(TooManyRequests|ResourceConflict)/.test(errorName(error))
@@ -78,7 +86,7 @@ async function interpretProbeResult(
 ): Promise<Probed> {
   const toResult = (finding: Finding) => ({ findings: [finding] });
   if (invoked.kind !== "answered") {
-    const text = sentence(invoked.error);
+    const text = toSentence(invoked.error);
     return toResult(
       invoked.kind === "failed"
         ? failure(`It fails. ${text}`, "Read its log, fix the cause and deploy.")
@@ -102,7 +110,7 @@ async function interpretProbeResult(
   const findings = [
     ...reach.map(describeReach),
     postgres?.error !== undefined &&
-      failure(`It cannot use Postgres. ${sentence(postgres.error)}`, "Check the database."),
+      failure(`It cannot use Postgres. ${toSentence(postgres.error)}`, "Check the database."),
     ok(`It starts, and reaches its ${reach.length} resources.`),
   ];
   return { findings, answer };
@@ -119,7 +127,7 @@ function describeReach({ resource, error, isOptional }: Reach): Finding | undefi
     return "Check its network. In a VPC it needs a NAT or an endpoint for each service.";
   };
   return (isOptional ? warning : failure)(
-    `It cannot use ${resource}. ${sentence(error)}`,
+    `It cannot use ${resource}. ${toSentence(error)}`,
     chooseRemedy(),
   );
 }

@@ -36,7 +36,7 @@ export async function readQueue(QueueUrl: string, sqs: SQSClient): Promise<Queue
 export const queueName = (urlOrArn: string): string => urlOrArn.replace(/.*[:/]/, "");
 
 /** How many receives fit into the longest time that SQS keeps a message. */
-export const mostReceives = (visibilitySeconds: number): number =>
+export const computeMaxReceives = (visibilitySeconds: number): number =>
   Math.min(
     limits.maxReceives,
     Math.floor(daysToSeconds(limits.queueRetentionDays) / visibilitySeconds),
@@ -92,7 +92,7 @@ function checkRetries(queue: Queue, target: string): Findings {
     redrive.receives * visibilitySeconds > retentionSeconds
       ? failure(
           `SQS deletes a message after ${retentionSeconds} seconds, before its ${redrive.receives} receives are used up.`,
-          `Keep messages for ${limits.queueRetentionDays} days, and allow at most ${mostReceives(visibilitySeconds)} receives.`,
+          `Keep messages for ${limits.queueRetentionDays} days, and allow at most ${computeMaxReceives(visibilitySeconds)} receives.`,
         )
       : checkRetention(queue),
   ];

@@ -41,7 +41,7 @@ export interface Stage {
 export function findStage(stage: string, stateDirectory: string): Stage {
   const variables =
     stage === "local" ? readLocalVariables(stateDirectory) : fetchStageVariables(stage);
-  const components = componentsIn(variables);
+  const components = findLinkedComponents(variables);
   if (components.length === 0) {
     throw new UsageError(
       `The stage ${stage} has no Todoke component. Check its name, or deploy it: npx sst deploy --stage ${stage}`,
@@ -59,7 +59,7 @@ export function findStage(stage: string, stateDirectory: string): Stage {
 }
 
 /** The components whose links are among these variables. */
-export const componentsIn = (variables: Variables): DeployedComponent[] =>
+export const findLinkedComponents = (variables: Variables): DeployedComponent[] =>
   Object.entries(variables).flatMap(([variable, value]): DeployedComponent | [] => {
     if (!variable.startsWith("SST_RESOURCE_") || !value.includes(COMPONENT_TYPE)) return [];
     const link = JSON.parse(value);

@@ -8,7 +8,15 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { errorName } from "@todoke/core/base/errors";
 import type { Table, TableKey } from "@todoke/core/dynamodb/tables";
-import { type Findings, failure, isMissing, ok, REDEPLOY, together, warning } from "./finding.ts";
+import {
+  combineFindings,
+  type Findings,
+  failure,
+  isMissing,
+  ok,
+  REDEPLOY,
+  warning,
+} from "./finding.ts";
 
 /** For `todoke check`: compares a deployed DynamoDB table with its definition. */
 export async function checkTable(
@@ -26,7 +34,7 @@ export async function checkTable(
       ...Object.entries(expected.globalIndexes ?? {}).flatMap(([name, index]) =>
         checkIndex(name, index, GlobalSecondaryIndexes),
       ),
-      ...(await together(
+      ...(await combineFindings(
         checkTtl(TableName, expected, dynamodb),
         checkBackups(TableName, dynamodb),
       )),

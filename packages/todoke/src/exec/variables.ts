@@ -14,7 +14,7 @@ import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { connectTo, findDatabaseUrl } from "@todoke/local/engines/postgres";
 import { createTables } from "@todoke/local/engines/tables";
 import { stop as stopBundler } from "esbuild";
-import { componentsIn } from "../check/stage.ts";
+import { findLinkedComponents } from "../check/stage.ts";
 import { tablesOf, toApp } from "../configuration/app.ts";
 import { localTableName } from "../configuration/components.ts";
 import { isLinkable } from "../configuration/declarations.ts";
@@ -40,7 +40,7 @@ export async function localVariables(root: string, stateDirectory: string): Prom
     );
   }
   const { stage }: { stage: string } = JSON.parse(system.SST_RESOURCE_App ?? "");
-  const running = componentsIn(system).map(({ name }) => name);
+  const running = findLinkedComponents(system).map(({ name }) => name);
   const configuration = await runConfiguration(root, stage).finally(stopBundler);
   const { declarations } = configuration;
   const url = findDatabaseUrl(database, await toApp(configuration, { names: running }, false));
