@@ -6,7 +6,7 @@ import { type App, type AppIdentity, defaultIdentity, identityOf } from "@todoke
 import { messageOf, OtherComponentFailed } from "@todoke/local/base/usage-error";
 import type { Flags } from "@todoke/local/commands/flags";
 import { print } from "@todoke/local/commands/terminal";
-import { inFolder, runConfiguration } from "../../todoke/src/configuration/run.ts";
+import { runConfiguration, runInFolder } from "../../todoke/src/configuration/run.ts";
 import { readApp } from "../../todoke/src/configuration/start.ts";
 import { domain } from "./domain.ts";
 import { exampleFirst, withExample } from "./example.ts";
@@ -22,7 +22,7 @@ export async function readRepository(
   try {
     const read = () =>
       catchBackgroundErrors(() => readDeclared(root, flags, leftOut), warnOfLateError);
-    return await inFolder(root, () => withoutExit(read));
+    return await runInFolder(root, () => withoutExit(read));
   } catch (error) {
     if (flags.once && error instanceof OtherComponentFailed) throw error;
     // A released clone may have a configuration that needs AWS, and it must still start.

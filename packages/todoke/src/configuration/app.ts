@@ -14,10 +14,10 @@ import { OtherComponentFailed, UsageError } from "@todoke/local/base/usage-error
 import { findAlertsFault } from "@todoke/sweeper/alerts/settings";
 import { isPlain } from "../args/function-args.ts";
 import { type Choice, chooseComponents } from "./choose.ts";
-import { filesOf } from "./code.ts";
+import { parseCopyFiles } from "./code.ts";
 import { localTableName } from "./components.ts";
 import type { Component, Declarations, Resource } from "./declarations.ts";
-import { createFunctionReader, declaredTables } from "./function-reader.ts";
+import { createFunctionReader, listDeclaredTables } from "./function-reader.ts";
 import { resolveArgs } from "./functions.ts";
 import { Unknown } from "./outputs.ts";
 import { readRoutes } from "./routes.ts";
@@ -26,7 +26,7 @@ import { checkSettings } from "./settings.ts";
 import { warnOfCycle, warnOfEqualNames } from "./wiring.ts";
 
 /** @returns the definitions of the tables, by their names in the local system */
-export async function tablesOf(
+export async function resolveTables(
   tables: readonly Resource[],
   declarations: Declarations,
 ): Promise<Record<string, Table>> {
@@ -46,7 +46,7 @@ function listGeneratedNames(declarations: Declarations): string[] {
   if (declarations.transforms.has("aws.dynamodb.Table")) return [];
   const maySetName = (transform: unknown) =>
     transform !== undefined && !(isPlain(transform) && transform.name === undefined);
-  const tables = declaredTables(declarations).filter(
+  const tables = listDeclaredTables(declarations).filter(
     ({ args }) => !maySetName(asObject(args?.transform).table),
   );
   const inboxes = declarations.running
@@ -144,7 +144,7 @@ async function readComponent(
       ...sweeper,
       late: [],
       // NODE_OPTIONS may preload one of the copied files.
-      copyFiles: Array.isArray(copyFiles) ? filesOf(root, copyFiles, () => {}) : undefined,
+      copyFiles: Array.isArray(copyFiles) ? parseCopyFiles(root, copyFiles, () => {}) : undefined,
       module: createRequire(import.meta.url).resolve("#functions/sweeper"),
     },
     subscribers,
@@ -200,8 +200,8 @@ export async function toApp(
     unlinkedRoutes,
     crons: findCrons(declarations),
     configurationFiles: files,
-    tables: await tablesOf([...needed], declarations),
-    otherTables: await tablesOf([...reached.difference(needed)], declarations),
+    tables: await resolveTables([...needed], declarations),
+    otherTables: await resolveTables([...reached.difference(needed)], declarations),
     generatedNames: listGeneratedNames(declarations),
   };
 }

@@ -7,7 +7,7 @@ import type { FunctionCode, NodeSettings } from "@todoke/local/base/app";
 import { isPlain } from "../args/function-args.ts";
 import { findHandler } from "../args/handler.ts";
 import type { Args } from "./declarations.ts";
-import { unknownsIn } from "./outputs.ts";
+import { findUnknowns } from "./outputs.ts";
 
 type Warn = (text: string) => void;
 
@@ -15,7 +15,7 @@ type Warn = (text: string) => void;
  * @param args the function's arguments, with their outputs resolved
  * @returns an error message if there is no such handler
  */
-export function codeOf(
+export function findFunctionCode(
   root: string,
   { handler, bundle, nodejs, copyFiles }: Args,
   warn: Warn,
@@ -27,7 +27,7 @@ export function codeOf(
   return {
     ...found,
     nodejs: isPlain(nodejs) ? toNodeSettings(root, nodejs, warn) : undefined,
-    copyFiles: Array.isArray(copyFiles) ? filesOf(root, copyFiles, warn) : undefined,
+    copyFiles: Array.isArray(copyFiles) ? parseCopyFiles(root, copyFiles, warn) : undefined,
   };
 }
 
@@ -35,7 +35,7 @@ export function codeOf(
 function toNodeSettings(root: string, nodejs: Args, warn: Warn): NodeSettings | undefined {
   const pick = (options: unknown, path: string, names: readonly string[]): Args => {
     const entries = Object.entries(asObject(options)).filter(([name, value]) => {
-      const isKnown = unknownsIn(value).length === 0;
+      const isKnown = findUnknowns(value).length === 0;
       if (!isKnown)
         warn(`${path}.${name} has a value that only AWS knows, and is not applied here`);
       return isKnown && names.includes(name) && value !== undefined;
@@ -60,7 +60,7 @@ function toNodeSettings(root: string, nodejs: Args, warn: Warn): NodeSettings | 
 const NODEJS = ["loader", "install", "banner", "format", "plugins"];
 const ESBUILD = ["define", "banner", "external", "inject", "nodePaths", "mainFields", "conditions"];
 
-export function filesOf(root: string, copyFiles: readonly unknown[], warn: Warn) {
+export function parseCopyFiles(root: string, copyFiles: readonly unknown[], warn: Warn) {
   return copyFiles.flatMap((entry) => {
     const { from, to: target }: Args = isPlain(entry) ? entry : {};
     const to = target || from;

@@ -6,10 +6,10 @@ import { OWN_LINKS } from "@todoke/functions/variables";
 import type { Source } from "@todoke/local/base/late-values";
 import { isPlain } from "../args/function-args.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
-import { linkPropertiesOf } from "./link-properties.ts";
+import { findLinkProperties } from "./link-properties.ts";
 import { Unknown } from "./outputs.ts";
 import { secretVariable } from "./secrets.ts";
-import { standInWith } from "./stand-ins.ts";
+import { createStandIn } from "./stand-ins.ts";
 
 /** The names of Todoke's own links. */
 export const ownLinks: ReadonlySet<string> = new Set([
@@ -24,7 +24,7 @@ export const localTableName = (link: string): string => (ownLinks.has(link) ? `A
  * Values for a resource that does not exist locally, so that code that only passes them on still
  * works. Nothing listens at the URL.
  */
-export const placeholdersOf = (name: string): Args => ({
+export const createPlaceholders = (name: string): Args => ({
   name,
   arn: name,
   url: `http://127.0.0.1:1/${name}`,
@@ -80,7 +80,7 @@ function findRole({ instance }: Resource, { running }: Declarations) {
 /** @returns undefined if only AWS knows the value */
 function findLocalValue(resource: Resource, property: string, declarations: Declarations): unknown {
   const { type, name, args } = resource;
-  const placeholder = placeholdersOf(name)[property];
+  const placeholder = createPlaceholders(name)[property];
   if (type in DEV_DEFAULTS)
     return getConnectionSettings(resource)[property === "reader" ? "host" : property];
   if (type === "sst.aws.Email" && property === "sender") return args?.sender;
@@ -129,18 +129,20 @@ export function describeComponent(resource: Resource, declarations: Declarations
   }
   if (type === "sst.aws.Dynamo") {
     const properties = createTableProperties(resource, declarations);
-    Object.assign(instance, properties, { nodes: standInWith({ table: standInWith(properties) }) });
+    Object.assign(instance, properties, {
+      nodes: createStandIn({ table: createStandIn(properties) }),
+    });
     return { properties };
   }
-  const names = linkPropertiesOf(type);
+  const names = findLinkProperties(type);
   if (names === undefined)
-    return { properties: new Unknown({ placeholder: placeholdersOf(name) }) };
+    return { properties: new Unknown({ placeholder: createPlaceholders(name) }) };
 
   const createLinkOutput = (property: string) =>
     lazy(
       () =>
         findLocalValue(resource, property, declarations) ??
-        new Unknown({ placeholder: placeholdersOf(name)[property] }),
+        new Unknown({ placeholder: createPlaceholders(name)[property] }),
     );
   // A property of the instance may become an environment variable. It gets no placeholder, because
   // code often tests whether a variable is set.

@@ -56,7 +56,7 @@ export interface LinkDefinition {
  * Call this only for a linkable resource, which has `getSSTLink`. That method can run code of the
  * app, and throw.
  */
-export const linkOf = (instance: object): LinkDefinition =>
+export const getLinkDefinition = (instance: object): LinkDefinition =>
   (instance as { getSSTLink(): LinkDefinition }).getSSTLink();
 
 export type Declarations = ReturnType<typeof createDeclarations>;

@@ -2,16 +2,16 @@
 import type { AppFunction } from "@todoke/local/base/app";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { formatNotATable } from "../args/mistakes.ts";
-import { codeOf } from "./code.ts";
+import { findFunctionCode } from "./code.ts";
 import { localTableName } from "./components.ts";
 import type { Declarations, OwnFunction, Resource } from "./declarations.ts";
-import { linkedResources, resolveArgs, settingsOf } from "./functions.ts";
+import { findLinkedResources, resolveArgs, resolveFunctionSettings } from "./functions.ts";
 import type { Configuration } from "./run.ts";
 
 const isTable = ({ type }: Resource): boolean => type === "sst.aws.Dynamo";
 
 /** The tables that the app declares with their keys. */
-export const declaredTables = ({ resources }: Declarations): Resource[] =>
+export const listDeclaredTables = ({ resources }: Declarations): Resource[] =>
   [...resources.values()].filter(
     (resource) => isTable(resource) && resource.args && !resource.isOwn,
   );
@@ -41,7 +41,7 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
       return Array.isArray(value) ? value.length > 0 : Boolean(value);
     });
     if (ignored.length > 0) warn(`the local system does not apply ${ignored.join(", ")}`);
-    const code = codeOf(root, await resolveArgs(resource, CODE_ARGS, declarations), warn);
+    const code = findFunctionCode(root, await resolveArgs(resource, CODE_ARGS, declarations), warn);
     const { handler } = resource.givenArgs ?? {};
     if (typeof code !== "string" || handler === resource.args?.handler) return code;
     // A transform may wrap the handler with that of a layer.
@@ -50,13 +50,18 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
       handler,
     };
     warn("the handler from its transform is not a file here, so its own handler runs");
-    return codeOf(root, withOriginalHandler, warn);
+    return findFunctionCode(root, withOriginalHandler, warn);
   }
 
   async function readSettings(resource: Resource, tables: Resource[], ownLinks: readonly string[]) {
-    const { linked, ...settings } = await settingsOf(resource, tables, ownLinks, declarations);
+    const { linked, ...settings } = await resolveFunctionSettings(
+      resource,
+      tables,
+      ownLinks,
+      declarations,
+    );
     const values = Object.values(settings.environment);
-    for (const table of declaredTables(declarations)) {
+    for (const table of listDeclaredTables(declarations)) {
       if (linked.includes(table) || values.includes(localTableName(table.name))) reached.add(table);
     }
     return settings;
@@ -77,7 +82,7 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
         `${table.name} exists in AWS, so its keys are unknown locally. Declare it for this stage: $app.stage === "${stage}" ? new sst.aws.Dynamo("${table.name}", { … }) : sst.aws.Dynamo.get(…)`,
       );
     });
-    const links = linkedResources(await outputs.resolve(options.link), () => {}, declarations);
+    const links = findLinkedResources(await outputs.resolve(options.link), () => {}, declarations);
     for (const linked of [...tables, ...links]) {
       if (ownLinks.includes(linked.name)) {
         fail(
@@ -85,7 +90,7 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
           `A linked resource cannot be called ${linked.name}, because Todoke uses that name. Rename it.`,
         );
       }
-      if (declaredTables(declarations).includes(linked)) needed.add(linked);
+      if (listDeclaredTables(declarations).includes(linked)) needed.add(linked);
     }
     const code = await readCode(resource);
     if (typeof code === "string") return fail(resource, code);

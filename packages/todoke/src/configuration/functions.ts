@@ -9,7 +9,7 @@ import { chooseUsableRuntime } from "../args/settings.ts";
 import { type Args, type Declarations, isLinkable, type Resource } from "./declarations.ts";
 import { type Environment, resolveLink, toEnvironment } from "./links.ts";
 import { Unknown } from "./outputs.ts";
-import { standInWith } from "./stand-ins.ts";
+import { createStandIn } from "./stand-ins.ts";
 
 /** Resolves some arguments of a function. Outputs in the others never run. */
 export async function resolveArgs(
@@ -30,7 +30,7 @@ export async function resolveArgs(
 }
 
 /** @param link a function's argument `link`, with its outputs resolved */
-export function linkedResources(
+export function findLinkedResources(
   link: unknown,
   warn: (text: string) => void,
   { resources }: Declarations,
@@ -63,7 +63,7 @@ export interface FunctionSettings extends Environment {
  * @param tables the resources in the function's argument `tables`
  * @param ownLinks the names of the links that Todoke itself uses in this function
  */
-export async function settingsOf(
+export async function resolveFunctionSettings(
   resource: Resource,
   tables: readonly Resource[],
   ownLinks: readonly string[],
@@ -73,11 +73,13 @@ export async function settingsOf(
   const { outputs, running, addedVariables } = declarations;
   const warn = (text: string) => declarations.warn(`${name}: ${text}`, at);
   const args = await resolveArgs(resource, ["environment", "link"], declarations);
-  const linked = [...tables, ...linkedResources(args.link, warn, declarations)].filter((target) => {
-    if (ownLinks.includes(target.name))
-      declarations.warn(formatHiddenLinkWarning(name, target.name), at);
-    return !ownLinks.includes(target.name);
-  });
+  const linked = [...tables, ...findLinkedResources(args.link, warn, declarations)].filter(
+    (target) => {
+      if (ownLinks.includes(target.name))
+        declarations.warn(formatHiddenLinkWarning(name, target.name), at);
+      return !ownLinks.includes(target.name);
+    },
+  );
   const components = running
     .map((component) => component.resource)
     .filter((component) => linked.includes(component));
@@ -122,9 +124,9 @@ async function transformLambda(
     ([variable]) => !variable.startsWith(LINK_PREFIX),
   );
   const environment = { variables: outputs.functions.output(Object.fromEntries(nonLinkEntries)) };
-  const lambda: Args = asObject(standInWith({ runtime: args.runtime, environment }));
+  const lambda: Args = asObject(createStandIn({ runtime: args.runtime, environment }));
   try {
-    chainTransforms(...lambdaTransforms)(lambda, standInWith({}), `${name}Function`);
+    chainTransforms(...lambdaTransforms)(lambda, createStandIn({}), `${name}Function`);
   } catch (error) {
     warn(`A transform of ${name}'s Lambda function has failed here: ${error}`, error);
     return { runtime: new Unknown(), variables: {} };

@@ -12,8 +12,8 @@ import { TRANSFORM_OF_COMPONENT } from "../args/mistakes.ts";
 import { watchForLostDefault } from "../args/part-transform.ts";
 import { describeComponent } from "./components.ts";
 import type { Args, Declarations, LinkDefinition, Resource } from "./declarations.ts";
-import { linksAsOutput } from "./links.ts";
-import { anything, type Members, namespace, UNKNOWN_TEXT } from "./stand-ins.ts";
+import { createLinksOutput } from "./links.ts";
+import { anything, createNamespace, type Members, UNKNOWN_TEXT } from "./stand-ins.ts";
 import { declareTodoke, todokeMethods } from "./todoke.ts";
 
 const TODOKE = "todoke.Todoke";
@@ -153,7 +153,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     "sst.env": (env: unknown) => ({ type: "environment", env }),
     "sst.Linkable.env": (links: unknown) => {
       const { name, stage } = Reflect.get(globalThis, "$app");
-      return linksAsOutput(links, toLinkVariables({ App: { name, stage } }), declarations);
+      return createLinksOutput(links, toLinkVariables({ App: { name, stage } }), declarations);
     },
   };
   const members: Members = {
@@ -176,7 +176,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
   };
   const namespaces = new Map<string, object>();
   const providerOf = (name: string) => {
-    const provider = namespaces.get(name) ?? namespace(name, members);
+    const provider = namespaces.get(name) ?? createNamespace(name, members);
     namespaces.set(name, provider);
     return provider;
   };

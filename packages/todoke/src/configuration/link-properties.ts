@@ -45,4 +45,4 @@ const byType = new Map<string, readonly string[]>([
 ]);
 
 /** @returns the names of the properties, or undefined for a component that is not listed here */
-export const linkPropertiesOf = (type: string): readonly string[] | undefined => byType.get(type);
+export const findLinkProperties = (type: string): readonly string[] | undefined => byType.get(type);

@@ -8,9 +8,15 @@ import { asObject } from "@todoke/core/base/object";
 import { LINK_PREFIX } from "@todoke/functions/variables";
 import type { LateValue } from "@todoke/local/base/late-values";
 import { isPlain } from "../args/function-args.ts";
-import { placeholdersOf } from "./components.ts";
-import { type Args, type Declarations, isLinkable, linkOf, type Resource } from "./declarations.ts";
-import { Unknown, unknownsIn } from "./outputs.ts";
+import { createPlaceholders } from "./components.ts";
+import {
+  type Args,
+  type Declarations,
+  getLinkDefinition,
+  isLinkable,
+  type Resource,
+} from "./declarations.ts";
+import { findUnknowns, Unknown } from "./outputs.ts";
 import { isStandIn } from "./stand-ins.ts";
 
 /** Some variables of a function, and the values in them that are not known yet. */
@@ -80,7 +86,7 @@ export async function resolveLink(resource: Resource, declarations: Declarations
 
 /** @returns the link's `properties`, and as `included` the variables of each entry of its `include` */
 async function readLink({ instance }: Resource, { outputs }: Declarations): Promise<unknown> {
-  const { properties, include } = linkOf(instance);
+  const { properties, include } = getLinkDefinition(instance);
   const entries: unknown[] = Array.isArray(include) ? include : [];
   // The other entries are permissions. The local system does not enforce those, so it does not resolve them.
   const environments = entries.filter(isPlain).filter(({ type }) => type === "environment");
@@ -92,7 +98,7 @@ async function readLink({ instance }: Resource, { outputs }: Declarations): Prom
  * a link with `Linkable.wrap`, and its properties would then have none.
  */
 function withPlaceholders({ name, type }: Resource, properties: Args): Args {
-  const placeholders = type.startsWith("sst.aws.") ? placeholdersOf(name) : {};
+  const placeholders = type.startsWith("sst.aws.") ? createPlaceholders(name) : {};
   const entries = Object.entries(properties).map(([key, value]) => [
     key,
     value instanceof Unknown
@@ -104,7 +110,7 @@ function withPlaceholders({ name, type }: Resource, properties: Args): Args {
 
 /** With an unknown part, the text cannot be written yet. {@link toEnvironment} then writes it. */
 function toJson(json: unknown): string | Unknown {
-  const isIncomplete = unknownsIn(json).length > 0 || containsResource(json);
+  const isIncomplete = findUnknowns(json).length > 0 || containsResource(json);
   return isIncomplete ? new Unknown({ json }) : JSON.stringify(json);
 }
 
@@ -118,7 +124,7 @@ const containsResource = (value: unknown): boolean =>
  *
  * @returns an output with the variable of each link, and the links' variables among `otherVariables`
  */
-export const linksAsOutput = (
+export const createLinksOutput = (
   links: unknown,
   otherVariables: Args,
   declarations: Declarations,

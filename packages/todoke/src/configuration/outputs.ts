@@ -28,9 +28,9 @@ export class Unknown {
   }
 }
 
-export function unknownsIn(value: unknown): Unknown[] {
+export function findUnknowns(value: unknown): Unknown[] {
   if (value instanceof Unknown) return [value];
-  return Array.isArray(value) || isPlain(value) ? Object.values(value).flatMap(unknownsIn) : [];
+  return Array.isArray(value) || isPlain(value) ? Object.values(value).flatMap(findUnknowns) : [];
 }
 
 /** The unknown value behind each guard. */
@@ -70,12 +70,12 @@ const findDatabaseTemplate = (start: unknown): Template | undefined =>
 
 /** If a part is unknown, so is the text. The text has a template if each unknown part has one. */
 function joinTexts(parts: readonly unknown[]): string | Unknown {
-  if (unknownsIn(parts).length === 0) return parts.map(String).join("");
+  if (findUnknowns(parts).length === 0) return parts.map(String).join("");
   const templates = parts
     .filter((part) => part !== "")
     .map((part) => {
       if (part instanceof Unknown) return part.facts.template;
-      return unknownsIn(part).length === 0 ? [String(part)] : undefined;
+      return findUnknowns(part).length === 0 ? [String(part)] : undefined;
     });
   const isComplete = templates.every((template) => template !== undefined);
   // A template with only one part keeps that part's type. The empty text makes a number a text.
@@ -169,14 +169,14 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
     return lazy(async () => {
       const value = await resolve(input);
       if (value instanceof Unknown) return new Unknown();
-      const unknowns = unknownsIn(value);
+      const unknowns = findUnknowns(value);
       try {
         const result = await withTimeout(
           Promise.resolve(callback(guardUnknowns(value))).then(resolve),
         );
         // `(others) => ({ ...others, STAGE })` only passes unknown values on. If one is missing in the
         // result, the callback may have decided something by it.
-        const passedOn = unknownsIn(result);
+        const passedOn = findUnknowns(result);
         return unknowns.every((unknown) => passedOn.includes(unknown)) ? result : new Unknown();
       } catch (error) {
         if (unknowns.length === 0) warn(`A callback of apply has failed: ${error}`, origin);

@@ -1,8 +1,8 @@
 import { type Dirent, existsSync, globSync, readFileSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
 import { isPlain } from "../args/function-args.ts";
-import { isLinkable, linkOf, type Resource } from "./declarations.ts";
-import { linkPropertiesOf } from "./link-properties.ts";
+import { getLinkDefinition, isLinkable, type Resource } from "./declarations.ts";
+import { findLinkProperties } from "./link-properties.ts";
 import type { Configuration } from "./run.ts";
 
 const FILE = "sst-env.d.ts";
@@ -48,10 +48,10 @@ export function writeResourceTypes({ root, app, declarations }: Configuration): 
 }
 
 function createExampleProperties({ type, instance }: Resource): object | undefined {
-  const names = linkPropertiesOf(type);
+  const names = findLinkProperties(type);
   let properties: unknown;
   try {
-    ({ properties } = linkOf(instance));
+    ({ properties } = getLinkDefinition(instance));
   } catch {
     // The error is reported elsewhere: a function that links this resource gets a warning.
   }

@@ -5,15 +5,15 @@ import { asObject } from "@todoke/core/base/object";
 import type { Cors, Route } from "@todoke/local/base/app";
 import { isPlain } from "../args/function-args.ts";
 import { listFunctionWarnings } from "../args/mistakes.ts";
-import type { codeOf } from "./code.ts";
+import type { findFunctionCode } from "./code.ts";
 import type { Declarations, Resource } from "./declarations.ts";
 import { type FunctionSettings, resolveArgs } from "./functions.ts";
-import { unknownsIn } from "./outputs.ts";
+import { findUnknowns } from "./outputs.ts";
 
 /** The steps that a route shares with the consumer and the subscribers. */
 interface FunctionSteps {
   /** @returns the reason as a string if the function cannot run here */
-  readCode(resource: Resource): Promise<ReturnType<typeof codeOf>>;
+  readCode(resource: Resource): Promise<ReturnType<typeof findFunctionCode>>;
   readSettings(resource: Resource): Promise<Omit<FunctionSettings, "linked">>;
 }
 
@@ -91,7 +91,7 @@ export async function readRoutes(
 
 function toCors(cors: unknown, warn: (text: string) => void): Cors {
   const knownEntries = Object.entries(isPlain(cors) ? cors : {}).filter(([name, value]) => {
-    const isKnown = unknownsIn(value).length === 0;
+    const isKnown = findUnknowns(value).length === 0;
     if (!isKnown) warn(`only AWS knows url.cors.${name}, so it has SST's default here`);
     return isKnown;
   });

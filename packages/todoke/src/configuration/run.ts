@@ -14,7 +14,7 @@ import { build, type Plugin } from "esbuild";
 import { createDeclarations, type Declarations } from "./declarations.ts";
 import { createGlobals } from "./globals.ts";
 import { APPLY_MILLISECONDS } from "./outputs.ts";
-import { envFilesOf, isEnvFile } from "./secrets.ts";
+import { isEnvFile, listEnvFiles } from "./secrets.ts";
 import { countAwaitedCalls } from "./stand-ins.ts";
 
 export interface Configuration {
@@ -43,7 +43,7 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
     throw new UsageError(`${FILE} cannot be bundled. ${messageOf(error)}`);
   });
   // A variable that is already set is kept, so the first file wins.
-  for (const file of envFilesOf(root, stage).filter(isEnvFile)) process.loadEnvFile(file);
+  for (const file of listEnvFiles(root, stage).filter(isEnvFile)) process.loadEnvFile(file);
   const slowTimer = setTimeout(print, APPLY_MILLISECONDS, STILL_RUNNING);
   return runBundle(bundle, root, stage, new Map()).finally(() => {
     clearTimeout(slowTimer);
@@ -55,7 +55,7 @@ export async function runConfiguration(root: string, stage: string): Promise<Con
  * Runs `work` with `folder` as the current directory, because `sst.config.ts` may read files by
  * their path from the app's folder.
  */
-export async function inFolder<Result>(
+export async function runInFolder<Result>(
   folder: string,
   work: () => Promise<Result>,
 ): Promise<Result> {
@@ -94,7 +94,7 @@ async function runBundle(
       );
     }
     await config.run();
-    const files = [...bundle.sources, ...envFilesOf(root, stage)];
+    const files = [...bundle.sources, ...listEnvFiles(root, stage)];
     return { root, stage, app, files, declarations };
   } catch (error) {
     // Only SST knows the global name of a provider. Learn it from the error, and run again.

@@ -11,7 +11,7 @@ export const secretVariable = (name: string): string => `SST_SECRET_${name}`;
  * A variable of the shell wins over these files. Otherwise the first file that has the variable
  * wins.
  */
-export const envFilesOf = (root: string, stage: string): string[] =>
+export const listEnvFiles = (root: string, stage: string): string[] =>
   [`.env.${stage}`, `.env.${defaultIdentity.stage}`, ".env"].map((name) => join(root, name));
 
 /** In a Python project, `.env` can be a folder. */
@@ -25,7 +25,7 @@ export const isEnvFile = (path: string): boolean =>
 export function findSecret(name: string, stage: string): string | undefined {
   const variable = secretVariable(name);
   if (process.env[variable] !== undefined) return process.env[variable];
-  for (const file of envFilesOf(findAppFolder(process.cwd()) ?? process.cwd(), stage)) {
+  for (const file of listEnvFiles(findAppFolder(process.cwd()) ?? process.cwd(), stage)) {
     if (!isEnvFile(file)) continue;
     const value = parseEnv(readFileSync(file, "utf8"))[variable];
     if (value !== undefined) return value;

@@ -53,7 +53,7 @@ const NO_PROPERTY = Symbol();
 export const isStandIn = (value: unknown): boolean => asObject(value)[NO_PROPERTY] === anything;
 
 /** A stand-in with some real properties. */
-export const standInWith = (properties: object): object =>
+export const createStandIn = (properties: object): object =>
   Object.assign(Object.create(anything), properties);
 
 /** Decides what the members of a namespace do. An example of `path` is `aws.ssm.Parameter`. */
@@ -70,7 +70,7 @@ export interface Members {
  * A stand-in such as `aws`. Unlike `anything`, each name in it is a class of its own, so that
  * `$transform` and `Linkable.wrap` can tell them apart.
  */
-export function namespace(path: string, members: Members): object {
+export function createNamespace(path: string, members: Members): object {
   function Class(): void {}
   const prototype: object = Object.create(anything);
   Class.prototype = prototype;
@@ -90,7 +90,7 @@ export function namespace(path: string, members: Members): object {
     get(_, key) {
       if (children.has(key)) return children.get(key);
       if (typeof key === "symbol" || key === "toJSON") return Reflect.get(anything, key);
-      const child = members.find(`${path}.${key}`) ?? namespace(`${path}.${key}`, members);
+      const child = members.find(`${path}.${key}`) ?? createNamespace(`${path}.${key}`, members);
       children.set(key, child);
       return child;
     },

@@ -27,7 +27,7 @@ import type {
   Resource,
 } from "./declarations.ts";
 import { Unknown } from "./outputs.ts";
-import { anything, standInWith } from "./stand-ins.ts";
+import { anything, createStandIn } from "./stand-ins.ts";
 
 /** @param kind the name in `sst.aws` */
 type DeclareOwn = (kind: string, name: string, args: Args, parent?: object) => Resource;
@@ -193,7 +193,7 @@ export function declareTodoke(
     queue: args.queue ?? declareChild("Queue", "Queue", "queue", { fifo, ...retries }),
     deadLetterQueue,
     topic: args.topic ?? declareChild("SnsTopic", "Topic", "topic", { fifo }),
-    nodes: standInWith({ undelivered, consumer: component.consumer.resource.instance }),
+    nodes: createStandIn({ undelivered, consumer: component.consumer.resource.instance }),
   });
   if (!args.inbox) declareChild("Dynamo", "Inbox", "inbox", ownTables.ProcessedEvents);
   declareChild("Dynamo", "Ops", "ops", ownTables.Ops);

@@ -4,7 +4,7 @@ import { parseArgs } from "node:util";
 import { withShellProofLinks } from "@todoke/local/base/links";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { runChild } from "@todoke/local/commands/child";
-import { inFolder } from "../configuration/run.ts";
+import { runInFolder } from "../configuration/run.ts";
 import { accountOverrides, withoutAccount } from "./account.ts";
 import { localVariables } from "./variables.ts";
 
@@ -53,7 +53,7 @@ export async function exec(args: readonly string[]): Promise<number> {
   // by its own rules.
   const shell = withoutAccount(process.env);
   const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
-  const local = await inFolder(root, () => localVariables(root, stateDirectory));
+  const local = await runInFolder(root, () => localVariables(root, stateDirectory));
   const appFolders = folders.slice(0, folders.indexOf(root) + 1);
   const overrides = accountOverrides(local.AWS_ENDPOINT_URL ?? "", appFolders, stateDirectory);
   const variables = { ...shell, ...overrides, ...withShellProofLinks(local) };

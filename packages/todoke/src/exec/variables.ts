@@ -15,11 +15,11 @@ import { connectTo, findDatabaseUrl } from "@todoke/local/engines/postgres";
 import { createTables } from "@todoke/local/engines/tables";
 import { stop as stopBundler } from "esbuild";
 import { findLinkedComponents } from "../check/stage.ts";
-import { tablesOf, toApp } from "../configuration/app.ts";
+import { resolveTables, toApp } from "../configuration/app.ts";
 import { localTableName } from "../configuration/components.ts";
 import { isLinkable } from "../configuration/declarations.ts";
-import { declaredTables } from "../configuration/function-reader.ts";
-import { linkPropertiesOf } from "../configuration/link-properties.ts";
+import { listDeclaredTables } from "../configuration/function-reader.ts";
+import { findLinkProperties } from "../configuration/link-properties.ts";
 import { resolveLink, toEnvironment } from "../configuration/links.ts";
 import { runConfiguration } from "../configuration/run.ts";
 
@@ -45,9 +45,12 @@ export async function localVariables(root: string, stateDirectory: string): Prom
   const { declarations } = configuration;
   const url = findDatabaseUrl(database, await toApp(configuration, { names: running }, false));
 
-  const tables = declaredTables(declarations);
+  const tables = listDeclaredTables(declarations);
   const missing = tables.filter(({ name }) => !isSystemTable(name, system));
-  await createMissingTables(await tablesOf(missing, declarations), system.AWS_ENDPOINT_URL ?? "");
+  await createMissingTables(
+    await resolveTables(missing, declarations),
+    system.AWS_ENDPOINT_URL ?? "",
+  );
 
   // The system has the links of its components, and of each subscriber's inbox.
   const resources = [...declarations.resources.values()];
@@ -67,7 +70,7 @@ export async function localVariables(root: string, stateDirectory: string): Prom
 
   // Many components, such as a Cron, have no link on AWS.
   const withoutLink = links
-    .filter(({ type }) => /^sst\.(?!sst\.)/.test(type) && !linkPropertiesOf(type))
+    .filter(({ type }) => /^sst\.(?!sst\.)/.test(type) && !findLinkProperties(type))
     .map(({ name }) => LINK_PREFIX + name);
   const late = connected.late.filter(({ variable }) => !withoutLink.includes(variable));
   const unknown = describeLateValues([{ late }]);
