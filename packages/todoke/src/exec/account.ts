@@ -29,7 +29,7 @@ export const withoutAccount = (shell: NodeJS.ProcessEnv): NodeJS.ProcessEnv =>
  * @param folders where the command may find .env files
  * @param stateDirectory gets a configuration file for AWS's clients
  */
-export function accountOverrides(
+export function createAccountOverrides(
   endpoint: string,
   folders: readonly string[],
   stateDirectory: string,

@@ -5,8 +5,8 @@ import { withShellProofLinks } from "@todoke/local/base/links";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 import { runChild } from "@todoke/local/commands/child";
 import { runInFolder } from "../configuration/run.ts";
-import { accountOverrides, withoutAccount } from "./account.ts";
-import { localVariables } from "./variables.ts";
+import { createAccountOverrides, withoutAccount } from "./account.ts";
+import { prepareLocalVariables } from "./variables.ts";
 
 const usage = `Runs your own server or script against the local system of todoke start.
 
@@ -53,9 +53,13 @@ export async function exec(args: readonly string[]): Promise<number> {
   // by its own rules.
   const shell = withoutAccount(process.env);
   const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
-  const local = await runInFolder(root, () => localVariables(root, stateDirectory));
+  const local = await runInFolder(root, () => prepareLocalVariables(root, stateDirectory));
   const appFolders = folders.slice(0, folders.indexOf(root) + 1);
-  const overrides = accountOverrides(local.AWS_ENDPOINT_URL ?? "", appFolders, stateDirectory);
+  const overrides = createAccountOverrides(
+    local.AWS_ENDPOINT_URL ?? "",
+    appFolders,
+    stateDirectory,
+  );
   const variables = { ...shell, ...overrides, ...withShellProofLinks(local) };
   const binFolders = folders.map((folder) => join(folder, "node_modules/.bin"));
   return runChild(command, commandArgs, variables, binFolders);

@@ -31,7 +31,10 @@ const warn = (problem: string) => process.stderr.write(`${problem}\n`);
  *
  * @throws UsageError
  */
-export async function localVariables(root: string, stateDirectory: string): Promise<Variables> {
+export async function prepareLocalVariables(
+  root: string,
+  stateDirectory: string,
+): Promise<Variables> {
   const database = readDatabase(stateDirectory);
   const system = database && readEnvironment(stateDirectory);
   if (database === undefined || system === undefined) {
