@@ -31,7 +31,7 @@ export class Doubt extends LineFault {}
  * Shortens and escapes a user's text, which can be long, or hold characters that a terminal would
  * act on.
  */
-export const quoted = (text: string): string =>
+export const quoteForMessage = (text: string): string =>
   JSON.stringify(text.length > 80 ? `${text.slice(0, 80)}…` : text).replace(
     /[\p{Cc}\p{Cf}]/gu,
     (character) => `\\u{${character.codePointAt(0)?.toString(16)}}`,

@@ -2,13 +2,13 @@
 // or the pages of an API's response.
 import { isJsonObject, type Json, type JsonObject } from "@todoke/core/base/json";
 import { findJsonValues } from "@todoke/local/commands/json-values";
-import { type Cell, LineFault, quoted } from "./cell.ts";
+import { type Cell, LineFault, quoteForMessage } from "./cell.ts";
 
 /**
  * @param column a field of each object, or a path such as `data.id`
  * @throws LineFault
  */
-export function cellsOfJson(text: string, column: string | undefined): Cell[] {
+export function parseJsonCells(text: string, column: string | undefined): Cell[] {
   const lineAt = createLineCounter(text);
   const spans = findJsonValues(text);
   if ("cause" in spans) {
@@ -89,7 +89,7 @@ function extractId(value: Json, column: string | undefined, line: number): strin
     const has = isJsonObject(value) ? `It has ${formatFieldNames(value)}` : "It is not an object";
     throw new LineFault(
       line,
-      `a value has no field ${quoted(column ?? "")}. ${has}. Correct --column or the file`,
+      `a value has no field ${quoteForMessage(column ?? "")}. ${has}. Correct --column or the file`,
     );
   }
   // DynamoDB writes a value as `{ "S": "text" }` or `{ "N": "1" }`.
@@ -106,7 +106,7 @@ function findField(value: Json | undefined, path: string): Json | undefined {
 }
 
 const formatFieldNames = (object: JsonObject): string =>
-  Object.keys(object).map(quoted).join(", ") || "no fields";
+  Object.keys(object).map(quoteForMessage).join(", ") || "no fields";
 
 /** Gives the line of an offset. The offsets must rise, so that a long file is read only once. */
 function createLineCounter(text: string): (offset: number) => number {

@@ -3,9 +3,9 @@
 // refused, and never repaired.
 import { findEventIdFault } from "@todoke/core/definition/event-id";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { type Cell, Doubt, LineFault, quoted } from "./cell.ts";
-import { cellsOfJson } from "./json.ts";
-import { cellsOfTable } from "./table.ts";
+import { type Cell, Doubt, LineFault, quoteForMessage } from "./cell.ts";
+import { parseJsonCells } from "./json.ts";
+import { parseTableCells } from "./table.ts";
 
 export interface ListOptions {
   readonly column?: string | undefined;
@@ -64,8 +64,8 @@ function parseCells(rawText: string, { column, exact }: ListOptions): Cell[] {
   // Files that were joined have a byte order mark each.
   const text = rawText.replace(/\r\n?/g, "\n").replace(/^\u{feff}/gmu, "");
   // A leading brace alone does not mean JSON: Windows writes a GUID in braces.
-  if (/^\s*(\[|\{\s*["}])/.test(text)) return cellsOfJson(text, column);
-  return cellsOfTable(text, column, exact ?? false);
+  if (/^\s*(\[|\{\s*["}])/.test(text)) return parseJsonCells(text, column);
+  return parseTableCells(text, column, exact ?? false);
 }
 
 const EXPORT_AGAIN = "Export the list again, and do not open it in a spreadsheet";
@@ -94,10 +94,11 @@ function toId({ line, text }: Cell, { prefix = "", exact }: ListOptions): string
   if (value === "") throw new LineFault(line, "the id is empty. Fix or remove the line");
   const doubt = exact ? undefined : findDoubt(value, prefix);
   if (doubt !== undefined) {
-    throw new Doubt(line, `${quoted(value)} ${doubt}. If it is the id, add --exact`);
+    throw new Doubt(line, `${quoteForMessage(value)} ${doubt}. If it is the id, add --exact`);
   }
   const fault = findEventIdFault(value) ?? findEventIdFault(prefix + value);
-  if (fault !== undefined) throw new LineFault(line, `${quoted(value)} is not valid. ${fault}`);
+  if (fault !== undefined)
+    throw new LineFault(line, `${quoteForMessage(value)} is not valid. ${fault}`);
   return prefix + value;
 }
 
@@ -118,6 +119,6 @@ function refuseRounded(cells: readonly Cell[]): void {
   if (first === undefined || ends.length < 3 || /[1-9]/.test(ends)) return;
   throw new Doubt(
     first.line,
-    `${quoted(first.text.trim())} and every other long number has only zeros after 15 digits, so a spreadsheet has rounded them. ${EXPORT_AGAIN}. If these are the ids, add --exact`,
+    `${quoteForMessage(first.text.trim())} and every other long number has only zeros after 15 digits, so a spreadsheet has rounded them. ${EXPORT_AGAIN}. If these are the ids, add --exact`,
   );
 }

@@ -1,6 +1,6 @@
 // For `todoke mark-applied`: parses the tables that psql and mysql print. Only their rows hold ids.
 // A table that is cut off is refused.
-import { LineFault, quoted, type Row } from "./cell.ts";
+import { LineFault, quoteForMessage, type Row } from "./cell.ts";
 
 /** `-----+-----`, below a header or around a table. */
 const RULE = /^\s*[+|]?-{3,}[-+|]*\s*$/;
@@ -44,7 +44,7 @@ export interface PrintedTable {
  * @returns one table for each query, or undefined if the text is not printed that way
  * @throws LineFault
  */
-export function printedTables(text: string, headerLines: number): PrintedTable[] | undefined {
+export function parsePrintedTables(text: string, headerLines: number): PrintedTable[] | undefined {
   const lines = withAsciiBorders(text)
     .split("\n")
     .map((lineText, index) => ({ line: index + 1, text: lineText }));
@@ -58,7 +58,10 @@ export function printedTables(text: string, headerLines: number): PrintedTable[]
   if (!hasRule && !FOOTER.test(filled.at(-1)?.text ?? "")) return undefined;
   const error = lines.find((line) => ERROR.test(line.text));
   if (error)
-    throw new LineFault(error.line, `the query has failed: ${quoted(error.text)}. ${EXPORT_AGAIN}`);
+    throw new LineFault(
+      error.line,
+      `the query has failed: ${quoteForMessage(error.text)}. ${EXPORT_AGAIN}`,
+    );
   const coloured = lines.find((line) => line.text.includes("\u001b["));
   if (coloured)
     throw new LineFault(coloured.line, `this line has a terminal's codes. ${EXPORT_AGAIN}`);
@@ -108,7 +111,7 @@ function assertCount(actual: number, stated: number, { line, text }: Line): void
       : "A value has a line break, or lines were added";
   throw new LineFault(
     line,
-    `the footer says ${quoted(text.trim())}, but the table has ${actual}. ${cause}. ${EXPORT_AGAIN}`,
+    `the footer says ${quoteForMessage(text.trim())}, but the table has ${actual}. ${cause}. ${EXPORT_AGAIN}`,
   );
 }
 
@@ -182,7 +185,7 @@ function assertTitle(lines: readonly Line[]): void {
 const createOutsideTableFault = ({ line, text }: Line = { line: 1, text: "" }) =>
   new LineFault(
     line,
-    `${quoted(text.trim())} is not in a whole table, so the list is cut off or was edited. ${EXPORT_AGAIN}`,
+    `${quoteForMessage(text.trim())} is not in a whole table, so the list is cut off or was edited. ${EXPORT_AGAIN}`,
   );
 
 /** A printed table has no quoting: a quote in it is part of the value. */

@@ -1,8 +1,8 @@
 // For `todoke mark-applied`: finds the event ids in a plain list, in CSV or TSV, or in a table as
 // psql or mysql prints it.
 import { CsvError, type Options, parse } from "csv-parse/sync";
-import { type Cell, Doubt, LineFault, quoted, type Row } from "./cell.ts";
-import { isClientText, type PrintedTable, printedTables } from "./printed.ts";
+import { type Cell, Doubt, LineFault, quoteForMessage, type Row } from "./cell.ts";
+import { isClientText, type PrintedTable, parsePrintedTables } from "./printed.ts";
 
 const FORMATS: readonly Options[] = [",", "\t", ";", "|"].map((delimiter) => ({ delimiter }));
 /** A title can stand above the header. */
@@ -16,8 +16,8 @@ const AS_JSON = "If it is an id, write the list as a JSON array";
  * @param exact in a plain list, each whole line is an id
  * @throws LineFault
  */
-export function cellsOfTable(text: string, column: string | undefined, exact: boolean): Cell[] {
-  const tables = printedTables(text, HEADER_LINES);
+export function parseTableCells(text: string, column: string | undefined, exact: boolean): Cell[] {
+  const tables = parsePrintedTables(text, HEADER_LINES);
   if (tables) return tables.flatMap((table) => selectPrintedCells(table, column));
 
   const lines = text.split("\n");
@@ -27,7 +27,7 @@ export function cellsOfTable(text: string, column: string | undefined, exact: bo
   if (stray) {
     throw new LineFault(
       stray.line,
-      `${quoted(stray.text.trim())} is a line of psql or mysql. Check that the list is complete, and remove the line. ${AS_JSON}`,
+      `${quoteForMessage(stray.text.trim())} is a line of psql or mysql. Check that the list is complete, and remove the line. ${AS_JSON}`,
     );
   }
   return cells;
@@ -42,7 +42,7 @@ function selectPrintedCells({ header, rows }: PrintedTable, column: string | und
 }
 
 const describeSeveralColumns = (names: readonly string[]): string =>
-  `this line has several columns: ${names.map(quoted).join(", ")}. ${NAME_THE_COLUMN}`;
+  `this line has several columns: ${names.map(quoteForMessage).join(", ")}. ${NAME_THE_COLUMN}`;
 
 function parseListCells(lines: readonly string[], exact: boolean): Cell[] {
   const cells = exact ? parseWholeLines(lines) : parseSingleValues(lines);
@@ -56,7 +56,7 @@ function parseListCells(lines: readonly string[], exact: boolean): Cell[] {
   ) {
     throw new LineFault(
       first.line,
-      `${quoted(first.text.trim())} looks like a header. If it is, name it with --column. ${AS_JSON}`,
+      `${quoteForMessage(first.text.trim())} looks like a header. If it is, name it with --column. ${AS_JSON}`,
     );
   }
   return cells;
@@ -81,7 +81,7 @@ function parseWholeLines(lines: readonly string[]): Cell[] {
   if (padded && isAligned) {
     throw new LineFault(
       padded.line,
-      `${quoted(padded.text)} is padded with spaces. Remove them, or export with psql --csv. ${AS_JSON}`,
+      `${quoteForMessage(padded.text)} is padded with spaces. Remove them, or export with psql --csv. ${AS_JSON}`,
     );
   }
   return cells;
@@ -146,7 +146,7 @@ const countColumns = (names: readonly string[]): number => names.findLastIndex(B
 const createNoColumnFault = (column: string, { line, values }: Row) =>
   new LineFault(
     line,
-    `there is no column ${quoted(column)}. This line has: ${values.map(quoted).join(", ") || "nothing"}. Correct --column, or add a header`,
+    `there is no column ${quoteForMessage(column)}. This line has: ${values.map(quoteForMessage).join(", ") || "nothing"}. Correct --column, or add a header`,
   );
 
 function selectColumn(header: Row, rows: readonly Row[], column: string): Cell[] {
@@ -154,7 +154,10 @@ function selectColumn(header: Row, rows: readonly Row[], column: string): Cell[]
   const index = names.findIndex(isNamed(column));
   if (index < 0) throw createNoColumnFault(column, header);
   if (names.filter(isNamed(column)).length > 1) {
-    throw new LineFault(header.line, `two columns are named ${quoted(column)}. Rename one`);
+    throw new LineFault(
+      header.line,
+      `two columns are named ${quoteForMessage(column)}. Rename one`,
+    );
   }
   const width = countColumns(names);
   return rows.map(({ line, values }) => {
