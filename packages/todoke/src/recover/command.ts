@@ -2,8 +2,8 @@ import { parseArgs } from "node:util";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { openReceiptReader } from "@todoke/postgres/receipt-reader";
-import { appliedOf, findLost, type Search } from "./find.ts";
-import { forget } from "./forget.ts";
+import { findLost, queryAppliedEvents, type Search } from "./find.ts";
+import { forgetLostEvent } from "./forget.ts";
 import { type LostEvent, readList, writeList } from "./list.ts";
 import { findMissing } from "./missing.ts";
 
@@ -107,7 +107,7 @@ const forgetAll: Step = async (file, args, databases) => {
   const { values } = parseArgs({ args, options: { unsure: { type: "boolean" } } });
   const processEvent = async (event: LostEvent) => {
     if (await isApplied(event, databases)) return "applied";
-    return event.unsure && !values.unsure ? "unsure" : forget(event, databases.dynamodb);
+    return event.unsure && !values.unsure ? "unsure" : forgetLostEvent(event, databases.dynamodb);
   };
   return processList(file, processEvent, ["forgotten", "applied"]);
 };
@@ -123,7 +123,7 @@ const checkAll: Step = async (file, args, databases) => {
 const steps = new Map(Object.entries({ find: findAll, forget: forgetAll, check: checkAll }));
 
 const isApplied = async (event: LostEvent, { postgres }: Databases): Promise<boolean> =>
-  (await appliedOf([event], event.component, postgres)).size > 0;
+  (await queryAppliedEvents([event], event.component, postgres)).size > 0;
 
 /** Goes through the list. Prints each event whose outcome is not `done`, and then the totals. */
 async function processList(

@@ -60,7 +60,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   let confirmed = 0;
 
   for await (const page of scanRecordedEvents(search)) {
-    const applied = await appliedOf(page, component, postgres);
+    const applied = await queryAppliedEvents(page, component, postgres);
     for (const event of page) {
       const type = event.event_type;
       const time = timeOf(event);
@@ -103,7 +103,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
  * The events that have a receipt in Postgres. A subscriber's receipt can be under either of its two
  * keys.
  */
-export async function appliedOf(
+export async function queryAppliedEvents(
   events: readonly Recorded[],
   component: string,
   postgres: ReceiptReader,

@@ -5,7 +5,7 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import { forgetEvent } from "@todoke/core/inbox/changes";
 import { forgetHandled } from "@todoke/core/inbox/subscriber-items";
-import { keyOf, type LostEvent } from "./list.ts";
+import { type LostEvent, toInboxKey } from "./list.ts";
 
 /**
  * For `todoke recover forget`: deletes the receipt and inbox row of an event that Postgres has
@@ -17,7 +17,7 @@ import { keyOf, type LostEvent } from "./list.ts";
  * @returns `changed` if the event was recorded again after it was listed, and `pending` if its
  * notification is not sent yet. Nothing is deleted in either case
  */
-export async function forget(
+export async function forgetLostEvent(
   event: LostEvent,
   dynamodb: DynamoDBClient,
 ): Promise<"forgotten" | "changed" | "pending"> {
@@ -25,7 +25,7 @@ export async function forget(
   const TransactItems =
     event.subscriber === undefined
       ? forgetEvent(table, event_id, recorded_at)
-      : [forgetHandled(table, keyOf(event), Date.parse(recorded_at))];
+      : [forgetHandled(table, toInboxKey(event), Date.parse(recorded_at))];
   try {
     await dynamodb.send(new TransactWriteItemsCommand({ TransactItems }));
     return "forgotten";

@@ -28,7 +28,7 @@ const LostEvent = z.strictObject({
 export type LostEvent = z.infer<typeof LostEvent>;
 
 /** The event's id in the inbox that has its receipt. */
-export const keyOf = ({
+export const toInboxKey = ({
   subscriber,
   event_id,
   key,
