@@ -4,13 +4,13 @@ import { ownTables, type Tables } from "@todoke/core/dynamodb/tables";
 import type { Messaging } from "@todoke/local/engines/queues";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
 import {
-  apiStatements,
-  consumerStatements,
-  readerStatements,
+  buildApiStatements,
+  buildConsumerStatements,
+  buildReaderStatements,
+  buildSubscriberStatements,
+  buildSweeperStatements,
   type Statement,
   subscriberInboxActions,
-  subscriberStatements,
-  sweeperStatements,
 } from "../../../todoke/src/sst/statements.ts";
 import { createIam, type Described } from "./iam.ts";
 import { account, region } from "./resource.ts";
@@ -51,14 +51,14 @@ export async function createLocalIam(messaging: Messaging, tables: Tables) {
   });
   const roles: Readonly<Record<string, readonly Statement[]>> = {
     consumer: [
-      ...consumerStatements(ownResources),
-      ...readerStatements(ownResources.queue, business),
+      ...buildConsumerStatements(ownResources),
+      ...buildReaderStatements(ownResources.queue, business),
     ],
-    sweeper: [...sweeperStatements(ownResources, operated), createInboxStatement("sweeper")],
-    api: [...apiStatements(ownResources, operated, business), createInboxStatement("api")],
+    sweeper: [...buildSweeperStatements(ownResources, operated), createInboxStatement("sweeper")],
+    api: [...buildApiStatements(ownResources, operated, business), createInboxStatement("api")],
     subscriber: [
-      ...subscriberStatements({ ...ownResources, inbox: inboxes }),
-      ...subscriberQueues.flatMap((queue) => readerStatements(queue, business)),
+      ...buildSubscriberStatements({ ...ownResources, inbox: inboxes }),
+      ...subscriberQueues.flatMap((queue) => buildReaderStatements(queue, business)),
     ],
   };
   const createResource = (type: string, name: string, inputs: object, arn?: string): Described => ({

@@ -19,15 +19,15 @@ import {
   type OwnTables,
 } from "./component-storage.ts";
 import { createFunction, createScheduledFunction, transformFunction } from "./create-function.ts";
-import { onLambda, ownCode, ownHandler, ownPage } from "./functions.ts";
+import { onLambda, ownCode, resolveOwnHandler, resolveOwnPage } from "./functions.ts";
 import {
-  apiPermissions,
-  consumerPermissions,
+  buildApiPermissions,
+  buildConsumerPermissions,
+  buildSweeperPermissions,
   type SubscriberStorage,
-  sweeperPermissions,
 } from "./permissions.ts";
 import { createReader, type QueueFunction } from "./reader.ts";
-import { retriesOf } from "./retries.ts";
+import { deriveRetryPolicy } from "./retries.ts";
 import { checkRoute, warnOfUnreadRoutes } from "./routes.ts";
 
 type Storage = Messaging & OwnTables;
@@ -59,7 +59,7 @@ export function createConsumer(
     links: buildStorageLinks(component, storage),
     retentionDays,
     component: receiptScope,
-    retries: retriesOf(queue, () => quickRetries),
+    retries: deriveRetryPolicy(queue, () => quickRetries),
     topicUse: findTopicUse(component, topic),
   }).apply(buildConsumerVariables);
   return createReader(
@@ -70,7 +70,7 @@ export function createConsumer(
       tables,
       variables,
       ownLinks: OWN_LINKS.consumer,
-      permissions: consumerPermissions(storage),
+      permissions: buildConsumerPermissions(storage),
       maximumConcurrency: args.maximumConcurrency,
       timeoutSeconds: limits.consumerTimeoutSeconds,
       batchSize: limits.batchSize,
@@ -100,7 +100,7 @@ export function createSweeper(
     `${name}SweeperHandler`,
     {
       ...onLambda,
-      handler: ownHandler("sweeper"),
+      handler: resolveOwnHandler("sweeper"),
       timeout: `${limits.sweeperTimeoutSeconds} seconds`,
       // The next run does the work of a failed one. By default Lambda would keep throttled
       // runs for six hours and then start them all together.
@@ -124,7 +124,7 @@ export function createSweeper(
     ownLinks: OWN_LINKS.sweeper,
     transform: { ...ownCode.transform, eventInvokeConfig: { maximumEventAgeInSeconds: 60 } },
     link: alerts?.slack && [alerts.slack],
-    permissions: sweeperPermissions(storage, consumer, subscribers, alerts?.topic),
+    permissions: buildSweeperPermissions(storage, consumer, subscribers, alerts?.topic),
   });
 }
 
@@ -167,7 +167,7 @@ export function createApi(
     `${name}Api`,
     {
       ...onLambda,
-      handler: ownHandler("api"),
+      handler: resolveOwnHandler("api"),
       _skipHint: true,
       timeout: `${API_TIMEOUT_SECONDS} seconds`,
       // SST's default allows every origin.
@@ -179,11 +179,11 @@ export function createApi(
   const links = { ...buildOperatedLinks(component, operated), ApiSettings: { settings } };
   const api = createFunction(`${name}Api`, apiArgs, apiOpts, {
     ...ownCode,
-    copyFiles: [{ from: page ?? ownPage(), to: "page" }],
+    copyFiles: [{ from: page ?? resolveOwnPage(), to: "page" }],
     link: [getOrCreateTokenSecret()],
     environment: $output({ links, retentionDays }).apply(buildApiVariables),
     ownLinks: OWN_LINKS.api,
-    permissions: apiPermissions(storage, consumer, subscribers, tables),
+    permissions: buildApiPermissions(storage, consumer, subscribers, tables),
   });
   if (router) api.url.apply((url) => warnOfUnreadRoutes(name, router.instance, url));
   return api;

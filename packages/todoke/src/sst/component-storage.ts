@@ -5,7 +5,7 @@ import type { TopicUse } from "@todoke/core/telemetry/probe";
 import type { TodokeArgs } from "./args.ts";
 import { checkAlertTopic, checkQueue, warnOfSharedTopic } from "./checks.ts";
 import type { PartOptions } from "./part-options.ts";
-import { queuePolicy } from "./permissions.ts";
+import { buildQueuePolicy } from "./permissions.ts";
 import type { Preflight } from "./preflight.ts";
 import {
   checkKeyForSns,
@@ -73,7 +73,7 @@ export function createMessaging(component: Component, fifo: boolean): Messaging 
   );
   const undeliveredPolicy = new aws.sqs.QueuePolicy(
     `${name}UndeliveredPolicy`,
-    { queueUrl: undelivered.url, policy: queuePolicy(undelivered, topic) },
+    { queueUrl: undelivered.url, policy: buildQueuePolicy(undelivered, topic) },
     { parent },
   );
 

@@ -22,7 +22,7 @@ import {
 import { warn } from "./checks.ts";
 import { define } from "./functions.ts";
 import { afterGlobalTransforms } from "./global-transforms.ts";
-import { warnOfInsides } from "./insides.ts";
+import { warnOfSstMismatch } from "./insides.ts";
 import { warnOfLayers, withUsableRuntime } from "./lambda-settings.ts";
 import { inOrder, type Transform } from "./transform.ts";
 import { transformLast } from "./tree.ts";
@@ -95,7 +95,7 @@ export function createFunction(
   });
   created.nodes.function.apply(() => {
     if (isCorrected) return;
-    warnOfInsides(
+    warnOfSstMismatch(
       "Todoke cannot check or correct its functions after your transforms. Check their runtime, timeout, layers and variables yourself.",
     );
   });

@@ -54,10 +54,10 @@ export const appCode: { nodejs: object; transform?: sst.aws.FunctionArgs["transf
   ? { nodejs: { minify: true, esbuild: { external: [] } } }
   : deployed;
 
-export const ownHandler = (name: string): string =>
+export const resolveOwnHandler = (name: string): string =>
   resolveOwnFile(`#functions/${name}`).replace(/\.[jt]s$/, ".handler");
 
-export const ownPage = (): string => dirname(resolveOwnFile("#page/index.html"));
+export const resolveOwnPage = (): string => dirname(resolveOwnFile("#page/index.html"));
 
 /**
  * A file of this package, as a path from the app's root. `import.meta` is of no use here, because

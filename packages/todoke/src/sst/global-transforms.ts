@@ -1,5 +1,5 @@
 // Applies Todoke's settings after the app's `$transform`, and notices if SST skips that.
-import { insidesText } from "./insides.ts";
+import { describeSstMismatch } from "./insides.ts";
 
 /** The arguments for which SST has not called `complete` yet. */
 const incomplete = new Set<unknown>();
@@ -29,7 +29,7 @@ export function afterGlobalTransforms<Args>(
 export function watchGlobalTransforms(): () => string | undefined {
   // A `$transform` of the app may have thrown in an earlier component.
   incomplete.clear();
-  const fault = insidesText(
+  const fault = describeSstMismatch(
     "Its $transform has not applied Todoke's settings. Without them, the deploy could replace a table, a queue or the topic, so it is refused.",
   );
   return () => (incomplete.size > 0 ? fault : undefined);

@@ -5,11 +5,11 @@ import { join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { checkArgs } from "./checks.ts";
-import { withTimeoutFor } from "./lambda-settings.ts";
+import { limitTimeoutToVisibility } from "./lambda-settings.ts";
 import { createPartOptions } from "./part-options.ts";
 import { checkRoute, warnOfUnreadRoutes } from "./routes.ts";
 import { readDeployed } from "./state.ts";
-import { declaredBeside, knownOrEmpty, removeDependenciesOfUrn } from "./tree.ts";
+import { emptyIfUnknown, listDeclaredResources, removeDependenciesOfUrn } from "./tree.ts";
 
 const output = (value: unknown) =>
   Object({ value, apply: (map: (one: unknown) => unknown) => output(map(value)) });
@@ -104,7 +104,7 @@ describe("the state", () => {
 
   test("that is missing shortens no timeout", () => {
     const queue = Object({ nodes: { queue: { visibilityTimeoutSeconds: 180 } } });
-    const { timeout } = withTimeoutFor(queue, "Mail", Object({ timeout: 600 }));
+    const { timeout } = limitTimeoutToVisibility(queue, "Mail", Object({ timeout: 600 }));
     expect(timeout).toMatchObject({ value: 600 });
     expect(said).toContainEqual(warning("shortens no function's timeout"));
   });
@@ -133,14 +133,14 @@ describe.each([
 
 test("a tree that cannot be read gets one warning", () => {
   for (const __parentResource of [undefined, {}, { __childResources: {} }]) {
-    expect(declaredBeside(Object({ __parentResource }))).toEqual([]);
+    expect(listDeclaredResources(Object({ __parentResource }))).toEqual([]);
     expect(said).toEqual([warning("cannot list the app's resources")]);
   }
 });
 
 test("an output without isKnown keeps its links", () => {
   const links = Object({ isKnown: output(undefined) });
-  expect(knownOrEmpty(links)).toBe(links);
+  expect(emptyIfUnknown(links)).toBe(links);
   expect(said).toEqual([warning("sst diff may show")]);
 });
 

@@ -3,7 +3,8 @@
 import { warn } from "./checks.ts";
 
 /** @param difference what differs, and what follows from it */
-export const insidesText = (difference: string): string =>
+export const describeSstMismatch = (difference: string): string =>
   `This SST differs from what Todoke expects. ${difference} Upgrade Todoke, or use an earlier SST.`;
 
-export const warnOfInsides = (difference: string): void => warn(insidesText(difference));
+export const warnOfSstMismatch = (difference: string): void =>
+  warn(describeSstMismatch(difference));

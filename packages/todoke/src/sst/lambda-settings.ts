@@ -8,7 +8,7 @@ import {
   formatLongTimeoutWarning,
 } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
-import { warnOfInsides } from "./insides.ts";
+import { warnOfSstMismatch } from "./insides.ts";
 import { readDeployed } from "./state.ts";
 
 type Args = aws.lambda.FunctionArgs;
@@ -33,7 +33,7 @@ export function warnOfLayers(name: string, { layers, architectures }: Args): voi
 }
 
 /** Shortens a timeout that is longer than the visibility timeout of the function's queue. */
-export function withTimeoutFor(queue: sst.aws.Queue, name: string, lambda: Args): Args {
+export function limitTimeoutToVisibility(queue: sst.aws.Queue, name: string, lambda: Args): Args {
   const both = { seconds: lambda.timeout, most: queue.nodes.queue.visibilityTimeoutSeconds };
   // These defaults are AWS's.
   const timeout = $output(both).apply(({ seconds = 3, most = 30 }) => {
@@ -55,7 +55,7 @@ export function withTimeoutFor(queue: sst.aws.Queue, name: string, lambda: Args)
 function isDeployedWithTimeout(name: string, timeoutSeconds: number): boolean {
   const deployed = readDeployed();
   if (deployed === undefined) {
-    warnOfInsides(
+    warnOfSstMismatch(
       "Todoke cannot read the stage's state, so it shortens no function's timeout. If Lambda refuses a timeout, shorten it yourself.",
     );
     return true;

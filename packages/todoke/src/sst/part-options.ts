@@ -4,20 +4,20 @@
 // A stage may already have one of these on another provider, usually the default one. It stays
 // there, because a change of provider can replace it, and an inbox would lose its receipts.
 import { VisibleError, warn } from "./checks.ts";
-import { insidesText, warnOfInsides } from "./insides.ts";
+import { describeSstMismatch, warnOfSstMismatch } from "./insides.ts";
 import { type DeployedResource, readDeployed } from "./state.ts";
-import { protectionOf } from "./tree.ts";
+import { detectProtection } from "./tree.ts";
 
 type Opts = $util.ComponentResourceOptions;
 
 /** Gives the resource options of a part of the component, by the part's name. */
-export type OptionsOf = (part: string) => Opts;
+export type GetPartOptions = (part: string) => Opts;
 
 export interface PartOptions {
   /** For a queue, topic or table. Its `subscribe` passes on a provider only if that is in these options. */
-  readonly ofChild: OptionsOf;
+  readonly ofChild: GetPartOptions;
   /** For a subscriber's inbox. That table has no parent, so that SST declares it in `Resource`. */
-  readonly ofSubscriberInbox: OptionsOf;
+  readonly ofSubscriberInbox: GetPartOptions;
 }
 
 const TABLE = "sst:aws:Dynamo$aws:dynamodb/table:Table";
@@ -35,7 +35,7 @@ export function createPartOptions(
   const deployed = provider ? readDeployed() : [];
   if (deployed === undefined) {
     throw new VisibleError(
-      insidesText(
+      describeSstMismatch(
         `Todoke cannot read the stage's state. ${name} has a provider, so the deploy could replace an inbox, and is refused.`,
       ),
     );
@@ -66,7 +66,7 @@ export function createPartOptions(
     },
     ofSubscriberInbox(part) {
       const urn = `::${TABLE}::${part}Table`;
-      const protection = protectionOf(component);
+      const protection = detectProtection(component);
       if (protection === "unknown" && protect === undefined) checkUnprotected(name, part, urn);
       const isProtected = protection === "unknown" ? protect : protection === "protected";
       return {
@@ -97,10 +97,10 @@ function checkUnprotected(name: string, inbox: string, urn: string): void {
     deployed.some((resource) => resource.urn.endsWith(urn) && resource.isProtected)
   ) {
     throw new VisibleError(
-      insidesText(`${cause}. The deploy could unprotect ${inbox}, and is refused. ${fix}`),
+      describeSstMismatch(`${cause}. The deploy could unprotect ${inbox}, and is refused. ${fix}`),
     );
   }
-  warnOfInsides(`${cause}, so the inboxes of its subscribers do not inherit that. ${fix}`);
+  warnOfSstMismatch(`${cause}, so the inboxes of its subscribers do not inherit that. ${fix}`);
 }
 
 /**

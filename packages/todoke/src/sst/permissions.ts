@@ -1,16 +1,16 @@
 // Turns SST's components into the permissions of statements.ts, and builds the resource policies.
 import {
-  apiStatements,
-  consumerStatements,
+  buildApiStatements,
+  buildConsumerStatements,
+  buildProducerStatements,
+  buildReaderStatements,
+  buildSubscriberStatements,
+  buildSweeperStatements,
   type Operated,
-  producerStatements,
   type Resources,
-  readerStatements,
   type Statement,
   type SubscriberResources,
   subscriberInboxActions,
-  subscriberStatements,
-  sweeperStatements,
   type Target,
 } from "./statements.ts";
 
@@ -75,8 +75,8 @@ const toOperated = (
  * permissions is fixed before the queue's KMS key is known. So there are always two: without a key,
  * the second repeats the first.
  */
-export function producerPermissions(queue: sst.aws.Queue): Permission[] {
-  const statements = toTarget(queue).apply(producerStatements);
+export function buildProducerPermissions(queue: sst.aws.Queue): Permission[] {
+  const statements = toTarget(queue).apply(buildProducerStatements);
   return [0, -1].map((index) => {
     const selectField = <Name extends keyof Statement>(name: Name) =>
       statements.apply((resolved) => resolved.at(index)?.[name] ?? []);
@@ -86,18 +86,18 @@ export function producerPermissions(queue: sst.aws.Queue): Permission[] {
   });
 }
 
-export const readerPermissions = (
+export const buildReaderPermissions = (
   queue: sst.aws.Queue,
   tables: readonly sst.aws.Dynamo[],
 ): Permissions =>
   $output({ queue: toTarget(queue), tables: tables.map(toTarget) }).apply((targets) =>
-    readerStatements(targets.queue, targets.tables),
+    buildReaderStatements(targets.queue, targets.tables),
   );
 
-export const consumerPermissions = (components: Components): Permissions =>
-  toResources(components).apply(consumerStatements);
+export const buildConsumerPermissions = (components: Components): Permissions =>
+  toResources(components).apply(buildConsumerStatements);
 
-export const subscriberPermissions = (
+export const buildSubscriberPermissions = (
   components: Pick<Components, keyof SubscriberResources>,
 ): Permissions =>
   $output({
@@ -105,9 +105,9 @@ export const subscriberPermissions = (
     ops: toTarget(components.ops),
     queue: toTarget(components.queue),
     undelivered: toTarget(components.undelivered),
-  }).apply(subscriberStatements);
+  }).apply(buildSubscriberStatements);
 
-export const sweeperPermissions = (
+export const buildSweeperPermissions = (
   components: Components,
   consumer: Consumer,
   subscribers: $util.Output<SubscriberStorage[]>,
@@ -117,9 +117,9 @@ export const sweeperPermissions = (
     own: toResources(components),
     operated: toOperated(consumer, subscribers),
     alertTopics: alertTopic ? [toTarget(alertTopic)] : [],
-  }).apply((targets) => sweeperStatements(targets.own, targets.operated, targets.alertTopics));
+  }).apply((targets) => buildSweeperStatements(targets.own, targets.operated, targets.alertTopics));
 
-export const apiPermissions = (
+export const buildApiPermissions = (
   components: Components,
   consumer: Consumer,
   subscribers: $util.Output<SubscriberStorage[]>,
@@ -129,7 +129,7 @@ export const apiPermissions = (
     own: toResources(components),
     operated: toOperated(consumer, subscribers),
     tables: tables.map(toTarget),
-  }).apply((targets) => apiStatements(targets.own, targets.operated, targets.tables));
+  }).apply((targets) => buildApiStatements(targets.own, targets.operated, targets.tables));
 
 /**
  * A queue's policy: SNS may send from one topic. Without the condition, any AWS customer could
@@ -137,7 +137,7 @@ export const apiPermissions = (
  *
  * @see https://docs.aws.amazon.com/IAM/latest/UserGuide/confused-deputy.html
  */
-export function queuePolicy(queue: WithArn, topic: WithArn): $util.Output<string> {
+export function buildQueuePolicy(queue: WithArn, topic: WithArn): $util.Output<string> {
   const fromTopic = {
     principals: [{ type: "Service", identifiers: ["sns.amazonaws.com"] }],
     actions: ["sqs:SendMessage"],
@@ -147,7 +147,7 @@ export function queuePolicy(queue: WithArn, topic: WithArn): $util.Output<string
   return aws.iam.getPolicyDocumentOutput({ statements: [fromTopic] }).json;
 }
 
-export function subscriberInboxPolicy(
+export function buildSubscriberInboxPolicy(
   inbox: WithArn,
   sweeperRole: WithArn,
   apiRole: WithArn | undefined,

@@ -6,8 +6,8 @@ import type { ReaderArgs } from "./args.ts";
 import { checkHandler, VisibleError } from "./checks.ts";
 import { createFunction, noteChosenArchitecture, transformFunction } from "./create-function.ts";
 import { appCode, defaults } from "./functions.ts";
-import { withTimeoutFor } from "./lambda-settings.ts";
-import { readerPermissions } from "./permissions.ts";
+import { limitTimeoutToVisibility } from "./lambda-settings.ts";
+import { buildReaderPermissions } from "./permissions.ts";
 import { createRelay, isLive, LIVE_CONCURRENCY, shrinkStub } from "./relay.ts";
 import type { Transform } from "./transform.ts";
 
@@ -63,7 +63,7 @@ export function createReader(
     environment: buildEnvironment(name, appArgs.link, options),
     // Without the tables' keys, the function uses the keys of the ElectroDB entities.
     optionalVariables: deriveTableKeysVariable(tables),
-    permissions: $output([permissions, readerPermissions(queue, tables)]).apply((lists) =>
+    permissions: $output([permissions, buildReaderPermissions(queue, tables)]).apply((lists) =>
       lists.flat(),
     ),
     // With the source map, an error in a definition names the app's file and line. An app with
@@ -71,7 +71,7 @@ export function createReader(
     nodejs: { sourcemap: true, minify: true, ...(appArgs.nodejs === undefined && appCode.nodejs) },
     transform: appArgs.transform?.role ? undefined : appCode.transform,
     lastTransform: live ? { function: shrinkStub } : undefined,
-    complete: (lambda) => withTimeoutFor(queue, name, lambda),
+    complete: (lambda) => limitTimeoutToVisibility(queue, name, lambda),
   });
   const invoked = live ? createRelay(name, lambdaFunction, queue, opts) : lambdaFunction;
   const maximumConcurrency = options.maximumConcurrency ?? (live ? LIVE_CONCURRENCY : undefined);

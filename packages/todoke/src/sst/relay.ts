@@ -4,8 +4,8 @@
 // failure.
 // When `sst dev` runs again, the waiting messages continue within about six minutes.
 import { createFunction } from "./create-function.ts";
-import { onLambda, ownCode, ownHandler } from "./functions.ts";
-import { readerPermissions } from "./permissions.ts";
+import { onLambda, ownCode, resolveOwnHandler } from "./functions.ts";
+import { buildReaderPermissions } from "./permissions.ts";
 import { reserveName } from "./reserved-names.ts";
 
 /** Lambda's minimum. Relay and stub only wait, and waiting is paid for by memory. */
@@ -54,7 +54,7 @@ export function createRelay(
     relay,
     {
       ...onLambda,
-      handler: ownHandler("relay"),
+      handler: resolveOwnHandler("relay"),
       memory: `${MEMORY_MB} MB`,
       timeout: timeout.apply((seconds) => `${seconds} seconds` as const),
     },
@@ -63,7 +63,7 @@ export function createRelay(
       ...ownCode,
       ownLinks: [],
       environment: { TODOKE_RELAY_TO: live.name },
-      permissions: $output(readerPermissions(queue, [])).apply((reading) => [
+      permissions: $output(buildReaderPermissions(queue, [])).apply((reading) => [
         ...reading,
         { actions: ["lambda:InvokeFunction"], resources: [live.arn] },
       ]),

@@ -5,7 +5,7 @@ import {
   toBuildFolderKey,
 } from "../args/function-names.ts";
 import { VisibleError } from "./checks.ts";
-import { declaredBeside } from "./tree.ts";
+import { listDeclaredResources } from "./tree.ts";
 
 /** The components that SST builds in a folder with their name. */
 const BUILT_COMPONENTS = [sst.aws.Function, sst.cloudflare.Worker];
@@ -24,7 +24,7 @@ const reserved = new Map<string, boolean>();
  */
 export function reserveName(name: string, resource: $util.Resource): void {
   if (reserved.has(toBuildFolder(name))) throw new VisibleError(formatRepeatedNameFault(name));
-  const other = declaredBeside(resource).find(
+  const other = listDeclaredResources(resource).find(
     (declared) =>
       BUILT_COMPONENTS.some((kind) => declared.resource instanceof kind) &&
       toBuildFolder(declared.name) === toBuildFolder(name),

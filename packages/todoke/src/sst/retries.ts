@@ -11,7 +11,7 @@ const VISIBILITY_SECONDS = 30;
  * @param isQuick decides whether there are quick retries, from the number of receives that the
  * queue allows
  */
-export function retriesOf(
+export function deriveRetryPolicy(
   queue: sst.aws.Queue,
   isQuick: (receives: number) => boolean,
 ): $util.Output<RetryPolicy> {

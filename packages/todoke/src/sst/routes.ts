@@ -3,8 +3,8 @@
 // has one, SST's router serves only one of them, and reports no error.
 import { formatSharedRouteFault } from "../args/function-names.ts";
 import { VisibleError } from "./checks.ts";
-import { warnOfInsides } from "./insides.ts";
-import { declaredBeside } from "./tree.ts";
+import { warnOfSstMismatch } from "./insides.ts";
+import { listDeclaredResources } from "./tree.ts";
 
 /** What SST writes into a router's key-value store. */
 interface Route {
@@ -31,7 +31,7 @@ export function checkRoute(
   { instance, domain = "" }: { instance: sst.aws.Router; domain?: string },
   declared: $util.Output<unknown>,
 ): $util.Output<void> {
-  if (!("_kvStoreArn" in instance)) return $output(warnOfInsides(describeUnreadRoutes(name)));
+  if (!("_kvStoreArn" in instance)) return $output(warnOfSstMismatch(describeUnreadRoutes(name)));
   const ownRoute = { name: `${name}'s dashboard`, store: instance._kvStoreArn };
   const earlier = [...dashboards];
   dashboards.push({ ...ownRoute, entry: $interpolate`url,,${domain},` });
@@ -60,7 +60,7 @@ export function warnOfUnreadRoutes(name: string, router: sst.aws.Router, url: st
   if (url.includes(".lambda-url.")) return;
   const ownRoute = listDeclaredRoutes(router).find((route) => route.name === `${name}Api`);
   $output({ store: ownRoute?.store, entry: ownRoute?.entry }).apply(({ store, entry = "" }) => {
-    if (!store || !/^url(,[^,]*){3}$/.test(entry)) warnOfInsides(describeUnreadRoutes(name));
+    if (!store || !/^url(,[^,]*){3}$/.test(entry)) warnOfSstMismatch(describeUnreadRoutes(name));
   });
 }
 
@@ -74,7 +74,7 @@ function isRootRoute(domain: string, entry: string): boolean {
 }
 
 function listDeclaredRoutes(router: sst.aws.Router): Route[] {
-  return declaredBeside(router).flatMap(({ name: declared, resource }) => {
+  return listDeclaredResources(router).flatMap(({ name: declared, resource }) => {
     const name = /^(.*)RoutesUpdate\.sst\.aws\.KvRoutesUpdate$/.exec(declared)?.[1];
     const { store, entry }: Partial<Route> = resource;
     return name !== undefined && entry !== undefined ? [{ name, store, entry }] : [];

@@ -6,14 +6,14 @@ import { account } from "@todoke/testing/iam/resource";
 import { root } from "@todoke/testing/root";
 import { expect, test } from "vitest";
 import {
-  apiStatements,
-  consumerStatements,
-  producerStatements,
-  readerStatements,
+  buildApiStatements,
+  buildConsumerStatements,
+  buildProducerStatements,
+  buildReaderStatements,
+  buildSubscriberStatements,
+  buildSweeperStatements,
   type Statement,
   subscriberInboxActions,
-  subscriberStatements,
-  sweeperStatements,
 } from "./statements.ts";
 
 const PAGE = join(root, "docs/permissions.md");
@@ -39,11 +39,11 @@ const operated = {
 const onSubscriberInbox = (actions: string[]) => ({ actions, resources: ["SUBSCRIBER_INBOX"] });
 
 const sweeper = [
-  ...sweeperStatements(own, operated, [{ arn: "alerts.topic" }]),
+  ...buildSweeperStatements(own, operated, [{ arn: "alerts.topic" }]),
   onSubscriberInbox(subscriberInboxActions.sweeper),
 ];
 const api = [
-  ...apiStatements(own, operated, tables),
+  ...buildApiStatements(own, operated, tables),
   onSubscriberInbox(subscriberInboxActions.api),
 ];
 
@@ -60,11 +60,13 @@ function rowOf({ actions, resources, conditions = [] }: Statement): string {
 
 const [sweeperRows, apiRows] = [new Set(sweeper.map(rowOf)), new Set(api.map(rowOf))];
 const rows: Record<string, Iterable<string>> = {
-  producer: producerStatements(own.queue).map(rowOf),
-  consumer: [...readerStatements(own.queue, tables), ...consumerStatements(own)].map(rowOf),
+  producer: buildProducerStatements(own.queue).map(rowOf),
+  consumer: [...buildReaderStatements(own.queue, tables), ...buildConsumerStatements(own)].map(
+    rowOf,
+  ),
   subscriber: [
-    ...readerStatements({ arn: "SUBSCRIBER_QUEUE" }, tables),
-    ...subscriberStatements({ ...own, inbox: { arn: "SUBSCRIBER_INBOX" } }),
+    ...buildReaderStatements({ arn: "SUBSCRIBER_QUEUE" }, tables),
+    ...buildSubscriberStatements({ ...own, inbox: { arn: "SUBSCRIBER_INBOX" } }),
   ].map(rowOf),
   both: sweeperRows.intersection(apiRows),
   sweeper: sweeperRows.difference(apiRows),
@@ -112,8 +114,8 @@ test.each(["ap-northeast-1", "ap-south-2", "ap-southeast-4", "eu-south-2", "eu-c
       outputs,
     });
     const iam = await createIam([
-      role("sweeper", sweeperStatements(resources, used)),
-      role("api", apiStatements(resources, used, [])),
+      role("sweeper", buildSweeperStatements(resources, used)),
+      role("api", buildApiStatements(resources, used, [])),
       queue(mail, "Ops"),
       queue(theirs, "TheirOps"),
     ]);

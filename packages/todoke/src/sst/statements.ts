@@ -52,11 +52,11 @@ const sqs = allow("sqs");
 
 const toIndexesTarget = ({ arn }: Target): Target => ({ arn: `${arn}/index/*` });
 
-export const producerStatements = (queue: Target): Statement[] =>
+export const buildProducerStatements = (queue: Target): Statement[] =>
   toStatements([sqs(["SendMessage"], queue)]);
 
 /** For the consumer and for subscribers. */
-export const readerStatements = (queue: Target, tables: readonly Target[]): Statement[] =>
+export const buildReaderStatements = (queue: Target, tables: readonly Target[]): Statement[] =>
   toStatements([
     // Not one statement per table: a role's inline policies may have only 10,240 characters.
     dynamodb(
@@ -78,7 +78,7 @@ export const readerStatements = (queue: Target, tables: readonly Target[]): Stat
     ),
   ]);
 
-export const consumerStatements = (own: Resources): Statement[] =>
+export const buildConsumerStatements = (own: Resources): Statement[] =>
   toStatements([
     dynamodb(["BatchGetItem", "PutItem", "PartiQLUpdate"], own.inbox),
     dynamodb(["BatchGetItem", "PutItem", "UpdateItem", "DeleteItem"], own.ops, own.deadLetters),
@@ -89,7 +89,7 @@ export const consumerStatements = (own: Resources): Statement[] =>
 /** `inbox` is the subscriber's own inbox. The other resources are the component's. */
 export type SubscriberResources = Pick<Resources, "inbox" | "ops" | "queue" | "undelivered">;
 
-export const subscriberStatements = ({
+export const buildSubscriberStatements = ({
   inbox,
   ops,
   queue,
@@ -183,7 +183,7 @@ const listSubscriberGrants = ({ subscribers }: Operated): Grant[] =>
     dynamodb(["Scan"], inbox),
   ]);
 
-export const sweeperStatements = (
+export const buildSweeperStatements = (
   own: Resources,
   operated: Operated,
   alertTopics: readonly Target[] = [],
@@ -200,7 +200,7 @@ export const sweeperStatements = (
     listSubscriberGrants(operated),
   );
 
-export const apiStatements = (
+export const buildApiStatements = (
   own: Resources,
   operated: Operated,
   tables: readonly Target[],

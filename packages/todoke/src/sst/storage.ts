@@ -6,8 +6,8 @@ import { createPartTransform, watchForLostDefault } from "../args/part-transform
 import { findKeyForSnsFault, findQueueTypeFault } from "../args/settings.ts";
 import { throwIfFault, warn } from "./checks.ts";
 import { afterGlobalTransforms } from "./global-transforms.ts";
-import { warnOfInsides } from "./insides.ts";
-import type { OptionsOf } from "./part-options.ts";
+import { warnOfSstMismatch } from "./insides.ts";
+import type { GetPartOptions } from "./part-options.ts";
 import type { Preflight } from "./preflight.ts";
 import { inOrder, type Transform } from "./transform.ts";
 import { transformLast } from "./tree.ts";
@@ -85,7 +85,7 @@ const plans = new WeakMap<object, QueuePlan>();
 export function createQueue(
   name: string,
   { tags, transform, ...queueArgs }: QueueOptions,
-  getPartOptions: OptionsOf,
+  getPartOptions: GetPartOptions,
 ): sst.aws.Queue {
   const args: sst.aws.QueueArgs = { ...queueArgs };
   const target = asObject(queueArgs.dlq).queue;
@@ -114,7 +114,7 @@ export function createQueue(
   const created = new sst.aws.Queue(name, args, withProtection(getPartOptions(name)));
   if (!plans.has(created)) {
     plans.set(created, { isAsGiven: false, key: undefined });
-    warnOfInsides(
+    warnOfSstMismatch(
       'Todoke cannot check or correct its queues after your transforms. Check their type and encryption yourself, and that the queue of each subscriber keeps its "todoke:" tags.',
     );
   }
@@ -179,7 +179,7 @@ export function checkKeyForSns(name: string, queue: sst.aws.Queue, preflight: Pr
 export function createTopic(
   name: string,
   { fifo, transform }: { fifo: boolean; transform: Transform<aws.sns.TopicArgs> | undefined },
-  getPartOptions: OptionsOf,
+  getPartOptions: GetPartOptions,
 ): sst.aws.SnsTopic {
   const args: sst.aws.SnsTopicArgs = { fifo };
   // The AWS-managed key has no monthly fee, and every role that may publish can use it.
@@ -193,7 +193,7 @@ export function createTable(
   name: string,
   definition: Table,
   transform: Transform<aws.dynamodb.TableArgs> | undefined,
-  getPartOptions: OptionsOf,
+  getPartOptions: GetPartOptions,
 ): sst.aws.Dynamo {
   const args: sst.aws.DynamoArgs = {
     // SST's type asks for mutable arrays, but SST does not change them.

@@ -22,16 +22,16 @@ import { warnOfRegionWithoutUrls } from "./function-urls.ts";
 import { watchGlobalTransforms } from "./global-transforms.ts";
 import { createPartOptions, type PartOptions, warnOfDistantInbox } from "./part-options.ts";
 import {
-  producerPermissions,
-  queuePolicy,
+  buildProducerPermissions,
+  buildQueuePolicy,
+  buildSubscriberInboxPolicy,
+  buildSubscriberPermissions,
   type SubscriberStorage,
-  subscriberInboxPolicy,
-  subscriberPermissions,
 } from "./permissions.ts";
 import { createPreflight, type Preflight } from "./preflight.ts";
 import { createReader } from "./reader.ts";
 import { reserveName } from "./reserved-names.ts";
-import { retriesOf } from "./retries.ts";
+import { deriveRetryPolicy } from "./retries.ts";
 import { checkKeyForSns, checkQueueTypes, createQueue, createTable } from "./storage.ts";
 import { removeDependenciesOfUrn } from "./tree.ts";
 
@@ -274,7 +274,7 @@ export class Todoke extends $util.ComponentResource {
     // starts. So none of these may depend on the sweeper or the API, which depend on the consumer.
     const policy = new aws.sqs.QueuePolicy(
       `${name}QueuePolicy`,
-      { queueUrl: queue.url, policy: queuePolicy(queue, this.topic) },
+      { queueUrl: queue.url, policy: buildQueuePolicy(queue, this.topic) },
       child,
     );
     const subscription = new aws.sns.TopicSubscription(
@@ -297,7 +297,7 @@ export class Todoke extends $util.ComponentResource {
     const apiRole = api && { arn: api.nodes.function.role };
     const inboxPolicy = new aws.dynamodb.ResourcePolicy(
       `${name}InboxPolicy`,
-      { resourceArn: inbox.arn, policy: subscriberInboxPolicy(inbox, sweeperRole, apiRole) },
+      { resourceArn: inbox.arn, policy: buildSubscriberInboxPolicy(inbox, sweeperRole, apiRole) },
       child,
     );
     const item = $jsonStringify({ kind: { S: kinds.subscriberInbox.kind }, id: { S: inbox.name } });
@@ -313,7 +313,7 @@ export class Todoke extends $util.ComponentResource {
       inbox: inbox.name,
       component: this.component,
       queueUrl: this.queue.url,
-      retries: retriesOf(queue, (receives) =>
+      retries: deriveRetryPolicy(queue, (receives) =>
         hasQuickRetries(options, this.quickRetries, receives),
       ),
     }).apply((settings) => buildSubscriberVariables({ ...settings, types }));
@@ -325,7 +325,7 @@ export class Todoke extends $util.ComponentResource {
         tables,
         variables,
         ownLinks: OWN_LINKS.subscriber,
-        permissions: subscriberPermissions({ inbox, ops, queue: this.queue, undelivered }),
+        permissions: buildSubscriberPermissions({ inbox, ops, queue: this.queue, undelivered }),
         maximumConcurrency,
         timeoutSeconds: delivery.timeoutSeconds,
         batchSize: delivery.batchSize,
@@ -366,5 +366,5 @@ const buildLinkProperties = ({
 // A linked function may send events, and nothing else.
 sst.Linkable.wrap(Todoke, (todoke) => ({
   properties: buildLinkProperties(todoke),
-  include: producerPermissions(todoke.queue).map(sst.aws.permission),
+  include: buildProducerPermissions(todoke.queue).map(sst.aws.permission),
 }));

@@ -2,7 +2,7 @@
 // use private fields of Pulumi. A later Pulumi may change those, so each function checks what it
 // finds.
 import { asObject } from "@todoke/core/base/object";
-import { warnOfInsides } from "./insides.ts";
+import { warnOfSstMismatch } from "./insides.ts";
 
 interface TreeNode {
   readonly __protect?: unknown;
@@ -19,11 +19,11 @@ export interface Declared {
 }
 
 /** Everything that the app has declared so far. @param resource any resource of the app */
-export function declaredBeside(resource: $util.Resource): Declared[] {
+export function listDeclaredResources(resource: $util.Resource): Declared[] {
   const resources = listDescendants(findRoot(resource));
   // The root is Pulumi's stack, so a complete list has the resource itself.
   if (!resources.includes(resource)) {
-    warnOfInsides(
+    warnOfSstMismatch(
       "Todoke cannot list the app's resources. Check yourself that none of your functions has the name of one of Todoke's, and that no site has the dashboard's address.",
     );
   }
@@ -42,7 +42,7 @@ function listDescendants(resource: $util.Resource): $util.Resource[] {
 }
 
 /** A resource is also protected if it has the option `protect` from its parent, or from a transform. */
-export function protectionOf(resource: object): "protected" | "unprotected" | "unknown" {
+export function detectProtection(resource: object): "protected" | "unprotected" | "unknown" {
   // Without the option, the field exists and is undefined.
   if (!("__protect" in resource)) return "unknown";
   const { __protect = false } = asTreeNode(resource);
@@ -75,12 +75,12 @@ export function transformLast<Args extends object>(
  * Replaces a list whose value is not known yet with an empty one. That happens in `sst diff`, which
  * does not know the outputs of new resources.
  */
-export function knownOrEmpty(list: $util.Output<object[]>): $util.Output<object[]> {
+export function emptyIfUnknown(list: $util.Output<object[]>): $util.Output<object[]> {
   const isKnown: unknown = Reflect.get(list, "isKnown");
   // If Pulumi no longer has `isKnown`, reading it gives another output. That would count as false,
   // and empty the list.
   if (!(isKnown instanceof Promise)) {
-    warnOfInsides(
+    warnOfSstMismatch(
       "Todoke cannot tell which values are known, so sst diff may show its functions as removed. A deploy keeps them.",
     );
     return list;
@@ -97,7 +97,7 @@ export function removeDependenciesOfUrn(component: $util.Resource): void {
   const urn = $output(new Promise<string>((resolve) => component.urn.apply(resolve)));
   Reflect.set(component, "urn", urn);
   if (component.urn === urn) return;
-  warnOfInsides(
+  warnOfSstMismatch(
     "The deploy may not finish if a subscriber links its own component, or anything that links it. Remove such a link.",
   );
 }

@@ -6,8 +6,8 @@
 import { LINK_PREFIX, toLinkVariables, type Variables } from "@todoke/functions/variables";
 import { isPlain } from "../args/function-args.ts";
 import { VisibleError, warn } from "./checks.ts";
-import { warnOfInsides } from "./insides.ts";
-import { knownOrEmpty } from "./tree.ts";
+import { warnOfSstMismatch } from "./insides.ts";
+import { emptyIfUnknown } from "./tree.ts";
 
 const LAMBDA_BYTES = 4_096;
 /** Leaves room for the variables of `sst dev`, and for those that a link or a transform adds later. */
@@ -99,7 +99,7 @@ export function placeVariables(
     }),
     // SST plans no function whose links are unknown, so `sst diff` would show it as removed.
     // A secret among the variables must not hide the role's policy there either.
-    link: knownOrEmpty($util.unsecret(placed.apply(({ link }) => link))),
+    link: emptyIfUnknown($util.unsecret(placed.apply(({ link }) => link))),
     fit,
   };
 }
@@ -125,7 +125,7 @@ function toLink(variable: string, variables: Variables): object {
   };
   sst.Linkable.env([link]).apply((linkedVariables) => {
     if (variable in linkedVariables) return;
-    warnOfInsides(
+    warnOfSstMismatch(
       "A function may lack the links that do not fit into Lambda's variables. Send a test event after the deploy.",
     );
   });
