@@ -1,5 +1,5 @@
 // The events that `npm run prove` sends, and what must become of each.
-import { type Fault, idIn, type Series, types } from "./app/payload.ts";
+import { type Fault, formatSeriesId, type Series, types } from "./app/payload.ts";
 
 export const components = ["standard", "fifo"] as const;
 export type Component = (typeof components)[number];
@@ -126,7 +126,7 @@ const retriedWhenIdle = onBoth((component) =>
 
 const planInSeries = (series: Series, number: number): PlannedEvent => ({
   component: "standard",
-  id: idIn(series, number),
+  id: formatSeriesId(series, number),
   type: types[series],
   number,
   text: TEXT,

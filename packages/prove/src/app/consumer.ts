@@ -7,7 +7,7 @@ import { createConsumer } from "todoke";
 import { events } from "./events.ts";
 import { cutOff, dieAfter, isDue } from "./faults.ts";
 import { CONSUMER, Payload } from "./payload.ts";
-import { watched } from "./watch.ts";
+import { watchHandler } from "./watch.ts";
 
 /**
  * The quick retries take about a minute. The sweeper publishes the event before the first delivery
@@ -18,7 +18,7 @@ const RECEIVES_BEFORE_SWEEPER = QUICK_PAUSES_SECONDS.length + 1;
 /** The command also sends events without a text, which the schema refuses. */
 const SentPayload = Payload.extend({ text: Payload.shape.text.default("") });
 
-export const handler = watched(createConsumer({ events }), {
+export const handler = watchHandler(createConsumer({ events }), {
   reader: CONSUMER,
   read({ body }) {
     const payload = SentPayload.safeParse(asObject(parseJson(body)).data).data;

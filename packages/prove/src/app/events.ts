@@ -6,9 +6,9 @@ import * as z from "zod";
 import { die, isDue, noteFault } from "./faults.ts";
 import { FIXED } from "./note.ts";
 import { CONSUMER, filteredTypes, keys, Payload, RETRY_AFTER_SECONDS, types } from "./payload.ts";
-import { countWrites, dynamodb, hasNote, linkOf, update } from "./tables.ts";
+import { buildCountingWrites, buildUpdate, dynamodb, getLink, hasNote } from "./tables.ts";
 
-const TableName = linkOf("Rows").name;
+const TableName = getLink("Rows").name;
 
 async function causeFault(payload: Payload): Promise<null> {
   const { id, fault } = payload;
@@ -34,8 +34,8 @@ const failingWrite = {
 };
 
 const buildWrites = (payload: Payload) => [
-  ...countWrites(CONSUMER, payload),
-  ...(payload.group === undefined ? [update(keys.total, "ADD n :one", { ":one": 1 })] : []),
+  ...buildCountingWrites(CONSUMER, payload),
+  ...(payload.group === undefined ? [buildUpdate(keys.total, "ADD n :one", { ":one": 1 })] : []),
   ...(payload.fault === "condition-fails" ? [failingWrite] : []),
 ];
 
@@ -95,7 +95,7 @@ const wide = defineEvent({
 const inSeries = {
   schema: Payload,
   eventId,
-  write: (payload: Payload) => countWrites(CONSUMER, payload),
+  write: (payload: Payload) => buildCountingWrites(CONSUMER, payload),
   notify,
 };
 
@@ -114,8 +114,8 @@ const sale = defineEvent({
   ...inSeries,
   type: types.sale,
   write: (payload) => [
-    ...countWrites(CONSUMER, payload),
-    mergeable(update(keys.sales, "ADD n :amount", { ":amount": payload.number })),
+    ...buildCountingWrites(CONSUMER, payload),
+    mergeable(buildUpdate(keys.sales, "ADD n :amount", { ":amount": payload.number })),
   ],
 });
 

@@ -59,7 +59,7 @@ export const RETRY_AFTER_SECONDS = 20;
 
 /** The events of a series have a number, from 1. */
 export type Series = "order" | "label" | "loop" | "sale";
-export const idIn = (series: Series, number: number): string => `${series}-${number}`;
+export const formatSeriesId = (series: Series, number: number): string => `${series}-${number}`;
 
 export const Payload = z.object({
   id: z.string(),

@@ -7,9 +7,9 @@ import { createSubscriber, GiveUp, RetryAfter } from "todoke/subscriber";
 import { label, loop } from "./events.ts";
 import { dieAfter, isDue, noteFault } from "./faults.ts";
 import { FIXED } from "./note.ts";
-import { idIn, Payload, RETRY_AFTER_SECONDS, types } from "./payload.ts";
-import { countWrites, hasNote, linkOf } from "./tables.ts";
-import { watched } from "./watch.ts";
+import { formatSeriesId, Payload, RETRY_AFTER_SECONDS, types } from "./payload.ts";
+import { buildCountingWrites, getLink, hasNote } from "./tables.ts";
+import { watchHandler } from "./watch.ts";
 
 const name = process.env.SUBSCRIBER ?? "";
 
@@ -18,7 +18,7 @@ const LAST_OF_LOOP = 40;
 
 const subscriber = createSubscriber({
   name,
-  inbox: linkOf(`${name}Inbox`).name,
+  inbox: getLink(`${name}Inbox`).name,
   async on({ body, eventType }, { once, send }) {
     const payload = Payload.parse(body);
     if (await isDue(payload, "subscriber-throws")) {
@@ -34,14 +34,15 @@ const subscriber = createSubscriber({
       throw new GiveUp("The proof has asked for this undelivered notification");
     }
     const { number = 0 } = payload;
-    if (eventType === types.order) await send(label, { ...payload, id: idIn("label", number) });
+    if (eventType === types.order)
+      await send(label, { ...payload, id: formatSeriesId("label", number) });
     if (eventType === types.loop && number < LAST_OF_LOOP)
-      await send(loop, { ...payload, id: idIn("loop", number + 1), number: number + 1 });
-    await once(countWrites(name, payload));
+      await send(loop, { ...payload, id: formatSeriesId("loop", number + 1), number: number + 1 });
+    await once(buildCountingWrites(name, payload));
   },
 });
 
-export const handler = watched(subscriber, {
+export const handler = watchHandler(subscriber, {
   reader: name,
   read({ body }) {
     const { MessageId, Message, MessageAttributes } = asObject(parseJson(body));

@@ -12,22 +12,26 @@ export const dynamodb = new DynamoDB();
  * The code cannot write `Resource.Notes`, because the types of `Resource` are those of the
  * repository's own app.
  */
-export const linkOf = (name: string): { name: string; value: string } =>
+export const getLink = (name: string): { name: string; value: string } =>
   Reflect.get(Resource, name);
 
 export async function writeNote(pk: string, note: Note): Promise<void> {
   const Item = marshall({ pk, ...note }, { removeUndefinedValues: true });
-  await dynamodb.putItem({ TableName: linkOf("Notes").name, Item });
+  await dynamodb.putItem({ TableName: getLink("Notes").name, Item });
 }
 
 export async function hasNote(pk: string): Promise<boolean> {
-  const get = { TableName: linkOf("Notes").name, Key: marshall({ pk }), ConsistentRead: true };
+  const get = { TableName: getLink("Notes").name, Key: marshall({ pk }), ConsistentRead: true };
   return (await dynamodb.getItem(get)).Item !== undefined;
 }
 
-export const update = (pk: string, UpdateExpression: string, values: Record<string, unknown>) => ({
+export const buildUpdate = (
+  pk: string,
+  UpdateExpression: string,
+  values: Record<string, unknown>,
+) => ({
   Update: {
-    TableName: linkOf("Rows").name,
+    TableName: getLink("Rows").name,
     Key: { pk },
     UpdateExpression,
     ExpressionAttributeValues: values,
@@ -35,10 +39,14 @@ export const update = (pk: string, UpdateExpression: string, values: Record<stri
 });
 
 /** The rows of one event. They use `ADD` and `list_append`, so a second write always shows. */
-export function countWrites(writer: string, { id, group, text, big }: Payload) {
+export function buildCountingWrites(writer: string, { id, group, text, big }: Payload) {
   const values = { ":one": 1, ":words": text, ":big": big };
-  const count = update(keys.event(writer, id), "SET words = :words, big = :big ADD n :one", values);
+  const count = buildUpdate(
+    keys.event(writer, id),
+    "SET words = :words, big = :big ADD n :one",
+    values,
+  );
   if (group === undefined) return [count];
   const append = "SET ids = list_append(if_not_exists(ids, :none), :id)";
-  return [count, update(keys.order(writer, group), append, { ":none": [], ":id": [id] })];
+  return [count, buildUpdate(keys.order(writer, group), append, { ":none": [], ":id": [id] })];
 }

@@ -17,7 +17,7 @@ interface Watch {
 
 type Handler = (event: SQSEvent, context: Context) => unknown;
 
-export const watched =
+export const watchHandler =
   (handler: Handler, { reader, read, trapOf }: Watch): Handler =>
   async (event, context) => {
     const proofRecords = (event.Records ?? []).flatMap((record) => {
