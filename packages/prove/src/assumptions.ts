@@ -11,39 +11,39 @@ import {
   types,
   WEBHOOK,
 } from "./app/payload.ts";
-import { loopEnds, steadyFollowUps } from "./chains.ts";
+import { judgeLoopEnd, judgeSteadyFollowUps } from "./chains.ts";
 import {
   FILTERED,
+  listEventsWithFault,
   type PlannedEvent,
   plan,
   planned,
   subscriberOf,
   valid,
-  withFault,
 } from "./plan.ts";
 import type { Action, Evidence } from "./scenario.ts";
 import {
-  copiesOf,
-  invocationsWith,
-  refusalOf,
+  findDeliveredCopies,
+  findInvocations,
+  findPlannedDeadLetter,
   type Snapshot,
   timesHandled,
   timesWritten,
 } from "./snapshot.ts";
 import { keepsFailing, type TaskFailure } from "./sweeper-tasks.ts";
 import {
+  decideVerdict,
   describeAnswer,
+  describeMissingFaults,
   failed,
+  formatFinding,
   held,
   isUnanswered,
   type Judges,
-  missingFaults,
-  named,
+  listEventsStruckBy,
   notTried,
-  struckBy,
   unlessLate,
   type Verdict,
-  verdict,
 } from "./verdict.ts";
 
 const listPlannedOfType = (type: string): PlannedEvent[] =>
@@ -78,7 +78,7 @@ function measurePauseSeconds(
   event: PlannedEvent,
   reader: string,
 ): number | undefined {
-  const [first, second] = invocationsWith(snapshot, event, reader);
+  const [first, second] = findInvocations(snapshot, event, reader);
   if (first?.endedAt === undefined || second === undefined) return undefined;
   const countReceives = ({ deliveries }: Invocation) =>
     deliveries.find(({ eventId }) => eventId === event.id)?.receives ?? 0;
@@ -88,7 +88,7 @@ function measurePauseSeconds(
 
 function judgeQuickRetries(evidence: Evidence): Verdict {
   const { end, waits } = evidence;
-  const pauses = Map.groupBy(struckBy(evidence, "throw", "subscriber-throws"), (event) =>
+  const pauses = Map.groupBy(listEventsStruckBy(evidence, "throw", "subscriber-throws"), (event) =>
     event.fault === "throw" ? `${event.component} consumer` : subscriberOf[event.component],
   )
     .entries()
@@ -105,16 +105,16 @@ function judgeQuickRetries(evidence: Evidence): Verdict {
   const slow = pauses.filter(
     (pause) => !unmeasured.includes(pause) && pause.seconds > waits.visibilitySeconds / 2,
   );
-  return verdict({
+  return decideVerdict({
     violations: [
-      named(
+      formatFinding(
         "no early retry in",
         slow.map(({ name }) => name),
       ),
     ],
     untried: [
-      missingFaults(evidence, "throw", "subscriber-throws"),
-      named(
+      describeMissingFaults(evidence, "throw", "subscriber-throws"),
+      formatFinding(
         "no retry without throttling in",
         unmeasured.map(({ name }) => name),
       ),
@@ -129,14 +129,14 @@ const TOLERANCE_SECONDS = 1;
 function judgeRetryAfter(evidence: Evidence): Verdict {
   const { end, waits, hasSettled } = evidence;
   const faults = ["retry-after", "subscriber-retry-after"] as const;
-  const events = struckBy(evidence, ...faults).map((event) => {
+  const events = listEventsStruckBy(evidence, ...faults).map((event) => {
     const reader = event.fault === "retry-after" ? CONSUMER : subscriberOf[event.component];
     const thrownAt = end.struck.get(event.id) ?? 0;
-    const next = invocationsWith(end, event, reader).find(({ startedAt }) => startedAt > thrownAt);
+    const next = findInvocations(end, event, reader).find(({ startedAt }) => startedAt > thrownAt);
     return { ...event, seconds: ((next?.startedAt ?? Infinity) - thrownAt) / 1_000 };
   });
   const early = events.filter(({ seconds }) => seconds < RETRY_AFTER_SECONDS - TOLERANCE_SECONDS);
-  const unfinished = named(
+  const unfinished = formatFinding(
     "not finished",
     events.filter((event) => timesHandled(end, event) === 0),
   );
@@ -144,11 +144,11 @@ function judgeRetryAfter(evidence: Evidence): Verdict {
   const measured = events.filter(({ seconds }) => seconds < 0.9 * waits.visibilitySeconds);
   const unmeasured = faults.filter((fault) => !measured.some((event) => event.fault === fault));
   const shortest = Math.round(Math.min(...events.map(({ seconds }) => seconds)));
-  return verdict({
-    violations: [named("retried too early", early), hasSettled && unfinished],
+  return decideVerdict({
+    violations: [formatFinding("retried too early", early), hasSettled && unfinished],
     untried: [
-      missingFaults(evidence, ...faults) ??
-        named("no retry before the visibility timeout", unmeasured),
+      describeMissingFaults(evidence, ...faults) ??
+        formatFinding("no retry before the visibility timeout", unmeasured),
       unfinished,
     ],
     held: `${events.length} events asked for ${RETRY_AFTER_SECONDS} seconds, waited at least ${shortest}, and finished`,
@@ -159,14 +159,14 @@ function judgeMergedTotal({ end, hasSettled }: Evidence): Verdict {
   const written = plan.sales.filter((sale) => timesWritten(end, sale) > 0);
   const expected = written.reduce((sum, { number = 0 }) => sum + number, 0);
   const total = end.rows.get(keys.sales)?.n ?? 0;
-  const unwritten = named(
+  const unwritten = formatFinding(
     "not written",
     plan.sales.filter((sale) => !written.includes(sale)),
   );
-  const batchesOfSales = plan.sales.map((sale) => invocationsWith(end, sale));
+  const batchesOfSales = plan.sales.map((sale) => findInvocations(end, sale));
   const firstBatches = batchesOfSales.flatMap((batches) => batches.slice(0, 1));
   const repeated = batchesOfSales.filter((batches) => batches.length > 1);
-  return verdict({
+  return decideVerdict({
     violations: [
       total !== expected && `the total is ${total}, and must be ${expected}`,
       hasSettled && unwritten,
@@ -194,18 +194,18 @@ function judgeRedelivery(evidence: Evidence): Verdict {
       .filter(({ messageId }) => !later.some((invocation) => hasMessage(invocation, messageId)))
       .map(({ eventId }) => eventId);
   });
-  return verdict({
-    violations: [named("not delivered again", lost)],
-    untried: [missingFaults(evidence, "throw", "die-before-commit")],
+  return decideVerdict({
+    violations: [formatFinding("not delivered again", lost)],
+    untried: [describeMissingFaults(evidence, "throw", "die-before-commit")],
     held: "each message that failed, or whose function was killed, was delivered again",
   });
 }
 
 const isPublished = ({ end }: Evidence, event: PlannedEvent): boolean =>
-  copiesOf(end, event).size > 0;
+  findDeliveredCopies(end, event).size > 0;
 
 const hasPassedFilter = ({ end }: Evidence, event: PlannedEvent): boolean =>
-  invocationsWith(end, event, FILTERED).length > 0;
+  findInvocations(end, event, FILTERED).length > 0;
 
 /** Only the standard component has the subscriber with a filter. */
 function findFateInFilter(evidence: Evidence, type: string): "passed" | "dropped" | "unknown" {
@@ -231,9 +231,9 @@ function judgeFilterTypes(evidence: Evidence): Verdict {
     !hasPassedFilter(evidence, last);
   if (wasLate) return notTried(`other types have passed, but only at first. ${FILTER_DELAY}`);
   const fate = findFateInFilter(evidence, types.picked);
-  return verdict({
+  return decideVerdict({
     violations: [
-      named("another type has passed", strays),
+      formatFinding("another type has passed", strays),
       fate === "dropped" && `${types.picked} has not passed its filter. ${FILTER_DELAY}`,
     ],
     untried: [fate === "unknown" && `no notification of ${types.picked} has arrived`],
@@ -308,19 +308,19 @@ export const assumptions: Judges = {
         ),
 
   "SNS delivers from an encrypted topic"({ end, areTopicsEncrypted }) {
-    const silent = plan.first.filter((event) => copiesOf(end, event).size === 0);
-    return verdict({
-      violations: [named("no notification", silent)],
+    const silent = plan.first.filter((event) => findDeliveredCopies(end, event).size === 0);
+    return decideVerdict({
+      violations: [formatFinding("no notification", silent)],
       untried: [!areTopicsEncrypted && "a topic has no KMS key"],
       held: "the standard and the FIFO subscriber get notifications",
     });
   },
 
   "DynamoDB accepts the PartiQL of the mark"({ end }) {
-    const published = planned.filter((event) => copiesOf(end, event).size > 0);
+    const published = planned.filter((event) => findDeliveredCopies(end, event).size > 0);
     const unmarked = published.filter(({ id }) => end.inbox.get(id)?.status !== "sent");
-    return verdict({
-      violations: [named("published, and not marked as sent", unmarked)],
+    return decideVerdict({
+      violations: [formatFinding("published, and not marked as sent", unmarked)],
       untried: [published.length === 0 && "nothing was published"],
       held: `${published.length} rows are marked as sent`,
     });
@@ -334,9 +334,9 @@ export const assumptions: Judges = {
     const rivals = valid.filter(
       ({ type, group, fault }) => type === types.plain && !group && !fault,
     );
-    return verdict({
+    return decideVerdict({
       violations: [
-        named(
+        formatFinding(
           "not written exactly once",
           rivals.filter((event) => timesWritten(end, event) !== 1),
         ),
@@ -347,8 +347,8 @@ export const assumptions: Judges = {
 
   "a guard may have 299 operators": unlessLate(({ end }) => {
     const missing = listPlannedOfType(types.wide).filter((event) => timesWritten(end, event) === 0);
-    return verdict({
-      violations: [named("not written", missing)],
+    return decideVerdict({
+      violations: [formatFinding("not written", missing)],
       held: "an event has read a row with 150 attributes, and has committed",
     });
   }),
@@ -357,14 +357,16 @@ export const assumptions: Judges = {
   "quick retries come early": judgeQuickRetries,
   "RetryAfter delays the retry": judgeRetryAfter,
   "a mergeable total is exact": judgeMergedTotal,
-  "steady follow-ups are not stopped": ({ end, traffic }) => steadyFollowUps(end, traffic),
+  "steady follow-ups are not stopped": ({ end, traffic }) => judgeSteadyFollowUps(end, traffic),
   "a loop ends in a dead letter": ({ beforeActions, hasSettled }) =>
-    loopEnds(plan.loop, beforeActions, hasSettled),
+    judgeLoopEnd(plan.loop, beforeActions, hasSettled),
 
   "the schedule starts the sweeper"(evidence) {
     const { end } = evidence;
     // On a standard queue, the message is deleted. Only the sweeper can send this event.
-    const left = struckBy(evidence, "sns-down").filter(({ group }) => group === undefined);
+    const left = listEventsStruckBy(evidence, "sns-down").filter(
+      ({ group }) => group === undefined,
+    );
     const rows = left.flatMap(({ id }) => end.inbox.get(id) ?? []);
     const [pending] = rows.filter(({ status }) => status === "pending");
     if (pending) {
@@ -384,12 +386,12 @@ export const assumptions: Judges = {
     const unanswered = [signed, forged].find(isUnanswered);
     if (unanswered) return notTried(`its URL answered ${describeAnswer(unanswered)}`);
     const unwritten = timesWritten(end, plan.webhook) === 0 && "its event was not written";
-    return verdict({
+    return decideVerdict({
       violations: [
         signed.status !== 200 && `the right signature got ${describeAnswer(signed)}`,
         forged.status !== 401 && `a wrong signature got ${describeAnswer(forged)}`,
         hasSettled && unwritten,
-        invocationsWith(end, plan.forged).length > 0 && "a wrong signature has reached the queue",
+        findInvocations(end, plan.forged).length > 0 && "a wrong signature has reached the queue",
       ],
       untried: [unwritten],
       held: "its event was written, and a wrong signature got 401",
@@ -399,13 +401,18 @@ export const assumptions: Judges = {
   "the overview names a forged webhook": judgeWebhookInOverview,
 
   "a redrive records a dead letter": judgeAfterAction("redrive", ({ beforeActions, end }) => {
-    const events = withFault("give-up").filter((event) => refusalOf(beforeActions, event));
-    const left = events.filter(
-      (event) => timesWritten(end, event) === 0 || refusalOf(end, event)?.status !== "resolved",
+    const events = listEventsWithFault("give-up").filter((event) =>
+      findPlannedDeadLetter(beforeActions, event),
     );
-    return verdict({
-      violations: [named("not written, or still open", left)],
-      untried: [events.length < withFault("give-up").length && "a dead letter is missing"],
+    const left = events.filter(
+      (event) =>
+        timesWritten(end, event) === 0 || findPlannedDeadLetter(end, event)?.status !== "resolved",
+    );
+    return decideVerdict({
+      violations: [formatFinding("not written, or still open", left)],
+      untried: [
+        events.length < listEventsWithFault("give-up").length && "a dead letter is missing",
+      ],
       held: "on both queues, the event is written and its dead letter is resolved",
     });
   }),
@@ -413,19 +420,22 @@ export const assumptions: Judges = {
   "a redrive counts a loop from the start": judgeAfterAction(
     "redrive",
     ({ beforeActions, end, hasSettled }) =>
-      refusalOf(beforeActions, plan.loop.refused)
-        ? loopEnds(plan.redrivenLoop, end, hasSettled)
+      findPlannedDeadLetter(beforeActions, plan.loop.refused)
+        ? judgeLoopEnd(plan.redrivenLoop, end, hasSettled)
         : notTried("the loop has left no dead letter"),
   ),
 
   "a replay reaches one subscriber": judgeAfterAction("replay", (evidence) => {
     const { beforeActions, end } = evidence;
-    const events = struckBy(evidence, "subscriber-gives-up");
+    const events = listEventsStruckBy(evidence, "subscriber-gives-up");
     const missing = events.filter((event) => timesHandled(end, event) === 0);
     const early = events.filter((event) => timesHandled(beforeActions, event) > 0);
-    return verdict({
-      violations: [named("not handled", missing)],
-      untried: [missingFaults(evidence, "subscriber-gives-up"), named("handled before", early)],
+    return decideVerdict({
+      violations: [formatFinding("not handled", missing)],
+      untried: [
+        describeMissingFaults(evidence, "subscriber-gives-up"),
+        formatFinding("handled before", early),
+      ],
       held: "on both queues, the subscriber has handled the event that it had given up",
     });
   }),
@@ -434,13 +444,14 @@ export const assumptions: Judges = {
     const getSentTime = ({ inbox }: Snapshot, { id }: PlannedEvent) =>
       Date.parse(inbox.get(id)?.sent_at ?? "");
     const dropped = plan.resent.filter(
-      (event) => copiesOf(end, event).size <= copiesOf(beforeActions, event).size,
+      (event) =>
+        findDeliveredCopies(end, event).size <= findDeliveredCopies(beforeActions, event).size,
     );
     const isSoon = (event: PlannedEvent) =>
-      copiesOf(beforeActions, event).size > 0 &&
+      findDeliveredCopies(beforeActions, event).size > 0 &&
       getSentTime(end, event) - getSentTime(beforeActions, event) < DEDUPLICATION_MILLISECONDS;
-    return verdict({
-      violations: [named("no new copy has arrived", dropped)],
+    return decideVerdict({
+      violations: [formatFinding("no new copy has arrived", dropped)],
       untried: [!plan.resent.every(isSoon) && "no copy was published in the five minutes before"],
       held: "a new copy has arrived within five minutes, also from the FIFO topic",
     });
@@ -449,7 +460,7 @@ export const assumptions: Judges = {
   "no task of the sweeper keeps failing": ({ taskFailures, waits, end }) => {
     const quote = ({ component, name, error }: TaskFailure) => `"${name}" (${component}): ${error}`;
     const hasRun = [...end.inbox.values()].some(({ sent_by }) => sent_by === "sweeper");
-    return verdict({
+    return decideVerdict({
       violations: taskFailures.filter((failure) => keepsFailing(failure, waits)).map(quote),
       untried: [
         !hasRun && "the sweeper has published nothing",

@@ -2,12 +2,12 @@
 // traffic must not be stopped as a loop, and a real loop must end in a dead letter.
 
 import { types } from "./app/payload.ts";
-import { CONVINCING_COUNT, inheritedCount } from "./inherited-count.ts";
+import { CONVINCING_COUNT, computeInheritedCount } from "./inherited-count.ts";
 import { LONGEST_CHAIN, type Loop, ORDERS_PER_SECOND, type Shipment } from "./plan.ts";
-import { refusalOf, type Snapshot, timesHandled, timesWritten } from "./snapshot.ts";
-import { named, type Verdict, verdict } from "./verdict.ts";
+import { findPlannedDeadLetter, type Snapshot, timesHandled, timesWritten } from "./snapshot.ts";
+import { decideVerdict, formatFinding, type Verdict } from "./verdict.ts";
 
-export function steadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Verdict {
+export function judgeSteadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Verdict {
   const events = traffic.flatMap(({ order, label }) => [order, label]);
   const refused = events.filter(({ id }) =>
     end.deadLetters.some(({ event_id }) => event_id === id),
@@ -19,12 +19,12 @@ export function steadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Ve
   const doubled = events.filter(
     (event) => timesWritten(end, event) > 1 || timesHandled(end, event) > 1,
   );
-  const count = inheritedCount(end, traffic);
-  return verdict({
+  const count = computeInheritedCount(end, traffic);
+  return decideVerdict({
     violations: [
-      named("a dead letter", refused),
-      named("stuck or lost", missing),
-      named("applied more than once", doubled),
+      formatFinding("a dead letter", refused),
+      formatFinding("stuck or lost", missing),
+      formatFinding("applied more than once", doubled),
     ],
     untried: [
       count < CONVINCING_COUNT &&
@@ -34,24 +34,24 @@ export function steadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Ve
   });
 }
 
-export function loopEnds(
+export function judgeLoopEnd(
   { recorded, refused }: Loop,
   snapshot: Snapshot,
   hasSettled: boolean,
 ): Verdict {
-  const deadLetter = refusalOf(snapshot, refused);
+  const deadLetter = findPlannedDeadLetter(snapshot, refused);
   const missing = [
-    named(
+    formatFinding(
       "not written",
       recorded.filter((event) => timesWritten(snapshot, event) === 0),
     ),
     deadLetter?.status !== "open" &&
       `${refused.id} has no open dead letter with the reason ${refused.refusal}`,
   ];
-  return verdict({
+  return decideVerdict({
     violations: [
       timesWritten(snapshot, refused) > 0 && `${refused.id} was written`,
-      named(
+      formatFinding(
         "written more than once",
         recorded.filter((event) => timesWritten(snapshot, event) > 1),
       ),

@@ -1,6 +1,6 @@
 // Turns the result of `todoke check --json` into a line of the report of `npm run prove`.
 import * as z from "zod";
-import { type Ended, ERROR_LINES, jsonIn, lastLines } from "./program.ts";
+import { type Ended, ERROR_LINES, extractJson, takeLastLines } from "./program.ts";
 import { failed, held, notTried, type Verdict } from "./verdict.ts";
 
 const Report = z.object({
@@ -17,7 +17,7 @@ const Report = z.object({
 
 /** @returns the line, and the paragraphs that the report quotes for it */
 export function judgeCheck({ status, output }: Ended): { verdict: Verdict; quotes: string[] } {
-  const findings = Report.safeParse(jsonIn(output))
+  const findings = Report.safeParse(extractJson(output))
     .data?.checks.filter(({ result }) => result !== "ok" && result !== "note")
     // The app has alarms without a recipient on purpose, and a line of its own says so.
     .filter(({ id, result }) => !(id === "alarms" && result === "warning"))
@@ -29,7 +29,9 @@ export function judgeCheck({ status, output }: Ended): { verdict: Verdict; quote
     const verdict = held("each function reaches what it needs, and the settings are right");
     return { verdict, quotes: [] };
   }
-  const quotes = [`todoke check says:\n${lastLines(findings?.join("\n") ?? output, ERROR_LINES)}`];
+  const quotes = [
+    `todoke check says:\n${takeLastLines(findings?.join("\n") ?? output, ERROR_LINES)}`,
+  ];
   // A warning can say that a function's access was not checked.
   if (status === 0 && findings)
     return { verdict: held("but with warnings, which are below"), quotes };

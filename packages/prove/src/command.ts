@@ -14,7 +14,7 @@ import { addOpenStage, forgetStage, readOpenStages } from "./open-stages.ts";
 import { appFolder, repository } from "./program.ts";
 import { minutesSoFar, say } from "./progress.ts";
 import { prove, type Signals } from "./proof.ts";
-import { exitStatus, toReport } from "./report.ts";
+import { chooseExitStatus, toReport } from "./report.ts";
 import { openSession } from "./session.ts";
 import { refuseAmbiguousSettings, refuseShortKeys, refuseWindows } from "./settings.ts";
 
@@ -111,7 +111,7 @@ async function main(): Promise<number> {
     `The report is in ${relative(process.cwd(), file)}. It has no account id, so you can send it to us.`,
   );
   if (signals.stop.aborted && findings.evidence === undefined) return 130;
-  return exitStatus(findings);
+  return chooseExitStatus(findings);
 }
 
 // The terminal or a pipe may be gone. A removal must go on without output.

@@ -8,33 +8,33 @@ import { CONSUMER, keys, types } from "./app/payload.ts";
 import {
   BIG,
   FILTERED,
+  listEventsWithFault,
   type PlannedEvent,
   plan,
   planned,
   subscriberOf,
   TEXT,
   valid,
-  withFault,
 } from "./plan.ts";
 import type { Evidence } from "./scenario.ts";
 import {
-  copiesOf,
-  invocationsWith,
-  refusalOf,
+  findDeliveredCopies,
+  findInvocations,
+  findPlannedDeadLetter,
   type Snapshot,
   timesHandled,
   timesWritten,
 } from "./snapshot.ts";
 import {
+  decideVerdict,
   describeAnswer,
+  describeMissingFaults,
+  formatFinding,
   isUnanswered,
   type Judges,
-  missingFaults,
-  named,
-  struckBy,
+  listEventsStruckBy,
   unlessLate,
   type Verdict,
-  verdict,
 } from "./verdict.ts";
 
 const KILLS = [
@@ -67,20 +67,20 @@ const listPendingRows = ({ history }: Evidence) =>
 function judgeOneEffect(evidence: Evidence): Verdict {
   const { end } = evidence;
   const listDeliveries = (event: PlannedEvent) =>
-    invocationsWith(end, event).flatMap((invocation) =>
+    findInvocations(end, event).flatMap((invocation) =>
       invocation.deliveries.filter(({ eventId }) => eventId === event.id),
     );
   const repeated = valid.filter((event) => listDeliveries(event).length > 1);
-  const killed = struckBy(evidence, "die-after-commit", "die-after-publish");
+  const killed = listEventsStruckBy(evidence, "die-after-commit", "die-after-publish");
   const total = end.rows.get(keys.total)?.n ?? 0;
   const counted = planned.filter((event) => !event.group && timesWritten(end, event) > 0).length;
-  return verdict({
+  return decideVerdict({
     violations: [
-      named(
+      formatFinding(
         "written more than once",
         planned.filter((event) => timesWritten(end, event) > 1),
       ),
-      named(
+      formatFinding(
         "handled more than once",
         planned.filter(
           (event) => timesHandled(end, event) > 1 || timesHandled(end, event, FILTERED) > 1,
@@ -89,15 +89,15 @@ function judgeOneEffect(evidence: Evidence): Verdict {
       total !== counted && `the total is ${total} for ${counted} events`,
     ],
     untried: [
-      missingFaults(evidence, "die-after-commit", "subscriber-dies-after-commit"),
-      named(
+      describeMissingFaults(evidence, "die-after-commit", "subscriber-dies-after-commit"),
+      formatFinding(
         "not delivered again after the kill",
         killed.filter((event) => !repeated.includes(event)),
       ),
-      named(
+      formatFinding(
         "not delivered to the subscriber again after the kill",
-        struckBy(evidence, "subscriber-dies-after-commit").filter(
-          (event) => invocationsWith(end, event, subscriberOf[event.component]).length < 2,
+        listEventsStruckBy(evidence, "subscriber-dies-after-commit").filter(
+          (event) => findInvocations(end, event, subscriberOf[event.component]).length < 2,
         ),
       ),
     ],
@@ -111,28 +111,28 @@ function judgeNoLoss(evidence: Evidence): Verdict {
   const accepted = valid.filter((event) => event !== plan.webhook || webhook.signed.status === 200);
   const recorded = planned.filter((event) => timesWritten(end, event) > 0);
   const missing = [
-    named(
+    formatFinding(
       "neither written nor a dead letter",
       accepted.filter((event) => timesWritten(end, event) === 0 && !isDeadLetter(end, event)),
     ),
-    named(
+    formatFinding(
       "no notification has arrived",
-      recorded.filter((event) => copiesOf(end, event).size === 0),
+      recorded.filter((event) => findDeliveredCopies(end, event).size === 0),
     ),
-    named(
+    formatFinding(
       "the subscriber has not handled",
       recorded.filter(
         (event) =>
-          copiesOf(end, event).size > 0 &&
+          findDeliveredCopies(end, event).size > 0 &&
           timesHandled(end, event) === 0 &&
           event.fault !== "subscriber-gives-up",
       ),
     ),
   ];
-  return verdict({
+  return decideVerdict({
     violations: missing,
-    untried: [missingFaults(evidence, ...KILLS, "sns-down")],
-    held: `all ${recorded.length} events reached their subscriber, with ${struckBy(evidence, ...KILLS).length} kills`,
+    untried: [describeMissingFaults(evidence, ...KILLS, "sns-down")],
+    held: `all ${recorded.length} events reached their subscriber, with ${listEventsStruckBy(evidence, ...KILLS).length} kills`,
   });
 }
 
@@ -141,9 +141,9 @@ const CLOCK_MILLISECONDS = 100;
 
 function judgeFewDuplicates(evidence: Evidence): Verdict {
   const { beforeActions: snapshot } = evidence;
-  const cutOff = withFault("sns-down");
+  const cutOff = listEventsWithFault("sns-down");
   function computeMaxCopies(event: PlannedEvent): number {
-    const invocations = invocationsWith(snapshot, event);
+    const invocations = findInvocations(snapshot, event);
     const causes = invocations.filter((invocation, index) => {
       const { endedAt = 0 } = invocations[index - 1] ?? {};
       const overlaps = invocation.startedAt < endedAt + CLOCK_MILLISECONDS;
@@ -158,14 +158,16 @@ function judgeFewDuplicates(evidence: Evidence): Verdict {
   const repeated = marked.filter(
     (event) =>
       computeMaxCopies(event) === 1 &&
-      copiesOf(snapshot, event).size > 0 &&
-      invocationsWith(snapshot, event).length > 1,
+      findDeliveredCopies(snapshot, event).size > 0 &&
+      findInvocations(snapshot, event).length > 1,
   );
-  return verdict({
+  return decideVerdict({
     violations: [
-      named(
+      formatFinding(
         "published again without a cause",
-        marked.filter((event) => copiesOf(snapshot, event).size > computeMaxCopies(event)),
+        marked.filter(
+          (event) => findDeliveredCopies(snapshot, event).size > computeMaxCopies(event),
+        ),
       ),
     ],
     untried: [repeated.length === 0 && "no event was delivered twice without an overlap"],
@@ -203,19 +205,19 @@ function isolation(evidence: Evidence): Verdict {
         planned.indexOf(invalidEvent) < planned.indexOf(event),
     ),
   );
-  const blocked = named(
+  const blocked = formatFinding(
     "not written behind an invalid event",
     behindInvalid.filter((event) => timesWritten(snapshot, event) === 0),
   );
-  return verdict({
+  return decideVerdict({
     violations: [
-      named("written out of order", findDisorderedGroups(CONSUMER)),
-      named("handled out of order", findDisorderedGroups(subscriberOf.fifo)),
+      formatFinding("written out of order", findDisorderedGroups(CONSUMER)),
+      formatFinding("handled out of order", findDisorderedGroups(subscriberOf.fifo)),
       evidence.hasSettled && blocked,
     ],
     untried: [
-      missingFaults(evidence, ...KILLS, ...OUTAGES, "condition-fails"),
-      named("no place in the order", unlisted),
+      describeMissingFaults(evidence, ...KILLS, ...OUTAGES, "condition-fails"),
+      formatFinding("no place in the order", unlisted),
       blocked,
     ],
     held: `${groups.size} FIFO groups kept their order through kills, errors and invalid events`,
@@ -231,14 +233,14 @@ function audit({ actions, activity }: Evidence): Verdict {
   const wrong = done.filter(
     ({ reason }) => reasons.filter((logged) => logged === reason).length !== 1,
   );
-  return verdict({
+  return decideVerdict({
     violations: [
       !unread &&
-        named(
+        formatFinding(
           "not exactly one audit row",
           wrong.map(({ reason }) => reason),
         ),
-      named(
+      formatFinding(
         "a repeated request was carried out",
         done.flatMap(({ repeated, reason }) => (repeated.status === 200 ? reason : [])),
       ),
@@ -246,7 +248,7 @@ function audit({ actions, activity }: Evidence): Verdict {
     untried: [
       unread && `Activity answered ${describeAnswer(unread)}`,
       done.length === 0 && "the API has refused every action",
-      named(
+      formatFinding(
         "no answer to the repeated request",
         done.flatMap(({ repeated, reason }) => (isUnanswered(repeated) ? reason : [])),
       ),
@@ -264,14 +266,14 @@ function judgePayloadExpiry({ end, hasTtl }: Evidence): Verdict {
   const tooFull = [...end.receipts].filter(
     ([, names]) => names.includes("ttl") || names.includes("notification"),
   );
-  return verdict({
+  return decideVerdict({
     violations: [
       !hasTtl && "the inbox table does not use its TTL",
-      named(
+      formatFinding(
         "sent without the right TTL",
         wrong.map(({ event_id }) => event_id),
       ),
-      named(
+      formatFinding(
         "the receipt has a TTL or a payload",
         tooFull.map(([id]) => id),
       ),
@@ -289,9 +291,9 @@ export const guarantees: Judges = {
     const differing = everyEvent.filter(
       (event) => end.receipts.has(event.id) !== timesWritten(end, event) > 0,
     );
-    return verdict({
-      violations: [named("a receipt without rows, or rows without a receipt", differing)],
-      untried: [missingFaults(evidence, "condition-fails", "die-after-commit")],
+    return decideVerdict({
+      violations: [formatFinding("a receipt without rows, or rows without a receipt", differing)],
+      untried: [describeMissingFaults(evidence, "condition-fails", "die-after-commit")],
       held: `${end.receipts.size} receipts match the rows, also after failed conditions`,
     });
   },
@@ -301,21 +303,23 @@ export const guarantees: Judges = {
   "no ghosts"(evidence) {
     const { end } = evidence;
     const ghosts = everyEvent.filter(
-      (event) => copiesOf(end, event).size > 0 && timesWritten(end, event) === 0,
+      (event) => findDeliveredCopies(end, event).size > 0 && timesWritten(end, event) === 0,
     );
-    return verdict({
-      violations: [named("published without rows", ghosts)],
-      untried: [missingFaults(evidence, "condition-fails")],
+    return decideVerdict({
+      violations: [formatFinding("published without rows", ghosts)],
+      untried: [describeMissingFaults(evidence, "condition-fails")],
       held: `none of ${invalid.length} refused events was published`,
     });
   },
 
   "identical notifications"({ end }) {
-    const several = planned.filter((event) => copiesOf(end, event).size > 1);
-    const differing = several.filter((event) => new Set(copiesOf(end, event).values()).size > 1);
+    const several = planned.filter((event) => findDeliveredCopies(end, event).size > 1);
+    const differing = several.filter(
+      (event) => new Set(findDeliveredCopies(end, event).values()).size > 1,
+    );
     const afterKill = several.some(({ fault }) => fault === "die-after-publish");
-    return verdict({
-      violations: [named("the copies differ", differing)],
+    return decideVerdict({
+      violations: [formatFinding("the copies differ", differing)],
       untried: [!afterKill && "no event was published again after a kill"],
       held: `${several.length} events have several copies, with the same bytes`,
     });
@@ -324,10 +328,13 @@ export const guarantees: Judges = {
   "sent means acknowledged": unlessLate((evidence) => {
     const { end } = evidence;
     const sent = planned.filter(({ id }) => end.inbox.get(id)?.status === "sent");
-    const unseen = sent.filter((event) => copiesOf(end, event).size === 0);
-    return verdict({
-      violations: [named("marked as sent, but no notification has arrived", unseen)],
-      untried: [missingFaults(evidence, "sns-down"), sent.length === 0 && "no event was sent"],
+    const unseen = sent.filter((event) => findDeliveredCopies(end, event).size === 0);
+    return decideVerdict({
+      violations: [formatFinding("marked as sent, but no notification has arrived", unseen)],
+      untried: [
+        describeMissingFaults(evidence, "sns-down"),
+        sent.length === 0 && "no event was sent",
+      ],
       held: "each sent row has its notification, also after an outage of SNS",
     });
   }),
@@ -343,11 +350,11 @@ export const guarantees: Judges = {
       valid.some((event) => {
         const before = history[index - 1];
         if (before?.inbox.get(event.id)?.status !== "sent") return false;
-        return invocationsWith(snapshot, event).length > invocationsWith(before, event).length;
+        return findInvocations(snapshot, event).length > findInvocations(before, event).length;
       }),
     );
-    return verdict({
-      violations: [named("pending again without an operator", reverted)],
+    return decideVerdict({
+      violations: [formatFinding("pending again without an operator", reverted)],
       untried: [!redelivered && "no sent event was delivered again"],
       held: `no row went back in ${history.length} readings of the inbox`,
     });
@@ -356,8 +363,8 @@ export const guarantees: Judges = {
   "pending never expires"(evidence) {
     const rows = listPendingRows(evidence);
     const expiring = rows.flatMap(({ ttl, event_id }) => (ttl === undefined ? [] : event_id));
-    return verdict({
-      violations: [named("pending with a TTL", expiring)],
+    return decideVerdict({
+      violations: [formatFinding("pending with a TTL", expiring)],
       untried: [rows.length === 0 && "no pending row was seen"],
       held: `${new Set(rows.map(({ event_id }) => event_id)).size} rows were seen pending, all without a TTL`,
     });
@@ -368,8 +375,8 @@ export const guarantees: Judges = {
       pending_shard && due_at ? [] : event_id,
     );
     const swept = [...evidence.end.inbox.values()].filter(({ sent_by }) => sent_by === "sweeper");
-    return verdict({
-      violations: [named("pending, and not in the sweeper's index", hidden)],
+    return decideVerdict({
+      violations: [formatFinding("pending, and not in the sweeper's index", hidden)],
       untried: [swept.length === 0 && "the sweeper has sent nothing"],
       held: `each pending row had its index keys, and the sweeper found ${swept.length}`,
     });
@@ -386,21 +393,21 @@ export const guarantees: Judges = {
       ),
     );
     const changed = rows.flatMap(({ words, big, pk }) => (words === TEXT && big === BIG ? [] : pk));
-    return verdict({
-      violations: [named("the row has other values", changed)],
+    return decideVerdict({
+      violations: [formatFinding("the row has other values", changed)],
       untried: [rows.length === 0 && "no row was written"],
       held: `${rows.length} rows have the Japanese text, the emoji and the integer beyond 2^53`,
     });
   },
 
   "outages are not the event's fault"(evidence) {
-    const hit = struckBy(evidence, ...OUTAGES);
+    const hit = listEventsStruckBy(evidence, ...OUTAGES);
     const blamed = hit.filter((event) => isDeadLetter(evidence.end, event));
-    return verdict({
-      violations: [named("a dead letter after an outage", blamed)],
+    return decideVerdict({
+      violations: [formatFinding("a dead letter after an outage", blamed)],
       untried: [
-        missingFaults(evidence, ...OUTAGES),
-        named(
+        describeMissingFaults(evidence, ...OUTAGES),
+        formatFinding(
           "not written, and no dead letter",
           hit.filter((event) => timesWritten(evidence.end, event) === 0),
         ),
@@ -412,10 +419,10 @@ export const guarantees: Judges = {
   "valid events are accepted"({ end }) {
     const rejected = valid.filter((event) => isDeadLetter(end, event));
     const written = valid.filter((event) => timesWritten(end, event) > 0);
-    return verdict({
-      violations: [named("a dead letter", rejected)],
+    return decideVerdict({
+      violations: [formatFinding("a dead letter", rejected)],
       untried: [
-        named(
+        formatFinding(
           "not written, and no dead letter",
           valid.filter((event) => !written.includes(event)),
         ),
@@ -433,20 +440,20 @@ export const guarantees: Judges = {
     const beside = ordinary.filter((event) =>
       mixed.some((invocation) => hasAnyEvent(invocation, [event])),
     );
-    return verdict({
+    return decideVerdict({
       violations: [
-        named(
+        formatFinding(
           "refused beside an invalid event",
           beside.filter((event) => isDeadLetter(end, event)),
         ),
-        named(
+        formatFinding(
           "written although it is invalid",
           invalid.filter((event) => timesWritten(end, event) > 0),
         ),
       ],
       untried: [
         beside.length === 0 && "no batch had both valid and invalid events",
-        named(
+        formatFinding(
           "not written, and no dead letter",
           beside.filter((event) => timesWritten(end, event) === 0),
         ),
@@ -457,14 +464,15 @@ export const guarantees: Judges = {
 
   "no stale decision"(evidence) {
     const { end } = evidence;
-    const written = struckBy(evidence, "row-changes").filter(
+    const written = listEventsStruckBy(evidence, "row-changes").filter(
       (event) => timesWritten(end, event) === 1,
     );
     const stale = written.filter(({ id }) => end.rows.get(keys.changing(id))?.n !== 11);
-    return verdict({
-      violations: [named("committed with an old value", stale)],
+    return decideVerdict({
+      violations: [formatFinding("committed with an old value", stale)],
       untried: [
-        missingFaults(evidence, "row-changes") ?? (written.length === 0 && "none was written once"),
+        describeMissingFaults(evidence, "row-changes") ??
+          (written.length === 0 && "none was written once"),
       ],
       held: `${written.length} events read their row again after it had changed`,
     });
@@ -474,9 +482,11 @@ export const guarantees: Judges = {
 
   "nothing is dropped on a guess": unlessLate(({ beforeActions: snapshot }) => {
     const refusedEvents = [...refused, ...plan.mismatches];
-    const dropped = refusedEvents.filter((event) => refusalOf(snapshot, event)?.status !== "open");
-    return verdict({
-      violations: [named("no open dead letter with the right reason", dropped)],
+    const dropped = refusedEvents.filter(
+      (event) => findPlannedDeadLetter(snapshot, event)?.status !== "open",
+    );
+    return decideVerdict({
+      violations: [formatFinding("no open dead letter with the right reason", dropped)],
       held: `${refusedEvents.length} refused events are open dead letters, each with its reason`,
     });
   }),

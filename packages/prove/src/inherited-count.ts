@@ -12,7 +12,10 @@ export const CONVINCING_COUNT = 20;
  * How high Lambda's count for the consumer would have grown, if each label had inherited the count of
  * its order's batch. A batch takes the highest count of its messages. Without shared batches, it is 2.
  */
-export function inheritedCount({ invocations }: Snapshot, traffic: readonly Shipment[]): number {
+export function computeInheritedCount(
+  { invocations }: Snapshot,
+  traffic: readonly Shipment[],
+): number {
   const labelByOrder = new Map(traffic.map(({ order, label }) => [order.id, label.id]));
   const labelCounts = new Map<string, number>();
   const notificationCounts = new Map<string, number>();

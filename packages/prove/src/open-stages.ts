@@ -42,7 +42,7 @@ export function addOpenStage({ id, region }: Account, stage: string): string {
 }
 
 /** @throws UsageError if no run has left this stage, or if a run is still going */
-export function accountOfStage(stage: string): string {
+export function readStageAccountId(stage: string): string {
   readOpenStages();
   const file = join(appFolder, toStageFile(stage));
   if (!existsSync(file)) throw new UsageError(`No run has left a stage "${stage}" in this folder.`);

@@ -135,11 +135,11 @@ const planInSeries = (series: Series, number: number): PlannedEvent => ({
 export const ORDERS_PER_SECOND = 3;
 
 /** The command sends the order, and the subscriber its label. */
-export const shipment = (number: number) => ({
+export const planShipment = (number: number) => ({
   order: planInSeries("order", number),
   label: planInSeries("label", number),
 });
-export type Shipment = ReturnType<typeof shipment>;
+export type Shipment = ReturnType<typeof planShipment>;
 
 /** Todoke records at most this many events of one chain. Lambda allows about as many invocations. */
 export const LONGEST_CHAIN = 16;
@@ -201,10 +201,10 @@ export const planned: readonly PlannedEvent[] = [
 /** Those that must be recorded without an operator. */
 export const valid = planned.filter(({ refusal }) => refusal === undefined);
 
-export const withFault = (...faults: readonly Fault[]): PlannedEvent[] =>
+export const listEventsWithFault = (...faults: readonly Fault[]): PlannedEvent[] =>
   planned.filter(({ fault }) => fault !== undefined && faults.includes(fault));
 
-export const payloadOf = ({ id, group, fault, number, text }: PlannedEvent): object => ({
+export const toProofPayload = ({ id, group, fault, number, text }: PlannedEvent): object => ({
   id,
   group,
   fault,

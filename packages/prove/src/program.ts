@@ -53,7 +53,7 @@ export const createRunner =
     if (signals.some(({ aborted }) => aborted)) interrupt();
     for (const signal of signals) signal.addEventListener("abort", interrupt);
     const timer = setInterval(
-      () => sayNowAndThen(lastLines(output, 1).slice(0, 100) || "Still running"),
+      () => sayNowAndThen(takeLastLines(output, 1).slice(0, 100) || "Still running"),
       1_000,
     );
     return new Promise((done) => {
@@ -66,7 +66,7 @@ export const createRunner =
     });
   };
 
-export const lastLines = (output: string, count: number): string =>
+export const takeLastLines = (output: string, count: number): string =>
   stripVTControlCharacters(output)
     .split("\n")
     .filter((line) => line.trim() !== "")
@@ -74,7 +74,7 @@ export const lastLines = (output: string, count: number): string =>
     .join("\n");
 
 /** The JSON object that a program has printed among other lines. Undefined if there is none. */
-export const jsonIn = (output: string): unknown =>
+export const extractJson = (output: string): unknown =>
   parseJson(output.slice(output.indexOf("{"), output.lastIndexOf("}") + 1));
 
 export const ERROR_LINES = 30;
@@ -85,5 +85,5 @@ export function describeFailure(command: string, { output }: Ended): string {
   const log = join(appFolder, ".sst/log/sst.log");
   const lines = existsSync(log) ? readFileSync(log, "utf8").match(/level=ERROR .{0,500}/g) : null;
   const logged = lines?.slice(-3).join("\n") ?? "";
-  return `${command} has failed:\n${lastLines(`${output}\n${logged}`, ERROR_LINES)}`;
+  return `${command} has failed:\n${takeLastLines(`${output}\n${logged}`, ERROR_LINES)}`;
 }

@@ -13,7 +13,7 @@ import { collectErrors } from "./logs.ts";
 import { appFolder, createRunner, describeFailure, type Ended, SST, TODOKE } from "./program.ts";
 import { say } from "./progress.ts";
 import { removeStage } from "./removal.ts";
-import { type Findings, hasFailure, missingLines, steps as stepLines } from "./report.ts";
+import { type Findings, hasFailure, listUntriedLines, steps as stepLines } from "./report.ts";
 import { createScenario, type Evidence } from "./scenario.ts";
 import type { Session } from "./session.ts";
 import { judgeSstFailure } from "./sst-failure.ts";
@@ -104,7 +104,7 @@ export async function prove(session: Session, name: string, signals: Signals): P
     } finally {
       const soFar = { steps, evidence, errors, mayExist: true };
       const hasGoneWrong =
-        hasFailure(soFar) || missingLines(soFar).some((line) => line !== stepLines.remove);
+        hasFailure(soFar) || listUntriedLines(soFar).some((line) => line !== stepLines.remove);
       if (hasGoneWrong && !stop.aborted) {
         say("Reading the logs");
         errors.push(...(await collectErrors(stage)));

@@ -1,6 +1,6 @@
 // Removes the stage of `npm run prove`, and checks that SST's state has nothing left.
 import { asObject } from "@todoke/core/base/object";
-import { type Ended, jsonIn, type RunProgram, SST } from "./program.ts";
+import { type Ended, extractJson, type RunProgram, SST } from "./program.ts";
 import { say } from "./progress.ts";
 
 export type Removal =
@@ -24,7 +24,7 @@ export async function removeStage(
   async function isEmpty(): Promise<boolean> {
     if (leave.aborted) return false;
     const { output } = await runSst("state", "export");
-    const state = asObject(jsonIn(output));
+    const state = asObject(extractJson(output));
     const { resources = [] } = asObject(state.latest);
     return "stack" in state && Array.isArray(resources) && resources.length === 0;
   }

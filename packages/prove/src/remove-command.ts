@@ -3,7 +3,7 @@
 import { errorText } from "@todoke/core/base/errors";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { serveCredentials } from "./credential-server.ts";
-import { accountOfStage, forgetStage } from "./open-stages.ts";
+import { forgetStage, readStageAccountId } from "./open-stages.ts";
 import { appFolder, createRunner, describeFailure, SST } from "./program.ts";
 import { say } from "./progress.ts";
 import { removeStage } from "./removal.ts";
@@ -12,7 +12,7 @@ import { refuseAmbiguousSettings } from "./settings.ts";
 
 /** @returns the exit status */
 async function main(stage: string): Promise<number> {
-  const accountId = accountOfStage(stage);
+  const accountId = readStageAccountId(stage);
   refuseAmbiguousSettings(process.env, appFolder);
   const session = await openSession();
   if (session.account.id !== accountId) {

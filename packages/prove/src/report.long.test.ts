@@ -4,8 +4,17 @@ import { page } from "@todoke/testing/manual";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { keys } from "./app/payload.ts";
 import { guarantees } from "./guarantees.ts";
-import { BIG, plan, planned, shipment, subscriberOf, TEXT, valid, withFault } from "./plan.ts";
-import { exitStatus, judge, missingLines, toReport } from "./report.ts";
+import {
+  BIG,
+  listEventsWithFault,
+  plan,
+  planned,
+  planShipment,
+  subscriberOf,
+  TEXT,
+  valid,
+} from "./plan.ts";
+import { chooseExitStatus, judgeAllLines, listUntriedLines, toReport } from "./report.ts";
 import type { Evidence } from "./scenario.ts";
 import { takeStillSnapshot } from "./snapshot.ts";
 import { onAws } from "./waits.ts";
@@ -24,7 +33,7 @@ const invocation = (reader: string, eventId: string, startedAt: number, copy?: o
   failed: [],
 });
 
-const traffic = Array.from({ length: 30 }, (_, index) => shipment(index + 1));
+const traffic = Array.from({ length: 30 }, (_, index) => planShipment(index + 1));
 const inSeries = [
   ...traffic.flatMap(({ order, label }) => [order, label]),
   ...plan.sales,
@@ -92,7 +101,9 @@ function calmRun(): Open {
 }
 
 function namesWith(result: string, evidence: Evidence | undefined): string[] {
-  const lines = Object.values(judge({ steps: {}, evidence, errors: [], mayExist: false })).flat();
+  const lines = Object.values(
+    judgeAllLines({ steps: {}, evidence, errors: [], mayExist: false }),
+  ).flat();
   return lines.filter((line) => line.result === result).map(({ name }) => name);
 }
 
@@ -121,7 +132,7 @@ test("a line whose fault did not happen is not tried", () => {
 
 test("a run whose faults did not happen is not a success", () => {
   const statusOf = (evidence?: Evidence) =>
-    exitStatus({ steps: {}, evidence, errors: [], mayExist: false });
+    chooseExitStatus({ steps: {}, evidence, errors: [], mayExist: false });
   const evidence = calmRun();
   for (const name of ["redrive", "resend"]) evidence.actions.push({ name, answer: answer(429) });
   expect(namesWith("failed", evidence)).toEqual([]);
@@ -133,7 +144,7 @@ test("a run whose faults did not happen is not a success", () => {
 test("the check, the removal and the actions must be tried, but no line that needs metrics", () => {
   const evidence = calmRun();
   evidence.actions.push({ name: "redrive", answer: answer(429) });
-  const missing = missingLines({ steps: {}, evidence, errors: [], mayExist: true });
+  const missing = listUntriedLines({ steps: {}, evidence, errors: [], mayExist: true });
   expect(missing).toEqual(
     expect.arrayContaining([
       "one effect",
@@ -184,7 +195,7 @@ const dropInFilter = (run: Open, ...ids: string[]) => {
 const unread = (run: Open, error: string) =>
   run.overview.body.causes.push({ code: "webhooks_unknown", error });
 const lineOf = (name: string, evidence: Evidence) =>
-  Object.values(judge({ steps: {}, evidence, errors: [], mayExist: false }))
+  Object.values(judgeAllLines({ steps: {}, evidence, errors: [], mayExist: false }))
     .flat()
     .find((line) => line.name === name);
 
@@ -198,7 +209,7 @@ test("a task of the sweeper fails the proof after three runs, and its error is q
   expect(line()).toMatchObject({ result: "not tried" });
   run.taskFailures = [{ ...failure, failed_at: "2026-01-01T00:02:00.000Z" }];
   expect(line()).toMatchObject({ result: "failed", detail: '"jobs" (fifo): AccessDenied' });
-  expect(exitStatus({ steps: {}, evidence: run, errors: [], mayExist: false })).toBe(1);
+  expect(chooseExitStatus({ steps: {}, evidence: run, errors: [], mayExist: false })).toBe(1);
 });
 
 test.for<[string, (run: Open) => unknown]>([
@@ -308,7 +319,7 @@ test("a doubled write is not reported as a loss, and a lost notification not as 
 function struckRun(): Open {
   const run = calmRun();
   run.end.struck = new Map(planned.map(({ id }) => [id, 0]));
-  for (const { id, fault, component } of withFault("throw", "subscriber-throws")) {
+  for (const { id, fault, component } of listEventsWithFault("throw", "subscriber-throws")) {
     const reader = fault === "throw" ? "consumer" : subscriberOf[component];
     run.end.invocations.push(invocation(reader, id, 4_000));
   }
@@ -421,7 +432,10 @@ const sharedBatches = (count: number) =>
 /** Sales and orders have shared batches, and each `RetryAfter` has had its pause. */
 function busyRun(): Open {
   const run = calmRun();
-  for (const { id, fault, component } of withFault("retry-after", "subscriber-retry-after")) {
+  for (const { id, fault, component } of listEventsWithFault(
+    "retry-after",
+    "subscriber-retry-after",
+  )) {
     run.end.struck.set(id, 3_000);
     const reader = fault === "retry-after" ? "consumer" : subscriberOf[component];
     run.end.invocations.push(invocation(reader, id, 23_000));
@@ -541,7 +555,7 @@ test("a redrive and sending again have held only if they have had their effect",
   run.end = structuredClone(run.beforeActions);
   expect(namesWith("failed", run)).toEqual(lines);
 
-  for (const { id } of withFault("give-up")) {
+  for (const { id } of listEventsWithFault("give-up")) {
     const pk = keys.event("consumer", id);
     run.end.rows.set(pk, { ...written(run), pk });
     run.end.deadLetters.find((one: Open) => one.event_id === id).status = "resolved";

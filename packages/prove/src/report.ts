@@ -31,7 +31,7 @@ export type Line = Verdict & { readonly name: string };
 
 const ENDED_EARLY = notTried("the run has ended before this");
 
-export function judge(findings: Findings): Record<"guarantees" | "assumptions", Line[]> {
+export function judgeAllLines(findings: Findings): Record<"guarantees" | "assumptions", Line[]> {
   const { evidence } = findings;
   const judgeLines = (judges: Judges) =>
     Object.entries(judges).map(([name, decide]) => {
@@ -55,7 +55,9 @@ export function judge(findings: Findings): Record<"guarantees" | "assumptions", 
 }
 
 export const hasFailure = (findings: Findings): boolean =>
-  Object.values(judge(findings)).some((lines) => lines.some(({ result }) => result === "failed"));
+  Object.values(judgeAllLines(findings)).some((lines) =>
+    lines.some(({ result }) => result === "failed"),
+  );
 
 /** CloudWatch may have no values for these in time, also in a healthy account. */
 const NEED_METRICS = [
@@ -65,9 +67,9 @@ const NEED_METRICS = [
 ];
 
 /** The lines that every run must try, and that this one has not. */
-export function missingLines(findings: Findings): string[] {
+export function listUntriedLines(findings: Findings): string[] {
   const judges: Judges = { ...guarantees, ...assumptions };
-  return Object.values(judge(findings))
+  return Object.values(judgeAllLines(findings))
     .flat()
     .filter(({ name, result }) => result === "not tried" && typeof judges[name] !== "string")
     .map(({ name }) => name)
@@ -75,9 +77,9 @@ export function missingLines(findings: Findings): string[] {
 }
 
 /** @returns 0 if the proof is complete, 1 if a line has failed, and 2 if it is not complete */
-export function exitStatus(findings: Findings): 0 | 1 | 2 {
+export function chooseExitStatus(findings: Findings): 0 | 1 | 2 {
   if (hasFailure(findings)) return 1;
-  return missingLines(findings).length > 0 ? 2 : 0;
+  return listUntriedLines(findings).length > 0 ? 2 : 0;
 }
 
 export interface Run {
@@ -87,7 +89,7 @@ export interface Run {
 }
 
 export function toReport({ account, version, minutes }: Run, findings: Findings): string {
-  const judged = judge(findings);
+  const judged = judgeAllLines(findings);
   const allLines = [...judged.guarantees, ...judged.assumptions];
   const width = Math.max(...allLines.map(({ name }) => name.length));
   const formatTable = (lines: readonly Line[]) =>

@@ -5,25 +5,25 @@ import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
 import { FIXED } from "./app/note.ts";
 import { keys } from "./app/payload.ts";
-import { CONVINCING_COUNT, inheritedCount } from "./inherited-count.ts";
+import { CONVINCING_COUNT, computeInheritedCount } from "./inherited-count.ts";
 import {
   type Component,
   components,
+  listEventsWithFault,
   ORDERS_PER_SECOND,
   type PlannedEvent,
   plan,
   planned,
+  planShipment,
   type Shipment,
-  shipment,
   subscriberOf,
   valid,
-  withFault,
 } from "./plan.ts";
 import { say, sayNowAndThen } from "./progress.ts";
 import {
-  copiesOf,
-  invocationsWith,
-  refusalOf,
+  findDeliveredCopies,
+  findInvocations,
+  findPlannedDeadLetter,
   type Snapshot,
   takeSnapshot,
   takeStillSnapshot,
@@ -171,7 +171,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const sends: Promise<void>[] = [];
     // No send waits for the one before it: the way to a distant region must not lower the rate.
     const timer = setInterval(() => {
-      const next = shipment(traffic.length + 1);
+      const next = planShipment(traffic.length + 1);
       traffic.push(next);
       const sending = callWithRetries(() => stage.send([next.order]));
       // Its error is thrown below.
@@ -182,7 +182,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     await pollUntil(MOST_STEADY_SECONDS, (snapshot) => {
       sayNowAndThen(`${traffic.length} orders sent`);
       const isLongEnough = traffic.length >= waits.steadySeconds * ORDERS_PER_SECOND;
-      return isLongEnough && inheritedCount(snapshot, traffic) >= CONVINCING_COUNT;
+      return isLongEnough && computeInheritedCount(snapshot, traffic) >= CONVINCING_COUNT;
     }).finally(() => clearInterval(timer));
     await Promise.all(sends);
   }
@@ -215,17 +215,17 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
       ...plan.mismatches,
       plan.loop.refused,
     ];
-    const killed = withFault("die-after-commit", "die-after-publish");
+    const killed = listEventsWithFault("die-after-commit", "die-after-publish");
     const hasSettled = await settle(
       waits.mostSeconds,
       (snapshot) =>
-        sent.every((event) => copiesOf(snapshot, event).size > 0) &&
+        sent.every((event) => findDeliveredCopies(snapshot, event).size > 0) &&
         areHandled(sent.filter(({ fault }) => fault !== "subscriber-gives-up"))(snapshot) &&
         areHandled([...plan.sales, ...traffic.flatMap(({ order, label }) => [order, label])])(
           snapshot,
         ) &&
-        refused.every((event) => refusalOf(snapshot, event)) &&
-        killed.every((event) => invocationsWith(snapshot, event).length > 1),
+        refused.every((event) => findPlannedDeadLetter(snapshot, event)) &&
+        killed.every((event) => findInvocations(snapshot, event).length > 1),
     );
     // If something is stuck, each further wait would take its whole time.
     const seconds = hasSettled ? waits.mostSeconds / 2 : waits.faultSeconds;
@@ -255,11 +255,14 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const replay = await post("replay", "/jobs", {
       action: "subscriber.replay",
       subscriber: subscriberOf[component],
-      events: { event_ids: listIds([...withFault("subscriber-gives-up"), ...plan.first]) },
+      events: {
+        event_ids: listIds([...listEventsWithFault("subscriber-gives-up"), ...plan.first]),
+      },
     });
-    const message_ids = filterByComponent([...withFault("give-up"), plan.loop.refused]).flatMap(
-      (event) => refusalOf(before, event)?.message_id ?? [],
-    );
+    const message_ids = filterByComponent([
+      ...listEventsWithFault("give-up"),
+      plan.loop.refused,
+    ]).flatMap((event) => findPlannedDeadLetter(before, event)?.message_id ?? []);
     if (message_ids.length === 0) return [resend, replay];
     const redrive = { action: "dead_letters.redrive", letters: { message_ids } };
     return [resend, replay, await post("redrive", "/jobs", redrive)];
@@ -306,9 +309,9 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const hasSettledAgain = await settle(
       seconds,
       (snapshot) =>
-        areHandled(withFault("give-up", "subscriber-gives-up"))(snapshot) &&
-        refusalOf(snapshot, plan.redrivenLoop.refused) !== undefined &&
-        plan.resent.every((event) => copiesOf(snapshot, event).size > 1),
+        areHandled(listEventsWithFault("give-up", "subscriber-gives-up"))(snapshot) &&
+        findPlannedDeadLetter(snapshot, plan.redrivenLoop.refused) !== undefined &&
+        plan.resent.every((event) => findDeliveredCopies(snapshot, event).size > 1),
     );
 
     say("Counting the rows");

@@ -106,16 +106,16 @@ export const timesHandled = (
 ): number => rows.get(keys.event(subscriber, id))?.n ?? 0;
 
 /** The invocations of a function that had the event in their batch. */
-export const invocationsWith = (snapshot: Snapshot, { id }: PlannedEvent, reader = CONSUMER) =>
+export const findInvocations = (snapshot: Snapshot, { id }: PlannedEvent, reader = CONSUMER) =>
   snapshot.invocations.filter(
     (invocation) =>
       invocation.reader === reader && invocation.deliveries.some(({ eventId }) => eventId === id),
   );
 
 /** The hash of each notification that has reached the subscriber, by SNS's id of it. */
-export const copiesOf = (snapshot: Snapshot, event: PlannedEvent): Map<string, string> =>
+export const findDeliveredCopies = (snapshot: Snapshot, event: PlannedEvent): Map<string, string> =>
   new Map(
-    invocationsWith(snapshot, event, subscriberOf[event.component])
+    findInvocations(snapshot, event, subscriberOf[event.component])
       .flatMap(({ deliveries }) => deliveries)
       .flatMap(({ eventId, copy }) =>
         eventId === event.id && copy ? [[copy.id, copy.hash] as const] : [],
@@ -123,5 +123,5 @@ export const copiesOf = (snapshot: Snapshot, event: PlannedEvent): Map<string, s
   );
 
 /** The dead letter that the event must become. */
-export const refusalOf = ({ deadLetters }: Snapshot, { id, refusal }: PlannedEvent) =>
+export const findPlannedDeadLetter = ({ deadLetters }: Snapshot, { id, refusal }: PlannedEvent) =>
   deadLetters.find(({ event_id, reason }) => event_id === id && reason === refusal);

@@ -19,7 +19,7 @@ import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import { toOpsTable } from "@todoke/core/ops/table";
 import { readWebhookRefusals } from "@todoke/core/ops/webhook-refusals";
 import * as z from "zod";
-import { type Component, type PlannedEvent, payloadOf } from "./plan.ts";
+import { type Component, type PlannedEvent, toProofPayload } from "./plan.ts";
 import type { Session } from "./session.ts";
 import type { TaskFailure } from "./sweeper-tasks.ts";
 
@@ -113,7 +113,7 @@ export function openStage(
         for (const batch of inBatches(componentEvents, { maxEntries: 10 })) {
           const Entries = batch.map((event, index) => ({
             Id: String(index),
-            MessageBody: stringifyJson({ type: event.type, data: payloadOf(event) }),
+            MessageBody: stringifyJson({ type: event.type, data: toProofPayload(event) }),
             ...(event.group && {
               MessageGroupId: event.group,
               MessageDeduplicationId: randomUUID(),
@@ -136,7 +136,10 @@ export function openStage(
 
     /** As a provider of Standard Webhooks does. */
     postWebhook(event: PlannedEvent, secret = secrets.webhook): Promise<Answer> {
-      const body = stringifyJson({ type: event.type.replace("shop.", ""), ...payloadOf(event) });
+      const body = stringifyJson({
+        type: event.type.replace("shop.", ""),
+        ...toProofPayload(event),
+      });
       const seconds = String(Math.floor(Date.now() / 1_000));
       const signature = createHmac("sha256", Buffer.from(secret, "base64"))
         .update(`${event.id}.${seconds}.${body}`)

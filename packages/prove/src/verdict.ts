@@ -1,7 +1,7 @@
 // Helpers for the judges of `npm run prove`. A judge reads the evidence of a run, and gives the
 // verdict of one line of the report: held, failed or not tried.
 import type { Fault } from "./app/payload.ts";
-import { type PlannedEvent, withFault } from "./plan.ts";
+import { listEventsWithFault, type PlannedEvent } from "./plan.ts";
 import type { Evidence } from "./scenario.ts";
 import type { Answer } from "./stage.ts";
 
@@ -27,7 +27,7 @@ type Finding = string | false | undefined;
  *
  * @param findings.untried what did not happen, and is needed to try the line
  */
-export function verdict(findings: {
+export function decideVerdict(findings: {
   readonly violations: readonly Finding[];
   readonly untried?: readonly Finding[];
   readonly held: string;
@@ -39,7 +39,10 @@ export function verdict(findings: {
 }
 
 /** Such as "written twice: a, b, c and 4 more". Undefined if there is none. */
-export function named(label: string, subjects: readonly ({ id: string } | string)[]): Finding {
+export function formatFinding(
+  label: string,
+  subjects: readonly ({ id: string } | string)[],
+): Finding {
   const ids = [
     ...new Set(subjects.map((subject) => (typeof subject === "string" ? subject : subject.id))),
   ];
@@ -48,14 +51,16 @@ export function named(label: string, subjects: readonly ({ id: string } | string
 }
 
 /** The events with one of these faults, if the app has caused it. */
-export const struckBy = ({ end }: Evidence, ...faults: readonly Fault[]): PlannedEvent[] =>
-  withFault(...faults).filter(({ id }) => end.struck.has(id));
+export const listEventsStruckBy = (
+  { end }: Evidence,
+  ...faults: readonly Fault[]
+): PlannedEvent[] => listEventsWithFault(...faults).filter(({ id }) => end.struck.has(id));
 
 /** Each fault must have happened on both queues. */
-export const missingFaults = ({ end }: Evidence, ...faults: readonly Fault[]): Finding =>
-  named(
+export const describeMissingFaults = ({ end }: Evidence, ...faults: readonly Fault[]): Finding =>
+  formatFinding(
     "the fault did not happen",
-    withFault(...faults).filter(({ id }) => !end.struck.has(id)),
+    listEventsWithFault(...faults).filter(({ id }) => !end.struck.has(id)),
   );
 
 /** Lambda has throttled every attempt, or the network has failed. That says nothing about Todoke. */
