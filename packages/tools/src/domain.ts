@@ -14,14 +14,16 @@ interface TablesExports {
 const { tables, subscriberName }: TablesExports = declared;
 
 /** The file need not exist: a clone may have removed that function. */
-export const handlerFile = (name: string): string =>
+export const resolveHandlerFile = (name: string): string =>
   resolve(import.meta.dirname, `../../functions/src/${name}.ts`);
 
 /** The example without `infra/`: for tests, and for a configuration that cannot be loaded. */
 export const domain = {
-  consumer: { module: handlerFile("consumer") },
-  sweeper: { module: handlerFile("library/sweeper") },
-  subscribers: { Subscriber: { module: handlerFile("subscriber"), shownAs: subscriberName } },
+  consumer: { module: resolveHandlerFile("consumer") },
+  sweeper: { module: resolveHandlerFile("library/sweeper") },
+  subscribers: {
+    Subscriber: { module: resolveHandlerFile("subscriber"), shownAs: subscriberName },
+  },
   tables,
   demo: { message: demo.demoMessage, malformed: demo.malformed },
 } satisfies App;

@@ -11,7 +11,7 @@ const CONSUMER = "packages/functions/src/consumer.handler";
 const SUBSCRIBER = "Subscriber";
 
 /** @returns the names of the components. The first gets the demo events and `--input`. */
-export function exampleFirst(components: readonly Component[]): string[] {
+export function listExampleFirst(components: readonly Component[]): string[] {
   const example =
     components.find(({ resource }) => resource.name === defaultIdentity.component) ??
     components.find(({ consumer }) => String(consumer.given.handler).endsWith(CONSUMER));

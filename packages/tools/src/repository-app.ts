@@ -9,7 +9,7 @@ import { print } from "@todoke/local/commands/terminal";
 import { runConfiguration, runInFolder } from "../../todoke/src/configuration/run.ts";
 import { readApp } from "../../todoke/src/configuration/start.ts";
 import { domain } from "./domain.ts";
-import { exampleFirst, withExample } from "./example.ts";
+import { listExampleFirst, withExample } from "./example.ts";
 import { provideWebhookSecret, routes } from "./webhooks.ts";
 
 /** @throws OtherComponentFailed with `--once`. The caller then starts without that component. */
@@ -47,7 +47,7 @@ const warnOfLateError = (error: unknown): void =>
 async function readDeclared(root: string, flags: Flags, leftOut: readonly string[]): Promise<App> {
   provideWebhookSecret(flags.stage);
   const configuration = await runConfiguration(root, flags.stage);
-  const componentNames = exampleFirst(configuration.declarations.components);
+  const componentNames = listExampleFirst(configuration.declarations.components);
   // `--once` and `--fifo` apply to only one component.
   const names = flags.once || flags.fifo ? componentNames.slice(0, 1) : componentNames;
   return withExample(

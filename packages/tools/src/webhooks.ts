@@ -6,7 +6,7 @@ import type { DemoRequests } from "@todoke/local/commands/run";
 import type { Demo } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
 import { findSecret, secretVariable } from "../../todoke/src/configuration/secrets.ts";
-import { demoWebhook, handlerFile } from "./domain.ts";
+import { demoWebhook, resolveHandlerFile } from "./domain.ts";
 
 const DEMO_PAUSE_MILLISECONDS = 3_000;
 
@@ -21,13 +21,14 @@ export function provideWebhookSecret(stage: string): void {
 /** The routes to serve if `sst.config.ts` cannot be loaded. */
 export const routes: App["routes"] = {
   Server: {
-    module: handlerFile("server"),
+    module: resolveHandlerFile("server"),
     linkedComponents: [defaultIdentity.component],
     environment: toLinkVariables({ [SECRET]: { value: generatedSecret } }),
   },
 };
 
-export const isExampleServer = ({ module }: Route): boolean => module === handlerFile("server");
+export const isExampleServer = ({ module }: Route): boolean =>
+  module === resolveHandlerFile("server");
 
 export async function sendWebhooks(system: System, demo: Demo | undefined): Promise<DemoRequests> {
   const served = Object.entries(system.settings.app.routes ?? {});
