@@ -9,10 +9,10 @@ import { messageOf } from "@todoke/local/base/usage-error";
 import { root } from "../tests/parts.ts";
 import { type Library, libraries, testsOfLibraries } from "./libraries.ts";
 import {
-  allowedRange,
-  installedVersions,
-  newestOf,
-  pinnedVersion,
+  findNewestVersion,
+  readAllowedRange,
+  readInstalledVersions,
+  readPinnedVersion,
   setVersion,
 } from "./versions.ts";
 
@@ -71,11 +71,11 @@ interface Raised {
 }
 
 function raiseToNewest(library: Library): Raised {
-  const pinned = pinnedVersion(copy, library);
-  const allowed = `${library.aliasOf ?? library.name}@${allowedRange(copy, library)}`;
+  const pinned = readPinnedVersion(copy, library);
+  const allowed = `${library.aliasOf ?? library.name}@${readAllowedRange(copy, library)}`;
   const output = execSync(`npm view "${allowed}" version --json`, { encoding: "utf8" });
   // npm prints a single version without a list.
-  const newest = newestOf([JSON.parse(output || "[]")].flat());
+  const newest = findNewestVersion([JSON.parse(output || "[]")].flat());
   if (newest === undefined) throw new Error(`The registry has no release of ${allowed}.`);
   console.log(`The newest of ${allowed} is ${newest}.`);
   setVersion(copy, library, newest);
@@ -123,7 +123,7 @@ function verifyVersions(raised: readonly Raised[]): void {
   console.log();
   print("library", "pinned", "tested");
   for (const { library, pinned, newest } of raised) {
-    const tested = installedVersions(copy, library).join(" and ") || "none";
+    const tested = readInstalledVersions(copy, library).join(" and ") || "none";
     print(library.name, pinned, tested);
     if (tested !== newest)
       failures.push(`Failed: ${library.name} must be ${newest}, but the tests had ${tested}.`);

@@ -6,10 +6,10 @@ import { beforeEach, expect, test } from "vitest";
 import { root, testFiles } from "../tests/parts.ts";
 import { type Library, libraries, testsOfLibraries } from "./libraries.ts";
 import {
-  allowedRange,
-  installedVersions,
-  newestOf,
-  pinnedVersion,
+  findNewestVersion,
+  readAllowedRange,
+  readInstalledVersions,
+  readPinnedVersion,
   setVersion,
 } from "./versions.ts";
 
@@ -35,7 +35,7 @@ test("each library gets its own version, and the peers keep their ranges", () =>
   const { peerDependencies } = JSON.parse(read("package.json"));
   for (const [index, library] of libraries.entries()) setVersion(copy, library, `99.0.${index}`);
   for (const [index, library] of libraries.entries())
-    expect(pinnedVersion(copy, library)).toBe(`99.0.${index}`);
+    expect(readPinnedVersion(copy, library)).toBe(`99.0.${index}`);
   expect(read("pnpm-workspace.yaml")).toContain("drizzle-orm1: npm:drizzle-orm@99.0.2\n");
   expect(JSON.parse(read("package.json"))).toMatchObject({
     dependencies: { electrodb: "99.0.7" },
@@ -49,7 +49,7 @@ test("a range comes from the manifest, or starts at the pinned version", () => {
   writeInto(copy, "package.json", JSON.stringify(manifest));
   setVersion(copy, named("drizzle-orm1"), "1.2.3");
   const ranges = ["electrodb", "sst", "drizzle-orm1"].map((name) =>
-    allowedRange(copy, named(name)),
+    readAllowedRange(copy, named(name)),
   );
   expect(ranges).toEqual(["^3.1.0", "~4.5.0", ">=1.2.3"]);
 });
@@ -59,13 +59,13 @@ test.each([
   [["1.0.0-rc.10", "1.0.0-rc.11-ab785fc", "1.0.0-rc.6"], "1.0.0-rc.10"],
   [["1.0.0", "1.0.0-rc.6"], "1.0.0"],
 ])("the newest of %j is %s", (versions, newest) => {
-  expect(newestOf(versions)).toBe(newest);
+  expect(findNewestVersion(versions)).toBe(newest);
 });
 
 test("another version is found wherever a test can load it", () => {
   for (const [index, folder] of [".", "packages/core", ".todoke/app"].entries())
     writeInto(copy, `${folder}/node_modules/sst/package.json`, `{ "version": "4.${index}.0" }`);
   writeInto(copy, ".sst/platform/version", "4.3.0");
-  expect(installedVersions(copy, named("sst"))).toEqual(["4.0.0", "4.1.0", "4.2.0", "4.3.0"]);
-  expect(installedVersions(copy, named("pg"))).toEqual([]);
+  expect(readInstalledVersions(copy, named("sst"))).toEqual(["4.0.0", "4.1.0", "4.2.0", "4.3.0"]);
+  expect(readInstalledVersions(copy, named("pg"))).toEqual([]);
 });

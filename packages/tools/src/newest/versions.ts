@@ -5,7 +5,10 @@ import type { Library } from "./libraries.ts";
 
 const readInCopy = (copy: string, file: string): string => readFileSync(join(copy, file), "utf8");
 
-export function pinnedVersion(copy: string, { name, pins: [[file, pattern]] }: Library): string {
+export function readPinnedVersion(
+  copy: string,
+  { name, pins: [[file, pattern]] }: Library,
+): string {
   const version = pattern.exec(readInCopy(copy, file))?.[0];
   if (version === undefined) throw new Error(`${file} has no version of ${name}.`);
   return version;
@@ -15,10 +18,11 @@ export function pinnedVersion(copy: string, { name, pins: [[file, pattern]] }: L
  * `package.json` names neither the alias of Drizzle 1.0 nor Prisma 8. For those two, the range is
  * the pinned version and every later one.
  */
-export function allowedRange(copy: string, library: Library): string {
+export function readAllowedRange(copy: string, library: Library): string {
   const { dependencies, peerDependencies } = JSON.parse(readInCopy(copy, "package.json"));
   return (
-    { ...dependencies, ...peerDependencies }[library.name] ?? `>=${pinnedVersion(copy, library)}`
+    { ...dependencies, ...peerDependencies }[library.name] ??
+    `>=${readPinnedVersion(copy, library)}`
   );
 }
 
@@ -26,7 +30,7 @@ export function allowedRange(copy: string, library: Library): string {
  * Considers only releases and release candidates. Drizzle also publishes builds such as
  * `1.0.0-rc.5-ab785fc`.
  */
-export function newestOf(versions: readonly string[]): string | undefined {
+export function findNewestVersion(versions: readonly string[]): string | undefined {
   // A release comes after its candidates.
   const toSortKey = (version: string) => (version.includes("-") ? version : `${version}-z`);
   return versions
@@ -47,7 +51,7 @@ export function setVersion(copy: string, { name, pins }: Library, version: strin
  * Each version that a test can load. Call this after the tests, which install Prisma and SST's
  * components.
  */
-export function installedVersions(copy: string, { name }: Library): string[] {
+export function readInstalledVersions(copy: string, { name }: Library): string[] {
   const exists = (file: string) => existsSync(join(copy, file));
   const versions = [".", ...globSync(["packages/*", ".todoke/*"], { cwd: copy })]
     .map((folder) => join(folder, "node_modules", name, "package.json"))
