@@ -5,7 +5,7 @@ import { defineConfig } from "vitest/config";
 import { BaseSequencer, type TestSpecification } from "vitest/node";
 import { links, real } from "../../vitest.config.ts";
 import core from "../core/package.json" with { type: "json" };
-import { filesOf, root } from "./src/tests/parts.ts";
+import { listFilesOfPart, root } from "./src/tests/parts.ts";
 
 /** A mutation's run ends at the first failure, so the tests closest to the changed file go first. */
 class NearestFirst extends BaseSequencer {
@@ -43,7 +43,9 @@ export default defineConfig({
     ...real,
     root,
     // The tests of the other packages need a configuration of their own.
-    include: filesOf("quick").filter((file) => !/^packages\/(dashboard|lab|todoke)\//.test(file)),
+    include: listFilesOfPart("quick").filter(
+      (file) => !/^packages\/(dashboard|lab|todoke)\//.test(file),
+    ),
     env: links,
     isolate: false,
     maxWorkers: 3,

@@ -2,7 +2,7 @@ import { existsSync, globSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { root } from "@todoke/testing/root";
 import { expect, test } from "vitest";
-import { defaultParts, filesOf } from "../src/tests/parts.ts";
+import { defaultParts, listFilesOfPart } from "../src/tests/parts.ts";
 
 const read = (path: string): string => readFileSync(resolve(root, path), "utf8");
 const pages = globSync(["*.md", "docs/**/*.md", "packages/*/*.md"], { cwd: root });
@@ -32,7 +32,7 @@ test("docs/guarantees.md names tests that exist", () => {
 });
 
 test("each guarantee names a test that `npm test` runs", () => {
-  const files = defaultParts.flatMap(filesOf);
+  const files = defaultParts.flatMap(listFilesOfPart);
   const rows = read("docs/guarantees.md").match(/^\| \*\*.+/gm) ?? [];
   expect(rows.length).toBeGreaterThanOrEqual(18);
   const without = rows.filter(

@@ -4,13 +4,13 @@ import { basename, join, relative } from "node:path";
 import { expect, test } from "vitest";
 import {
   defaultParts,
-  filesOf,
   findParts,
+  listFilesOfPart,
+  listTestFiles,
   partNames,
   root,
-  testFiles,
 } from "../src/tests/parts.ts";
-import { plan } from "../src/tests/plan.ts";
+import { planTestRuns } from "../src/tests/plan.ts";
 
 const read = (file: string) => readFileSync(join(root, file), "utf8");
 
@@ -20,8 +20,8 @@ test("each test file is in a part, and Vitest finds it once", () => {
     execFileSync(process.execPath, list, { cwd: root, encoding: "utf8" }),
   );
   const files = found.map(({ file }) => relative(root, file).replaceAll("\\", "/")).sort();
-  expect(files).toEqual(testFiles());
-  expect(new Set(partNames.flatMap(filesOf))).toEqual(new Set(files));
+  expect(files).toEqual(listTestFiles());
+  expect(new Set(partNames.flatMap(listFilesOfPart))).toEqual(new Set(files));
 });
 
 test.each([
@@ -42,8 +42,8 @@ test("a misspelled part in a file's name is refused", () => {
 });
 
 test("each Postgres test runs on a server, except the one of PGlite", () => {
-  const onServer = filesOf("postgres");
-  const others = testFiles().filter(
+  const onServer = listFilesOfPart("postgres");
+  const others = listTestFiles().filter(
     (file) => file.startsWith("packages/postgres/test/") && !onServer.includes(file),
   );
   expect(others).toEqual(["packages/postgres/test/pglite.long.test.ts"]);
@@ -60,7 +60,7 @@ test(".ci/run has each part that `npm test` leaves out, and rehearses the proof 
   const rest = partNames.filter((name) => !defaultParts.includes(name) && name !== "rehearsals");
   expect(read(".ci/run")).toContain(`for part in ${rest.join(" ")}; do\n`);
   const [, args = ""] = /^step rehearsals npm test -- (.+) --max/m.exec(read(".ci/run")) ?? [];
-  const files = plan(args.split(" ")).runs.flatMap((run) => run.args);
+  const files = planTestRuns(args.split(" ")).runs.flatMap((run) => run.args);
   expect(files.map((file) => basename(file, ".rehearsals.test.ts"))).toEqual([
     "prove-bugs",
     "prove",

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { writeInto } from "@todoke/testing/manual";
 import { beforeEach, expect, test } from "vitest";
-import { root, testFiles } from "../tests/parts.ts";
+import { listTestFiles, root } from "../tests/parts.ts";
 import { type Library, libraries, testsOfLibraries } from "./libraries.ts";
 import {
   findNewestVersion,
@@ -27,7 +27,7 @@ const named = (name: string): Library =>
 
 // Vitest ignores a path that matches no file.
 test("each listed test file exists", () => {
-  const files = testFiles();
+  const files = listTestFiles();
   expect(testsOfLibraries.filter((file) => !files.includes(file))).toEqual([]);
 });
 

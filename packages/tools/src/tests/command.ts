@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { messageOf } from "@todoke/local/base/usage-error";
 import { type PartName, parts, root } from "./parts.ts";
-import { plan, type Run } from "./plan.ts";
+import { planTestRuns, type Run } from "./plan.ts";
 import type { Totals } from "./totals.ts";
 
 const stop = new AbortController();
@@ -69,7 +69,7 @@ function printSummary(results: readonly Totals[], leftOut: readonly PartName[]):
 
 try {
   const args = process.argv.slice(2);
-  const { runs, leftOut } = plan(args);
+  const { runs, leftOut } = planTestRuns(args);
   // With `--help`, Vitest's parser has already printed its help while it read the arguments.
   if (args.includes("--help") || args.includes("-h")) process.exit(0);
   if (runs.length === 0) throw new Error("No test file of these parts has that path.");

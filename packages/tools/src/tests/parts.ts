@@ -66,10 +66,10 @@ export const partNames = Object.keys(parts) as PartName[];
 /** The parts of `npm test`. They download nothing, and need no browser and no Postgres server. */
 export const defaultParts: readonly PartName[] = ["quick", "system"];
 
-export const partOf = (name: PartName): Part => parts[name];
+export const getTestPart = (name: PartName): Part => parts[name];
 
 /** All test files, by their path from the root. A frozen app runs its own tests. */
-export const testFiles = (): string[] =>
+export const listTestFiles = (): string[] =>
   globSync("packages/*/{src,test}/**/*.test.*", { cwd: root, exclude: ["**/frozen"] })
     .map((file) => file.replaceAll("\\", "/"))
     .sort();
@@ -82,7 +82,7 @@ export function findParts(file: string): PartName[] {
   const words = basename(file).split(".").slice(1, -2);
   if (words.length === 0) {
     const hasFile = (name: PartName) =>
-      partOf(name).folders?.some((folder) => file.startsWith(`${folder}/`));
+      getTestPart(name).folders?.some((folder) => file.startsWith(`${folder}/`));
     return partNames.filter(hasFile).slice(-1);
   }
   return words.map((word) => {
@@ -94,5 +94,5 @@ export function findParts(file: string): PartName[] {
   });
 }
 
-export const filesOf = (name: PartName): string[] =>
-  testFiles().filter((file) => findParts(file).includes(name));
+export const listFilesOfPart = (name: PartName): string[] =>
+  listTestFiles().filter((file) => findParts(file).includes(name));

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
-import { testFiles } from "./parts.ts";
-import { plan } from "./plan.ts";
+import { listTestFiles } from "./parts.ts";
+import { planTestRuns } from "./plan.ts";
 
-const filesIn = (...given: string[]) => plan(given).runs.flatMap(({ args }) => args);
+const filesIn = (...given: string[]) => planTestRuns(given).runs.flatMap(({ args }) => args);
 const model = "packages/postgres/test/model/model.system.postgres.test.ts";
 
 test("without arguments, one run uses PGlite, and the other parts are named", () => {
-  expect(plan([])).toMatchObject({
+  expect(planTestRuns([])).toMatchObject({
     runs: [{ args: expect.arrayContaining([model]), usesPglite: true }],
     leftOut: ["long", "lab", "postgres", "browser", "deploy", "released", "rehearsals"],
   });
@@ -18,21 +18,21 @@ test("a title after -t is not taken for a path", () => {
 
 test("a path runs once, whichever part it is in", () => {
   const args = ["packages/dashboard", "-t", "a title"];
-  expect(plan(args)).toEqual({ runs: [{ args, usesPglite: false }], leftOut: [] });
+  expect(planTestRuns(args)).toEqual({ runs: [{ args, usesPglite: false }], leftOut: [] });
 });
 
 test("all is every file, and the rest is all that `npm test` leaves out", () => {
-  expect(new Set(filesIn("--part", "all"))).toEqual(new Set(testFiles()));
+  expect(new Set(filesIn("--part", "all"))).toEqual(new Set(listTestFiles()));
   expect([...filesIn(), ...filesIn("--part=rest")].sort()).toEqual(filesIn("--part=all").sort());
 });
 
 test("with all parts, a Postgres test runs on PGlite and on a server", () => {
-  expect(plan(["--part", "all", "./packages/postgres/test/model/model"]).runs).toEqual([
+  expect(planTestRuns(["--part", "all", "./packages/postgres/test/model/model"]).runs).toEqual([
     { args: [model], usesPglite: true },
     { args: [model], usesPglite: false },
   ]);
 });
 
 test.each([[["--part"]], [["--part", "slow"]]])("%j is refused with the names", (given) => {
-  expect(() => plan(given)).toThrow("--part takes one of: quick, system,");
+  expect(() => planTestRuns(given)).toThrow("--part takes one of: quick, system,");
 });

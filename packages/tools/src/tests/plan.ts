@@ -2,7 +2,14 @@
 import { relative, resolve } from "node:path";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { parseCLI } from "vitest/node";
-import { defaultParts, filesOf, type PartName, partNames, partOf, root } from "./parts.ts";
+import {
+  defaultParts,
+  getTestPart,
+  listFilesOfPart,
+  type PartName,
+  partNames,
+  root,
+} from "./parts.ts";
 
 export interface Run {
   /** For Vitest. */
@@ -27,7 +34,7 @@ const choices = new Map<string, readonly PartName[]>([
  * @param argv paths, `--part NAME`, and flags of Vitest
  * @throws UsageError for an unknown part
  */
-export function plan(argv: readonly string[]): Plan {
+export function planTestRuns(argv: readonly string[]): Plan {
   const { named, args } = takeParts(argv);
   const { filter: paths } = parseCLI(["vitest", "run", ...args]);
   // A path alone runs once, whichever parts it is in.
@@ -42,8 +49,10 @@ export function plan(argv: readonly string[]): Plan {
   // Parts share a run where they can, so that no CPU core waits for the last file of a part.
   const runs = [true, false].flatMap((usesPglite) => {
     const files = partNames
-      .filter((name) => chosen.includes(name) && (partOf(name).usesPglite ?? false) === usesPglite)
-      .flatMap(filesOf)
+      .filter(
+        (name) => chosen.includes(name) && (getTestPart(name).usesPglite ?? false) === usesPglite,
+      )
+      .flatMap(listFilesOfPart)
       .filter(isWanted);
     return files.length > 0 ? [{ args: [...files, ...flags], usesPglite }] : [];
   });
