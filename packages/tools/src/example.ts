@@ -2,7 +2,12 @@
 // recognised by their handlers, because a clone may have renamed them. In the local state folder,
 // they are always called `Events` and `Subscriber`.
 import { toInboxLinkName, toLinkVariables } from "@todoke/functions/variables";
-import { type App, declaredOf, defaultIdentity, nameOf } from "@todoke/local/base/app";
+import {
+  type App,
+  componentNameOf,
+  defaultIdentity,
+  listDeclaredComponents,
+} from "@todoke/local/base/app";
 import type { Component } from "../../todoke/src/configuration/declarations.ts";
 import { domain } from "./domain.ts";
 import { isExampleServer } from "./webhooks.ts";
@@ -36,7 +41,7 @@ export function withExample(app: App): App {
 
 function nameSubscriber(app: App): Partial<App> {
   const { module, shownAs: domainName } = domain.subscribers.Subscriber;
-  const declared = declaredOf(app);
+  const declared = listDeclaredComponents(app);
   const allNames = Object.values(declared).flat();
   const name = allNames.includes(SUBSCRIBER)
     ? SUBSCRIBER
@@ -51,5 +56,8 @@ function nameSubscriber(app: App): Partial<App> {
     [SUBSCRIBER]: { ...subscriber, shownAs, environment: { ...inbox, ...subscriber.environment } },
     ...others,
   };
-  return { subscribers, declared: { ...declared, [nameOf(app)]: Object.keys(subscribers) } };
+  return {
+    subscribers,
+    declared: { ...declared, [componentNameOf(app)]: Object.keys(subscribers) },
+  };
 }

@@ -2,7 +2,7 @@
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { catchBackgroundErrors } from "@todoke/core/hooks/background-errors";
-import { type App, type AppIdentity, defaultIdentity, identityOf } from "@todoke/local/base/app";
+import { type App, type AppIdentity, defaultIdentity, toAppIdentity } from "@todoke/local/base/app";
 import { messageOf, OtherComponentFailed } from "@todoke/local/base/usage-error";
 import type { Flags } from "@todoke/local/commands/flags";
 import { print } from "@todoke/local/commands/terminal";
@@ -79,7 +79,7 @@ async function readIdentity(root: string, stage: string): Promise<AppIdentity> {
   Object.assign(globalThis, { $config: (config: unknown) => config });
   try {
     const { default: config } = await import(pathToFileURL(join(root, "sst.config.ts")).href);
-    return identityOf(await config.app({ stage }), stage);
+    return toAppIdentity(await config.app({ stage }), stage);
   } catch {
     // The caller's warning already shows this error.
     return { ...defaultIdentity, stage };

@@ -62,23 +62,27 @@ export interface App extends Component {
   readonly crons?: readonly string[] | undefined;
 }
 
-export const componentsOf = (app: App): readonly Component[] => [
+export const listComponents = (app: App): readonly Component[] => [
   app,
   ...(app.otherComponents ?? []),
 ];
 
-export const nameOf = ({ identity = defaultIdentity }: Pick<Component, "identity">): string =>
-  identity.component;
+export const componentNameOf = ({
+  identity = defaultIdentity,
+}: Pick<Component, "identity">): string => identity.component;
 
-export const declaredOf = (app: App): Declared =>
+export const listDeclaredComponents = (app: App): Declared =>
   app.declared ??
   Object.fromEntries(
-    componentsOf(app).map((component) => [nameOf(component), Object.keys(component.subscribers)]),
+    listComponents(app).map((component) => [
+      componentNameOf(component),
+      Object.keys(component.subscribers),
+    ]),
   );
 
 /** The consumers and the subscribers. */
-export const readersOf = (app: App): readonly AppFunction[] =>
-  componentsOf(app).flatMap((component) => [
+export const listQueueReaders = (app: App): readonly AppFunction[] =>
+  listComponents(app).flatMap((component) => [
     component.consumer,
     ...Object.values(component.subscribers),
   ]);
@@ -134,7 +138,7 @@ export interface AppSettings {
   readonly types?: { readonly ignore?: readonly string[] };
 }
 
-export const identityOf = (
+export const toAppIdentity = (
   { name, providers }: AppSettings,
   stage: string,
   component = defaultIdentity.component,

@@ -32,7 +32,10 @@ export interface WithLateValues {
 }
 
 /** Sets each late value whose sources are all there, and keeps the others in `late`. */
-export function fillIn<Target extends WithLateValues>(target: Target, sources: Sources): Target {
+export function fillInLateValues<Target extends WithLateValues>(
+  target: Target,
+  sources: Sources,
+): Target {
   const environment = { ...target.environment };
   const late = (target.late ?? []).filter(({ variable, path, template = [] }) => {
     const parts = template.map((part) => (typeof part === "string" ? part : sources[part.source]));

@@ -1,5 +1,11 @@
 import { expect, test } from "vitest";
-import { messagingNames, namesOf, type Owners, safeNameOf, withOwners } from "./names.ts";
+import {
+  buildLocalNames,
+  buildMessagingNames,
+  type Owners,
+  toSafeComponentName,
+  withOwners,
+} from "./names.ts";
 
 const orders = { name: "Orders", fifo: false };
 const ledger = { name: "Ledger", fifo: true };
@@ -8,8 +14,8 @@ test("the first component has the plain names, and so has the first queue of the
   const refunds = { name: "Refunds", fifo: false };
   const owners = withOwners({}, [orders, ledger, refunds]);
   const shown = [orders, ledger, refunds].map((one) => {
-    const { prefix, tables } = namesOf(one, owners);
-    return [messagingNames(prefix, one.fifo).events, tables.ProcessedEvents];
+    const { prefix, tables } = buildLocalNames(one, owners);
+    return [buildMessagingNames(prefix, one.fifo).events, tables.ProcessedEvents];
   });
   expect(shown).toEqual([
     ["todoke-events", "ProcessedEvents"],
@@ -32,11 +38,11 @@ test("in every three runs, a part keeps its name, and no two components share on
       const now = withOwners(owners, run);
       const byPart = new Map(before);
       for (const one of run) {
-        const { prefix, tables } = namesOf(one, now);
+        const { prefix, tables } = buildLocalNames(one, now);
         byPart.set(`the inbox of ${one.name}`, tables.ProcessedEvents);
         byPart.set(
           `the queue of ${one.name}, FIFO ${one.fifo}`,
-          messagingNames(prefix, one.fifo).events,
+          buildMessagingNames(prefix, one.fifo).events,
         );
       }
       for (const [part, name] of before) if (byPart.get(part) !== name) wrong.add(part);
@@ -50,7 +56,9 @@ test("in every three runs, a part keeps its name, and no two components share on
 
 test("any name of a component gives valid and different names of queues", () => {
   const names = ["注文", "請求", "a.b", "a-b", "ab", "App", "A".repeat(90), "A".repeat(91)];
-  const queues = names.map((name) => messagingNames(safeNameOf(name), true).notifications);
+  const queues = names.map(
+    (name) => buildMessagingNames(toSafeComponentName(name), true).notifications,
+  );
   expect(queues.filter((one) => !/^[\w-]{1,75}\.fifo$/.test(one))).toEqual([]);
   expect(new Set(queues).size).toBe(names.length);
 });

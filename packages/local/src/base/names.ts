@@ -44,14 +44,14 @@ export const withOwners = (owners: Owners, components: readonly NamedComponent[]
  * A component's name, as a part of the name of a queue, a table or a file. `App` begins the names of
  * the app's tables that are called like Todoke's.
  */
-export function safeNameOf(component: string): string {
+export function toSafeComponentName(component: string): string {
   const isSafe = /^\w{1,40}$/.test(component) && ![PLAIN_PREFIX, "App"].includes(component);
   if (isSafe) return component;
   return `${component.replace(/\W/g, "").slice(0, 30)}_${hash("sha256", component).slice(0, 8)}`;
 }
 
-export function namesOf({ name, fifo }: NamedComponent, owners: Owners): LocalNames {
-  const safeName = safeNameOf(name);
+export function buildLocalNames({ name, fifo }: NamedComponent, owners: Owners): LocalNames {
+  const safeName = toSafeComponentName(name);
   const prefix = (fifo ? owners.fifo : owners.standard) === name ? PLAIN_PREFIX : safeName;
   if (owners.tables === name)
     return { prefix, tables: localTableNames, pausedFile: "consumer-paused" };
@@ -68,7 +68,7 @@ export function namesOf({ name, fifo }: NamedComponent, owners: Owners): LocalNa
 
 const withKind = (name: string, fifo: boolean): string => (fifo ? `${name}.fifo` : name);
 
-export const messagingNames = (prefix: string, fifo: boolean) => ({
+export const buildMessagingNames = (prefix: string, fifo: boolean) => ({
   events: withKind(`${prefix}-events`, fifo),
   deadLetters: withKind(`${prefix}-dead-letters`, fifo),
   undelivered: withKind(`${prefix}-undelivered`, fifo),
@@ -79,11 +79,11 @@ export const messagingNames = (prefix: string, fifo: boolean) => ({
 const SUBSCRIBER_QUEUE = `${PLAIN_PREFIX}-notices-`;
 
 /** Subscribers' names are unique in an app, so the queue's name does not need the component's. */
-export const subscriberQueueName = (subscriber: string, fifo: boolean): string =>
+export const toSubscriberQueueName = (subscriber: string, fifo: boolean): string =>
   withKind(SUBSCRIBER_QUEUE + subscriber, fifo);
 
 /** @returns undefined if it is not a subscriber's queue */
-export const subscriberOfQueue = (queue: string): string | undefined =>
+export const parseSubscriberQueueName = (queue: string): string | undefined =>
   queue.startsWith(SUBSCRIBER_QUEUE)
     ? queue.slice(SUBSCRIBER_QUEUE.length).replace(/\.fifo$/, "")
     : undefined;

@@ -4,7 +4,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { limits } from "@todoke/core/base/limits";
 import { printable } from "@todoke/core/base/text";
 import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
-import { type App, type Message, nameOf } from "../base/app.ts";
+import { type App, componentNameOf, type Message } from "../base/app.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 import type { Queue } from "../engines/queues.ts";
 import { isConsumer } from "../lambda/functions.ts";
@@ -285,7 +285,8 @@ function explainRetries(part: Part): readonly string[] {
   const { system, ledger } = part;
   const { retries } = ledger;
   const queued = messagesIn(system, system.messaging.events);
-  const ofComponent = system.components.length > 1 ? ` of ${nameOf(system.component)}` : "";
+  const ofComponent =
+    system.components.length > 1 ? ` of ${componentNameOf(system.component)}` : "";
   const explain = (why: string, heading: string, advice: string) => {
     const lines = new Set(
       retries

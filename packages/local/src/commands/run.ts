@@ -7,11 +7,11 @@ import { version } from "@todoke/core/base/version";
 import {
   type App,
   changeComponents,
-  componentsOf,
-  declaredOf,
+  componentNameOf,
   defaultIdentity,
+  listComponents,
+  listDeclaredComponents,
   type Message,
-  nameOf,
 } from "../base/app.ts";
 import { OtherComponentFailed, UsageError } from "../base/usage-error.ts";
 import { appNameOf } from "../lambda/functions.ts";
@@ -127,7 +127,7 @@ async function main(program: Program, args: readonly string[]): Promise<number> 
 }
 
 const collectSubscribers = (app: App): App["subscribers"] =>
-  Object.assign({}, ...componentsOf(app).map(({ subscribers }) => subscribers));
+  Object.assign({}, ...listComponents(app).map(({ subscribers }) => subscribers));
 
 /**
  * A subscriber that is skipped does not get this run's notifications in a later run.
@@ -142,7 +142,7 @@ function withChosenSubscribers(app: App, flags: Flags): App {
   );
   // Includes the subscribers of a component that does not run, for example because the subscriber
   // that sends to it is skipped.
-  const declaredNames = Object.values(declaredOf(app)).flat();
+  const declaredNames = Object.values(listDeclaredComponents(app)).flat();
   const unknown = skipped.find((name) => !declaredNames.includes(name));
   if (unknown !== undefined) {
     const names =
@@ -155,7 +155,7 @@ function withChosenSubscribers(app: App, flags: Flags): App {
   const chosen = changeComponents(app, (component) => ({
     subscribers: Object.fromEntries(Object.entries(component.subscribers).filter(shouldRun)),
   }));
-  return { ...chosen, declared: declaredOf(app) };
+  return { ...chosen, declared: listDeclaredComponents(app) };
 }
 
 /** Says which app runs, and which of its components and subscribers. */
@@ -167,8 +167,8 @@ function buildAppRows(app: App, { components }: System): readonly Row[] {
   const formatNames = (names: string[]) =>
     names.map((name) => subscribers[name]?.shownAs ?? name).join(", ");
   const warning = "(real code with real effects; see --skip-subscribers and --no-subscribers)";
-  const declared = Object.keys(declaredOf(app));
-  const names = componentsOf(app).map(nameOf);
+  const declared = Object.keys(listDeclaredComponents(app));
+  const names = listComponents(app).map(componentNameOf);
   const others = declared.filter((name) => !names.includes(name));
   const notRunningNote = others.length > 0 ? `  (not running: ${others.join(", ")})` : "";
   return [
@@ -272,7 +272,7 @@ async function runLiveMode(flags: Flags, app: App, program: Program): Promise<nu
   const routes = Object.entries(system.routes).map(
     ([name, url]): Row => ["Route", `${url}  ${name}`],
   );
-  const names = componentsOf(app).map(nameOf);
+  const names = listComponents(app).map(componentNameOf);
   const unlinked = (app.unlinkedRoutes ?? []).map(
     (name): Row => ["Not served", `${name}  has a URL, but does not link ${names.join(" or ")}`],
   );

@@ -1,4 +1,4 @@
-import { messagingNames, PLAIN_PREFIX } from "../base/names.ts";
+import { buildMessagingNames, PLAIN_PREFIX } from "../base/names.ts";
 import { type CallListener, pass } from "../faults/gateway.ts";
 import type { Messaging } from "./queues.ts";
 
@@ -12,7 +12,7 @@ export function keepPlainQueueName(
   running: readonly Messaging[],
 ): void {
   for (const fifo of [false, true]) {
-    const plainName = messagingNames(PLAIN_PREFIX, fifo).events;
+    const plainName = buildMessagingNames(PLAIN_PREFIX, fifo).events;
     const names = running.map(({ events }) => events.name);
     const replacement = names.find((name) => name.endsWith(".fifo") === fifo);
     if (replacement === undefined || names.includes(plainName)) continue;

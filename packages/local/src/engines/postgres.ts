@@ -8,11 +8,11 @@ import {
   type App,
   type AppFunction,
   changeAppFunctions,
-  componentsOf,
   defaultIdentity,
-  readersOf,
+  listComponents,
+  listQueueReaders,
 } from "../base/app.ts";
-import { fillIn, type WithLateValues } from "../base/late-values.ts";
+import { fillInLateValues, type WithLateValues } from "../base/late-values.ts";
 import { withLinkVariables, withShellProofLinks } from "../base/links.ts";
 import { spawnOwn } from "../base/own-process.ts";
 import type { StoredDatabase, Variables } from "../base/state.ts";
@@ -54,7 +54,7 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
     return { app, database: { kind: "none" }, stop: async () => undefined };
   }
 
-  const functions = readersOf(app);
+  const functions = listQueueReaders(app);
   const configuredUrl = functions.map(findConfiguredUrl).find(Boolean) ?? readUrlFromEnvironment();
   const { url, stop } = configuredUrl
     ? { url: configuredUrl, stop: async () => undefined }
@@ -65,7 +65,7 @@ export async function providePostgres(options: PostgresOptions): Promise<LocalPo
       });
   if (configuredUrl) {
     // Each component can have a database of its own.
-    const consumerUrls = componentsOf(app).flatMap(
+    const consumerUrls = listComponents(app).flatMap(
       ({ consumer }) => findConfiguredUrl(consumer) ?? [],
     );
     for (const address of new Set([url, ...consumerUrls].map(toAddress))) {
@@ -115,7 +115,7 @@ export function findDatabaseUrl(database: StoredDatabase, app: App): string | un
   if (database.kind === "embedded") return database.url;
   const shellUrl = [process.env.DATABASE_URL].find(isPostgresUrl);
   if (database.kind === "none") return shellUrl;
-  const urls = [...readersOf(app).map(findConfiguredUrl), shellUrl];
+  const urls = [...listQueueReaders(app).map(findConfiguredUrl), shellUrl];
   const url = urls.find((candidate) => candidate && toAddress(candidate) === database.address);
   if (url) return url;
   throw new UsageError(
@@ -167,7 +167,7 @@ const withDatabase = <Fn extends AppFunction>(appFunction: Fn, fallback: string)
 /** Puts a database into `DATABASE_URL`, and into each value that stands for a database on AWS. */
 export function connectTo<Target extends WithLateValues>(url: string, target: Target): Target {
   const { hostname, port, username, password, pathname } = new URL(url);
-  const { environment, late = [] } = fillIn(target, {
+  const { environment, late = [] } = fillInLateValues(target, {
     "database.url": url,
     "database.host": hostname.replace(/^\[|\]$/g, ""),
     "database.port": Number(port || 5432),

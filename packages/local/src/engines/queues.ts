@@ -30,7 +30,7 @@ import {
 } from "@todoke/operations/base/subscriptions";
 import type { AppFunction } from "../base/app.ts";
 import type { Clients } from "../base/clients.ts";
-import { messagingNames, PLAIN_PREFIX, subscriberQueueName } from "../base/names.ts";
+import { buildMessagingNames, PLAIN_PREFIX, toSubscriberQueueName } from "../base/names.ts";
 
 export interface QueueOptions {
   /** FIFO variants of all queues and the topic: a FIFO topic can only feed a FIFO queue. */
@@ -118,8 +118,8 @@ async function createForComponent(
 ): Promise<Messaging> {
   const { fifo, visibilitySeconds, maxReceives, subscribers = {} } = options;
   const { prefix = PLAIN_PREFIX, sharedTopic } = options;
-  const names = messagingNames(prefix, fifo);
-  const topicNames = messagingNames(sharedTopic?.prefix ?? prefix, fifo);
+  const names = buildMessagingNames(prefix, fifo);
+  const topicNames = buildMessagingNames(sharedTopic?.prefix ?? prefix, fifo);
   const buildRetryAttributes = ({ arn }: Queue, seconds: number, maxReceiveCount: number) => ({
     VisibilityTimeout: String(seconds),
     RedrivePolicy: JSON.stringify({ deadLetterTargetArn: arn, maxReceiveCount }),
@@ -163,7 +163,7 @@ async function createForComponent(
       delivery.visibilitySeconds,
       delivery.maxAttempts,
     );
-    const queueName = subscriberQueueName(name, fifo);
+    const queueName = toSubscriberQueueName(name, fifo);
     const isNew = (await fetchQueueUrl(sqs, queueName)) === undefined;
     const queue = await ensureQueue(sqs, queueName, { ...retries, ...topicTargetAttributes });
     const QueueUrl = queue.url;

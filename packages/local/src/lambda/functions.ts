@@ -1,9 +1,15 @@
 // Names the local system's Lambda functions, creates their processes, and restarts them when their
 // code changes.
 import { resolve } from "node:path";
-import { type App, type AppFunction, type Component, componentsOf, nameOf } from "../base/app.ts";
+import {
+  type App,
+  type AppFunction,
+  type Component,
+  componentNameOf,
+  listComponents,
+} from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
-import { safeNameOf } from "../base/names.ts";
+import { toSafeComponentName } from "../base/names.ts";
 import type { Variables } from "../base/state.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import type { Bundles } from "./build.ts";
@@ -22,7 +28,8 @@ export const routeFunction = (route: string): string => `route-${route}`;
 
 /** The names of the functions that each component has. */
 export function ownFunctionsOf(component: Component, app: App) {
-  const suffix = componentsOf(app).length > 1 ? `-${safeNameOf(nameOf(component))}` : "";
+  const suffix =
+    listComponents(app).length > 1 ? `-${toSafeComponentName(componentNameOf(component))}` : "";
   return { consumer: `consumer${suffix}`, sweeper: `sweeper${suffix}`, api: `api${suffix}` };
 }
 
@@ -164,7 +171,7 @@ export function createFunctions(options: FunctionsOptions) {
 
 /** The functions that start with the system, by function name. */
 export function functionsOf(app: App): Readonly<Record<string, AppFunction>> {
-  const entries = componentsOf(app).flatMap((component) => {
+  const entries = listComponents(app).flatMap((component) => {
     const { consumer, sweeper } = ownFunctionsOf(component, app);
     const subscribers = Object.entries(component.subscribers);
     return [

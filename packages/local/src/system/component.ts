@@ -7,7 +7,7 @@ import { toOpsTable } from "@todoke/core/ops/table";
 import type { RetryPolicy } from "@todoke/core/retrying/policy";
 import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import { HIDDEN_TAG } from "@todoke/operations/base/subscriptions";
-import { type AppFunction, type Component, nameOf } from "../base/app.ts";
+import { type AppFunction, type Component, componentNameOf } from "../base/app.ts";
 import type { MovedClock } from "../base/clock.ts";
 import type { LocalNames } from "../base/names.ts";
 import type { State, Variables } from "../base/state.ts";
@@ -112,7 +112,7 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
     }),
   );
   if (lambdaApi.isPaused) {
-    const ofComponent = shared.hasSeveral ? ` of ${nameOf(component)}` : "";
+    const ofComponent = shared.hasSeveral ? ` of ${componentNameOf(component)}` : "";
     settings.onProblem(`The consumer${ofComponent} is paused. Resume it on the dashboard.`);
   }
   /** Gives its link to the commands that connect to the running system. @param url of its dashboard */

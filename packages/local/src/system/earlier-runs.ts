@@ -3,16 +3,16 @@
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { localTableNames, ownTables } from "@todoke/core/dynamodb/tables";
 import { copyReceipts } from "@todoke/core/upgrades/shared-inbox";
-import { type App, declaredOf, nameOf } from "../base/app.ts";
+import { type App, componentNameOf, listDeclaredComponents } from "../base/app.ts";
 import {
+  buildLocalNames,
+  buildMessagingNames,
   type Declared,
-  messagingNames,
   type NamedComponent,
-  namesOf,
   type Owners,
   PLAIN_PREFIX,
-  subscriberOfQueue,
-  subscriberQueueName,
+  parseSubscriberQueueName,
+  toSubscriberQueueName,
   withOwners,
 } from "../base/names.ts";
 import type { State, StoredComponents } from "../base/state.ts";
@@ -23,7 +23,8 @@ import { createTables } from "../engines/tables.ts";
 export function readEarlierRuns(state: State, running: readonly NamedComponent[], app: App) {
   const { stored, remember } = readComponents(state, app);
   // Without its configuration, nothing shows that a part of the app has vanished.
-  const declared = (app.configurationError !== undefined && stored?.declared) || declaredOf(app);
+  const declared =
+    (app.configurationError !== undefined && stored?.declared) || listDeclaredComponents(app);
   // A state folder without `components.json` is from a version that ran one component at a time,
   // and gave each the plain names. So all its components shared one inbox.
   const hasOneInbox = stored === undefined && state.hasRun;
@@ -37,7 +38,7 @@ export function readEarlierRuns(state: State, running: readonly NamedComponent[]
       if (hasOneInbox) await shareReceipts(aws.clients.dynamodb, owners, declared, onProblem);
       const before = stored?.declared ?? {};
       const subscribers = hasOneInbox
-        ? aws.messaging.queueNames().flatMap((queue) => subscriberOfQueue(queue) ?? [])
+        ? aws.messaging.queueNames().flatMap((queue) => parseSubscriberQueueName(queue) ?? [])
         : Object.values(before).flat();
       const changes = describeChanges(before, new Set(subscribers), declared, owners, aws);
       if (last && !isStillThere) {
@@ -57,10 +58,13 @@ export function readEarlierRuns(state: State, running: readonly NamedComponent[]
 /** Reads and writes the state folder's components, with the names that the app has for them. */
 function readComponents(state: State, app: App) {
   const stored = state.readComponents();
-  const name = nameOf(app);
+  const name = componentNameOf(app);
   const { storedAs = name } = app;
   // Two components that have run side by side each keep their own data.
-  if (Object.hasOwn(declaredOf(app), storedAs) || Object.hasOwn(stored?.declared ?? {}, name))
+  if (
+    Object.hasOwn(listDeclaredComponents(app), storedAs) ||
+    Object.hasOwn(stored?.declared ?? {}, name)
+  )
     return { stored, remember: state.rememberComponents };
   return {
     stored: stored && renameComponent(stored, storedAs, name),
@@ -95,7 +99,7 @@ async function shareReceipts(
   const others = Object.keys(declared).filter((name) => name !== owners.tables);
   if (others.length === 0) return;
   const inboxes = others.map(
-    (name) => namesOf({ name, fifo: false }, owners).tables.ProcessedEvents,
+    (name) => buildLocalNames({ name, fifo: false }, owners).tables.ProcessedEvents,
   );
   const tableName = localTableNames.ProcessedEvents;
   const inboxTables = [tableName, ...inboxes].map((name) => [name, ownTables.ProcessedEvents]);
@@ -123,7 +127,10 @@ function describeStandardQueues(
   aws: LocalAws,
 ): string[] {
   return running.flatMap(({ name, fifo }) => {
-    const { events } = messagingNames(namesOf({ name, fifo: false }, owners).prefix, false);
+    const { events } = buildMessagingNames(
+      buildLocalNames({ name, fifo: false }, owners).prefix,
+      false,
+    );
     const waiting = countWaiting((isFifo) => (isFifo ? [] : [events]), aws);
     if (!fifo || waiting === 0) return [];
     return `${name} uses FIFO, and its standard queue still has messages (${waiting}). To process them, start once without fifo.`;
@@ -136,7 +143,7 @@ function describeVanishedComponent(
   aws: LocalAws,
 ): string {
   const waiting = countWaiting((fifo) => {
-    const names = messagingNames(getPrefix(fifo), fifo);
+    const names = buildMessagingNames(getPrefix(fifo), fifo);
     return [names.events, names.deadLetters, names.undelivered];
   }, aws);
   return `the component ${name} is no longer in the app. A deploy would delete its queues, with all waiting messages (here: ${waiting}). Its receipts, pending events and dead letters would be deleted too, or stay in tables that nothing reads. If you have renamed it, it would apply an old event again that a producer resends.`;
@@ -155,12 +162,12 @@ function describeChanges(
   const components = Object.keys(before)
     .filter((name) => !Object.hasOwn(current, name))
     .map((name) => {
-      const getPrefix = (fifo: boolean) => namesOf({ name, fifo }, owners).prefix;
+      const getPrefix = (fifo: boolean) => buildLocalNames({ name, fifo }, owners).prefix;
       return `${describeVanishedComponent(name, getPrefix, aws)} ${KEPT}`;
     });
   const subscriberChanges = [...subscribers].flatMap((name) => {
     const [from, to] = [findComponent(name, before), findComponent(name, current)];
-    const waiting = countWaiting((fifo) => [subscriberQueueName(name, fifo)], aws);
+    const waiting = countWaiting((fifo) => [toSubscriberQueueName(name, fifo)], aws);
     if (to === undefined) {
       return `the subscriber ${name} is no longer in the app. A deploy would delete its queue, with all waiting notifications (here: ${waiting}). Its receipts would be deleted too, or stay in a table that nothing reads. If you have renamed it, it would handle an old notification again that is sent again. ${KEPT}`;
     }

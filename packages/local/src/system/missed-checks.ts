@@ -7,7 +7,7 @@ import { listSubscriberInboxes } from "@todoke/core/ops/subscribers";
 import { toOpsTable } from "@todoke/core/ops/table";
 import { NAME_TAG } from "@todoke/operations/base/subscriptions";
 import { createMissedCheck } from "@todoke/operations/missed/rule";
-import { type LocalNames, subscriberQueueName } from "../base/names.ts";
+import { type LocalNames, toSubscriberQueueName } from "../base/names.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import { toInboxLinkName } from "../lambda/environment.ts";
 
@@ -29,7 +29,7 @@ export async function restartMissedChecks(
     const inbox = toInboxLinkName(name);
     const wasRunning = earlierInboxes.includes(inbox);
     // After a change of `--fifo`, notifications can wait in a queue that the sweeper does not see.
-    const otherQueue = { name: subscriberQueueName(name, !queue.name.endsWith(".fifo")) };
+    const otherQueue = { name: toSubscriberQueueName(name, !queue.name.endsWith(".fifo")) };
     if (wasRunning && messaging.oldestIn(otherQueue) === undefined) continue;
     const { Tags } = await clients.sqs.send(new ListQueueTagsCommand({ QueueUrl: queue.url }));
     await saveMissedCheck(Tags?.[NAME_TAG] ?? name, createMissedCheck(inbox, clock()), table);

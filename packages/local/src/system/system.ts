@@ -6,12 +6,12 @@ import {
   type Component,
   changeAppFunctions,
   changeComponents,
-  componentsOf,
-  nameOf,
+  componentNameOf,
+  listComponents,
 } from "../base/app.ts";
 import { createMovedClock, type MovedClock } from "../base/clock.ts";
-import { describeLateValues, fillIn, type Sources } from "../base/late-values.ts";
-import { namesOf, type Owners } from "../base/names.ts";
+import { describeLateValues, fillInLateValues, type Sources } from "../base/late-values.ts";
+import { buildLocalNames, type Owners } from "../base/names.ts";
 import { openState, type State } from "../base/state.ts";
 import { messageOf, OtherComponentFailed, UsageError } from "../base/usage-error.ts";
 import { type LocalAws, startAws } from "../engines/aws.ts";
@@ -115,7 +115,7 @@ export interface System extends LocalAws, RunningComponent {
 export async function startSystem(settings: SystemSettings): Promise<System> {
   const { onProblem, bundler = bundleFunctions } = settings;
   const app: App = { ...settings.app, fifo: settings.fifo };
-  const components = componentsOf(app);
+  const components = listComponents(app);
   await using cleanup = new AsyncDisposableStack();
   const own: Shared["own"] = (started) => cleanup.adopt(started, () => started.stop());
 
@@ -239,7 +239,7 @@ async function startEngines(
   owners: Owners,
 ): Promise<LocalAws> {
   const toQueueOptions = (component: Component) =>
-    buildQueueOptions(component, componentsOf(app), owners);
+    buildQueueOptions(component, listComponents(app), owners);
   const aws = own(
     await startAws({
       ...settings,
@@ -284,7 +284,7 @@ async function prepareComponents(
   const { messaging, gateway, clients } = aws;
   const byTopic = new Map<string, Notifications>();
   const prepared: PreparedComponent[] = [];
-  for (const [index, component] of componentsOf(app).entries()) {
+  for (const [index, component] of listComponents(app).entries()) {
     const ownQueues = { ...messaging, ...messaging.others[index - 1] };
     const file = state.path("announcements.jsonl");
     const notifications =
@@ -295,7 +295,7 @@ async function prepareComponents(
       component,
       notifications,
       aws: { ...aws, messaging: ownQueues },
-      names: namesOf(toNamed(component), owners),
+      names: buildLocalNames(toNamed(component), owners),
       functionNames: ownFunctionsOf(component, app),
     };
     const preparedComponent = await prepareComponent(parts, shared);
@@ -324,7 +324,7 @@ async function prepareComponents(
 async function throwIfOtherFails(app: App, bundle: (app: App) => Promise<Bundles>): Promise<void> {
   for (const component of app.otherComponents ?? []) {
     await bundle({ ...app, ...component, otherComponents: [] }).catch((cause: unknown) => {
-      throw new OtherComponentFailed(nameOf(component), cause);
+      throw new OtherComponentFailed(componentNameOf(component), cause);
     });
   }
 }
@@ -333,7 +333,7 @@ const collectSources = (urls: System["routes"], prepared: readonly PreparedCompo
   Object.assign(
     Object.fromEntries(Object.entries(urls).map(([name, url]) => [`route.${name}`, url])),
     ...prepared.map((component) =>
-      messagingSources(nameOf(component.component), component.aws.messaging),
+      messagingSources(componentNameOf(component.component), component.aws.messaging),
     ),
   );
 
@@ -364,7 +364,7 @@ function buildComponentLinks(
   prepared: readonly PreparedComponent[],
 ): Record<string, ReturnType<typeof componentLink>> {
   const links = prepared.map(({ component, aws, names }) => [
-    nameOf(component),
+    componentNameOf(component),
     componentLink(aws.messaging, component, names.tables),
   ]);
   return Object.fromEntries(links);
@@ -381,7 +381,7 @@ async function startComponents(
       running.push(await component.start(functions));
     } catch (error) {
       if (component.component === app || !(error instanceof UsageError)) throw error;
-      throw new OtherComponentFailed(nameOf(component.component), error);
+      throw new OtherComponentFailed(componentNameOf(component.component), error);
     }
   }
   return running;
@@ -437,7 +437,7 @@ function createComponentViews(running: readonly RunningComponent[], common: Comm
 }
 
 const toNamed = (component: Component) => ({
-  name: nameOf(component),
+  name: componentNameOf(component),
   fifo: component.fifo === true,
 });
 
@@ -446,9 +446,9 @@ function buildQueueOptions(
   components: readonly Component[],
   owners: Owners,
 ): QueueOptions {
-  const topicOwnerOf = (other: Component) => other.sharesTopicWith ?? nameOf(other);
+  const topicOwnerOf = (other: Component) => other.sharesTopicWith ?? componentNameOf(other);
   const named = toNamed(component);
-  const { prefix, tables } = namesOf(named, owners);
+  const { prefix, tables } = buildLocalNames(named, owners);
   const onTopic = components.filter(
     (other) =>
       topicOwnerOf(other) === topicOwnerOf(component) && toNamed(other).fifo === named.fifo,
@@ -460,13 +460,14 @@ function buildQueueOptions(
     visibilitySeconds: limits.visibilitySeconds,
     maxReceives: limits.maxReceives,
     subscribers: component.subscribers,
-    sharedTopic: first && second && { prefix: namesOf(first, owners).prefix, ops: tables.Ops },
+    sharedTopic: first &&
+      second && { prefix: buildLocalNames(first, owners).prefix, ops: tables.Ops },
   };
 }
 
 function listComponentTables(app: App, owners: Owners): Tables {
-  const entries = componentsOf(app).flatMap((component) => {
-    const { tables } = namesOf(toNamed(component), owners);
+  const entries = listComponents(app).flatMap((component) => {
+    const { tables } = buildLocalNames(toNamed(component), owners);
     return [
       [tables.ProcessedEvents, ownTables.ProcessedEvents],
       [tables.Ops, ownTables.Ops],
@@ -477,7 +478,7 @@ function listComponentTables(app: App, owners: Owners): Tables {
 }
 
 function listSubscriberInboxes(app: App): Tables {
-  const names = componentsOf(app).flatMap(({ subscribers }) => Object.keys(subscribers));
+  const names = listComponents(app).flatMap(({ subscribers }) => Object.keys(subscribers));
   return Object.fromEntries(names.map((name) => [toInboxLinkName(name), subscriberInbox]));
 }
 
@@ -516,7 +517,7 @@ function watchTableNames({ generatedNames = [] }: App, onProblem: (problem: stri
  * notification.
  */
 function warnOfMissingExports(app: App, bundles: Bundles, onProblem: (problem: string) => void) {
-  const subscribers = componentsOf(app).flatMap((component) =>
+  const subscribers = listComponents(app).flatMap((component) =>
     Object.entries(component.subscribers),
   );
   for (const [name, { module, export: handler = "handler" }] of subscribers) {
@@ -530,6 +531,6 @@ function warnOfMissingExports(app: App, bundles: Bundles, onProblem: (problem: s
 
 const withSources = (app: App, sources: Sources): App =>
   changeComponents(
-    changeAppFunctions(app, (appFunction) => fillIn(appFunction, sources)),
-    ({ sweeper }) => ({ sweeper: fillIn(sweeper, sources) }),
+    changeAppFunctions(app, (appFunction) => fillInLateValues(appFunction, sources)),
+    ({ sweeper }) => ({ sweeper: fillInLateValues(sweeper, sources) }),
   );

@@ -11,7 +11,7 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import type { OperationsContext } from "@todoke/operations/base/context";
 import { type Me, roles } from "@todoke/operations/contract";
 import { compress } from "hono/compress";
-import { type Component, defaultIdentity, nameOf } from "../base/app.ts";
+import { type Component, componentNameOf, defaultIdentity } from "../base/app.ts";
 import { clientConfig, createFunctionClients } from "../base/clients.ts";
 import { close, listen } from "../base/server.ts";
 import { consumerLink } from "../lambda/lambda-api.ts";
@@ -28,7 +28,9 @@ const urls = new WeakMap<Component, string>();
 const listOtherDashboards = (system: System): NonNullable<Me["other_dashboards"]> =>
   system.components.flatMap(({ component }) => {
     const url = urls.get(component);
-    return url && component !== system.component ? { component: nameOf(component), url } : [];
+    return url && component !== system.component
+      ? { component: componentNameOf(component), url }
+      : [];
   });
 
 export interface WebOptions {
@@ -72,7 +74,7 @@ export async function startWeb(options: WebOptions) {
     access: createAccess({ mode: auth, stage: "local", hostname: "127.0.0.1", tokens }, clock.now),
     settings: {
       stage,
-      component: system.components.length > 1 ? nameOf(component) : undefined,
+      component: system.components.length > 1 ? componentNameOf(component) : undefined,
       readOnly: false,
       sweepIntervalSeconds: settings.sweepIntervalSeconds,
     },

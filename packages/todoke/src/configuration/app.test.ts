@@ -2,7 +2,7 @@ import { mkdtempSync, realpathSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AppFunction } from "@todoke/local/base/app";
-import { describeLateValues, fillIn } from "@todoke/local/base/late-values";
+import { describeLateValues, fillInLateValues } from "@todoke/local/base/late-values";
 import { connectTo } from "@todoke/local/engines/postgres";
 import { writeInto } from "@todoke/testing/manual";
 import { stop } from "esbuild";
@@ -134,7 +134,7 @@ test("the local queue and routes stand in for those of the component that runs",
     orders.subscribe("Mail", { handler, link: [queue, other], environment: {
       TOPIC: orders.topic.arn, OTHER: other.queue.url, HOOK: $interpolate\`\${api.url}hook\` } });`);
   const sources = { "Orders.queue.url": "q", "Orders.topic.arn": "t", "route.Api": "http://api/" };
-  const mail = fillIn(subscribers.Mail ?? { module: "" }, sources);
+  const mail = fillInLateValues(subscribers.Mail ?? { module: "" }, sources);
   expect(mail.environment).toMatchObject({ TOPIC: "t", HOOK: "http://api/hook" });
   expect([linkOf(mail, "Mine").url, lateIn(mail)]).toEqual(["q", "OTHER, Resource.Other"]);
 });

@@ -7,8 +7,8 @@ import { OWN_LINKS, toInboxLinkName } from "@todoke/functions/variables";
 import {
   type App,
   type AppFunction,
-  identityOf,
   type Component as LocalComponent,
+  toAppIdentity,
 } from "@todoke/local/base/app";
 import { OtherComponentFailed, UsageError } from "@todoke/local/base/usage-error";
 import { findAlertsFault } from "@todoke/sweeper/alerts/settings";
@@ -136,7 +136,7 @@ async function readComponent(
   const hasSameTopic = ({ resource }: Component) =>
     asObject(resource.instance).topic === asObject(instance).topic;
   return {
-    identity: identityOf(app, stage, componentName),
+    identity: toAppIdentity(app, stage, componentName),
     consumer,
     // The sweeper is Todoke's own code, and reads none of the app's links. So `late` is empty, and
     // no missing value is reported for it.

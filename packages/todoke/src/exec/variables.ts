@@ -3,7 +3,7 @@ import type { Tables } from "@todoke/core/dynamodb/tables";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
 import { LINK_PREFIX, toLinkVariables } from "@todoke/functions/variables";
 import { clientConfig } from "@todoke/local/base/clients";
-import { describeLateValues, fillIn } from "@todoke/local/base/late-values";
+import { describeLateValues, fillInLateValues } from "@todoke/local/base/late-values";
 import {
   readDatabase,
   readEnvironment,
@@ -68,7 +68,10 @@ export async function prepareLocalVariables(
       !inboxes.includes(resource.name),
   );
   const values = await Promise.all(links.map((link) => resolveLink(link, declarations)));
-  const filled = fillIn(toEnvironment(Object.assign({}, ...values)), readSources(stateDirectory));
+  const filled = fillInLateValues(
+    toEnvironment(Object.assign({}, ...values)),
+    readSources(stateDirectory),
+  );
   const connected = url === undefined ? filled : connectTo(url, filled);
 
   // Many components, such as a Cron, have no link on AWS.
