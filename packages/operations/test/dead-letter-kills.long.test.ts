@@ -5,7 +5,7 @@ import {
   PurgeQueueCommand,
 } from "@aws-sdk/client-sqs";
 import { storeFailures } from "@todoke/core/dead-letters/store";
-import { messagesIn } from "@todoke/local/commands/once";
+import { countMessagesInQueue } from "@todoke/local/commands/once";
 import type { Call } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
@@ -69,7 +69,8 @@ async function killAtEveryPoint(victim: string, scenario: (name: string) => Prom
   }
 }
 
-const depthOf = (queue: "events" | "deadLetters") => messagesIn(system, system.messaging[queue]);
+const depthOf = (queue: "events" | "deadLetters") =>
+  countMessagesInQueue(system, system.messaging[queue]);
 const untilProcessed = () => expect.poll(() => depthOf("events")).toBe(0);
 
 /** Runs the sweeper until one run ends by itself. Leases and visibility timeouts pass in between. */

@@ -1,6 +1,6 @@
 import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { isoTime } from "@todoke/core/base/time";
-import { messagesIn } from "@todoke/local/commands/once";
+import { countMessagesInQueue } from "@todoke/local/commands/once";
 import { pass } from "@todoke/local/faults/gateway";
 import type { Call } from "@todoke/local/faults/wire";
 import { createOperationsContext } from "@todoke/local/web/web";
@@ -38,7 +38,7 @@ test.each([
     const context = createOperationsContext(system);
     const { dynamodb } = system.clients;
     const queue = system.messaging.subscriberQueues.Mailer ?? expect.unreachable();
-    const untilHandled = () => expect.poll(() => messagesIn(system, queue)).toBe(0);
+    const untilHandled = () => expect.poll(() => countMessagesInQueue(system, queue)).toBe(0);
 
     let point = 0;
     for (let wasKilled = true; wasKilled; point++) {
@@ -103,6 +103,6 @@ test.each([
       expect(fifo ? handled : handled.toSorted()).toEqual(fifo ? ids : ids.toSorted());
     }
     expect(point).toBeGreaterThanOrEqual(8);
-    expect(messagesIn(system, system.messaging.notifications)).toBe(0);
+    expect(countMessagesInQueue(system, system.messaging.notifications)).toBe(0);
   },
 );

@@ -3,7 +3,7 @@ import { defaultIdentity } from "../base/app.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 
 /** @param command what the user types, such as "npm start" */
-export const usage = (command: string, hasDemo = false): string => `\
+export const formatUsage = (command: string, hasDemo = false): string => `\
 Todoke on this machine: SQS, the consumer, DynamoDB and SNS, without an AWS account.
 
   ${command}

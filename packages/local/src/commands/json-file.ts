@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 import { findJsonValues, type Span } from "./json-values.ts";
-import { decodeFile, lineAt } from "./text-file.ts";
+import { decodeFile, findLineNumber } from "./text-file.ts";
 
 export interface JsonFile {
   readonly text: string;
@@ -26,13 +26,15 @@ export function parseJsonFile(
   onNote: (note: string) => void,
 ): JsonFile {
   const text = decodeFile(file, bytes, encoding, onNote);
-  const placeOf = (offset: number) => `${file}:${lineAt(text, offset)}`;
+  const placeOf = (offset: number) => `${file}:${findLineNumber(text, offset)}`;
   const invalid = (offset: number, cause: string) => new UsageError(`${placeOf(offset)}: ${cause}`);
   const values = findJsonValues(text);
   if ("cause" in values) {
-    const firstLine = lineAt(text, values.valueStart);
+    const firstLine = findLineNumber(text, values.valueStart);
     const within =
-      firstLine < lineAt(text, values.offset) ? `, in the value from line ${firstLine}` : "";
+      firstLine < findLineNumber(text, values.offset)
+        ? `, in the value from line ${firstLine}`
+        : "";
     throw invalid(values.offset, `not valid JSON: ${values.cause}${within}. Fix the file.`);
   }
   const entries = (values.length === 1 && values[0]?.elements) || values;

@@ -21,7 +21,7 @@ import type { System } from "../system/system.ts";
 import { secondsToNextDelayed, skipDelay } from "./delays.ts";
 import type { Flags } from "./flags.ts";
 import { readInput } from "./input.ts";
-import { addAccounts, counted, type Summary, sum } from "./summary.ts";
+import { addAccounts, formatCount, type Summary, sum } from "./summary.ts";
 import { type Progress, print } from "./terminal.ts";
 
 const DEMO_MESSAGES = 100;
@@ -31,7 +31,7 @@ const DEMO_MESSAGES = 100;
  *
  * @throws UsageError if there is neither
  */
-export function messagesOf(flags: Flags, { demo }: App): readonly Message[] {
+export function loadMessagesToSend(flags: Flags, { demo }: App): readonly Message[] {
   if (flags.input !== undefined) return readInput(flags.input, flags, print);
   if (demo === undefined) {
     throw new UsageError(
@@ -144,7 +144,7 @@ interface Backlog {
 }
 
 const isConsuming = (system: System): boolean =>
-  messagesIn(system, system.messaging.events) + system.consumer.underWay > 0;
+  countMessagesInQueue(system, system.messaging.events) + system.consumer.underWay > 0;
 
 /** Counts the messages in every queue at one instant. `state` changes with any progress. */
 function readQueues({ parts }: Pick<Watch, "parts">) {
@@ -152,7 +152,11 @@ function readQueues({ parts }: Pick<Watch, "parts">) {
     .flatMap((part) => {
       const { notifications, subscriberQueues } = part.system.messaging;
       return Object.entries({ "of the local system": notifications, ...subscriberQueues }).map(
-        ([name, queue]): Backlog => ({ name, part, left: messagesIn(part.system, queue) }),
+        ([name, queue]): Backlog => ({
+          name,
+          part,
+          left: countMessagesInQueue(part.system, queue),
+        }),
       );
     })
     .filter(({ left }) => left > 0);
@@ -161,7 +165,7 @@ function readQueues({ parts }: Pick<Watch, "parts">) {
   const state = JSON.stringify([
     subscribers.map(({ name, left }) => [name, left]),
     parts.map(({ system, ledger }) => [
-      messagesIn(system, system.messaging.events),
+      countMessagesInQueue(system, system.messaging.events),
       system.killed,
       ledger.finished,
       secondsToNextDelayed([system]),
@@ -236,7 +240,7 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
 
     if (first)
       progress(
-        `${counted(first.left, "notification")} left for the subscriber ${displayNameOf(first)}`,
+        `${formatCount(first.left, "notification")} left for the subscriber ${displayNameOf(first)}`,
       );
     else if (pending > 0) {
       progress(
@@ -258,8 +262,8 @@ function explainSubscriber(backlog: Backlog): string {
   const name = displayNameOf(backlog);
   const failure = part.system.failedStartsOf(backlog.name).at(-1);
   return failure === undefined
-    ? `The subscriber ${name} keeps retrying ${counted(left, "notification")}. ${describeLastError("subscriber", part)}`
-    : `The subscriber ${name} cannot start, so its queue keeps ${counted(left, "notification")}. ${messageOf(failure)}`;
+    ? `The subscriber ${name} keeps retrying ${formatCount(left, "notification")}. ${describeLastError("subscriber", part)}`
+    : `The subscriber ${name} cannot start, so its queue keeps ${formatCount(left, "notification")}. ${messageOf(failure)}`;
 }
 
 const timeoutSecondsOf = ({ name, part }: Backlog): number =>
@@ -267,7 +271,9 @@ const timeoutSecondsOf = ({ name, part }: Backlog): number =>
 
 function describeQueues({ parts }: Watch): string {
   const systems = parts.map(({ system }) => system);
-  const queued = sum(systems.map((system) => messagesIn(system, system.messaging.events)));
+  const queued = sum(
+    systems.map((system) => countMessagesInQueue(system, system.messaging.events)),
+  );
   const retries = parts.flatMap(({ ledger }) => ledger.retries);
   const waiting = retries.filter(({ why }) => why === "not_yet").length;
   const notYet = waiting > 0 ? `, ${waiting} waiting with NotYet` : "";
@@ -284,7 +290,7 @@ const MAX_EXAMPLES = 5;
 function explainRetries(part: Part): readonly string[] {
   const { system, ledger } = part;
   const { retries } = ledger;
-  const queued = messagesIn(system, system.messaging.events);
+  const queued = countMessagesInQueue(system, system.messaging.events);
   const ofComponent =
     system.components.length > 1 ? ` of ${componentNameOf(system.component)}` : "";
   const explain = (why: string, heading: string, advice: string) => {
@@ -298,7 +304,7 @@ function explainRetries(part: Part): readonly string[] {
     if (lines.size === 0) return [];
     const more = lines.size > MAX_EXAMPLES ? [`  and ${lines.size - MAX_EXAMPLES} more`] : [];
     const examples = [...lines].slice(0, MAX_EXAMPLES);
-    return [`${heading} ${counted(lines.size, "event")}:`, ...examples, ...more, advice];
+    return [`${heading} ${formatCount(lines.size, "event")}:`, ...examples, ...more, advice];
   };
   const adviceForWaits = system.component.fifo
     ? "Send what they wait for. On FIFO it must come first, because the input is one message group."
@@ -310,14 +316,14 @@ function explainRetries(part: Part): readonly string[] {
   ];
   if (explained.length === 0) {
     return [
-      `The consumer${ofComponent} keeps retrying ${counted(queued, "message")}. ${describeLastError("consumer", part)}`,
+      `The consumer${ofComponent} keeps retrying ${formatCount(queued, "message")}. ${describeLastError("consumer", part)}`,
     ];
   }
-  const queueNote = `The queue${ofComponent} keeps ${counted(queued, "message")} for the next run; --fresh starts empty.`;
+  const queueNote = `The queue${ofComponent} keeps ${formatCount(queued, "message")} for the next run; --fresh starts empty.`;
   return [...explained, queueNote];
 }
 
-export function messagesIn({ messaging }: System, queue: Queue): number {
+export function countMessagesInQueue({ messaging }: System, queue: Queue): number {
   const { ready, delayed, inflight } = messaging.inspect(queue);
   return ready + delayed + inflight;
 }

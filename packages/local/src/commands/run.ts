@@ -19,21 +19,21 @@ import { waitingEvents } from "../system/ledger.ts";
 import { type Demo, startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
 import type { Web } from "../web/web.ts";
-import { type Flags, parseFlags, usage } from "./flags.ts";
-import { messagesIn, messagesOf, runOnce, Stuck } from "./once.ts";
+import { type Flags, formatUsage, parseFlags } from "./flags.ts";
+import { countMessagesInQueue, loadMessagesToSend, runOnce, Stuck } from "./once.ts";
 import { readRows } from "./rows.ts";
-import { brokenGuarantees, formatSummary, sum } from "./summary.ts";
+import { findBrokenGuarantees, formatSummary, sum } from "./summary.ts";
 import {
+  createAlertPrinter,
+  createFailurePrinter,
+  createNameClashPrinter,
+  createOutputPrinter,
+  createProblemPrinter,
+  createProgress,
+  createWarningPrinter,
   formatRows,
   print,
-  printAlerts,
-  printEqualNames,
-  printFailures,
   printLogged,
-  printOutput,
-  printProblems,
-  printWarnings,
-  progressOn,
   type Row,
 } from "./terminal.ts";
 
@@ -103,7 +103,7 @@ export async function run(program: Program, args: readonly string[]): Promise<vo
 async function main(program: Program, args: readonly string[]): Promise<number> {
   const flags = parseFlags(args, program.command);
   if (flags.help) {
-    process.stdout.write(usage(program.command, program.hasDemo));
+    process.stdout.write(formatUsage(program.command, program.hasDemo));
     return 0;
   }
   try {
@@ -200,13 +200,13 @@ async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promi
     redeliverySeconds: 1,
     sweepIntervalSeconds: flags.once ? 3 : 30,
     watch: !flags.once,
-    onProblem: printProblems(),
+    onProblem: createProblemPrinter(),
     onMismatch: printLogged,
     onLogOpened(log) {
-      log.onOutcome(printFailures(logFile));
-      log.onOutcome(printEqualNames());
-      log.onWarning(printWarnings(logFile));
-      log.onOutput(printOutput(toDisplayName));
+      log.onOutcome(createFailurePrinter(logFile));
+      log.onOutcome(createNameClashPrinter());
+      log.onWarning(createWarningPrinter(logFile));
+      log.onOutput(createOutputPrinter(toDisplayName));
     },
   });
 }
@@ -222,7 +222,7 @@ async function startForOnce(flags: Flags, program: Program) {
   for (;;) {
     try {
       const app = await program.app(flags, leftOut);
-      messages ??= messagesOf(flags, app);
+      messages ??= loadMessagesToSend(flags, app);
       return { app, messages, started: await start(app, flags, program.bundler) };
     } catch (error) {
       if (!(error instanceof OtherComponentFailed) || leftOut.includes(error.component))
@@ -243,7 +243,7 @@ async function runOnceMode(flags: Flags, program: Program): Promise<number> {
     throw new UsageError(`Nothing was sent. Open the dashboard with ${command}, or add --fresh.`);
   }
   print(formatRows(buildAppRows(app, system)));
-  const counting = runOnce(system, messages, flags, progressOn(process.stderr));
+  const counting = runOnce(system, messages, flags, createProgress(process.stderr));
   const summary = await Promise.race([counting, waitForInterrupt()]);
   if (summary === undefined) {
     process.stderr.write(
@@ -259,7 +259,7 @@ async function runOnceMode(flags: Flags, program: Program): Promise<number> {
     flags.json ? JSON.stringify(summary) : formatSummary(summary, log, command),
     process.stdout,
   );
-  return brokenGuarantees(summary).length === 0 ? 0 : 1;
+  return findBrokenGuarantees(summary).length === 0 ? 0 : 1;
 }
 
 async function runLiveMode(flags: Flags, app: App, program: Program): Promise<number> {
@@ -338,7 +338,7 @@ async function startDashboards(
       page,
     });
     dashboards.push(web);
-    component.onAlert(printAlerts(web.url));
+    component.onAlert(createAlertPrinter(web.url));
     // The sweeper's last run may be long ago, and the overview would report the sweeper as late.
     component.sweeper.run().catch(() => {});
   }
@@ -356,7 +356,7 @@ async function showCounts(components: readonly System[]): Promise<void> {
   }
   // Components that share a topic also share its collector of notifications.
   const collectors = [...new Set(components.map(({ notifications }) => notifications))];
-  const progress = progressOn(process.stdout);
+  const progress = createProgress(process.stdout);
   while (!ending.signal.aborted) {
     const { skipped = 0, "dead-lettered": dead = 0, "subscriber done": handled = 0 } = counts;
     const rolledBack = counts["rolled-back"] ? `   rolled back ${counts["rolled-back"]}` : "";
@@ -367,7 +367,7 @@ async function showCounts(components: readonly System[]): Promise<void> {
     );
     const published = sum(collectors.map(({ count }) => count));
     const queued = sum(
-      components.map((component) => messagesIn(component, component.messaging.events)),
+      components.map((component) => countMessagesInQueue(component, component.messaging.events)),
     );
     progress(
       `  published ${published}   handled by subscribers ${handled}   duplicates ${skipped}   dead letters ${dead}${rolledBack}   in the queue ${queued}   not yet published ${waiting}`,

@@ -53,7 +53,7 @@ export function addAccounts(accounts: readonly Account[]): Account {
 }
 
 /** The guarantees that the run did not keep, by their names in `docs/guarantees.md`. */
-export function brokenGuarantees(summary: Summary): readonly string[] {
+export function findBrokenGuarantees(summary: Summary): readonly string[] {
   const { writtenTwice, handledTwice, lost, pending, parked } = summary;
   return [
     ...(writtenTwice + handledTwice > 0 ? ["one effect"] : []),
@@ -74,30 +74,33 @@ export function formatSummary(summary: Summary, logFile: string, command: string
       .join(", ");
   const calls = sum(Object.values(summary.awsCalls));
   const table = formatRows([
-    ["sent", counted(sent, "message") + formatExtra(sentBySubscribers, "more by subscribers")],
-    ["recorded", `${counted(recorded, "event")}, ${writtenTwice} of them written twice`],
+    ["sent", formatCount(sent, "message") + formatExtra(sentBySubscribers, "more by subscribers")],
+    ["recorded", `${formatCount(recorded, "event")}, ${writtenTwice} of them written twice`],
     [
       "published",
-      `${counted(announced, "event")}, in ${counted(announcements, "notification")}${formatExtra(withoutNotification, "recorded without a notification")}`,
+      `${formatCount(announced, "event")}, in ${formatCount(announcements, "notification")}${formatExtra(withoutNotification, "recorded without a notification")}`,
     ],
     subscribers.length > 0 && [
       "subscribers",
-      `handled ${counted(handled, "notification")}, ${handledTwice} of them twice`,
+      `handled ${formatCount(handled, "notification")}, ${handledTwice} of them twice`,
     ],
     ...subscribers.map(toSubscriberRow),
     undelivered > 0 && [
       "undelivered",
-      `${counted(undelivered, "notification")}, after a subscriber's last attempt or GiveUp`,
+      `${formatCount(undelivered, "notification")}, after a subscriber's last attempt or GiveUp`,
     ],
     pending + parked > 0 && ["not published", `${pending} pending, ${parked} stopped`],
     skipped > 0 && ["duplicates", `${skipped} skipped`],
-    superseded > 0 && ["superseded", `${counted(superseded, "event")}, by newer ones`],
+    superseded > 0 && ["superseded", `${formatCount(superseded, "event")}, by newer ones`],
     ignored > 0 && ["ignored", String(ignored)],
-    rolledBack > 0 && ["rolled back", `${counted(rolledBack, "message")}, sent without a commit`],
+    rolledBack > 0 && [
+      "rolled back",
+      `${formatCount(rolledBack, "message")}, sent without a commit`,
+    ],
     ["dead letters", letters === 0 ? "0" : `${letters}: ${formatCounts(summary.deadLetters)}`],
-    redriven > 0 && ["redriven", `${counted(redriven, "dead letter")}, after the crashes`],
+    redriven > 0 && ["redriven", `${formatCount(redriven, "dead letter")}, after the crashes`],
     ["lost", String(summary.lost)],
-    crashes > 0 && ["crashes", `${counted(crashes, "process", "processes")} killed`],
+    crashes > 0 && ["crashes", `${formatCount(crashes, "process", "processes")} killed`],
     calls > 0 && [
       "AWS calls",
       `${formatCounts(summary.awsCalls)}; ${(calls / (sent + sentBySubscribers)).toFixed(2)} per message`,
@@ -116,7 +119,7 @@ function toSubscriberRow([name, account]: [string, SubscriberAccount]): Row {
   ];
 }
 
-export const counted = (count: number, singular: string, plural = `${singular}s`): string =>
+export const formatCount = (count: number, singular: string, plural = `${singular}s`): string =>
   `${count} ${count === 1 ? singular : plural}`;
 
 function describeResult({ recorded, announced, withoutNotification }: Summary): string {
@@ -127,7 +130,7 @@ function describeResult({ recorded, announced, withoutNotification }: Summary): 
 }
 
 function formatConclusion(summary: Summary, logFile: string, command: string): string {
-  const broken = brokenGuarantees(summary);
+  const broken = findBrokenGuarantees(summary);
   if (broken.length > 0) {
     const advice =
       summary.lost > 0 ? " If you wrap the handler, await it and return its result." : "";

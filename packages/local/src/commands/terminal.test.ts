@@ -1,11 +1,11 @@
 import { expect, onTestFinished, test, vi } from "vitest";
 import { InitFailed } from "../lambda/lambda.ts";
-import { printFailures, printProblems } from "./terminal.ts";
+import { createFailurePrinter, createProblemPrinter } from "./terminal.ts";
 
 test("an event that waits is not printed as a failure, and routine retries are not printed", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  const print = printFailures("functions.log");
+  const print = createFailurePrinter("functions.log");
   const retry = {
     from: "consumer",
     service: "consumer",
@@ -25,7 +25,7 @@ test("an event that waits is not printed as a failure, and routine retries are n
 test("a rollback is printed in a plain line, and waiting for a commit is not", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  const print = printFailures("functions.log");
+  const print = createFailurePrinter("functions.log");
   const message = { from: "consumer", service: "consumer", message_id: "1", receive_count: 1 };
   const order = { ...message, event_type: "order.placed", event_id: "O-1" };
   print({ ...order, outcome: "given-back", why: "not_committed" });
@@ -38,7 +38,7 @@ test("a rollback is printed in a plain line, and waiting for a commit is not", (
 test("a subscriber's GiveUp is printed with its event and cause", () => {
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
-  const print = printFailures("functions.log");
+  const print = createFailurePrinter("functions.log");
   const message = { from: "subscriber-Mail", service: "mail", message_id: "1", receive_count: 1 };
   const order = { ...message, event_type: "order.placed", event_id: "O-1" };
   print({ ...order, outcome: "done" });
@@ -52,7 +52,7 @@ test("a function that cannot start is printed once, and again after a reload", (
   const write = vi.spyOn(process.stderr, "write").mockReturnValue(true);
   onTestFinished(() => write.mockRestore());
   const cause = { errorType: "Error", errorMessage: "No key", stackTrace: [] };
-  const print = printProblems();
+  const print = createProblemPrinter();
   const fail = (number: number) => {
     const error = new InitFailed(`consumer-${number}`, cause);
     print(String(error), error);

@@ -22,7 +22,7 @@ export const formatRows = (rows: readonly (Row | false)[]): string =>
 export type Progress = (line: string) => void;
 
 /** A terminal gets one line that is rewritten. A file or pipe gets a line every five seconds. */
-export function progressOn(stream: NodeJS.WriteStream): Progress {
+export function createProgress(stream: NodeJS.WriteStream): Progress {
   const everyMilliseconds = stream.isTTY ? 100 : 5_000;
   let last = Date.now();
   let shown = "";
@@ -42,7 +42,7 @@ const WINDOW_MILLISECONDS = 30_000;
  * Prints each problem of a function's start only once in 30 seconds, because Lambda retries the
  * start many times a minute.
  */
-export function printProblems(): (problem: string, error?: unknown) => void {
+export function createProblemPrinter(): (problem: string, error?: unknown) => void {
   const printedAt = new Map<string, number>();
   return (problem, error) => {
     // A deploy can bring the same error back, and the user must see that.
@@ -64,7 +64,7 @@ const ROLLED_BACK = "the consumer's database has no commit of its transaction, s
  * and line that the function logged. Within 30 seconds each cause is printed once, and at most 20
  * causes in all.
  */
-export function printFailures(logFile: string): (outcome: EventOutcome) => void {
+export function createFailurePrinter(logFile: string): (outcome: EventOutcome) => void {
   const printed = new Set<string>();
   let windowStart = 0;
   return (line) => {
@@ -105,7 +105,9 @@ export function printFailures(logFile: string): (outcome: EventOutcome) => void 
 export const printLogged = (text: string): void => print(text.replace(/\p{Cc}+/gu, " "));
 
 /** Prints the app's own output with its function's name, and each thrown error once in 30 seconds. */
-export function printOutput(nameOf: (functionName: string) => string): (output: Output) => void {
+export function createOutputPrinter(
+  nameOf: (functionName: string) => string,
+): (output: Output) => void {
   const printedAt = new Map<string, number>();
   return ({ from, text, isFailure }) => {
     const line = `[${nameOf(from)}] ${stripVTControlCharacters(text)}`;
@@ -118,7 +120,7 @@ export function printOutput(nameOf: (functionName: string) => string): (output: 
 }
 
 /** Warns once of two subscribers that have one name. */
-export function printEqualNames(): (outcome: EventOutcome) => void {
+export function createNameClashPrinter(): (outcome: EventOutcome) => void {
   const printed = new Set<string>();
   const firstWithName = new Map<string, string>();
   return ({ from, service, event_type }) => {
@@ -134,7 +136,7 @@ export function printEqualNames(): (outcome: EventOutcome) => void {
 }
 
 /** @param url the dashboard's */
-export const printAlerts =
+export const createAlertPrinter =
   (url: string) =>
   ({ heading, lines, path }: AlertMessage): void =>
     print([`Alert (not sent): ${heading}`, ...lines, new URL(path, url).href].join("\n  "));
@@ -142,7 +144,7 @@ export const printAlerts =
 const MAX_WARNINGS = 100;
 
 /** Prints each warning only once, although every instance of a function logs it. */
-export function printWarnings(logFile: string): (warning: LoggedWarning) => void {
+export function createWarningPrinter(logFile: string): (warning: LoggedWarning) => void {
   const printed = new Set<string>();
   return ({ from, service, event_type, event_id, warning, warning_code }) => {
     const key = `${isConsumer(from) ? from : service} ${event_type} ${warning}`;

@@ -1,6 +1,6 @@
 import { UsageError } from "../base/usage-error.ts";
 
-export const lineAt = (text: string, offset: number): number =>
+export const findLineNumber = (text: string, offset: number): number =>
   text.slice(0, offset).split(/\r\n?|\n/).length;
 
 /**
@@ -29,7 +29,7 @@ export function decodeFile(
     return japanese;
   }
   throw new UsageError(
-    `${file}:${lineAt(lossy, lossy.indexOf("\u{fffd}"))}: not valid ${encoding}. Save the file as UTF-8, or name its encoding: --encoding shift_jis, euc-jp or windows-1252.`,
+    `${file}:${findLineNumber(lossy, lossy.indexOf("\u{fffd}"))}: not valid ${encoding}. Save the file as UTF-8, or name its encoding: --encoding shift_jis, euc-jp or windows-1252.`,
   );
 }
 

@@ -7,8 +7,8 @@ import { domain } from "@todoke/tools/domain";
 import { expect, onTestFinished, test } from "vitest";
 import type { Message } from "../../src/base/app.ts";
 import { createClients } from "../../src/base/clients.ts";
-import { messagesIn } from "../../src/commands/once.ts";
-import { brokenGuarantees, type Summary } from "../../src/commands/summary.ts";
+import { countMessagesInQueue } from "../../src/commands/once.ts";
+import { findBrokenGuarantees, type Summary } from "../../src/commands/summary.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { jsonAnswer } from "../../src/faults/wire.ts";
 import { keepLedger, writesDeadLetters } from "../../src/system/ledger.ts";
@@ -100,7 +100,7 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
     new TransactWriteItemsCommand({ TransactItems: [{ ConditionCheck }] }),
   );
   const broken = async () =>
-    brokenGuarantees({
+    findBrokenGuarantees({
       ...(await ledger.close()),
       sent: 1,
       undelivered: 0,
@@ -114,7 +114,7 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
   const deliver = async (message: Message) => {
     consumer.resume();
     await sendMessages(clients.sqs, QueueUrl, [message]);
-    await expect.poll(() => messagesIn(system, messaging.events)).toBe(0);
+    await expect.poll(() => countMessagesInQueue(system, messaging.events)).toBe(0);
     await messaging.withShortPolls(consumer.pause());
   };
   system.faults.add({ fault: { kind: "fail-entries", entries: () => true }, service: "sns" });
