@@ -10,7 +10,8 @@ const run = promisify(execFile);
 const MIN_JAVA = 11;
 
 /** The folder that holds `DynamoDBLocal.jar`. Its name is fixed, whatever the version inside. */
-export const dynamoDbLocalIn = (cache: string): string => join(cache, "dynamodb-local-2.9.30");
+export const toDynamoDbLocalFolder = (cache: string): string =>
+  join(cache, "dynamodb-local-2.9.30");
 
 /** AWS's own DynamoDB Local, and a Java that runs it. */
 export interface DynamoDbLocal {
@@ -21,7 +22,7 @@ export interface DynamoDbLocal {
 
 /** @returns undefined if the folder has no DynamoDB Local, or the machine no Java 11 or later */
 export async function findDynamoDbLocal(cache: string): Promise<DynamoDbLocal | undefined> {
-  const emulator = dynamoDbLocalIn(cache);
+  const emulator = toDynamoDbLocalFolder(cache);
   const isThere = existsSync(join(emulator, "DynamoDBLocal.jar"));
   const java = isThere ? await findJava() : undefined;
   return java === undefined ? undefined : { java, emulator };
@@ -44,7 +45,7 @@ async function findJava(): Promise<string | undefined> {
  *
  * @param directory where the data is kept; without it, in memory
  */
-export const dynamoDbLocalArguments = (
+export const buildDynamoDbLocalArgs = (
   { emulator }: DynamoDbLocal,
   port: number,
   directory: string | undefined,

@@ -13,10 +13,10 @@ import { spawnOwn } from "../base/own-process.ts";
 import { listen } from "../base/server.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
 import {
+  buildDynamoDbLocalArgs,
   type DynamoDbLocal,
-  dynamoDbLocalArguments,
-  dynamoDbLocalIn,
   findDynamoDbLocal,
+  toDynamoDbLocalFolder,
 } from "./dynamodb-local.ts";
 
 /** Which DynamoDB will be used, before anything is started. */
@@ -57,7 +57,7 @@ export async function resolveDynamoDb({
   throw new NoEngineError(
     [
       `No DynamoDB engine was found. Tried, in this order: AWS_ENDPOINT_URL_DYNAMODB, the optional package`,
-      `${DYNOXIDE}, dynoxide on PATH, Java 11 or later with DynamoDB Local in ${dynamoDbLocalIn(cacheDirectory)}.`,
+      `${DYNOXIDE}, dynoxide on PATH, Java 11 or later with DynamoDB Local in ${toDynamoDbLocalFolder(cacheDirectory)}.`,
       "Install one of them. dynoxide for Linux, macOS and Windows is at https://dynoxide.dev",
     ].join("\n"),
   );
@@ -224,7 +224,7 @@ async function startEngine(
   const [file, args] =
     plan.kind === "dynoxide"
       ? [plan.binary, dynoxideArgs]
-      : [plan.java, dynamoDbLocalArguments(plan, port, directory)];
+      : [plan.java, buildDynamoDbLocalArgs(plan, port, directory)];
   const child = spawnOwn(file, args, {
     stdio: ["ignore", "pipe", "pipe"],
     // DynamoDB Local's own -disableTelemetry does not turn it off; this does.

@@ -213,7 +213,7 @@ function countExpiredAsVisible(queue: SqsQueue): void {
 const changedVisibility = new WeakMap<object, number>();
 
 /** @returns the seconds of the latest ChangeMessageVisibility since this receive */
-export const changedVisibilityOf = (inflight: object): number | undefined =>
+export const getChangedVisibility = (inflight: object): number | undefined =>
   changedVisibility.get(inflight);
 
 function rememberChangedVisibility(queue: SqsQueue): void {

@@ -1,6 +1,6 @@
 // Reads and shortens the waits of messages: visibility timeouts and delays. The local system needs
 // this, and SQS's API cannot do it.
-import { changedVisibilityOf, type SqsQueue } from "./fauxqs.ts";
+import { getChangedVisibility, type SqsQueue } from "./fauxqs.ts";
 
 /** A message that was received, and is neither deleted nor visible again. */
 export interface HiddenMessage {
@@ -13,13 +13,16 @@ export interface HiddenMessage {
   countReceives(receives: number): void;
 }
 
-export function hiddenMessage(queue: SqsQueue, receiptHandle: string): HiddenMessage | undefined {
+export function findHiddenMessage(
+  queue: SqsQueue,
+  receiptHandle: string,
+): HiddenMessage | undefined {
   const inflight = queue.inflightMessages.get(receiptHandle);
   if (inflight === undefined) return undefined;
   const { message } = inflight;
   return {
     receiptHandle,
-    changedSeconds: () => changedVisibilityOf(inflight),
+    changedSeconds: () => getChangedVisibility(inflight),
     shorten(milliseconds) {
       inflight.visibilityDeadline -= milliseconds;
     },
@@ -29,8 +32,8 @@ export function hiddenMessage(queue: SqsQueue, receiptHandle: string): HiddenMes
   };
 }
 
-export const hiddenMessages = (queue: SqsQueue): HiddenMessage[] =>
-  [...queue.inflightMessages.keys()].flatMap((handle) => hiddenMessage(queue, handle) ?? []);
+export const listHiddenMessages = (queue: SqsQueue): HiddenMessage[] =>
+  [...queue.inflightMessages.keys()].flatMap((handle) => findHiddenMessage(queue, handle) ?? []);
 
 /**
  * Shortens the delays of messages that were sent with `DelaySeconds`. Only standard queues have

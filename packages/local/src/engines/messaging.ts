@@ -3,7 +3,7 @@ import { isCrossSite } from "@todoke/api/local-origin";
 import { buildApp } from "fauxqs";
 import { createClients, localRegion } from "../base/clients.ts";
 import { addSystemAttributes, openStores, requestTrace, withSentMessages } from "./fauxqs.ts";
-import { hiddenMessage, hiddenMessages, shortenDelays } from "./hidden-messages.ts";
+import { findHiddenMessage, listHiddenMessages, shortenDelays } from "./hidden-messages.ts";
 import { createQueues, type Queue, type QueueOptions } from "./queues.ts";
 
 export interface MessagingOptions extends QueueOptions {
@@ -83,9 +83,9 @@ export async function startMessaging(options: MessagingOptions) {
     },
     /** A FIFO queue drops a message whose deduplication id it has seen, also after a purge. */
     forgetSentIds: (queue: Queue) => getEngineQueue(queue).deduplicationCache.clear(),
-    hiddenIn: (queue: Queue) => hiddenMessages(getEngineQueue(queue)),
+    hiddenIn: (queue: Queue) => listHiddenMessages(getEngineQueue(queue)),
     findHidden: (queue: Queue, receiptHandle: string) =>
-      hiddenMessage(getEngineQueue(queue), receiptHandle),
+      findHiddenMessage(getEngineQueue(queue), receiptHandle),
     shortenDelays: (queue: Queue, milliseconds: number) =>
       shortenDelays(getEngineQueue(queue), milliseconds),
     /** When the first delayed message becomes visible, in epoch milliseconds. Infinity without one. */

@@ -162,10 +162,13 @@ function findConfiguredUrl(appFunction: AppFunction): string | undefined {
 }
 
 const withDatabase = <Fn extends AppFunction>(appFunction: Fn, fallback: string): Fn =>
-  connectTo(findConfiguredUrl(appFunction) ?? fallback, appFunction);
+  withDatabaseUrl(findConfiguredUrl(appFunction) ?? fallback, appFunction);
 
 /** Puts a database into `DATABASE_URL`, and into each value that stands for a database on AWS. */
-export function connectTo<Target extends WithLateValues>(url: string, target: Target): Target {
+export function withDatabaseUrl<Target extends WithLateValues>(
+  url: string,
+  target: Target,
+): Target {
   const { hostname, port, username, password, pathname } = new URL(url);
   const { environment, late = [] } = fillInLateValues(target, {
     "database.url": url,

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AppFunction } from "@todoke/local/base/app";
 import { describeLateValues, fillInLateValues } from "@todoke/local/base/late-values";
-import { connectTo } from "@todoke/local/engines/postgres";
+import { withDatabaseUrl } from "@todoke/local/engines/postgres";
 import { writeInto } from "@todoke/testing/manual";
 import { stop } from "esbuild";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
@@ -119,7 +119,7 @@ test("the local database stands in for one that only AWS knows", async () => {
     new Todoke("Orders", { consumer: { handler, link, environment } });`);
   expect(lateIn(consumer)).toMatch(/^DATABASE_URL, ADDRESS, Resource.Db.host, .*Hosted.url$/);
   const url = "postgres://me:secret@127.0.0.1:4632/local";
-  const connected = connectTo(url, consumer);
+  const connected = withDatabaseUrl(url, consumer);
   expect(linkOf(connected, "Hosted")).toEqual({ url, pool: 2, type: "sst.sst.Linkable" });
   expect(linkOf(connected, "Db")).toMatchObject({ port: 4632, password: "secret" });
   expect(connected.environment).toMatchObject({ DATABASE_URL: url, ADDRESS: "127.0.0.1:4632" });
@@ -386,7 +386,7 @@ test("a wrapped component keeps its placeholder, and a percent sign may be in a 
     const link = [new sst.aws.Queue("Jobs"), new sst.aws.Aurora("Db", {})];
     new Todoke("Orders", { consumer: { handler, link } });`);
   expect(linkOf(consumer, "Jobs").url).toBe("http://127.0.0.1:1/Jobs");
-  expect(linkOf(connectTo("postgres://me:50%off@db/shop", consumer), "Db")).toMatchObject({
+  expect(linkOf(withDatabaseUrl("postgres://me:50%off@db/shop", consumer), "Db")).toMatchObject({
     password: "50%off",
     reader: "db",
   });

@@ -11,7 +11,7 @@ import {
   type Variables,
 } from "@todoke/local/base/state";
 import { messageOf, UsageError } from "@todoke/local/base/usage-error";
-import { connectTo, findDatabaseUrl } from "@todoke/local/engines/postgres";
+import { findDatabaseUrl, withDatabaseUrl } from "@todoke/local/engines/postgres";
 import { createTables } from "@todoke/local/engines/tables";
 import { stop as stopBundler } from "esbuild";
 import { findLinkedComponents } from "../check/stage.ts";
@@ -72,7 +72,7 @@ export async function prepareLocalVariables(
     toEnvironment(Object.assign({}, ...values)),
     readSources(stateDirectory),
   );
-  const connected = url === undefined ? filled : connectTo(url, filled);
+  const connected = url === undefined ? filled : withDatabaseUrl(url, filled);
 
   // Many components, such as a Cron, have no link on AWS.
   const withoutLink = links
