@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { createAccess } from "@todoke/api/access";
 import { createApi } from "@todoke/api/app";
 import { pass } from "@todoke/local/faults/gateway";
-import { jsonAnswer } from "@todoke/local/faults/wire";
+import { createJsonResponse } from "@todoke/local/faults/wire";
 import { type Role, roles } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { order } from "@todoke/testing/domain";
@@ -151,7 +151,7 @@ test("viewers get no AWS messages, and the log has no id or payload", async () =
 
 test("a row that DynamoDB leaves unread is not reported as missing", async () => {
   const remove = world.gateway.onCall(({ operation, parsed }) => {
-    const answer = jsonAnswer(200, { UnprocessedKeys: parsed.RequestItems });
+    const answer = createJsonResponse(200, { UnprocessedKeys: parsed.RequestItems });
     return operation === "BatchGetItem" ? { kind: "answer", answer } : pass;
   });
   onTestFinished(remove);

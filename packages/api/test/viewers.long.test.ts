@@ -1,7 +1,7 @@
 import { OpenAPIHono, z } from "@hono/zod-openapi";
 import { route } from "@todoke/api/route";
 import { pass } from "@todoke/local/faults/gateway";
-import { jsonAnswer } from "@todoke/local/faults/wire";
+import { createJsonResponse } from "@todoke/local/faults/wire";
 import { Health, type Role } from "@todoke/operations/contract";
 import { getVisibilityMark, getZodDefinition } from "@todoke/operations/contract/visibility";
 import { createAlerter } from "@todoke/sweeper/alerts/alerter";
@@ -170,7 +170,7 @@ test.each([
 });
 
 test("a problem has no secret", async () => {
-  const denied = jsonAnswer(400, { __type: "ThrottlingException", message: "hushaws" });
+  const denied = createJsonResponse(400, { __type: "ThrottlingException", message: "hushaws" });
   onTestFinished(
     world.gateway.onCall(async ({ phase }) =>
       phase === "request" ? { kind: "answer", answer: denied } : pass,

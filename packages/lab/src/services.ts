@@ -4,7 +4,7 @@ import { ownTables, subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { type Clients, createClients } from "@todoke/local/base/clients";
 import { type LocalAws, startAws } from "@todoke/local/engines/aws";
 import { createTables } from "@todoke/local/engines/tables";
-import { type Call, publishEntries } from "@todoke/local/faults/wire";
+import { type Call, parsePublishEntries } from "@todoke/local/faults/wire";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { tables } from "./things.ts";
 
@@ -81,7 +81,7 @@ export async function startServices(fifo = false, visibilitySeconds = 300): Prom
 export function publishedBy(call: Call, responseBody?: string): readonly string[] {
   if (call.operation === "Publish") return [String(call.parsed.Message)];
   const successful = responseBody && /<Successful>(.*?)<\/Successful>/s.exec(responseBody)?.[1];
-  return publishEntries(call)
+  return parsePublishEntries(call)
     .filter(({ id }) => responseBody === undefined || successful?.includes(`<Id>${id}</Id>`))
     .map(({ attributes }) => attributes.event_id ?? "");
 }

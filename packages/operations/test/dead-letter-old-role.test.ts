@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import { errorAnswer } from "@todoke/local/faults/wire";
+import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
 import { message, order, probing } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
@@ -18,7 +18,7 @@ beforeAll(() => {
           (/^(BatchGetItem|GetItem|Query)$/.test(operation) && !body.includes('"Ops"'));
     if (phase !== "request" || caller !== "consumer" || !isDenied) return { kind: "pass" };
     const code = service === "sns" ? "AuthorizationError" : "AccessDeniedException";
-    const answer = errorAnswer(service, { status: 403, code, message: "not authorized" });
+    const answer = createErrorResponse(service, { status: 403, code, message: "not authorized" });
     return { kind: "answer", answer };
   });
 });

@@ -4,7 +4,7 @@ import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/sto
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
-import { errorAnswer } from "@todoke/local/faults/wire";
+import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
@@ -110,7 +110,11 @@ test("a subscriber that was added after the event was sent says so, until it is 
 });
 
 test("with a role that may not read filters, the answer says so", async () => {
-  const answer = errorAnswer("sns", { status: 403, code: "AuthorizationError", message: "No" });
+  const answer = createErrorResponse("sns", {
+    status: 403,
+    code: "AuthorizationError",
+    message: "No",
+  });
   onTestFinished(
     world.gateway.onCall(({ operation, phase }) =>
       phase === "request" && operation === "GetSubscriptionAttributes"

@@ -4,7 +4,7 @@ import { kinds } from "@todoke/core/ops/kinds";
 import { queryOpsRows } from "@todoke/core/ops/store";
 import { createFunctionClients } from "@todoke/local/base/clients";
 import { pass } from "@todoke/local/faults/gateway";
-import { errorAnswer } from "@todoke/local/faults/wire";
+import { createErrorResponse } from "@todoke/local/faults/wire";
 import { noCache } from "@todoke/operations/base/cache";
 import type { HealthContext } from "@todoke/operations/base/context";
 import type * as c from "@todoke/operations/contract";
@@ -100,7 +100,7 @@ const sendAgain = () => world.job("undelivered.resend", { subscriber: "Mail" });
 
 /** @returns the function that allows the sweeper these calls again */
 function deny(service: "sns" | "dynamodb", call: string, code: string, text = ""): () => void {
-  const answer = errorAnswer(service, { status: 403, code, message: "Denied" });
+  const answer = createErrorResponse(service, { status: 403, code, message: "Denied" });
   const allow = world.gateway.onCall(({ caller, phase, operation, body }) =>
     caller === "sweeper" && phase === "request" && operation === call && body.includes(text)
       ? { kind: "answer", answer }

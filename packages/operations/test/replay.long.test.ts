@@ -1,5 +1,5 @@
 import { pass } from "@todoke/local/faults/gateway";
-import { errorAnswer } from "@todoke/local/faults/wire";
+import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
 import { counting, order } from "@todoke/testing/domain";
 import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
@@ -87,7 +87,7 @@ describe("on standard queues", () => {
       isDenied && call.operation === "GetSubscriptionAttributes" && call.phase === "request"
         ? {
             kind: "answer",
-            answer: errorAnswer("sns", {
+            answer: createErrorResponse("sns", {
               status: 403,
               code: "AuthorizationError",
               message: "Denied",
@@ -273,7 +273,7 @@ describe("on standard queues", () => {
       call.operation === "BatchGetItem" && call.body.includes(mail.inbox)
         ? {
             kind: "answer",
-            answer: errorAnswer("dynamodb", {
+            answer: createErrorResponse("dynamodb", {
               status: 400,
               code: "AccessDeniedException",
               message: "",

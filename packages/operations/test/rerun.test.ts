@@ -11,7 +11,7 @@ import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { createProgressReporter } from "@todoke/core/telemetry/progress";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
-import { errorAnswer } from "@todoke/local/faults/wire";
+import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
 import {
   putFailures,
@@ -335,7 +335,7 @@ test("no receipt is removed unless the sweeper can check its new run", async () 
   const mail = await deploy();
   await record("A");
   await mail.run("A");
-  const answer = errorAnswer("dynamodb", {
+  const answer = createErrorResponse("dynamodb", {
     status: 403,
     code: "AccessDeniedException",
     message: "Denied",

@@ -7,7 +7,7 @@ import {
 import { readSweeperState } from "@todoke/core/ops/sweeper-state";
 import { close, listen } from "@todoke/local/base/server";
 import { pass } from "@todoke/local/faults/gateway";
-import { type Call, jsonAnswer, xmlAnswer } from "@todoke/local/faults/wire";
+import { type Call, createJsonResponse, createXmlResponse } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createOperationsContext } from "@todoke/local/web/web";
 import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
@@ -82,7 +82,7 @@ async function start(settings: object = {}) {
       await expect.poll(async () => (await ask("/event-count?state=sent")).count).toBe(1);
       const allow = system.gateway.onCall(({ operation, parsed }) =>
         operation === "TransactWriteItems" && JSON.stringify(parsed).includes("still_pending")
-          ? { kind: "answer", answer: jsonAnswer(400, { __type: "AccessDeniedException" }) }
+          ? { kind: "answer", answer: createJsonResponse(400, { __type: "AccessDeniedException" }) }
           : pass,
       );
       const request = { action: "event.republish", events: { event_ids }, force: true };
@@ -329,7 +329,7 @@ test("a check that may not read a filter has one alert, and then finds the misse
   const denial = "<ErrorResponse><Error><Code>AuthorizationError</Code></Error></ErrorResponse>";
   const allow = system.gateway.onCall(({ caller, operation }) =>
     caller === "sweeper" && operation === "GetSubscriptionAttributes"
-      ? { kind: "answer", answer: xmlAnswer(403, denial) }
+      ? { kind: "answer", answer: createXmlResponse(403, denial) }
       : pass,
   );
   system.clock.advance(25 * 60_000);

@@ -1,5 +1,5 @@
 import { pass } from "@todoke/local/faults/gateway";
-import { type BatchEntry, type Call, publishEntries } from "@todoke/local/faults/wire";
+import { type BatchEntry, type Call, parsePublishEntries } from "@todoke/local/faults/wire";
 
 /** One entry that SNS has acknowledged, with everything that was given to it. */
 export interface AcknowledgedEntry extends BatchEntry {
@@ -39,7 +39,7 @@ function parseAcknowledged(call: Call): AcknowledgedEntry[] {
   const messageIds = new Map(
     [...responseXml.matchAll(pattern)].map(([, id, message]) => [id, message]),
   );
-  return publishEntries(call).flatMap((entry, index) => {
+  return parsePublishEntries(call).flatMap((entry, index) => {
     const messageId = messageIds.get(entry.id);
     if (messageId === undefined) return [];
     const subject = call.parsed[`PublishBatchRequestEntries.member.${index + 1}.Subject`];

@@ -38,7 +38,7 @@ import { startMessaging } from "@todoke/local/engines/messaging";
 import { createTables } from "@todoke/local/engines/tables";
 import { createFaults } from "@todoke/local/faults/faults";
 import { startGateway } from "@todoke/local/faults/gateway";
-import { type BatchEntry, publishEntries } from "@todoke/local/faults/wire";
+import { type BatchEntry, parsePublishEntries } from "@todoke/local/faults/wire";
 import { watchAcknowledged } from "./acknowledged.ts";
 import * as testDomain from "./domain.ts";
 import { createLocalIam } from "./iam/local-iam.ts";
@@ -74,7 +74,7 @@ export async function startWorld(options: WorldOptions = {}) {
   );
   const asked: BatchEntry[] = [];
   gateway.onCall((call) => {
-    if (call.phase === "request") asked.push(...publishEntries(call));
+    if (call.phase === "request") asked.push(...parsePublishEntries(call));
     return { kind: "pass" };
   });
   const acknowledged = watchAcknowledged();

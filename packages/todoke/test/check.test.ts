@@ -24,7 +24,12 @@ import {
 import { saveNeedsRecord } from "@todoke/core/telemetry/probe";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
-import { type Answer, errorAnswer, jsonAnswer, type Service } from "@todoke/local/faults/wire";
+import {
+  type AwsResponse,
+  createErrorResponse,
+  createJsonResponse,
+  type Service,
+} from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { app, appFile, choosyApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
@@ -82,7 +87,7 @@ const checkLocal = (...flags: readonly string[]) =>
   todoke("check", "--stage", "local", "--state", whole.system.state.directory, ...flags);
 
 /** Until the end of the test, AWS gives this answer to a caller's operation. */
-function answerTo(caller: string, operation: string, answer: Answer, about = "") {
+function answerTo(caller: string, operation: string, answer: AwsResponse, about = "") {
   const remove = whole.system.gateway.onCall((call) =>
     call.phase === "request" &&
     call.caller.startsWith(caller) &&
@@ -99,7 +104,11 @@ const denial = (service: Service) => {
     sqs: "AccessDenied",
     sns: "AuthorizationError",
   };
-  return errorAnswer(service, { status: 403, code: code[service], message: "Not authorized" });
+  return createErrorResponse(service, {
+    status: 403,
+    code: code[service],
+    message: "Not authorized",
+  });
 };
 
 const ask = (path: string) =>
@@ -393,7 +402,7 @@ describe("tables", () => {
     const ContinuousBackupsDescription = {
       PointInTimeRecoveryDescription: { PointInTimeRecoveryStatus },
     };
-    const answer = jsonAnswer(200, { ContinuousBackupsDescription });
+    const answer = createJsonResponse(200, { ContinuousBackupsDescription });
     answerTo("operator", "DescribeContinuousBackups", answer, "ProcessedEvents");
     await finds(...lines);
   });

@@ -6,7 +6,7 @@ import { type Clients, createClients } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { startMessaging } from "@todoke/local/engines/messaging";
 import { startGateway } from "@todoke/local/faults/gateway";
-import { unavailable } from "@todoke/local/faults/wire";
+import { createUnavailableResponse } from "@todoke/local/faults/wire";
 import { startEventSource } from "@todoke/local/lambda/event-source";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
 import { createIam, functionOf, type Iam } from "@todoke/testing/iam/iam";
@@ -198,7 +198,7 @@ export async function runDeployed(
     breakDown: (operation) =>
       gateway.onCall((call) =>
         call.operation === operation && call.phase === "request"
-          ? { kind: "answer", answer: unavailable(call.service) }
+          ? { kind: "answer", answer: createUnavailableResponse(call.service) }
           : { kind: "pass" },
       ),
     get iam() {

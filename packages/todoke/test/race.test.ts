@@ -7,7 +7,7 @@ import { setTimeout as wait } from "node:timers/promises";
 import { GetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
 import { pass, startGateway } from "@todoke/local/faults/gateway";
-import { recordsIn } from "@todoke/local/faults/wire";
+import { asRecords } from "@todoke/local/faults/wire";
 import type { EventOutcome } from "@todoke/local/lambda/function-log";
 import { startPgBouncer, usesPgBouncer } from "@todoke/testing/postgres/pgbouncer";
 import { hasRealPostgres, startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
@@ -89,7 +89,7 @@ async function startFaultySqs({ endpoint }: Shop) {
   const sqs = { url: gateway.endpointFor("producer"), queueUrl: "" };
   gateway.onCall(({ phase, parsed }) => {
     sqs.queueUrl = String(parsed.QueueUrl);
-    const { sendFails } = JSON.parse(String(recordsIn(parsed.Entries)[0]?.MessageBody)).event;
+    const { sendFails } = JSON.parse(String(asRecords(parsed.Entries)[0]?.MessageBody)).event;
     const fails = sendFails === (phase === "request" ? "refused" : "unanswered");
     return fails ? { kind: "dropConnection" } : pass;
   });

@@ -1,5 +1,5 @@
 import { type Processor, processBatch } from "@todoke/core/consumer/process";
-import { type Call, transactItems } from "@todoke/local/faults/wire";
+import { type Call, parseTransactItems } from "@todoke/local/faults/wire";
 import { message, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { kinds, startWorld } from "@todoke/testing/world";
@@ -56,7 +56,7 @@ test.each(["refuse", "unavailable", "throttle", "transaction-conflict"] as const
   async (kind) => {
     // Only the inbox fails. The table of dead letters must be able to take a wrong dead letter.
     const match = (call: Call) =>
-      transactItems(call).some(({ table }) => table === "ProcessedEvents");
+      parseTransactItems(call).some(({ table }) => table === "ProcessedEvents");
     world.faults.add({ match, fault: { kind } });
     const receive = (receiveCount: number) => {
       world.gateway.resetCounts();

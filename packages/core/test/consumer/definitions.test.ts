@@ -1,7 +1,7 @@
 import { defineEvent, unlessSuperseded } from "@todoke/core";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry } from "@todoke/core/definition/event";
-import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
+import { createJsonResponse, parseTransactItems } from "@todoke/local/faults/wire";
 import { message } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -36,9 +36,11 @@ const results = async (...given: Parameters<typeof deliver>) =>
   (await deliver(...given)).map((one) => ("reason" in one ? one.reason : one.kind));
 
 test.each(["Missing", "Forbidden"])("the table %s holds back only its own event", async (table) => {
-  const answer = jsonAnswer(400, { __type: "com.amazon.coral.service#AccessDeniedException" });
+  const answer = createJsonResponse(400, {
+    __type: "com.amazon.coral.service#AccessDeniedException",
+  });
   const stop = world.gateway.onCall((call) =>
-    transactItems(call).some((item) => item.table === "Forbidden")
+    parseTransactItems(call).some((item) => item.table === "Forbidden")
       ? { kind: "answer", answer }
       : { kind: "pass" },
   );

@@ -1,5 +1,5 @@
 import type { CallListener } from "@todoke/local/faults/gateway";
-import { jsonAnswer, transactItems } from "@todoke/local/faults/wire";
+import { createJsonResponse, parseTransactItems } from "@todoke/local/faults/wire";
 import { message, order } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -47,11 +47,11 @@ function acceptingTable() {
     const { Statements } = call.parsed;
     const marks = Array.isArray(Statements) ? Statements.length : 0;
     statements += marks;
-    for (const { table, values } of transactItems(call)) {
+    for (const { table, values } of parseTransactItems(call)) {
       put.push(`${table} ${JSON.stringify(values.order_id ?? values.event_id)}`);
     }
     const Responses = Array.from({ length: marks }, () => ({}));
-    return { kind: "answer", answer: jsonAnswer(200, marks === 0 ? {} : { Responses }) };
+    return { kind: "answer", answer: createJsonResponse(200, marks === 0 ? {} : { Responses }) };
   };
   return { put, statements: () => statements, listener };
 }

@@ -6,7 +6,7 @@ import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type SubscriberContext } from "@todoke/core/subscriber/subscriber";
-import { jsonAnswer } from "@todoke/local/faults/wire";
+import { createJsonResponse } from "@todoke/local/faults/wire";
 import { message, tables } from "@todoke/testing/domain";
 import { queueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
@@ -52,7 +52,10 @@ test("DynamoDB's error has no value that it quotes", async () => {
     call.phase === "request" &&
     call.operation === "TransactWriteItems" &&
     call.body.includes("ProcessedEvents")
-      ? { kind: "answer", answer: jsonAnswer(400, { __type: "ValidationException", message }) }
+      ? {
+          kind: "answer",
+          answer: createJsonResponse(400, { __type: "ValidationException", message }),
+        }
       : { kind: "pass" },
   );
   expect(await outcomeOf({}).finally(remove)).toContain("Input collection […, …] contains");
@@ -97,7 +100,7 @@ describe("a planted secret", () => {
       return call.phase === "request" &&
         call.operation === operation &&
         call.body.includes('"Orders"')
-        ? { kind: "answer", answer: jsonAnswer(400, error) }
+        ? { kind: "answer", answer: createJsonResponse(400, error) }
         : { kind: "pass" };
     });
 

@@ -6,7 +6,7 @@ import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
-import { jsonAnswer } from "@todoke/local/faults/wire";
+import { createJsonResponse } from "@todoke/local/faults/wire";
 import { message } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
@@ -91,7 +91,7 @@ test.each<[string, WriteInput]>([
 });
 
 test("if DynamoDB refuses the whole request, each of the app's tables is named", async () => {
-  const answer = jsonAnswer(400, { __type: "ValidationException", message: "Wrong key" });
+  const answer = createJsonResponse(400, { __type: "ValidationException", message: "Wrong key" });
   onTestFinished(
     world.gateway.onCall(({ phase, operation, body }) =>
       phase === "request" && operation === "TransactWriteItems" && body.includes('"hal"')

@@ -1,6 +1,6 @@
 import { pass } from "@todoke/local/faults/gateway";
 import type { BatchEntry } from "@todoke/local/faults/wire";
-import { xmlAnswer } from "@todoke/local/faults/wire";
+import { createXmlResponse } from "@todoke/local/faults/wire";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
 import { pendingRow, pendingRows } from "./rows.ts";
@@ -99,7 +99,10 @@ test("if SNS refuses a request because of one entry, only that row is stopped", 
     if (phase !== "request" || operation !== "PublishBatch" || !body.includes("=odd&")) return pass;
     const error =
       "<Error><Type>Sender</Type><Code>InvalidParameter</Code><Message>no</Message></Error>";
-    return { kind: "answer", answer: xmlAnswer(400, `<ErrorResponse>${error}</ErrorResponse>`) };
+    return {
+      kind: "answer",
+      answer: createXmlResponse(400, `<ErrorResponse>${error}</ErrorResponse>`),
+    };
   });
   const { run } = await world.run();
   end();

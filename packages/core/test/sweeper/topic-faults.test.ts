@@ -1,6 +1,6 @@
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
-import { escapeXml, xmlAnswer } from "@todoke/local/faults/wire";
+import { createXmlResponse, escapeXml } from "@todoke/local/faults/wire";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
 import { pendingRow, pendingRows } from "./rows.ts";
@@ -13,7 +13,7 @@ const refuseWith = (status: number, code: string) => () =>
   world.gateway.onCall(({ phase, operation }) => {
     if (phase !== "request" || operation !== "PublishBatch") return pass;
     const error = `<Error><Type>Sender</Type><Code>${escapeXml(code)}</Code><Message>no</Message></Error>`;
-    const answer = xmlAnswer(status, `<ErrorResponse>${error}</ErrorResponse>`);
+    const answer = createXmlResponse(status, `<ErrorResponse>${error}</ErrorResponse>`);
     return { kind: "answer", answer };
   });
 

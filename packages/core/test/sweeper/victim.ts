@@ -1,7 +1,7 @@
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pass } from "@todoke/local/faults/gateway";
-import { type Call, publishEntries } from "@todoke/local/faults/wire";
+import { type Call, parsePublishEntries } from "@todoke/local/faults/wire";
 import { handlerEnvironment } from "@todoke/local/lambda/environment";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
 import { cachedBundler } from "@todoke/testing/app/bundles";
@@ -64,4 +64,4 @@ const isOfSweep = ({ operation, parsed, body }: Call): boolean =>
 /** Matches the request that would publish this event. */
 export const publishes = (eventId: string) => (call: Call) =>
   call.phase === "request" &&
-  publishEntries(call).some(({ attributes }) => attributes.event_id === eventId);
+  parsePublishEntries(call).some(({ attributes }) => attributes.event_id === eventId);

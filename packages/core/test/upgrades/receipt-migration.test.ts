@@ -4,7 +4,7 @@ import { isReceiptKey } from "@todoke/core/inbox/receipt";
 import { migrateReceipts } from "@todoke/core/upgrades/receipt-migration";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
-import { jsonAnswer } from "@todoke/local/faults/wire";
+import { createJsonResponse } from "@todoke/local/faults/wire";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { pendingRow, type Row, recordedAt, sentRow } from "../sweeper/rows.ts";
@@ -66,7 +66,10 @@ test("no row is skipped if DynamoDB fails or leaves items unprocessed", async ()
   expect(await migrate()).toEqual({ written: 0, error: expect.stringContaining("Throughput") });
   const stop = world.gateway.onCall(({ operation, parsed }) => {
     if (operation !== "BatchWriteItem") return pass;
-    return { kind: "answer", answer: jsonAnswer(200, { UnprocessedItems: parsed.RequestItems }) };
+    return {
+      kind: "answer",
+      answer: createJsonResponse(200, { UnprocessedItems: parsed.RequestItems }),
+    };
   });
   const timeForTwoTries = () => (world.gateway.counts().BatchWriteItem === 3 ? 6_000 : 45_000);
   expect(await migrate(timeForTwoTries)).toEqual({

@@ -3,7 +3,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { pass } from "@todoke/local/faults/gateway";
-import { type Call, recordsIn } from "@todoke/local/faults/wire";
+import { asRecords, type Call } from "@todoke/local/faults/wire";
 import { type System, startSystem } from "@todoke/local/system/system";
 import { tables as thingTables } from "../things.ts";
 import type { ResultTable } from "./measure.ts";
@@ -80,7 +80,7 @@ export async function count(
       total[`${call.service}Calls`] += times;
     } else if (call.service === "dynamodb") {
       const unit = /Get|Query|Scan/.test(call.operation) ? "readUnits" : "writeUnits";
-      const consumed = recordsIn(
+      const consumed = asRecords(
         [JSON.parse(call.responseBody.toString()).ConsumedCapacity].flat(),
       );
       for (const { CapacityUnits } of consumed) total[unit] += times * Number(CapacityUnits);

@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { publishEntries } from "@todoke/local/faults/wire";
+import { parsePublishEntries } from "@todoke/local/faults/wire";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startRelay } from "@todoke/testing/postgres/relay";
 import { startPostgres } from "@todoke/testing/postgres/server";
@@ -54,7 +54,8 @@ export async function* postgresBatches(settings: BenchSettings): AsyncIterable<R
   let published = 0;
   services.gateway.onCall((call) => {
     const { phase, parsed, operation } = call;
-    if (phase === "request") published += operation === "Publish" ? 1 : publishEntries(call).length;
+    if (phase === "request")
+      published += operation === "Publish" ? 1 : parsePublishEntries(call).length;
     if (phase === "request" && parsed.TableName !== "Ops") awsCalls += 1;
     return { kind: "pass" };
   });

@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { asObject } from "@todoke/core/base/object";
 import { flags } from "@todoke/core/ops/kinds";
 import { pass } from "@todoke/local/faults/gateway";
-import { type Call, recordsIn } from "@todoke/local/faults/wire";
+import { asRecords, type Call } from "@todoke/local/faults/wire";
 import { componentLink } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { startRelay } from "@todoke/testing/postgres/relay";
@@ -65,7 +65,7 @@ export async function* sendWithTx({
         throw new Error(`The producer has failed: ${JSON.stringify(outcome)}`);
     });
     const records = sent.calls
-      .flatMap(({ parsed }) => recordsIn(parsed.Entries))
+      .flatMap(({ parsed }) => asRecords(parsed.Entries))
       .map(({ MessageBody }) => ({ ...counterMessage(randomUUID()), body: String(MessageBody) }));
     const received = await count(() => timeBatch(consumer, records));
     return {

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { batchGet } from "@todoke/core/dynamodb/get-items";
-import { type Call, publishEntries, recordsIn } from "@todoke/local/faults/wire";
+import { asRecords, type Call, parsePublishEntries } from "@todoke/local/faults/wire";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startPostgres } from "@todoke/testing/postgres/server";
 import type { Bundles } from "../bundles.ts";
@@ -152,10 +152,10 @@ export async function startDeployment(
 
 /** The events that a call publishes or sends, with their numbers. */
 function extractNumbers(call: Call): readonly { readonly id: string; readonly number: number }[] {
-  const sent = call.operation === "SendMessageBatch" ? recordsIn(call.parsed.Entries) : [];
+  const sent = call.operation === "SendMessageBatch" ? asRecords(call.parsed.Entries) : [];
   return [
     ...sent.map(({ MessageBody }) => JSON.parse(String(MessageBody)).data),
-    ...publishEntries(call).map(({ attributes, message }) => ({
+    ...parsePublishEntries(call).map(({ attributes, message }) => ({
       id: attributes.event_id,
       number: JSON.parse(message).number,
     })),

@@ -3,7 +3,7 @@ import { DynamoDB, TransactionCanceledException } from "@aws-sdk/client-dynamodb
 import { asObject } from "@todoke/core/base/object";
 import { clientConfig } from "../base/clients.ts";
 import { messageOf, UsageError } from "../base/usage-error.ts";
-import { commaClauses, type PartiqlDialect } from "../faults/strict.ts";
+import { type PartiqlDialect, toCommaClauses } from "../faults/strict.ts";
 import { createTables } from "./tables.ts";
 
 const table = {
@@ -101,7 +101,7 @@ const returnsStoredItem = (error: unknown): boolean =>
 async function findDialect(client: DynamoDB, TableName: string): Promise<PartiqlDialect | false> {
   const documented = `UPDATE "${TableName}" SET "a"=? SET "b"=? REMOVE "c" REMOVE "shard" WHERE "id"=? AND "shard"=?`;
   for (const dialect of ["documented", "commas"] as const) {
-    const Statement = dialect === "commas" ? commaClauses(documented) : documented;
+    const Statement = dialect === "commas" ? toCommaClauses(documented) : documented;
     const Statements = [{ Statement, Parameters: [{ S: "a" }, { S: "b" }, Key.id, Item.shard] }];
     const update = () => client.batchExecuteStatement({ Statements }).catch(() => undefined);
     await client.putItem({ TableName, Item });

@@ -2,27 +2,27 @@ import { randomUUID } from "node:crypto";
 import { isJsonObject } from "@todoke/core/base/json";
 import { type CallerFilter, type GatewayVerdict, includesCaller, pass } from "./gateway.ts";
 import {
-  type Answer,
+  type AwsResponse,
+  asRecords,
   type BatchEntry,
   type Call,
   type CancellationCode,
-  cancelled,
+  createCancelledResponse,
+  createJsonResponse,
+  createThrottledResponse,
+  createUnavailableResponse,
+  createXmlResponse,
   ENTRY_FIELD,
   type EntryFields,
-  entryFields,
-  entryOf,
   escapeXml,
-  jsonAnswer,
   parseBody,
+  parseEntryFields,
+  parseTransactItems,
   type RequestCall,
-  recordsIn,
   type Service,
   SNS_NAMESPACE,
   type TransactItem,
-  throttled,
-  transactItems,
-  unavailable,
-  xmlAnswer,
+  toPublishEntry,
 } from "./wire.ts";
 
 type ItemChoice = (item: TransactItem) => boolean;
@@ -147,13 +147,13 @@ function toVerdict(fault: Fault, call: Call): GatewayVerdict | undefined {
     case "refuse":
       return { kind: "dropConnection" };
     case "unavailable":
-      return { kind: "answer", answer: unavailable(call.service) };
+      return { kind: "answer", answer: createUnavailableResponse(call.service) };
     case "delay":
       return fault;
     case "throttle":
       return call.operation === "TransactWriteItems"
         ? cancelTransaction(call, "ThrottlingError", fault.items)
-        : { kind: "answer", answer: throttled(call.service) };
+        : { kind: "answer", answer: createThrottledResponse(call.service) };
     case "transaction-conflict":
       return cancelTransaction(call, "TransactionConflict", fault.items);
     case "fail-entries": {
@@ -174,8 +174,10 @@ function cancelTransaction(
   code: CancellationCode,
   choose: ItemChoice = ({ index }) => index === 0,
 ): GatewayVerdict | undefined {
-  const blamed = transactItems(call).map(choose);
-  return blamed.includes(true) ? { kind: "answer", answer: cancelled(blamed, code) } : undefined;
+  const blamed = parseTransactItems(call).map(choose);
+  return blamed.includes(true)
+    ? { kind: "answer", answer: createCancelledResponse(blamed, code) }
+    : undefined;
 }
 
 // Some entries of a batch fail, the way AWS does it: with status 200. The others really reach the
@@ -190,7 +192,7 @@ function failQueueEntries(
 ): GatewayVerdict | undefined {
   if (!["SendMessageBatch", "ChangeMessageVisibilityBatch"].includes(call.operation))
     return undefined;
-  const entries = recordsIn(call.parsed.Entries);
+  const entries = asRecords(call.parsed.Entries);
   const failed = entries.filter((entry) => fault.entries(toBatchEntry(entry)));
   const Failed = failed.map(({ Id }) => ({
     Id,
@@ -201,8 +203,8 @@ function failQueueEntries(
   const others = entries.filter((entry) => !failed.includes(entry));
   return forwardRemainingEntries(call, "Entries", others, failed.length, (response) => ({
     ...response,
-    Successful: recordsIn(response.Successful),
-    Failed: [...recordsIn(response.Failed), ...Failed],
+    Successful: asRecords(response.Successful),
+    Failed: [...asRecords(response.Failed), ...Failed],
   }));
 }
 
@@ -229,7 +231,7 @@ function failStatements(
   fault: Chosen<"fail-statements">,
 ): GatewayVerdict | undefined {
   if (call.operation !== "BatchExecuteStatement") return undefined;
-  const statements = recordsIn(call.parsed.Statements);
+  const statements = asRecords(call.parsed.Statements);
   const blamed = statements.map(({ Statement, Parameters }, index) =>
     fault.statements({
       index,
@@ -240,7 +242,7 @@ function failStatements(
   const others = statements.filter((_, index) => !blamed[index]);
   const count = statements.length - others.length;
   return forwardRemainingEntries(call, "Statements", others, count, (response) => {
-    const responses = recordsIn(response.Responses).values();
+    const responses = asRecords(response.Responses).values();
     const failed = { Error: { Code: "ThrottlingError", Message: "Rate exceeded" } };
     return {
       ...response,
@@ -261,14 +263,14 @@ function forwardRemainingEntries(
   merge: (response: Record<string, unknown>) => Record<string, unknown>,
 ): GatewayVerdict | undefined {
   if (failedCount === 0) return undefined;
-  if (others.length === 0) return { kind: "answer", answer: jsonAnswer(200, merge({})) };
+  if (others.length === 0) return { kind: "answer", answer: createJsonResponse(200, merge({})) };
   return {
     kind: "change",
     body: Buffer.from(JSON.stringify({ ...call.parsed, [listField]: others })),
     mapAnswer: (response) => {
       // The engine refused the whole request, as AWS would have.
       if (response.status !== 200) return response;
-      return jsonAnswer(200, merge(parseBody(call.service, response.body)));
+      return createJsonResponse(200, merge(parseBody(call.service, response.body)));
     },
   };
 }
@@ -278,8 +280,8 @@ function failPublishEntries(
   call: RequestCall,
   { entries: choose, code, message, senderFault }: Chosen<"fail-entries"> & EntryFailure,
 ): GatewayVerdict | undefined {
-  const allEntries = entryFields(call);
-  const failed = allEntries.filter((fields) => choose(entryOf(fields)));
+  const allEntries = parseEntryFields(call);
+  const failed = allEntries.filter((fields) => choose(toPublishEntry(fields)));
   if (failed.length === 0) return undefined;
   const members = failed
     .map(
@@ -290,7 +292,7 @@ function failPublishEntries(
     .join("");
   const others = allEntries.filter((fields) => !failed.includes(fields));
   if (others.length === 0) {
-    const answer = xmlAnswer(
+    const answer = createXmlResponse(
       200,
       `<PublishBatchResponse xmlns="${SNS_NAMESPACE}"><PublishBatchResult><Successful/>` +
         `<Failed>${members}</Failed></PublishBatchResult><ResponseMetadata>` +
@@ -320,7 +322,7 @@ function buildFormWithEntries(call: Call, entries: readonly EntryFields[]): Buff
 }
 
 /** The engine's list of failures may be there, empty, or left out. */
-function addFailed(response: Answer, members: string): Answer {
+function addFailed(response: AwsResponse, members: string): AwsResponse {
   if (response.status !== 200) return response;
   const xml = response.body.toString("utf8").replace(/<Failed ?\/>/, "");
   const body = xml.includes("</Failed>")

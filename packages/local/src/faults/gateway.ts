@@ -10,13 +10,13 @@ import { finished } from "node:stream/promises";
 import { setTimeout as wait } from "node:timers/promises";
 import { isCrossSite } from "@todoke/api/local-origin";
 import { close, listen } from "../base/server.ts";
-import { type Ask, asStrictAsAws, type PartiqlDialect } from "./strict.ts";
+import { type PartiqlDialect, type SendRequest, withAwsStrictness } from "./strict.ts";
 import {
-  type Answer,
+  type AwsResponse,
   type Call,
   parseBody,
   type RequestCall,
-  recognise,
+  recogniseCall,
   type Service,
 } from "./wire.ts";
 
@@ -33,12 +33,12 @@ import {
 export type GatewayVerdict =
   | { readonly kind: "pass" }
   | { readonly kind: "dropConnection" }
-  | { readonly kind: "answer"; readonly answer: Answer }
+  | { readonly kind: "answer"; readonly answer: AwsResponse }
   | { readonly kind: "delay"; readonly milliseconds: number }
   | {
       readonly kind: "change";
       readonly body: Buffer;
-      readonly mapAnswer: (answer: Answer) => Answer;
+      readonly mapAnswer: (answer: AwsResponse) => AwsResponse;
     };
 
 export const pass: GatewayVerdict = { kind: "pass" };
@@ -82,7 +82,7 @@ export async function startGateway(options: GatewayOptions) {
   const stopping = new AbortController();
   const byCaller = new Map<string, Map<string, number>>();
   const agent = new Agent({ keepAlive: true, timeout: IDLE_MILLISECONDS });
-  const sendRequest = asStrictAsAws(
+  const sendRequest = withAwsStrictness(
     createEngineSender(options.engines, agent),
     options.partiql ?? "documented",
     options.hasRegions,
@@ -102,10 +102,10 @@ export async function startGateway(options: GatewayOptions) {
   /** @returns undefined when the client's connection is to be broken */
   const forward = async (
     original: Omit<RequestCall, "phase">,
-    headers: Answer["headers"],
-  ): Promise<Answer | undefined> => {
+    headers: AwsResponse["headers"],
+  ): Promise<AwsResponse | undefined> => {
     let call = original;
-    const mappers: ((response: Answer) => Answer)[] = [];
+    const mappers: ((response: AwsResponse) => AwsResponse)[] = [];
     for (const listener of listeners) {
       const verdict = await consult(listener, { ...call, phase: "request" });
       if (verdict.kind === "dropConnection") return undefined;
@@ -143,7 +143,7 @@ export async function startGateway(options: GatewayOptions) {
       for (const listener of metricsListeners) listener(String(body));
       return void response.writeHead(204).end();
     }
-    const subject = recognise(headers["x-amz-target"], headers["content-type"], body);
+    const subject = recogniseCall(headers["x-amz-target"], headers["content-type"], body);
     if (subject === undefined) return refuseOtherService(response, headers.authorization);
     // `/caller/consumer-3/` is consumer-3.
     const name = /^\/caller\/([^/?]+)/.exec(request.url ?? "/")?.[1];
@@ -216,7 +216,7 @@ const IDLE_MILLISECONDS = 4_000;
 
 /** Keeps connections to the engines open, and passes whole messages through them unchanged. */
 const createEngineSender =
-  (engines: GatewayOptions["engines"], agent: Agent): Ask =>
+  (engines: GatewayOptions["engines"], agent: Agent): SendRequest =>
   async ({ service, headers, body }) => {
     const outgoing = httpRequest(engines[service], {
       agent,

@@ -4,15 +4,15 @@ import { asObject } from "@todoke/core/base/object";
 import { countOperators } from "@todoke/core/dynamodb/operators";
 import { localRegion } from "../base/clients.ts";
 import {
-  type Answer,
+  type AwsResponse,
+  asRecords,
   type Call,
-  cancelled,
-  errorAnswer,
+  createCancelledResponse,
+  createErrorResponse,
   parseBody,
-  publishEntries,
-  recordsIn,
+  parsePublishEntries,
+  parseTransactItems,
   type TransactItem,
-  transactItems,
 } from "./wire.ts";
 
 // Makes the local engines behave like AWS where the difference would matter.
@@ -22,28 +22,33 @@ export interface Request extends Pick<Call, "service" | "operation" | "parsed" |
   readonly headers: Readonly<Record<string, string>>;
 }
 
-export type Ask = (request: Request) => Promise<Answer>;
+export type SendRequest = (request: Request) => Promise<AwsResponse>;
 
 /** See {@link commaClauses}. */
 export type PartiqlDialect = "documented" | "commas";
 
-export function asStrictAsAws(sendRequest: Ask, partiql: PartiqlDialect, hasRegions = false): Ask {
+export function withAwsStrictness(
+  sendRequest: SendRequest,
+  partiql: PartiqlDialect,
+  hasRegions = false,
+): SendRequest {
   const transact = withTransactionConflicts(sendRequest);
   return async (original) => {
     if (hasRegions && isForOtherRegion(original)) return noSuchQueue;
     const request = withLocalRegion(original);
     const { operation, service, parsed } = request;
-    const message = service === "dynamodb" ? expressionFault(parsed) : undefined;
-    if (message) return errorAnswer(service, { status: 400, code: "ValidationException", message });
+    const message = service === "dynamodb" ? findExpressionFault(parsed) : undefined;
+    if (message)
+      return createErrorResponse(service, { status: 400, code: "ValidationException", message });
     if (operation === "TransactWriteItems") return transact(request);
-    const refused = publishEntries(request).find(hasWideAttribute);
+    const refused = parsePublishEntries(request).find(hasWideAttribute);
     if (refused) return wideAttribute;
     if (service !== "dynamodb" || partiql === "documented" || !("Statements" in parsed)) {
       return sendRequest(request);
     }
-    const Statements = recordsIn(parsed.Statements).map((statement) => ({
+    const Statements = asRecords(parsed.Statements).map((statement) => ({
       ...statement,
-      Statement: commaClauses(String(statement.Statement)),
+      Statement: toCommaClauses(String(statement.Statement)),
     }));
     return sendRequest({
       ...request,
@@ -65,7 +70,7 @@ function isForOtherRegion({ parsed, headers }: Request): boolean {
   return region !== undefined && signed !== undefined && signed !== region;
 }
 
-const noSuchQueue = errorAnswer("sqs", {
+const noSuchQueue = createErrorResponse("sqs", {
   status: 400,
   code: "QueueDoesNotExist",
   message: "The specified queue does not exist.",
@@ -86,10 +91,12 @@ function withLocalRegion(request: Request): Request {
  *
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-message-attributes.html
  */
-const hasWideAttribute = ({ attributes }: ReturnType<typeof publishEntries>[number]): boolean =>
+const hasWideAttribute = ({
+  attributes,
+}: ReturnType<typeof parsePublishEntries>[number]): boolean =>
   Object.values(attributes).some((value) => /[\u{10000}-\u{10ffff}]/u.test(value));
 
-const wideAttribute = errorAnswer("sns", {
+const wideAttribute = createErrorResponse("sns", {
   status: 400,
   code: "InvalidParameter",
   message: "Invalid parameter: Message Attributes Reason: a value holds an invalid character",
@@ -98,9 +105,9 @@ const wideAttribute = errorAnswer("sns", {
 type Params = Readonly<Record<string, unknown>>;
 
 /** Why DynamoDB would refuse an expression that dynoxide accepts, if so. */
-export function expressionFault(parsed: Params): string | undefined {
-  const inTransaction = recordsIn(parsed.TransactItems).flatMap((item) =>
-    recordsIn(Object.values(item)),
+export function findExpressionFault(parsed: Params): string | undefined {
+  const inTransaction = asRecords(parsed.TransactItems).flatMap((item) =>
+    asRecords(Object.values(item)),
   );
   const faults = [
     ...[parsed, ...inTransaction].flatMap(findLimitFaults),
@@ -186,7 +193,7 @@ function parseChangedPaths(update: string): string[][] {
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/transaction-apis.html#transaction-conflict-handling
  */
-function withTransactionConflicts(sendRequest: Ask): Ask {
+function withTransactionConflicts(sendRequest: SendRequest): SendRequest {
   /** The transaction's token by item. The SDK's retry of a request is not a conflict. */
   const inProgress = new Map<string, unknown>();
   const keyNames = new Map<string, Promise<readonly string[]>>();
@@ -204,7 +211,7 @@ function withTransactionConflicts(sendRequest: Ask): Ask {
       headers: { ...headers, "x-amz-target": target.replace(/\w+$/, operation) },
     });
     const { Table } = parseBody("dynamodb", response.body);
-    const keys = recordsIn(isJsonObject(Table) ? Table.KeySchema : []);
+    const keys = asRecords(isJsonObject(Table) ? Table.KeySchema : []);
     // The table may be created later.
     if (keys.length === 0) keyNames.delete(TableName);
     return keys.map(({ AttributeName }) => String(AttributeName));
@@ -220,10 +227,10 @@ function withTransactionConflicts(sendRequest: Ask): Ask {
   return async (request) => {
     const token = request.parsed.ClientRequestToken ?? request;
     const items = await Promise.all(
-      transactItems(request).map((item) => identifyItem(request, item)),
+      parseTransactItems(request).map((item) => identifyItem(request, item)),
     );
     const taken = items.map((item) => (inProgress.get(item) ?? token) !== token);
-    if (taken.includes(true)) return cancelled(taken, "TransactionConflict");
+    if (taken.includes(true)) return createCancelledResponse(taken, "TransactionConflict");
     for (const item of items) inProgress.set(item, token);
     try {
       return await sendRequest(request);
@@ -241,7 +248,7 @@ function withTransactionConflicts(sendRequest: Ask): Ask {
  *
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/ql-reference.update.html
  */
-export function commaClauses(statement: string): string {
+export function toCommaClauses(statement: string): string {
   const seen = new Set<string>();
   // Quoted text is skipped, because a value may contain any word.
   return statement.replace(

@@ -35,14 +35,14 @@ export interface ResponseCall extends CallFacts {
 /** One call of one client, seen on its way to the engine or on its way back. */
 export type Call = RequestCall | ResponseCall;
 
-export interface Answer {
+export interface AwsResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
 }
 
 /** Finds the service and the operation from a request's headers and body. */
-export function recognise(
+export function recogniseCall(
   target: string | undefined,
   contentType: string | undefined,
   body: Buffer,
@@ -67,7 +67,7 @@ export function parseBody(service: Service, body: Buffer): Record<string, unknow
   }
 }
 
-export const recordsIn = (value: unknown): readonly Record<string, unknown>[] =>
+export const asRecords = (value: unknown): readonly Record<string, unknown>[] =>
   Array.isArray(value) ? value.filter(isJsonObject) : [];
 
 /** One item of a TransactWriteItems request. */
@@ -80,9 +80,11 @@ export interface TransactItem {
 }
 
 /** The items of a TransactWriteItems call, in its order; none for any other call. */
-export function transactItems(call: Pick<Call, "operation" | "parsed">): readonly TransactItem[] {
+export function parseTransactItems(
+  call: Pick<Call, "operation" | "parsed">,
+): readonly TransactItem[] {
   if (call.operation !== "TransactWriteItems") return [];
-  return recordsIn(call.parsed.TransactItems).flatMap((item, index) => {
+  return asRecords(call.parsed.TransactItems).flatMap((item, index) => {
     for (const action of ["Put", "Update", "Delete", "ConditionCheck"] as const) {
       const actionInput = item[action];
       if (!isJsonObject(actionInput)) continue;
@@ -113,7 +115,7 @@ export const ENTRY_FIELD = /^PublishBatchRequestEntries\.member\.(\d+)\.(.+)$/;
 const ATTRIBUTE_NAME = /^(MessageAttributes\.entry\.\d+)\.Name$/;
 
 /** SNS's form numbers its entries, from 1. */
-export function entryFields({ parsed }: Pick<Call, "parsed">): readonly EntryFields[] {
+export function parseEntryFields({ parsed }: Pick<Call, "parsed">): readonly EntryFields[] {
   const byNumber = new Map<number, Map<string, string>>();
   for (const [name, value] of Object.entries(parsed)) {
     const [, number, field] = ENTRY_FIELD.exec(name) ?? [];
@@ -124,7 +126,7 @@ export function entryFields({ parsed }: Pick<Call, "parsed">): readonly EntryFie
   return [...byNumber].toSorted(([a], [b]) => a - b).map(([, fields]) => fields);
 }
 
-export function entryOf(fields: EntryFields): BatchEntry {
+export function toPublishEntry(fields: EntryFields): BatchEntry {
   const attributes: Record<string, string> = {};
   for (const [field, name] of fields) {
     const entry = ATTRIBUTE_NAME.exec(field)?.[1];
@@ -135,8 +137,10 @@ export function entryOf(fields: EntryFields): BatchEntry {
 }
 
 /** The entries of a PublishBatch call, in its order; none for any other call. */
-export const publishEntries = (call: Pick<Call, "operation" | "parsed">): readonly BatchEntry[] =>
-  call.operation === "PublishBatch" ? entryFields(call).map(entryOf) : [];
+export const parsePublishEntries = (
+  call: Pick<Call, "operation" | "parsed">,
+): readonly BatchEntry[] =>
+  call.operation === "PublishBatch" ? parseEntryFields(call).map(toPublishEntry) : [];
 
 // Error responses in each service's format, so that the SDK throws and retries as it does with AWS.
 
@@ -147,15 +151,16 @@ interface ServiceError {
 }
 
 /** 503, which the SDK retries. */
-export const unavailable = (service: Service): Answer =>
-  errorAnswer(service, {
+export const createUnavailableResponse = (service: Service): AwsResponse =>
+  createErrorResponse(service, {
     status: 503,
     code: "ServiceUnavailable",
     message: "The service is temporarily unable to handle the request.",
   });
 
 /** The service's throttling error, which the SDK retries with longer pauses. */
-export const throttled = (service: Service): Answer => errorAnswer(service, throttling[service]);
+export const createThrottledResponse = (service: Service): AwsResponse =>
+  createErrorResponse(service, throttling[service]);
 
 const throttling: Readonly<Record<Service, ServiceError>> = {
   dynamodb: {
@@ -172,20 +177,26 @@ const throttling: Readonly<Record<Service, ServiceError>> = {
   },
 };
 
-export function errorAnswer(service: Service, { status, code, message }: ServiceError): Answer {
+export function createErrorResponse(
+  service: Service,
+  { status, code, message }: ServiceError,
+): AwsResponse {
   const fault = status < 500 ? "Sender" : "Receiver";
   switch (service) {
     case "dynamodb":
-      return jsonAnswer(status, { __type: `com.amazonaws.dynamodb.v20120810#${code}`, message });
+      return createJsonResponse(status, {
+        __type: `com.amazonaws.dynamodb.v20120810#${code}`,
+        message,
+      });
     case "sqs":
       // The SDK takes the error's name from this header of SQS's older protocol.
-      return jsonAnswer(
+      return createJsonResponse(
         status,
         { __type: `com.amazonaws.sqs#${code}`, message },
         { "x-amzn-query-error": `${code};${fault}` },
       );
     case "sns":
-      return xmlAnswer(
+      return createXmlResponse(
         status,
         `<ErrorResponse xmlns="${SNS_NAMESPACE}"><Error><Type>${fault}</Type><Code>${code}</Code>` +
           `<Message>${escapeXml(message)}</Message></Error>` +
@@ -209,8 +220,11 @@ const cancellations: Readonly<Record<CancellationCode, string>> = {
  * @param blamed one for every item, in their order
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/APIReference/API_TransactWriteItems.html
  */
-export const cancelled = (blamed: readonly boolean[], code: CancellationCode): Answer =>
-  jsonAnswer(400, {
+export const createCancelledResponse = (
+  blamed: readonly boolean[],
+  code: CancellationCode,
+): AwsResponse =>
+  createJsonResponse(400, {
     __type: "com.amazonaws.dynamodb.v20120810#TransactionCanceledException",
     // With a capital M, unlike DynamoDB's other errors.
     Message: `Transaction cancelled, please refer cancellation reasons for specific reasons [${blamed.map((isBlamed) => (isBlamed ? code : "None")).join(", ")}]`,
@@ -219,11 +233,11 @@ export const cancelled = (blamed: readonly boolean[], code: CancellationCode): A
     ),
   });
 
-export const jsonAnswer = (
+export const createJsonResponse = (
   status: number,
   body: unknown,
   headers: Readonly<Record<string, string>> = {},
-): Answer => ({
+): AwsResponse => ({
   status,
   headers: {
     "content-type": "application/x-amz-json-1.0",
@@ -235,7 +249,7 @@ export const jsonAnswer = (
 
 export const SNS_NAMESPACE = "http://sns.amazonaws.com/doc/2010-03-31/";
 
-export const xmlAnswer = (status: number, body: string): Answer => ({
+export const createXmlResponse = (status: number, body: string): AwsResponse => ({
   status,
   headers: { "content-type": "text/xml" },
   body: Buffer.from(body),

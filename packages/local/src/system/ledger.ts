@@ -8,11 +8,11 @@ import { batchGet } from "@todoke/core/dynamodb/get-items";
 import { isReceiptKey, receiptKey } from "@todoke/core/inbox/receipt";
 import { pass } from "../faults/gateway.ts";
 import {
+  asRecords,
   type Call,
   parseBody,
+  parseTransactItems,
   type ResponseCall,
-  recordsIn,
-  transactItems,
 } from "../faults/wire.ts";
 import { toInboxLinkName } from "../lambda/environment.ts";
 import type { EventOutcome } from "../lambda/function-log.ts";
@@ -169,7 +169,7 @@ function onAccepted({ gateway }: System, listener: (call: ResponseCall) => void)
 
 /** Whether a transaction stores or resolves dead letters. Such a transaction records no event. */
 export const writesDeadLetters = (call: Call): boolean =>
-  transactItems(call).some(({ table }) => table.endsWith("TodokeDeadLetters"));
+  parseTransactItems(call).some(({ table }) => table.endsWith("TodokeDeadLetters"));
 
 /** Counts at the gateway, because a row that was written twice looks like a row written once. */
 function watchWrites(system: System) {
@@ -190,7 +190,7 @@ function watchWrites(system: System) {
     tokens.add(token);
     // An event's receipt and business rows follow its inbox row.
     let eventId = "";
-    for (const { action, table, values } of transactItems(call)) {
+    for (const { action, table, values } of parseTransactItems(call)) {
       if (action === "ConditionCheck") continue;
       const { hashKey = "", rangeKey = "" } = system.tables[table]?.primaryIndex ?? {};
       const id = isJsonObject(values[hashKey]) ? String(values[hashKey].S) : "";
@@ -233,7 +233,7 @@ function watchDeliveries(system: System) {
     if (!operation.startsWith("SendMessage") || parsed.QueueUrl !== system.messaging.events.url)
       return;
     const response = parseBody("sqs", responseBody);
-    const sent = operation === "SendMessage" ? [response] : recordsIn(response.Successful);
+    const sent = operation === "SendMessage" ? [response] : asRecords(response.Successful);
     for (const { MessageId } of sent) messages.set(String(MessageId), []);
     if (isSubscriber(caller)) seen.sentBySubscribers += sent.length;
     // A consumer can send too, for example in `load`.

@@ -12,14 +12,14 @@ import { clientConfig } from "../../src/base/clients.ts";
 import { startAws } from "../../src/engines/aws.ts";
 import { checkEngine } from "../../src/engines/engine-check.ts";
 import { pass } from "../../src/faults/gateway.ts";
-import { errorAnswer, jsonAnswer } from "../../src/faults/wire.ts";
+import { createErrorResponse, createJsonResponse } from "../../src/faults/wire.ts";
 import { start, stateDirectory } from "../system/command.ts";
 
 // A gateway simulates the user's own engine by removing features from a real one.
 
 const aws = useWorld(() => startAws({ fifo: false, visibilitySeconds: 30, maxReceives: 5 }));
 
-const unknown = errorAnswer("dynamodb", {
+const unknown = createErrorResponse("dynamodb", {
   status: 400,
   code: "UnknownOperationException",
   message: "Unknown operation",
@@ -38,8 +38,12 @@ test.each([
   ["ListTables", "does not answer", unknown],
   ["UpdateTimeToLive", "lacks tables with a global index and TTL", unknown],
   ["TransactWriteItems", "lacks TransactWriteItems", unknown],
-  ["TransactWriteItems", "lacks ReturnValuesOnConditionCheckFailure", jsonAnswer(200, {})],
-  ["BatchExecuteStatement", "lacks conditional PartiQL", jsonAnswer(200, { Responses: [{}] })],
+  ["TransactWriteItems", "lacks ReturnValuesOnConditionCheckFailure", createJsonResponse(200, {})],
+  [
+    "BatchExecuteStatement",
+    "lacks conditional PartiQL",
+    createJsonResponse(200, { Responses: [{}] }),
+  ],
 ])(
   "with a faulty %s the check says that it %s, and leaves no table",
   async (operation, text, answer) => {

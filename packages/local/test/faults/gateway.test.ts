@@ -14,7 +14,7 @@ import { startAws } from "../../src/engines/aws.ts";
 import { createTables } from "../../src/engines/tables.ts";
 import type { Fault } from "../../src/faults/faults.ts";
 import { startGateway } from "../../src/faults/gateway.ts";
-import { commaClauses } from "../../src/faults/strict.ts";
+import { toCommaClauses } from "../../src/faults/strict.ts";
 import type { Call } from "../../src/faults/wire.ts";
 
 // Real clients over real sockets, with real engines behind the gateway.
@@ -249,10 +249,10 @@ describe("as strict as AWS:", () => {
 });
 
 test("PartiQL is documented with a clause for each path, and dynoxide gets one with commas", () => {
-  expect(commaClauses(statement("1").Statement)).toBe(
+  expect(toCommaClauses(statement("1").Statement)).toBe(
     `UPDATE "Orders" SET a=?, "b"=' SET c' REMOVE d, e WHERE id=?`,
   );
-  expect(commaClauses(`SELECT * FROM "Orders" WHERE id=' SET ' AND a=?`)).toBe(
+  expect(toCommaClauses(`SELECT * FROM "Orders" WHERE id=' SET ' AND a=?`)).toBe(
     `SELECT * FROM "Orders" WHERE id=' SET ' AND a=?`,
   );
 });

@@ -6,7 +6,7 @@ import { seededRandom } from "../../../lab/src/explore/random.ts";
 import { parseFlags } from "../../src/commands/flags.ts";
 import { runOnce } from "../../src/commands/once.ts";
 import { pass } from "../../src/faults/gateway.ts";
-import { transactItems } from "../../src/faults/wire.ts";
+import { parseTransactItems } from "../../src/faults/wire.ts";
 
 const random = seededRandom(1);
 const upTo = (most: number) => 1 + Math.floor(random() * most);
@@ -43,7 +43,7 @@ test.each([
     system.gateway.onCall((call) => {
       if (call.phase !== "response" || call.status !== 200) return pass;
       // Each order puts its own row. So with two of those, one update of the total is for both.
-      const items = transactItems(call).filter(({ table }) => table === "Orders");
+      const items = parseTransactItems(call).filter(({ table }) => table === "Orders");
       if (items.filter(({ action }) => action === "Put").length > 1) mergedTransactions += 1;
       return pass;
     });

@@ -7,7 +7,7 @@ import { parseFlags } from "../../src/commands/flags.ts";
 import { runOnce } from "../../src/commands/once.ts";
 import { formatSummary } from "../../src/commands/summary.ts";
 import { pass } from "../../src/faults/gateway.ts";
-import { jsonAnswer } from "../../src/faults/wire.ts";
+import { createJsonResponse } from "../../src/faults/wire.ts";
 import { toMessage } from "../../src/system/producer.ts";
 
 async function start(app: App = giftsApp, { fifo = false } = {}) {
@@ -58,7 +58,9 @@ test("an event waits for one that a slow subscriber sends, and none of them is l
 
   // DynamoDB seems to record the event, and does not.
   system.gateway.onCall(({ operation }) =>
-    operation === "TransactWriteItems" ? { kind: "answer", answer: jsonAnswer(200, {}) } : pass,
+    operation === "TransactWriteItems"
+      ? { kind: "answer", answer: createJsonResponse(200, {}) }
+      : pass,
   );
   expect(await once(gift("gift-3"))).toMatchObject({ withoutNotification: 0, lost: 1 });
 });

@@ -10,7 +10,7 @@ import { createClients } from "../../src/base/clients.ts";
 import { countMessagesInQueue } from "../../src/commands/once.ts";
 import { findBrokenGuarantees, type Summary } from "../../src/commands/summary.ts";
 import { pass } from "../../src/faults/gateway.ts";
-import { jsonAnswer } from "../../src/faults/wire.ts";
+import { createJsonResponse } from "../../src/faults/wire.ts";
 import { keepLedger, writesDeadLetters } from "../../src/system/ledger.ts";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
 import { type Command, npm, start, stateDirectory } from "./command.ts";
@@ -128,7 +128,7 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
 
   // DynamoDB seems to store the dead letter, and does not.
   gateway.onCall((call) =>
-    writesDeadLetters(call) ? { kind: "answer", answer: jsonAnswer(200, {}) } : pass,
+    writesDeadLetters(call) ? { kind: "answer", answer: createJsonResponse(200, {}) } : pass,
   );
   await deliver(toMessage("not JSON"));
   expect(await ledger.close()).toMatchObject({ letters: 0, lost: 3 });

@@ -3,7 +3,7 @@
 import { runSimulation } from "@cloud-copilot/iam-simulate";
 import { asObject } from "@todoke/core/base/object";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
-import { errorAnswer, type Service } from "@todoke/local/faults/wire";
+import { createErrorResponse, type Service } from "@todoke/local/faults/wire";
 import { keyActionsOf, type Need, neededBy } from "./needs.ts";
 import { account, type Resource, region } from "./resource.ts";
 
@@ -312,5 +312,5 @@ const DENIALS = {
 function createDeniedResponse(service: Service, { principal, action, resource }: Question) {
   const [status, code] = DENIALS[service][action.startsWith("kms:") ? "kms" : "own"];
   const message = `User: ${principal} is not authorized to perform: ${action} on resource: ${resource}`;
-  return errorAnswer(service, { status, code, message });
+  return createErrorResponse(service, { status, code, message });
 }

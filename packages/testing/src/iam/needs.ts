@@ -2,7 +2,7 @@
 // https://docs.aws.amazon.com/service-authorization/latest/reference/reference_policies_actions-resources-contextkeys.html
 
 import { asObject } from "@todoke/core/base/object";
-import { type Call, recordsIn, transactItems } from "@todoke/local/faults/wire";
+import { asRecords, type Call, parseTransactItems } from "@todoke/local/faults/wire";
 import { account, region } from "./resource.ts";
 
 export interface Need {
@@ -39,26 +39,26 @@ export function neededBy(call: Call): readonly Need[] {
     return [{ action: `sqs:${operation.replace(/Batch$/, "")}`, resource: toArn(queue) }];
   }
   if (operation === "TransactWriteItems") {
-    return transactItems(call).map(({ action, table, values }) =>
+    return parseTransactItems(call).map(({ action, table, values }) =>
       createTableNeed(action === "ConditionCheck" ? "ConditionCheckItem" : `${action}Item`, table, [
         values,
       ]),
     );
   }
   if (operation === "TransactGetItems") {
-    return recordsIn(parsed.TransactItems).map(({ Get }) =>
+    return asRecords(parsed.TransactItems).map(({ Get }) =>
       createTableNeed("GetItem", asObject(Get).TableName, [asObject(Get).Key]),
     );
   }
   if (operation === "BatchExecuteStatement") {
-    return recordsIn(parsed.Statements).map(({ Statement }) => {
+    return asRecords(parsed.Statements).map(({ Statement }) => {
       const [, verb = "", table] = /^(\w+) "([^"]+)"/.exec(String(Statement)) ?? [];
       return createTableNeed(`PartiQL${verb[0]}${verb.slice(1).toLowerCase()}`, table);
     });
   }
   if (operation === "BatchGetItem" || operation === "BatchWriteItem") {
     return Object.entries(asObject(parsed.RequestItems)).map(([table, request]) => {
-      const written = recordsIn(request).map(
+      const written = asRecords(request).map(
         ({ PutRequest, DeleteRequest }) => asObject(PutRequest).Item ?? asObject(DeleteRequest).Key,
       );
       const { Keys } = asObject(request);

@@ -6,7 +6,7 @@ import { json } from "node:stream/consumers";
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { asObject } from "@todoke/core/base/object";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { expressionFault } from "@todoke/local/faults/strict";
+import { findExpressionFault } from "@todoke/local/faults/strict";
 import type { Connection } from "./app-clients.ts";
 
 export interface TableUse {
@@ -38,7 +38,7 @@ export function createConnection(engine: Engine): Connection {
     // Older versions of the SDK have a text here.
     const { body } = request;
     const input = JSON.parse(typeof body === "string" ? body : new TextDecoder().decode(body));
-    const fault = expressionFault(input);
+    const fault = findExpressionFault(input);
     if (fault) return createResponse(400, { __type: "ValidationException", message: fault });
 
     // A PartiQL statement can use any of the declared tables, so all of them are created.

@@ -16,7 +16,7 @@ import type { Recorder } from "@todoke/core/recording/record";
 import { createUnmockedDynamoDb } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { createTables } from "@todoke/local/engines/tables";
-import { expressionFault } from "@todoke/local/faults/strict";
+import { findExpressionFault } from "@todoke/local/faults/strict";
 import { type AppClient, type Connection, checkClients, withConnection } from "./app-clients.ts";
 import { createConnection, type TableUse } from "./app-requests.ts";
 
@@ -88,7 +88,7 @@ async function startTestTables(
   const engine = await startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" }));
   const dynamodb = createUnmockedDynamoDb(engine.url);
   dynamodb.middlewareStack.add((next) => (request) => {
-    const fault = expressionFault({ ...request.input });
+    const fault = findExpressionFault({ ...request.input });
     if (fault) throw Object.assign(new Error(fault), { name: "ValidationException" });
     return next(request);
   });
