@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { notificationEvent } from "@todoke/functions/create-subscriber";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
-import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { queueRecord } from "@todoke/testing/queue-record";
@@ -37,7 +37,7 @@ async function startInstance(handler: keyof typeof recordsOf) {
     bundle: bundle.file,
     timeoutMilliseconds: 30_000,
     environment: {
-      ...handlerEnvironment(world.messaging, world.gateway.endpointFor("rates")),
+      ...buildHandlerEnvironment(world.messaging, world.gateway.endpointFor("rates")),
       RATES_PORT: String(Object(server.address()).port),
     },
     onLog: (line) => {

@@ -7,7 +7,7 @@ import { createDefinitionsReporter } from "@todoke/core/telemetry/definitions";
 import { probeEvent } from "@todoke/core/telemetry/probe";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { pass } from "@todoke/local/faults/gateway";
-import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { noCache } from "@todoke/operations/base/cache";
 import { readFigures } from "@todoke/operations/health/metrics";
@@ -43,7 +43,7 @@ async function startConsumer(variables: Record<string, string> = {}, name = "con
     bundle: bundles[name]?.file ?? "",
     handler: name === "gifts" ? giftsApp.consumer.export : undefined,
     environment: {
-      ...handlerEnvironment(world.messaging, world.gateway.endpointFor("consumer")),
+      ...buildHandlerEnvironment(world.messaging, world.gateway.endpointFor("consumer")),
       SST_RESOURCE_Orders: JSON.stringify({ name: "Orders" }),
       ...variables,
     },

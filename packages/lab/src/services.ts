@@ -5,7 +5,7 @@ import { type Clients, createClients } from "@todoke/local/base/clients";
 import { type LocalAws, startAws } from "@todoke/local/engines/aws";
 import { createTables } from "@todoke/local/engines/tables";
 import { type Call, parsePublishEntries } from "@todoke/local/faults/wire";
-import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { tables } from "./things.ts";
 
 /** DynamoDB, SQS and SNS for one experiment, behind a gateway that sees every call. */
@@ -66,7 +66,7 @@ export async function startServices(fifo = false, visibilitySeconds = 300): Prom
       (await scan("TodokeDeadLetters")).filter(({ sk }) => sk?.S === "row"),
     clients: { ...queues, dynamodb: store.dynamodb },
     environmentFor: (caller) => ({
-      ...handlerEnvironment(messaging, gateway.endpointFor(caller)),
+      ...buildHandlerEnvironment(messaging, gateway.endpointFor(caller)),
       TOPIC_ARN: messaging.topicArn,
     }),
     [Symbol.asyncDispose]: () => running.disposeAsync(),

@@ -17,7 +17,7 @@ import {
 import { notificationEvent } from "@todoke/functions/create-subscriber";
 import { deleteExpired } from "@todoke/local/engines/tables";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
-import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { block } from "@todoke/testing/manual";
 import { useWorld } from "@todoke/testing/use-world";
@@ -501,7 +501,7 @@ test("the subscriber of the docs counts an invoice once, and keeps the order of 
     bundle: (await bundleHandler({ entry, outDirectory: folder })).file,
     timeoutMilliseconds: 30_000,
     environment: {
-      ...handlerEnvironment(world.messaging, world.gateway.endpointFor("statistics")),
+      ...buildHandlerEnvironment(world.messaging, world.gateway.endpointFor("statistics")),
       SST_RESOURCE_Billing: '{"name":"Billing"}',
       TODOKE_SUBSCRIBER: "Statistics",
       SST_RESOURCE_StatisticsInbox: '{"name":"StockInbox"}',

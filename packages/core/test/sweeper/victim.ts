@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { join } from "node:path";
 import { pass } from "@todoke/local/faults/gateway";
 import { type Call, parsePublishEntries } from "@todoke/local/faults/wire";
-import { handlerEnvironment } from "@todoke/local/lambda/environment";
+import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
 import { cachedBundler } from "@todoke/testing/app/bundles";
 import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
@@ -21,7 +21,7 @@ export async function startVictim(world: SweepWorld, isRelevant = isOfSweep) {
     (await cachedBundler({ entry: { module: entry } }, directory.path)).entry?.file ?? "";
   const name = "sweeper";
   const environment = {
-    ...handlerEnvironment(world.messaging, world.gateway.endpointFor(name)),
+    ...buildHandlerEnvironment(world.messaging, world.gateway.endpointFor(name)),
     NODE_COMPILE_CACHE: join(directory.path, "compiled"),
   };
   const create = () => createWorker({ name, bundle, environment, timeoutMilliseconds: 50_000 });

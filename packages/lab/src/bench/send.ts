@@ -3,7 +3,7 @@ import { asObject } from "@todoke/core/base/object";
 import { flags } from "@todoke/core/ops/kinds";
 import { pass } from "@todoke/local/faults/gateway";
 import { asRecords, type Call } from "@todoke/local/faults/wire";
-import { componentLink } from "@todoke/local/lambda/environment";
+import { buildComponentLink } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
 import { startRelay } from "@todoke/testing/postgres/relay";
 import { startPostgres } from "@todoke/testing/postgres/server";
@@ -33,7 +33,7 @@ export async function* sendWithTx({
   async function startWorker(name: string) {
     const environment = {
       ...services.environmentFor(name),
-      ...componentLink(services.messaging, {}),
+      ...buildComponentLink(services.messaging, {}),
       DATABASE_URL: relay.url,
     };
     const bundle = bundles.get(name) ?? "";

@@ -14,7 +14,7 @@ import {
   type Message,
 } from "../base/app.ts";
 import { OtherComponentFailed, UsageError } from "../base/usage-error.ts";
-import { appNameOf } from "../lambda/functions.ts";
+import { toDeclaredName } from "../lambda/functions.ts";
 import { waitingEvents } from "../system/ledger.ts";
 import { type Demo, startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
@@ -183,7 +183,8 @@ function buildAppRows(app: App, { components }: System): readonly Row[] {
 async function start(app: App, flags: Flags, bundler: Program["bundler"]): Promise<System> {
   const logFile = resolve(flags.state, "functions.log");
   const subscribers = collectSubscribers(app);
-  const toDisplayName = (from: string) => subscribers[appNameOf(from)]?.shownAs ?? appNameOf(from);
+  const toDisplayName = (from: string) =>
+    subscribers[toDeclaredName(from)]?.shownAs ?? toDeclaredName(from);
   return startSystem({
     app: { ...withChosenSubscribers(app, flags), ...(flags.once && { routes: {} }) },
     stateDirectory: resolve(flags.state),

@@ -3,7 +3,7 @@
 import { stripVTControlCharacters } from "node:util";
 import type { AlertMessage } from "@todoke/sweeper/alerts/message";
 import type { EventOutcome, LoggedWarning, Output } from "../lambda/function-log.ts";
-import { appNameOf, isConsumer, isSubscriber } from "../lambda/functions.ts";
+import { isConsumer, isSubscriber, toDeclaredName } from "../lambda/functions.ts";
 import { InitFailed } from "../lambda/lambda.ts";
 
 const CLEAR_LINE = "\r\u001b[2K";
@@ -128,7 +128,7 @@ export function createNameClashPrinter(): (outcome: EventOutcome) => void {
     const first = firstWithName.get(service) ?? from;
     firstWithName.set(service, first);
     if (first === from) return;
-    const both = [first, from].map(appNameOf).sort().join(" and ");
+    const both = [first, from].map(toDeclaredName).sort().join(" and ");
     const text = `Warning: ${both} both have the name "${service}" in createSubscriber. They get the same idempotency keys, and in Postgres only one writes its rows. Give each its own name`;
     if (!printed.has(text)) printLogged(text);
     printed.add(text);
@@ -151,7 +151,7 @@ export function createWarningPrinter(logFile: string): (warning: LoggedWarning) 
     if (printed.has(key) || printed.size > MAX_WARNINGS) return;
     printed.add(key);
     if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);
-    const other = from !== "consumer" && appNameOf(from);
+    const other = from !== "consumer" && toDeclaredName(from);
     const source = isSubscriber(from) ? `subscriber ${service}` : other;
     const parts = ["Warning", source, event_id && `${event_type} ${event_id}`, warning];
     printLogged(parts.filter(Boolean).join(": ") + (warning_code ? ` [${warning_code}]` : ""));

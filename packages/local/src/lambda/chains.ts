@@ -22,7 +22,7 @@ export type Chain = ReadonlyMap<string, number>;
  * An invocation has one header, so the messages of a batch share their counts. AWS does not say
  * which message's counts a batch gets, so this takes the highest, which is the worst case.
  */
-export function chainOf(batch: readonly Traced[]): Chain {
+export function parseChain(batch: readonly Traced[]): Chain {
   const chain = new Map<string, number>();
   for (const record of batch) {
     for (const [, name = "", count] of parseLineage(record).matchAll(/([^|:]+):(\d+)/g))
@@ -31,11 +31,11 @@ export function chainOf(batch: readonly Traced[]): Chain {
   return chain;
 }
 
-export const isTooLong = (chain: Chain, functionName: string): boolean =>
+export const isChainTooLong = (chain: Chain, functionName: string): boolean =>
   (chain.get(functionName) ?? 0) >= MAX_INVOCATIONS;
 
 /** For the next invocation of a chain. */
-export function traceHeaderOf(chain: Chain, functionName: string): string {
+export function createTraceHeader(chain: Chain, functionName: string): string {
   const next = new Map(chain).set(functionName, (chain.get(functionName) ?? 0) + 1);
   const lineage = [...next].map(([name, count]) => `${name}:${count}`).join("|");
   const randomHex = (bytes: number) => randomBytes(bytes).toString("hex");

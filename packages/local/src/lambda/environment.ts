@@ -22,7 +22,7 @@ import { METRICS_PATH } from "../faults/gateway.ts";
 
 export { toInboxLinkName } from "@todoke/functions/variables";
 
-export const resourceLinks = (messaging: Messaging, names: TableNames): ResourceLinks => ({
+export const buildResourceLinks = (messaging: Messaging, names: TableNames): ResourceLinks => ({
   ProcessedEvents: { name: names.ProcessedEvents },
   Ops: { name: names.Ops },
   TodokeDeadLetters: { name: names.TodokeDeadLetters },
@@ -32,7 +32,7 @@ export const resourceLinks = (messaging: Messaging, names: TableNames): Resource
   SubscriptionDeadLetters: { url: messaging.undelivered.url },
 });
 
-export const messagingSources = (
+export const toMessagingSources = (
   component: string,
   { events, deadLetters, undelivered, topicArn }: Messaging,
 ): Sources => ({
@@ -45,11 +45,11 @@ export const messagingSources = (
   [`${component}.topic.arn`]: topicArn,
 });
 
-export const componentOf = ({ identity = defaultIdentity }: Pick<App, "identity">): string =>
+export const formatComponentId = ({ identity = defaultIdentity }: Pick<App, "identity">): string =>
   `${identity.name}/${identity.component}`;
 
 /** What SST and Lambda give every function: the app, and where AWS is. */
-export const awsVariables = (
+export const buildAwsVariables = (
   endpoint: string,
   { identity = defaultIdentity }: Pick<App, "identity">,
 ): Variables => ({
@@ -65,7 +65,7 @@ export const awsVariables = (
 });
 
 /** The links and keys of a function's `tables`. */
-export function tableVariables(tables: Tables): Variables {
+export function buildTableVariables(tables: Tables): Variables {
   const tableEntries = Object.entries(tables);
   const keys: TableKeys = Object.fromEntries(
     tableEntries.map(([name, { primaryIndex }]) => [
@@ -78,20 +78,20 @@ export function tableVariables(tables: Tables): Variables {
 }
 
 /** The variables of a consumer that has these tables, for commands, tests and the lab. */
-export const handlerEnvironment = (
+export const buildHandlerEnvironment = (
   messaging: Messaging,
   endpoint: string,
   tables: Tables = ownTables,
   app: Pick<App, "identity" | "retentionDays"> = {},
   names: TableNames = localTableNames,
 ): Variables => ({
-  ...awsVariables(endpoint, app),
+  ...buildAwsVariables(endpoint, app),
   ...buildConsumerVariables({
-    links: resourceLinks(messaging, names),
-    component: componentOf(app),
+    links: buildResourceLinks(messaging, names),
+    component: formatComponentId(app),
     retentionDays: app.retentionDays,
   }),
-  ...tableVariables(tables),
+  ...buildTableVariables(tables),
 });
 
 /**
@@ -100,7 +100,7 @@ export const handlerEnvironment = (
  * @param forCommands fields of the link that only commands get. The functions start before the
  * dashboard, so they cannot have them
  */
-export function componentLink(
+export function buildComponentLink(
   messaging: Messaging,
   { identity = defaultIdentity }: Pick<App, "identity">,
   names: TableNames = localTableNames,

@@ -9,7 +9,7 @@ import {
 import { inBatches } from "@todoke/core/base/batches";
 import { asObject } from "@todoke/core/base/object";
 import { backoffMilliseconds } from "@todoke/core/base/time";
-import { type Chain, chainOf, isTooLong, traceHeaderOf } from "./chains.ts";
+import { type Chain, createTraceHeader, isChainTooLong, parseChain } from "./chains.ts";
 import type { InvocationOutcome, Pool, Worker } from "./lambda.ts";
 
 /** A message as a handler gets it. */
@@ -171,9 +171,9 @@ export function startEventSource(options: EventSourceOptions) {
   const run = async (records: readonly LambdaRecord[]): Promise<void> => {
     const { chains } = options;
     if (chains === undefined) return invoke(records);
-    const chain = chainOf(records);
-    if (!isTooLong(chain, chains.functionName))
-      return invoke(records, traceHeaderOf(chain, chains.functionName));
+    const chain = parseChain(records);
+    if (!isChainTooLong(chain, chains.functionName))
+      return invoke(records, createTraceHeader(chain, chains.functionName));
     chains.onStopped(records, chain);
     await redeliver(records, options);
   };

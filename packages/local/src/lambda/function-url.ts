@@ -6,7 +6,7 @@ import type { IncomingMessage } from "node:http";
 import { isJsonObject } from "@todoke/core/base/json";
 import type { Cors } from "../base/app.ts";
 
-export interface Answer {
+export interface UrlResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string | string[]>>;
   readonly body: string | Buffer;
@@ -26,7 +26,7 @@ function joinByName(pairs: Iterable<readonly [string, string]>): Record<string, 
 }
 
 /** @param now epoch milliseconds */
-export function toEvent(request: Request, body: Buffer, now: number): object {
+export function toFunctionUrlEvent(request: Request, body: Buffer, now: number): object {
   const { method, url = "/", rawHeaders } = request;
   const [, rawPath = "/", rawQueryString = ""] = /^([^?]*)\??(.*)$/s.exec(url) ?? [];
   const { host = "", cookie } = request.headers;
@@ -74,7 +74,7 @@ export function toEvent(request: Request, body: Buffer, now: number): object {
 const FRAMING = ["content-length", "transfer-encoding", "connection"];
 
 /** A result without `statusCode` is the body of a 200. */
-export function toAnswer(result: unknown): Answer {
+export function toUrlResponse(result: unknown): UrlResponse {
   const json = { "content-type": "application/json" };
   const toText = (value: unknown) => (typeof value === "string" ? value : JSON.stringify(value));
   if (!isJsonObject(result) || result.statusCode === undefined)
@@ -99,7 +99,7 @@ export const isPreflight = ({ method, headers }: Request): boolean =>
   method === "OPTIONS" && headers["access-control-request-method"] !== undefined;
 
 /** @see https://docs.aws.amazon.com/lambda/latest/dg/urls-configuration.html#urls-cors */
-export function corsHeaders(request: Request, cors: Cors): Record<string, string> {
+export function buildCorsHeaders(request: Request, cors: Cors): Record<string, string> {
   const { allowOrigins = ["*"], allowMethods = ["*"], allowHeaders = ["*"] } = cors;
   const { origin } = request.headers;
   if (

@@ -14,7 +14,7 @@ import type { Variables } from "../base/state.ts";
 import type { LocalAws } from "../engines/aws.ts";
 import type { Bundles } from "./build.ts";
 import type { Bundle } from "./bundle.ts";
-import { awsVariables } from "./environment.ts";
+import { buildAwsVariables } from "./environment.ts";
 import { createWorker, type Worker, type WorkerOptions } from "./lambda.ts";
 import { watchFiles } from "./watch.ts";
 
@@ -23,18 +23,18 @@ import { watchFiles } from "./watch.ts";
 export const isConsumer = (name: string): boolean => /^consumer(-|$)/.test(name);
 const isSweeper = (name: string): boolean => /^sweeper(-|$)/.test(name);
 export const isSubscriber = (name: string): boolean => name.startsWith("subscriber-");
-export const subscriberFunction = (subscriber: string): string => `subscriber-${subscriber}`;
-export const routeFunction = (route: string): string => `route-${route}`;
+export const toSubscriberFunctionName = (subscriber: string): string => `subscriber-${subscriber}`;
+export const toRouteFunctionName = (route: string): string => `route-${route}`;
 
 /** The names of the functions that each component has. */
-export function ownFunctionsOf(component: Component, app: App) {
+export function buildFunctionNames(component: Component, app: App) {
   const suffix =
     listComponents(app).length > 1 ? `-${toSafeComponentName(componentNameOf(component))}` : "";
   return { consumer: `consumer${suffix}`, sweeper: `sweeper${suffix}`, api: `api${suffix}` };
 }
 
 /** The name that the app has given a function: `Stock` for `subscriber-Stock`. */
-export const appNameOf = (functionName: string): string =>
+export const toDeclaredName = (functionName: string): string =>
   functionName.replace(/^(subscriber|route)-/, "");
 
 /** SST's default. */
@@ -61,7 +61,7 @@ export type Functions = ReturnType<typeof createFunctions>;
 export function createFunctions(options: FunctionsOptions) {
   const { app, aws, links, clock, onDeployed, onLog, onProblem } = options;
   let { bundles } = options;
-  const definitions = functionsOf(app);
+  const definitions = collectFunctions(app);
   let routeProcesses = 0;
   const processes = new Map<string, Worker>();
   const killAll = () => {
@@ -93,7 +93,7 @@ export function createFunctions(options: FunctionsOptions) {
       handler: definition.export,
       runtime: definition.runtime,
       environment: {
-        ...awsVariables(aws.gateway.endpointFor(workerOptions.name), app),
+        ...buildAwsVariables(aws.gateway.endpointFor(workerOptions.name), app),
         ...environment,
         ...Object.assign({}, ...(definition.linkedComponents ?? []).map((name) => links[name])),
         // Saves a third of the time of each later start.
@@ -139,8 +139,8 @@ export function createFunctions(options: FunctionsOptions) {
       const route = app.routes?.[name];
       if (!route) throw new Error(`The app has no route ${name}`);
       routeProcesses += 1;
-      return createFunctionWorker(routeFunction(name), route, {
-        name: `${routeFunction(name)}-${routeProcesses}`,
+      return createFunctionWorker(toRouteFunctionName(name), route, {
+        name: `${toRouteFunctionName(name)}-${routeProcesses}`,
         bundle: file,
         environment: {},
         isStreaming: route.isStreaming,
@@ -170,14 +170,14 @@ export function createFunctions(options: FunctionsOptions) {
 }
 
 /** The functions that start with the system, by function name. */
-export function functionsOf(app: App): Readonly<Record<string, AppFunction>> {
+export function collectFunctions(app: App): Readonly<Record<string, AppFunction>> {
   const entries = listComponents(app).flatMap((component) => {
-    const { consumer, sweeper } = ownFunctionsOf(component, app);
+    const { consumer, sweeper } = buildFunctionNames(component, app);
     const subscribers = Object.entries(component.subscribers);
     return [
       [consumer, component.consumer],
       [sweeper, component.sweeper],
-      ...subscribers.map(([name, subscriber]) => [subscriberFunction(name), subscriber]),
+      ...subscribers.map(([name, subscriber]) => [toSubscriberFunctionName(name), subscriber]),
     ];
   });
   return Object.fromEntries(entries);

@@ -10,7 +10,12 @@ import type { AlertSettings } from "@todoke/sweeper/alerts/settings";
 import { type Component, defaultIdentity } from "../base/app.ts";
 import type { Variables } from "../base/state.ts";
 import type { Messaging } from "../engines/queues.ts";
-import { componentOf, resourceLinks, tableVariables, toInboxLinkName } from "./environment.ts";
+import {
+  buildResourceLinks,
+  buildTableVariables,
+  formatComponentId,
+  toInboxLinkName,
+} from "./environment.ts";
 import { consumerLink } from "./lambda-api.ts";
 
 interface ComponentFacts {
@@ -27,20 +32,20 @@ interface ComponentFacts {
  * The environment variables that a component gives its functions. `retries` is the retry policy of
  * the queue that the function reads.
  */
-export function ownVariables(facts: ComponentFacts) {
+export function buildComponentVariables(facts: ComponentFacts) {
   const { component, messaging } = facts;
   const { retentionDays, topicUse } = component;
-  const links = resourceLinks(messaging, facts.names);
+  const links = buildResourceLinks(messaging, facts.names);
   const selectTableVariables = (wanted: readonly string[] | undefined) => {
     const tableEntries = Object.entries(facts.businessTables);
-    return tableVariables(
+    return buildTableVariables(
       Object.fromEntries(tableEntries.filter(([name]) => wanted?.includes(name) ?? true)),
     );
   };
   return {
     consumer: (retries: RetryPolicy): Variables => ({
       ...buildConsumerVariables({
-        component: componentOf(component),
+        component: formatComponentId(component),
         retries,
         links,
         retentionDays,
@@ -50,7 +55,7 @@ export function ownVariables(facts: ComponentFacts) {
     }),
     subscriber: (name: string, retries: RetryPolicy): Variables => ({
       ...buildSubscriberVariables({
-        component: componentOf(component),
+        component: formatComponentId(component),
         retries,
         links: { TodokeOps: links.Ops },
         name,

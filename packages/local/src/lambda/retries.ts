@@ -18,13 +18,17 @@ export interface Pauses {
   readonly redeliverySeconds: number | undefined;
 }
 
-export const consumerRetries = (component: Component, pauses: Pauses): RetryPolicy => ({
+export const buildConsumerRetries = (component: Component, pauses: Pauses): RetryPolicy => ({
   isQuick: pauses.quickRetries && (component.quickRetries ?? true),
   pauseSeconds: pauses.redeliverySeconds ?? limits.visibilitySeconds,
   maxAttempts: limits.maxReceives,
 });
 
-export function subscriberRetries(name: string, component: Component, pauses: Pauses): RetryPolicy {
+export function buildSubscriberRetries(
+  name: string,
+  component: Component,
+  pauses: Pauses,
+): RetryPolicy {
   const options = component.subscribers[name] ?? {};
   const { visibilitySeconds, maxAttempts } = toDeliverySettings(options);
   return {

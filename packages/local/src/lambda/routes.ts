@@ -8,7 +8,13 @@ import type { Route } from "../base/app.ts";
 import { close, listen } from "../base/server.ts";
 import { messageOf } from "../base/usage-error.ts";
 import type { Bundle } from "./bundle.ts";
-import { type Answer, corsHeaders, isPreflight, toAnswer, toEvent } from "./function-url.ts";
+import {
+  buildCorsHeaders,
+  isPreflight,
+  toFunctionUrlEvent,
+  toUrlResponse,
+  type UrlResponse,
+} from "./function-url.ts";
 import { createPool, describeError, type Pool, type Worker } from "./lambda.ts";
 
 /** The port of the first route. Each further route has the next port. */
@@ -123,7 +129,7 @@ function createRouteRunner(name: string) {
   };
 }
 
-const createRefusal = (status: number, text: string): Answer => ({
+const createRefusal = (status: number, text: string): UrlResponse => ({
   status,
   headers: { "content-type": "text/plain" },
   body: `${text}\n`,
@@ -138,14 +144,14 @@ async function respond(
   runner: RouteRunner,
 ): Promise<void> {
   let cors = {};
-  const send = ({ status, headers, body }: Answer, cause = "") => {
+  const send = ({ status, headers, body }: UrlResponse, cause = "") => {
     response.writeHead(status, { ...headers, ...cors }).end(body);
     // The query may hold a token.
     const path = request.url?.split("?")[0];
     if (status >= 400) host.log(name, `${request.method} ${path}: ${status}${cause}`);
   };
   try {
-    if (route.cors && !isFromOtherSite(request)) cors = corsHeaders(request, route.cors);
+    if (route.cors && !isFromOtherSite(request)) cors = buildCorsHeaders(request, route.cors);
     send(await handleRequest(route, request, host, runner));
   } catch (error) {
     // As on AWS, the caller does not learn the cause.
@@ -169,10 +175,10 @@ async function handleRequest(
   request: IncomingMessage,
   host: RouteHost,
   runner: RouteRunner,
-): Promise<Answer> {
+): Promise<UrlResponse> {
   if (isFromOtherSite(request)) return createRefusal(403, "Requests from other sites are refused.");
   if (route.cors && isPreflight(request)) return { status: 200, headers: {}, body: "" };
-  const event = toEvent(request, await buffer(request), Date.now());
+  const event = toFunctionUrlEvent(request, await buffer(request), Date.now());
   const isTooLarge = (value: unknown) =>
     Buffer.byteLength(JSON.stringify(value)) > MAX_PAYLOAD_BYTES;
   if (isTooLarge(event)) return createRefusal(413, "Lambda accepts requests of up to 6 MiB.");
@@ -183,5 +189,5 @@ async function handleRequest(
   if (outcome.kind === "crashed") throw new Error("The function's process has ended");
   if (!route.isStreaming && isTooLarge(outcome.value))
     throw new Error("The answer is larger than Lambda's 6 MiB");
-  return toAnswer(outcome.value);
+  return toUrlResponse(outcome.value);
 }

@@ -16,18 +16,27 @@ import type { Queue } from "../engines/queues.ts";
 import { createFaults } from "../faults/faults.ts";
 import { pass } from "../faults/gateway.ts";
 import { releaseOrphanedClaims } from "../lambda/claims.ts";
-import { componentLink, toInboxLinkName } from "../lambda/environment.ts";
+import { buildComponentLink, toInboxLinkName } from "../lambda/environment.ts";
 import {
   type EventSource,
   type EventSourceOptions,
   startEventSource,
 } from "../lambda/event-source.ts";
 import type { FunctionLog } from "../lambda/function-log.ts";
-import { type Functions, type ownFunctionsOf, subscriberFunction } from "../lambda/functions.ts";
+import {
+  type buildFunctionNames,
+  type Functions,
+  toSubscriberFunctionName,
+} from "../lambda/functions.ts";
 import { createPool, describeError, type Pool } from "../lambda/lambda.ts";
 import { type LambdaApi, type LocalFunction, startLambdaApi } from "../lambda/lambda-api.ts";
-import { ownVariables } from "../lambda/own-variables.ts";
-import { consumerRetries, type Pauses, passTime, subscriberRetries } from "../lambda/retries.ts";
+import { buildComponentVariables } from "../lambda/own-variables.ts";
+import {
+  buildConsumerRetries,
+  buildSubscriberRetries,
+  type Pauses,
+  passTime,
+} from "../lambda/retries.ts";
 import { startSweeper } from "../lambda/sweeper.ts";
 import { watchHandlers } from "./handlers.ts";
 import { restartMissedChecks } from "./missed-checks.ts";
@@ -67,7 +76,7 @@ export interface ComponentParts {
   /** Its `messaging` has this component's queues. */
   readonly aws: LocalAws;
   readonly names: LocalNames;
-  readonly functionNames: ReturnType<typeof ownFunctionsOf>;
+  readonly functionNames: ReturnType<typeof buildFunctionNames>;
   readonly notifications: Notifications;
 }
 
@@ -118,7 +127,7 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
   /** Gives its link to the commands that connect to the running system. @param url of its dashboard */
   const rememberLink = (url?: string) =>
     state.rememberEnvironment(
-      componentLink(messaging, component, names.tables, { url, localLambda: lambdaApi.url }),
+      buildComponentLink(messaging, component, names.tables, { url, localLambda: lambdaApi.url }),
     );
   return {
     ...parts,
@@ -153,7 +162,7 @@ async function startFunctions(
 ) {
   const { clients, messaging } = aws;
   const { onProblem } = settings;
-  const variables = ownVariables({
+  const variables = buildComponentVariables({
     component,
     messaging,
     businessTables,
@@ -233,10 +242,10 @@ async function startFunctions(
   for (const [name, queue] of Object.entries(messaging.subscriberQueues)) {
     // The previous run may have ended in the middle of a handler.
     await releaseOrphanedClaims(clients.dynamodb, toInboxLinkName(name));
-    const retries = subscriberRetries(name, component, settings);
+    const retries = buildSubscriberRetries(name, component, settings);
     const subscriber = component.subscribers[name];
     subscribers[name] = await subscribeToQueue(
-      subscriberFunction(name),
+      toSubscriberFunctionName(name),
       queue,
       {
         ...toDeliverySettings(subscriber ?? {}),
@@ -252,7 +261,7 @@ async function startFunctions(
           : releaseOrphanedClaims(clients.dynamodb, toInboxLinkName(name), runningHaveEnded),
     );
   }
-  const retries = consumerRetries(component, settings);
+  const retries = buildConsumerRetries(component, settings);
   const consumer = await subscribeToQueue(
     functionNames.consumer,
     messaging.events,
@@ -285,7 +294,7 @@ async function startFunctions(
     sweeper,
     /** The errors of a subscriber's latest starts, if it has not started since. */
     failedStartsOf: (subscriber: string): readonly unknown[] =>
-      pools.get(subscriberFunction(subscriber))?.failedStarts ?? [],
+      pools.get(toSubscriberFunctionName(subscriber))?.failedStarts ?? [],
     /** Whether a chain of events was stopped as a loop. */
     hasStoppedChain: () => stoppedChains.hasAny,
     /** Ends the pauses and delays of messages that this time covers. */
@@ -299,7 +308,7 @@ async function startFunctions(
      */
     async checkHandlers(wanted: readonly string[] = Object.keys(subscribers)): Promise<void> {
       if (wanted.length === 0) return;
-      const idle = [functionNames.consumer, ...wanted.map(subscriberFunction)]
+      const idle = [functionNames.consumer, ...wanted.map(toSubscriberFunctionName)]
         .flatMap((functionName) => pools.get(functionName) ?? [])
         .filter((pool) => pool.workers.every(({ hasEnded }) => hasEnded));
       // A failed start is reported with the first message.
@@ -316,7 +325,7 @@ function watchComponent(
 ) {
   const ownFunctionNames = [
     ...Object.values(functionNames),
-    ...Object.keys(component.subscribers).map(subscriberFunction),
+    ...Object.keys(component.subscribers).map(toSubscriberFunctionName),
   ];
   /** @param name of a function or a process */
   const owns = (name: string): boolean =>

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { compareHandlers, describeMissed, describeNote } from "@todoke/core/subscriber/mismatches";
 import type { App } from "../base/app.ts";
 import type { Started } from "../lambda/function-log.ts";
-import { subscriberFunction } from "../lambda/functions.ts";
+import { toSubscriberFunctionName } from "../lambda/functions.ts";
 
 /**
  * @param consumer the name of the function
@@ -33,7 +33,7 @@ export function watchHandlers(
       // Others publish to the topic too, so these definitions are not all that a subscriber can get.
       if (definitions === undefined || topicUse !== undefined) return;
       for (const [name, { types, shownAs = name }] of Object.entries(subscribers)) {
-        const { handlers } = started.get(subscriberFunction(name)) ?? {};
+        const { handlers } = started.get(toSubscriberFunctionName(name)) ?? {};
         if (handlers === undefined) continue;
         const { missed, notes } = compareHandlers({ handlers, types }, definitions);
         const lines = [

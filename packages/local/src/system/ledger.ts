@@ -16,7 +16,7 @@ import {
 } from "../faults/wire.ts";
 import { toInboxLinkName } from "../lambda/environment.ts";
 import type { EventOutcome } from "../lambda/function-log.ts";
-import { isConsumer, isSubscriber, subscriberFunction } from "../lambda/functions.ts";
+import { isConsumer, isSubscriber, toSubscriberFunctionName } from "../lambda/functions.ts";
 import type { System } from "./system.ts";
 
 /** What happened to the messages of one run. `--json` prints these names, so they cannot change. */
@@ -259,7 +259,9 @@ function watchSubscribers(system: System): () => Account["subscribers"] {
   system.onOutcome((line) => isSubscriber(line.from) && lines.push(line));
   const buildAccount = (name: string): SubscriberAccount => {
     const withOutcome = (kind: string) =>
-      lines.filter(({ from, outcome }) => from === subscriberFunction(name) && outcome === kind);
+      lines.filter(
+        ({ from, outcome }) => from === toSubscriberFunctionName(name) && outcome === kind,
+      );
     const unhandled = withOutcome("no-handler");
     return {
       handled: withOutcome("done").length,

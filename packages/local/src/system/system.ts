@@ -23,19 +23,19 @@ import { type GivenRow, storeRows } from "../engines/rows.ts";
 import { createTables } from "../engines/tables.ts";
 import { type Bundles, bundleFunctions } from "../lambda/build.ts";
 import {
-  componentLink,
-  handlerEnvironment,
-  messagingSources,
+  buildComponentLink,
+  buildHandlerEnvironment,
   toInboxLinkName,
+  toMessagingSources,
 } from "../lambda/environment.ts";
 import { type FunctionLog, openFunctionLog } from "../lambda/function-log.ts";
 import {
+  buildFunctionNames,
+  collectFunctions,
   createFunctions,
   type Functions,
-  functionsOf,
-  ownFunctionsOf,
-  routeFunction,
-  subscriberFunction,
+  toRouteFunctionName,
+  toSubscriberFunctionName,
 } from "../lambda/functions.ts";
 import { openRoutes } from "../lambda/routes.ts";
 import { findSpelledTableNames } from "../lambda/table-names.ts";
@@ -123,7 +123,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   cleanup.defer(() => state.release());
   const starting: Starting = { app, settings, state, own };
   const bundleDirectory = state.path("bundles");
-  const bundle = (appToBundle: App = app) => bundler(functionsOf(appToBundle), bundleDirectory);
+  const bundle = (appToBundle: App = app) =>
+    bundler(collectFunctions(appToBundle), bundleDirectory);
   const bundling = bundle();
   // Runs while the engines start. Its failure is thrown where it is awaited below.
   bundling.catch(() => {});
@@ -192,14 +193,14 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     concurrency: settings.concurrency,
     async bundle(name) {
       const route = app.routes?.[name];
-      const key = routeFunction(name);
+      const key = toRouteFunctionName(name);
       const built = route && (await bundler({ [key]: route }, bundleDirectory))[key];
       if (!built) throw new Error(`The app has no route ${name}`);
       warnOfTableNames({ [key]: built });
       return built;
     },
     createProcess: functions.createRouteProcess,
-    log: (name, line) => log.write(line, routeFunction(name)),
+    log: (name, line) => log.write(line, toRouteFunctionName(name)),
   });
   // No request may arrive while the database stops.
   own(routes);
@@ -296,13 +297,13 @@ async function prepareComponents(
       notifications,
       aws: { ...aws, messaging: ownQueues },
       names: buildLocalNames(toNamed(component), owners),
-      functionNames: ownFunctionsOf(component, app),
+      functionNames: buildFunctionNames(component, app),
     };
     const preparedComponent = await prepareComponent(parts, shared);
     prepared.push(preparedComponent);
     if (index === 0) {
       state.rememberEnvironment({
-        ...handlerEnvironment(
+        ...buildHandlerEnvironment(
           messaging,
           gateway.endpointFor("operator"),
           linked,
@@ -333,7 +334,7 @@ const collectSources = (urls: System["routes"], prepared: readonly PreparedCompo
   Object.assign(
     Object.fromEntries(Object.entries(urls).map(([name, url]) => [`route.${name}`, url])),
     ...prepared.map((component) =>
-      messagingSources(componentNameOf(component.component), component.aws.messaging),
+      toMessagingSources(componentNameOf(component.component), component.aws.messaging),
     ),
   );
 
@@ -352,7 +353,7 @@ async function startDatabase(
     }),
   );
   const lateValuesNote = describeLateValues(
-    [functionsOf(postgres.app), postgres.app.routes ?? {}].flatMap(Object.values),
+    [collectFunctions(postgres.app), postgres.app.routes ?? {}].flatMap(Object.values),
   );
   if (lateValuesNote) settings.onProblem(lateValuesNote);
   state.rememberSources(sources);
@@ -362,10 +363,10 @@ async function startDatabase(
 
 function buildComponentLinks(
   prepared: readonly PreparedComponent[],
-): Record<string, ReturnType<typeof componentLink>> {
+): Record<string, ReturnType<typeof buildComponentLink>> {
   const links = prepared.map(({ component, aws, names }) => [
     componentNameOf(component),
-    componentLink(aws.messaging, component, names.tables),
+    buildComponentLink(aws.messaging, component, names.tables),
   ]);
   return Object.fromEntries(links);
 }
@@ -521,7 +522,7 @@ function warnOfMissingExports(app: App, bundles: Bundles, onProblem: (problem: s
     Object.entries(component.subscribers),
   );
   for (const [name, { module, export: handler = "handler" }] of subscribers) {
-    const { exports = [] } = bundles[subscriberFunction(name)] ?? {};
+    const { exports = [] } = bundles[toSubscriberFunctionName(name)] ?? {};
     if (exports.length === 0 || exports.includes(handler)) continue;
     onProblem(
       `Warning: the subscriber ${name} needs the export ${handler}, and ${relative(".", module)} has only ${exports.join(", ")}`,

@@ -5,7 +5,11 @@ import { giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { type App, defaultIdentity } from "../../src/base/app.ts";
-import { consumerRetries, passTime, subscriberRetries } from "../../src/lambda/retries.ts";
+import {
+  buildConsumerRetries,
+  buildSubscriberRetries,
+  passTime,
+} from "../../src/lambda/retries.ts";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
 
 /** As in `npm start`. */
@@ -14,11 +18,11 @@ const pauses = { quickRetries: true, redeliverySeconds: 1 };
 test("a function gets the retries of a deploy, with the local pause", () => {
   const { Opener } = giftsApp.subscribers;
   const app: App = { ...giftsApp, subscribers: { Opener, Few: { ...Opener, maxAttempts: 3 } } };
-  const all = (...given: Parameters<typeof consumerRetries>) =>
+  const all = (...given: Parameters<typeof buildConsumerRetries>) =>
     [
-      consumerRetries(...given),
-      subscriberRetries("Opener", ...given),
-      subscriberRetries("Few", ...given),
+      buildConsumerRetries(...given),
+      buildSubscriberRetries("Opener", ...given),
+      buildSubscriberRetries("Few", ...given),
     ].map((policy) => Object.values(policy).join(" "));
   expect(all(app, pauses)).toEqual(["true 1 1000", "true 1 200", "false 1 3"]);
   const plain = ["false 1 1000", "false 1 200", "false 1 3"];
@@ -38,7 +42,7 @@ test("the moved clock ends a pause of RetryAfter, and counts no quick retries fo
     shorten: vi.fn(),
     countReceives: vi.fn(),
   };
-  passTime(message, 600, consumerRetries(giftsApp, pauses));
+  passTime(message, 600, buildConsumerRetries(giftsApp, pauses));
   expect(message.shorten).toHaveBeenCalledWith(600_000);
   expect(message.countReceives).not.toHaveBeenCalled();
 });

@@ -2,7 +2,7 @@
 import { createServer, request as forward, type Server } from "node:http";
 import { buffer } from "node:stream/consumers";
 import { listen } from "@todoke/local/base/server";
-import { toAnswer, toEvent } from "@todoke/local/lambda/function-url";
+import { toFunctionUrlEvent, toUrlResponse } from "@todoke/local/lambda/function-url";
 import type { Deployed } from "../deployed.ts";
 
 /** Starts both servers. @returns the variables that send a command's calls to them */
@@ -37,8 +37,12 @@ export const createFront = (running: () => Deployed | Promise<Deployed>): Server
     }
     // The first part of the path stands for the host of a function URL.
     const [, name = "", url] = /^\/(\w+)Url(.*)$/.exec(request.url ?? "") ?? [];
-    const event = toEvent({ method, url, headers, rawHeaders }, await buffer(request), Date.now());
+    const event = toFunctionUrlEvent(
+      { method, url, headers, rawHeaders },
+      await buffer(request),
+      Date.now(),
+    );
     const failure = { status: 502, headers: {}, body: "Internal Server Error" };
-    const answer = await deployed.invoke(name, event).then(toAnswer, () => failure);
+    const answer = await deployed.invoke(name, event).then(toUrlResponse, () => failure);
     response.writeHead(answer.status, answer.headers).end(answer.body);
   });
