@@ -1,5 +1,5 @@
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
-import { keepLedger } from "@todoke/local/system/ledger";
+import { startLedger } from "@todoke/local/system/ledger";
 import axe, { type Result } from "axe-core";
 import type { Page } from "playwright-core";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -184,7 +184,7 @@ describe("an app without demo events", () => {
   useSystem({ app });
 
   test("it waits for an event, and then republishes the newest one", async () => {
-    const ledger = keepLedger(system);
+    const ledger = startLedger(system);
     const idsWith = watchOutcomes();
     const page = await open("/");
     await says(heading(page), "No events yet.");

@@ -1,7 +1,7 @@
 // `--once` moves the clock instead of waiting for an event's `delaySeconds`. It does not drop the
 // delays, because the events would change their order: a delayed timeout event would overtake the
 // payment that it waits for.
-import { waitingEvents } from "../system/ledger.ts";
+import { scanWaitingEvents } from "../system/ledger.ts";
 import type { System } from "../system/system.ts";
 import { print } from "./terminal.ts";
 
@@ -22,7 +22,7 @@ export async function skipDelay({ components, moveClock }: System): Promise<void
     components.every(isIdle) && secondsToNextDelayed(components) >= MIN_SKIP_SECONDS;
   if (!canSkip()) return;
   // The subscriber of a pending event may still send the event that must come first.
-  const waiting = await Promise.all(components.map(waitingEvents));
+  const waiting = await Promise.all(components.map(scanWaitingEvents));
   if (waiting.some((events) => [...events.values()].includes("pending"))) return;
   // The sweeper may have published a pending event during that read.
   if (!canSkip()) return;

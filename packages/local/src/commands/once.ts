@@ -10,10 +10,10 @@ import type { Queue } from "../engines/queues.ts";
 import { isConsumer } from "../lambda/functions.ts";
 import {
   countUndelivered,
-  keepLedger,
   type Ledger,
   readDeadLetters,
-  waitingEvents,
+  scanWaitingEvents,
+  startLedger,
   writesDeadLetters,
 } from "../system/ledger.ts";
 import { sendMessages, withCopies } from "../system/producer.ts";
@@ -67,7 +67,7 @@ export async function runOnce(
   const systems = target.components;
   const undeliveredBefore = await Promise.all(systems.map(countUndelivered));
   const started = performance.now();
-  const parts = systems.map((system) => ({ system, ledger: keepLedger(system) }));
+  const parts = systems.map((system) => ({ system, ledger: startLedger(system) }));
 
   const times = snsDownSeconds > 0 ? Infinity : 0;
   const outages = systems.map(({ faults }) =>
@@ -207,7 +207,7 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
   for (;;) {
     await skipDelay(target);
     const before = readQueues(watch);
-    const waiting = await Promise.all(parts.map(({ system }) => waitingEvents(system)));
+    const waiting = await Promise.all(parts.map(({ system }) => scanWaitingEvents(system)));
     const pending = waiting
       .flatMap((events) => [...events.values()])
       .filter((status) => status === "pending").length;

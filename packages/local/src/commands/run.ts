@@ -15,7 +15,7 @@ import {
 } from "../base/app.ts";
 import { OtherComponentFailed, UsageError } from "../base/usage-error.ts";
 import { toDeclaredName } from "../lambda/functions.ts";
-import { waitingEvents } from "../system/ledger.ts";
+import { scanWaitingEvents } from "../system/ledger.ts";
 import { type Demo, startDemo } from "../system/producer.ts";
 import { type System, type SystemSettings, startSystem } from "../system/system.ts";
 import type { Web } from "../web/web.ts";
@@ -362,7 +362,7 @@ async function showCounts(components: readonly System[]): Promise<void> {
     const { skipped = 0, "dead-lettered": dead = 0, "subscriber done": handled = 0 } = counts;
     const rolledBack = counts["rolled-back"] ? `   rolled back ${counts["rolled-back"]}` : "";
     // The index cannot be read during a reset or an injected outage.
-    const waiting = await Promise.all(components.map(waitingEvents)).then(
+    const waiting = await Promise.all(components.map(scanWaitingEvents)).then(
       (eventsPerComponent) => sum(eventsPerComponent.map(({ size }) => size)),
       () => "?",
     );

@@ -66,7 +66,7 @@ export interface SubscriberAccount {
   readonly withoutHandler: readonly string[];
 }
 
-export type Ledger = ReturnType<typeof keepLedger>;
+export type Ledger = ReturnType<typeof startLedger>;
 
 /**
  * Counts, from now on, what SQS accepted, what DynamoDB committed and what the topic delivered. The
@@ -75,7 +75,7 @@ export type Ledger = ReturnType<typeof keepLedger>;
  * An event whose business rows are in Postgres is counted by its inbox row. Its SQL does not pass
  * the gateway.
  */
-export function keepLedger(system: System) {
+export function startLedger(system: System) {
   const writes = watchWrites(system);
   const deliveries = watchDeliveries(system);
   const countSubscribers = watchSubscribers(system);
@@ -104,7 +104,7 @@ export function keepLedger(system: System) {
         new Set(withOutcome(...kinds).map(({ event_id = "" }) => event_id));
       const topic = system.messaging.topicArn;
       const published = await system.notifications.byEvent(topic, writes.types);
-      const waiting = await waitingEvents(system);
+      const waiting = await scanWaitingEvents(system);
       const deadLetters = await readDeadLetters(system);
 
       const recorded = [...writes.recorded];
@@ -351,7 +351,9 @@ export async function countUndelivered(system: System): Promise<number> {
 }
 
 /** Events that are not published yet, from the index that the sweeper reads. */
-export async function waitingEvents(system: System): Promise<Map<string, "pending" | "parked">> {
+export async function scanWaitingEvents(
+  system: System,
+): Promise<Map<string, "pending" | "parked">> {
   const TableName = system.names.tables.ProcessedEvents;
   const items = await scan(system, { TableName, IndexName: "pending" });
   return new Map(

@@ -21,7 +21,7 @@ interface SystemParts {
 }
 
 /** Deletes expired rows, as DynamoDB's TTL does. @returns the number of rows */
-export async function expire({ aws, components, tables, clock }: SystemParts): Promise<number> {
+export async function expireRows({ aws, components, tables, clock }: SystemParts): Promise<number> {
   const { dynamodb } = aws.clients;
   // On AWS the migration has weeks before a row expires. A moved clock must not overtake it.
   for (const { names } of components) {
@@ -43,7 +43,7 @@ export async function expire({ aws, components, tables, clock }: SystemParts): P
 }
 
 /** Deletes every row and message, and resets the clock. */
-export async function reset(system: SystemParts): Promise<void> {
+export async function resetSystem(system: SystemParts): Promise<void> {
   const { components, tables } = system;
   const { clients, messaging } = system.aws;
   const sources = components.flatMap((component) => [

@@ -48,7 +48,7 @@ import {
 } from "./component.ts";
 import { readEarlierRuns } from "./earlier-runs.ts";
 import { collectNotifications, type Notifications } from "./notifications.ts";
-import { expire, reset } from "./reset.ts";
+import { expireRows, resetSystem } from "./reset.ts";
 
 export interface SystemSettings extends ComponentSettings {
   readonly app: App;
@@ -220,8 +220,8 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
     cloudWatch,
     deploy: functions.deploy,
     log: log.write,
-    expire: () => expire(parts),
-    reset: () => reset(parts),
+    expire: () => expireRows(parts),
+    reset: () => resetSystem(parts),
     stop: () => aws.messaging.withShortPolls(started.disposeAsync()),
   });
 }

@@ -11,7 +11,7 @@ import { countMessagesInQueue } from "../../src/commands/once.ts";
 import { findBrokenGuarantees, type Summary } from "../../src/commands/summary.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { createJsonResponse } from "../../src/faults/wire.ts";
-import { keepLedger, writesDeadLetters } from "../../src/system/ledger.ts";
+import { startLedger, writesDeadLetters } from "../../src/system/ledger.ts";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
 import { type Command, npm, start, stateDirectory } from "./command.ts";
 
@@ -73,7 +73,7 @@ test("the ledger finds a second write, lost messages, a lost dead letter and a p
   onTestFinished(stop);
   const { messaging, clients, gateway, consumer } = system;
   const { url: QueueUrl } = messaging.events;
-  const ledger = keepLedger(system);
+  const ledger = startLedger(system);
   const second = createClients(gateway.endpointFor("consumer-second"));
   onTestFinished(second.destroy);
   // A faulty consumer repeats the transaction without its conditions.
