@@ -1,6 +1,6 @@
 import { ListSubscriptionsByTopicCommand, UnsubscribeCommand } from "@aws-sdk/client-sns";
 import { isSubscriber } from "@todoke/local/lambda/functions";
-import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
+import { countQueuedMessages, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import type { Page } from "playwright-core";
 import { afterEach, expect, test, vi } from "vitest";
 import { act, send, system, useSystem } from "./system.ts";
@@ -17,7 +17,10 @@ const problems = (page: Page) => page.getByRole("list", { name: "Problems" });
 const healthy = /^No problems\.$/;
 
 const drained = (name: "consumer" | "mailer") =>
-  vi.waitFor(() => expect(messagesOf(system, name)).toBe(0), { timeout: 60_000, interval: 200 });
+  vi.waitFor(() => expect(countQueuedMessages(system, name)).toBe(0), {
+    timeout: 60_000,
+    interval: 200,
+  });
 
 /** Lets the function's timeout pass between two samples, and the minute that SQS's counts can be late. */
 async function passTimeout(): Promise<void> {

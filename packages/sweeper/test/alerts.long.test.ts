@@ -10,7 +10,7 @@ import { pass } from "@todoke/local/faults/gateway";
 import { type Call, createJsonResponse, createXmlResponse } from "@todoke/local/faults/wire";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { createOperationsContext } from "@todoke/local/web/web";
-import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
+import { countQueuedMessages, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
 
@@ -91,7 +91,7 @@ async function start(settings: object = {}) {
       return { id: job.id, allow };
     },
     drained: (name: "consumer" | "mailer") =>
-      vi.waitFor(() => expect(messagesOf(system, name)).toBe(0), {
+      vi.waitFor(() => expect(countQueuedMessages(system, name)).toBe(0), {
         timeout: 120_000,
         interval: 200,
       }),

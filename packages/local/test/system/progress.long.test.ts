@@ -1,6 +1,6 @@
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import type { Overview } from "@todoke/operations/contract";
-import { messagesOf, useFaultyApp } from "@todoke/testing/app/faulty-app";
+import { countQueuedMessages, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { seededRandom } from "../../../lab/src/explore/random.ts";
@@ -53,7 +53,7 @@ test("after each random fault and recovery, the overview says what really happen
   const waitingIn = async (part: Part): Promise<number> =>
     part === "publishing"
       ? (await get("/event-count?state=pending")).count
-      : messagesOf(system, part);
+      : countQueuedMessages(system, part);
 
   /** Waits until each part that works has done its work. */
   async function settle(): Promise<void> {
@@ -131,7 +131,7 @@ test("a subscriber has its own timeout, and a delayed message is no work yet", a
   const { system, web, stop } = await startWhole({ app: { ...app, subscribers }, onProblem() {} });
   onTestFinished(stop);
   const drained = (part: "consumer" | "mailer") =>
-    expect.poll(() => messagesOf(system, part)).toBe(0);
+    expect.poll(() => countQueuedMessages(system, part)).toBe(0);
   await sendOrders(system, 1);
   await drained("consumer");
   await drained("mailer");

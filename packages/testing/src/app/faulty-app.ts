@@ -37,7 +37,7 @@ export function useFaultyApp() {
 }
 
 /** What is really in the event queue, or in Mailer's. */
-export function messagesOf({ messaging }: System, name: "consumer" | "mailer"): number {
+export function countQueuedMessages({ messaging }: System, name: "consumer" | "mailer"): number {
   const queue = name === "consumer" ? messaging.events : messaging.subscriberQueues.Mailer;
   const { ready = 0, inflight = 0 } = queue ? messaging.inspect(queue) : {};
   return ready + inflight;
