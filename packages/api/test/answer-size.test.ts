@@ -1,5 +1,5 @@
 import { startApiWorld } from "@todoke/testing/api-world";
-import { putRows, sentRow } from "@todoke/testing/fill";
+import { buildSentRow, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -19,7 +19,7 @@ const quotes = '"'.repeat(250_000);
 
 test("events with large notifications fit in a list and in a search", async () => {
   const rows = Array.from({ length: 10 }, (_, index) => ({
-    ...sentRow(`large-${index}`),
+    ...buildSentRow(`large-${index}`),
     notification: { body: quotes },
   }));
   await putRows(world.owner.dynamodb, "ProcessedEvents", rows);
@@ -35,7 +35,7 @@ test("business rows that do not fit in an event's answer can be read one at a ti
     keys.map((key) => ({ ...key, filler: quotes })),
   );
   const wrote = keys.map((key) => ({ table: "Orders", key }));
-  await world.rows.putInbox({ ...sentRow("wide"), notification: { body: quotes }, wrote });
+  await world.rows.putInbox({ ...buildSentRow("wide"), notification: { body: quotes }, wrote });
   const { payload } = await get("/events/wide");
   expect(payload.notification.body).toBe(quotes);
   expect(payload.rows).toMatchObject([{ omitted: true }, { omitted: true }, { omitted: true }]);
@@ -45,13 +45,13 @@ test("business rows that do not fit in an event's answer can be read one at a ti
 
 test("a deeply nested notification is not indented beyond the limit", async () => {
   const body = `${"[".repeat(100)}${"1,".repeat(40_000)}1${"]".repeat(100)}`;
-  await world.rows.putInbox({ ...sentRow("deep"), notification: { body } });
+  await world.rows.putInbox({ ...buildSentRow("deep"), notification: { body } });
   expect((await get("/events/deep")).payload.notification.body).toBe(body);
 });
 
 test("an answer that is still too large becomes a problem with a code", async () => {
   const rows = Array.from({ length: 7 }, (_, index) => ({
-    ...sentRow(`foreign-${index}`),
+    ...buildSentRow(`foreign-${index}`),
     last_error: quotes,
   }));
   await putRows(world.owner.dynamodb, "ProcessedEvents", rows);

@@ -7,7 +7,7 @@ import { promisify } from "node:util";
 import { listen } from "@todoke/local/base/server";
 import { JobBody, problemCodes } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { sentRow } from "@todoke/testing/fill";
+import { buildSentRow } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { afterAll, beforeAll, expect, test } from "vitest";
 
@@ -37,7 +37,7 @@ const cloudFront = createServer(async (request, response) => {
 });
 
 beforeAll(async () => {
-  await world.rows.putInbox({ ...sentRow("I-1001"), event_type: "invoice.paid" });
+  await world.rows.putInbox({ ...buildSentRow("I-1001"), event_type: "invoice.paid" });
   port = await listen(cloudFront);
 });
 afterAll(() => cloudFront.close());

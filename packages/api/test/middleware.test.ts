@@ -5,7 +5,7 @@ import { pass } from "@todoke/local/faults/gateway";
 import { createJsonResponse } from "@todoke/local/faults/wire";
 import { type Role, roles } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -121,7 +121,7 @@ test("without authentication, requests from other sites are refused", async () =
 
 test("viewers get no AWS messages, and the log has no id or payload", async () => {
   const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-  await world.process(order("worded-1"));
+  await world.process(buildOrder("worded-1"));
   world.time.ahead += 61_000;
   await world.ask("POST /sweeper/run", { body });
   fault.remove();

@@ -6,17 +6,17 @@ import { saveAlerts } from "@todoke/core/ops/alerts";
 import { requestConsumerPause } from "@todoke/core/ops/consumer-pause";
 import { sendUpdate } from "@todoke/core/ops/entities";
 import { JobEntity } from "@todoke/core/ops/jobs";
-import { order, probing } from "@todoke/testing/domain";
+import { buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
 import {
-  failure,
+  buildFailure,
+  buildRetry,
+  buildSentRow,
+  buildUndelivered,
   putCounters,
   putFailures,
   putRetries,
   putRows,
-  retry,
-  sentRow,
-  undelivered,
 } from "@todoke/testing/fill";
 
 // Each secret is `hush` and the place where it is planted. They have no digits, because the error
@@ -29,9 +29,9 @@ export async function startWorldWithSecrets() {
 
   // Dead letters, and a job in which they fail again.
   await world.process(
-    order("hushownid", { currency: "yen" }),
+    buildOrder("hushownid", { currency: "yen" }),
     { type: "hushtype", data: { customer_id: "hushguess" } },
-    probing({ id: "event-thrown", breaks: "notify", note: "hushbody" }),
+    buildProbeBody({ id: "event-thrown", breaks: "notify", note: "hushbody" }),
   );
   const { id: jobId } = await world.job("dead_letters.redrive", {});
   const failedJob = { state: "failed", error: "AccessDenied: hushjob" };
@@ -39,27 +39,31 @@ export async function startWorldWithSecrets() {
   const messageAttributes = { hushname: { dataType: "String", stringValue: "hushattribute" } };
   await putFailures(direct, [
     {
-      ...failure("event-sent"),
+      ...buildFailure("event-sent"),
       message: { body: "hushbody", messageAttributes },
       reason: "definition_failed",
       detail: "write() failed: TypeError: hushapp",
     },
-    { ...failure("event-late"), reason: "not_yet", detail: "hushwait find() failed (at a.ts:1)" },
-    { ...undelivered("event-sent", "hushbody"), detail: "hushhandler has no mailbox" },
+    {
+      ...buildFailure("event-late"),
+      reason: "not_yet",
+      detail: "hushwait find() failed (at a.ts:1)",
+    },
+    { ...buildUndelivered("event-sent", "hushbody"), detail: "hushhandler has no mailbox" },
   ]);
 
   // Recorded events. SNS refuses the last one.
-  const sent = sentRow("event-sent", "hushbody");
+  const sent = buildSentRow("event-sent", "hushbody");
   const source = { ...sent.source, group_id: "hushgroup" };
   const wrote = [{ table: "Orders", key: { order_id: "hushkey" } }];
   await putRows(direct, "ProcessedEvents", [{ ...sent, source, wrote }]);
   await putCounters(direct, clock(), ["order.placed"]);
-  await world.process(order("event-queued", { customerId: "hushbody" }));
+  await world.process(buildOrder("event-queued", { customerId: "hushbody" }));
   world.faults.add({
     operation: "PublishBatch",
     fault: { kind: "fail-entries", entries: () => true, code: "KMSDisabled", message: "hushsns" },
   });
-  await world.process(order("event-pending", { shipTo: { city: "hushrow", country: "JP" } }));
+  await world.process(buildOrder("event-pending", { shipTo: { city: "hushrow", country: "JP" } }));
   world.time.ahead += 61_000;
   await world.post("/sweeper/run", {});
 
@@ -73,10 +77,10 @@ export async function startWorldWithSecrets() {
   await world.receive(world.messaging.events.url, 3_600);
   for (const at of [clock() - 3_600_000, clock()]) {
     await putRetries(direct, [
-      retry("event-sent", { message_id: "m-1", reason: "not_yet", ...waits }, { at }),
-      retry("event-sent", { message_id: "m-2", ...load }, { at }),
-      retry("event-sent", { message_id: "m-3", ...postgres }, { at }),
-      retry("event-sent", { message_id: "m-4", ...handler }, { at, reader: mailer }),
+      buildRetry("event-sent", { message_id: "m-1", reason: "not_yet", ...waits }, { at }),
+      buildRetry("event-sent", { message_id: "m-2", ...load }, { at }),
+      buildRetry("event-sent", { message_id: "m-3", ...postgres }, { at }),
+      buildRetry("event-sent", { message_id: "m-4", ...handler }, { at, reader: mailer }),
     ]);
   }
 

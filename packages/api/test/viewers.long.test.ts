@@ -6,7 +6,7 @@ import { Health, type Role } from "@todoke/operations/contract";
 import { getVisibilityMark, getZodDefinition } from "@todoke/operations/contract/visibility";
 import { createAlerter } from "@todoke/sweeper/alerts/alerter";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { startWorldWithSecrets } from "./viewers-world.ts";
@@ -203,7 +203,7 @@ test("no alert has a secret", async () => {
 });
 
 test("viewers do not learn that an id from a body is recorded", async () => {
-  await world.process(order("hushownid"));
+  await world.process(buildOrder("hushownid"));
   const read = async (as: Role) =>
     (await world.get("/dead-letters/list?reason=schema_failed", as)).items[0];
   expect(await read("operator")).toMatchObject({ state: "pending", recorded: "meanwhile" });

@@ -1,4 +1,4 @@
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import * as z from "zod";
 import { type Preparing, prepare } from "../src/consumer/prepare.ts";
 import {
@@ -26,7 +26,7 @@ export function receive(app: App, body: string | object, attributes: Record<stri
     notify: (payload) => ({ body: JSON.stringify(payload) }),
     ...own,
   });
-  return prepare(queueRecord(body, { attributes }), 0, {
+  return prepare(createQueueRecord(body, { attributes }), 0, {
     registry: createRegistry([definition], app),
     recorder,
     ...(warn && { warn }),

@@ -3,13 +3,13 @@ import { writeFileSync } from "node:fs";
 import { createServer, type RequestListener } from "node:http";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { findChromium, usualPlaces } from "./chromium.ts";
 
 /** A machine whose only browser does not start, and whose download server is `listener`. */
 async function machine(listener: RequestListener) {
-  const { path, remove } = await scratchDirectory();
+  const { path, remove } = await createScratchDirectory();
   const server = createServer(listener).listen(0, "127.0.0.1");
   await once(server, "listening");
   const notice = vi.spyOn(process.stderr, "write").mockReturnValue(true);

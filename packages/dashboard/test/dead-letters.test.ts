@@ -1,5 +1,11 @@
-import { probing } from "@todoke/testing/domain";
-import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { buildProbeBody } from "@todoke/testing/domain";
+import {
+  buildFailure,
+  buildSentRow,
+  buildUndelivered,
+  putFailures,
+  putRows,
+} from "@todoke/testing/fill";
 import type { Page } from "playwright-core";
 import { beforeEach, expect, test } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
@@ -42,7 +48,7 @@ test("order 10100 sent again with other data: another version was sent, this one
 
 test("groups show a real error and its share, give each advice once, and notice a fix", async () => {
   const broken = (id: string, note: string) =>
-    JSON.stringify(probing({ id, note, breaks: "notify" }));
+    JSON.stringify(buildProbeBody({ id, note, breaks: "notify" }));
   await send([order("good-1"), order("good-2"), order("good-3")]);
   await recorded(3, "sent");
   await send([broken("P-1", "Li"), broken("P-2", "Ito"), "{", order("a", { currency: "yen" })]);
@@ -140,7 +146,7 @@ test("redrive 240, half fail again: the page shows one number at every moment", 
   const failures = Array.from({ length: 240 }, (_, index) => {
     const body = order(`half-${index}`, index % 2 ? { currency: "yen" } : {});
     const message = { body, messageAttributes: {} };
-    return { ...failure(`half-${index}`), reason: "too_many_receives" as const, message };
+    return { ...buildFailure(`half-${index}`), reason: "too_many_receives" as const, message };
   });
   await putFailures(system.clients.dynamodb, failures);
   await untilOpen(240);
@@ -182,7 +188,7 @@ test("the tab's count follows the list, without waiting for its own poll", async
 
 // A page of results has at most 1,000.
 test("a job on 1,100 lists and exports all of them", async () => {
-  const failures = Array.from({ length: 1_100 }, (_, index) => failure(`big-${index}`));
+  const failures = Array.from({ length: 1_100 }, (_, index) => buildFailure(`big-${index}`));
   await putFailures(system.clients.dynamodb, failures);
   await untilOpen(1_100);
   const { id } = await act("POST", "/jobs", {
@@ -200,7 +206,7 @@ test("a job on 1,100 lists and exports all of them", async () => {
 
 test("a job continues after its tab is closed, and another operator can stop it", async () => {
   const all = 130;
-  const rows = Array.from({ length: all }, (_, index) => sentRow(`many-${index}`));
+  const rows = Array.from({ length: all }, (_, index) => buildSentRow(`many-${index}`));
   await putRows(system.clients.dynamodb, "ProcessedEvents", rows);
   const page = await open("/events");
   await expect.poll(() => page.locator("tbody tr").count()).toBe(100);
@@ -227,7 +233,7 @@ test("a job continues after its tab is closed, and another operator can stop it"
 });
 
 test("a discard takes only the confirmed ones while a colleague restores others", async () => {
-  const failures = ["back-1", "back-2", "seen-1", "seen-2", "seen-3"].map((id) => failure(id));
+  const failures = ["back-1", "back-2", "seen-1", "seen-2", "seen-3"].map((id) => buildFailure(id));
   await putFailures(system.clients.dynamodb, failures);
   const letters = { message_ids: failures.slice(0, 2).map(({ id }) => id) };
   await act("POST", "/jobs", { action: "dead_letters.discard", letters, reason: "A mistake" });
@@ -247,7 +253,7 @@ test("a discard takes only the confirmed ones while a colleague restores others"
 
 test("of two redrives, the later one lists what the other resolved, also on a phone", async () => {
   const failures = ["both-1", "both-2", "mine"].map((id) => {
-    return { ...failure(id), message: { body: order(id), messageAttributes: {} } };
+    return { ...buildFailure(id), message: { body: order(id), messageAttributes: {} } };
   });
   await putFailures(system.clients.dynamodb, failures);
   const page = await open("/dead-letters", { width: 390 });
@@ -268,8 +274,12 @@ test("of two redrives, the later one lists what the other resolved, also on a ph
 });
 
 test("each discard of dead letters warns that rows may be in Postgres", async () => {
-  const committed = { ...failure("half-done"), reason: "notification_missing" as const };
-  await putFailures(system.clients.dynamodb, [committed, failure("other"), undelivered("mail")]);
+  const committed = { ...buildFailure("half-done"), reason: "notification_missing" as const };
+  await putFailures(system.clients.dynamodb, [
+    committed,
+    buildFailure("other"),
+    buildUndelivered("mail"),
+  ]);
   await untilOpen(2);
   async function readDialog(page: Page, button: string): Promise<string> {
     await page.getByRole("button", { name: button }).click();

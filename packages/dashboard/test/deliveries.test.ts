@@ -3,8 +3,8 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { appFile, choosyApp } from "@todoke/testing/app/app";
 import { awsPauses } from "@todoke/testing/app/whole";
-import { counting } from "@todoke/testing/domain";
-import { rowsBehind } from "@todoke/testing/world";
+import { buildCountedBody } from "@todoke/testing/domain";
+import { createDirectRows } from "@todoke/testing/world";
 import axe from "axe-core";
 import { afterAll, expect, test } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
@@ -20,7 +20,7 @@ useSystem({ app: { ...choosyApp, subscribers: { Mail, Audit: audit } }, ...awsPa
 useBrowser();
 
 test("the timeline leaves out subscribers that skip the event, and a line below names them", async () => {
-  await send([order("O-1"), JSON.stringify(counting("C-1", "visits", 1))]);
+  await send([order("O-1"), JSON.stringify(buildCountedBody("C-1", "visits", 1))]);
   await recorded(2, "sent");
   const page = await open("/events/C-1");
   const panel = page.getByRole("region", { name: "Timeline" });
@@ -93,7 +93,7 @@ async function sweepAfter(minutes: number): Promise<void> {
 /** Sends events, and waits until Audit's queue has had them. */
 async function sendToAudit(...ids: string[]): Promise<void> {
   const { count } = await act("GET", "/event-count?state=sent");
-  await send(ids.map((id) => JSON.stringify(counting(id, id, 1))));
+  await send(ids.map((id) => JSON.stringify(buildCountedBody(id, id, 1))));
   await recorded(count + ids.length, "sent");
   await expect
     .poll(async () => (await act("GET", "/subscribers")).items)
@@ -102,7 +102,7 @@ async function sendToAudit(...ids: string[]): Promise<void> {
 
 test("what a rollback has skipped is found, and one Send again writes each row once", async () => {
   const skipped = ["skipped-1", "skipped-2", "skipped-3"];
-  const rows = rowsBehind(system.clients.dynamodb);
+  const rows = createDirectRows(system.clients.dynamodb);
   const auditsOf = async (id: string) =>
     (await rows.get("Orders", { order_id: `audit ${id}` }))?.audits ?? 0;
   const audits = () => Promise.all(["before", ...skipped, "after"].map(auditsOf));

@@ -3,13 +3,13 @@ import { resolve } from "node:path";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { startWhole } from "@todoke/testing/app/whole";
 import {
-  failure,
+  buildFailure,
+  buildRetry,
+  buildSentRow,
   putCounters,
   putFailures,
   putRetries,
   putRows,
-  retry,
-  sentRow,
 } from "@todoke/testing/fill";
 import { buildPage } from "@todoke/tools/build-page";
 import { chromium } from "playwright-core";
@@ -45,10 +45,10 @@ const numbers = Array.from({ length: ROWS }, (_, index) => index);
 const customerOf = (index: number) => `K-${1_000 + (index % 500)}`;
 const fields = ["currency", "freight", "lines", "customerId", "shipTo"];
 const events = numbers.map((index) =>
-  sentRow(String(10_000 + index), customerOf(index), Date.now() - (ROWS - index) * 1_000),
+  buildSentRow(String(10_000 + index), customerOf(index), Date.now() - (ROWS - index) * 1_000),
 );
 const failures = numbers.map((index) => ({
-  ...failure(String(50_000 + index), customerOf(index)),
+  ...buildFailure(String(50_000 + index), customerOf(index)),
   detail: `${fields[index % fields.length]}: Invalid input`,
 }));
 await putRows(system.clients.dynamodb, "ProcessedEvents", events);
@@ -114,7 +114,7 @@ async function putRetrying(): Promise<void> {
   const expires_at = new Date(Date.now() + 3_600_000).toISOString();
   const waits = { reason: "not_yet", waits_for: "The invoice does not exist" } as const;
   const retries = Array.from({ length: RETRYING }, (_, index) =>
-    retry(
+    buildRetry(
       String(80_000 + index),
       { expires_at, ...(index % 2 === 1 && waits) },
       { at: Date.now() - (RETRYING - index) * 10 },

@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { gzipSync } from "node:zlib";
-import { putFailures, putRetries, retry, undelivered } from "@todoke/testing/fill";
+import { buildRetry, buildUndelivered, putFailures, putRetries } from "@todoke/testing/fill";
 import axe, { type ElementContext, type Result, type RunOptions } from "axe-core";
 import type { Page, Route } from "playwright-core";
 import { beforeAll, expect, inject, test, vi } from "vitest";
@@ -34,11 +34,11 @@ beforeAll(async () => {
   // The sweeper would close an undelivered notification that is older than the subscriber's receipt.
   const deliveries = () => act("GET", "/events/sent-2/deliveries");
   await vi.waitUntil(async () => (await deliveries()).items[0].state === "handled", 60_000);
-  await putFailures(system.clients.dynamodb, [undelivered("sent-2")]);
+  await putFailures(system.clients.dynamodb, [buildUndelivered("sent-2")]);
   const inGroup = { message_group_id: "K-0815", expires_at: "2999-01-01T00:00:00.000Z" };
   await putRetries(system.clients.dynamodb, [
-    retry("unsent-1", inGroup),
-    retry("unsent-2", { ...inGroup, reason: "behind_a_failure", error: undefined }),
+    buildRetry("unsent-1", inGroup),
+    buildRetry("unsent-2", { ...inGroup, reason: "behind_a_failure", error: undefined }),
   ]);
   await vi.waitUntil(async () => (await act("GET", "/dead-letters")).count === 2, 60_000);
   const { items } = await act("GET", "/dead-letters/list");

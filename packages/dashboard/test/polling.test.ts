@@ -2,12 +2,12 @@ import { setTimeout as wait } from "node:timers/promises";
 import { isoTime } from "@todoke/core/base/time";
 import { pass } from "@todoke/local/faults/gateway";
 import {
-  failure,
+  buildFailure,
+  buildRetry,
+  buildSentRow,
   putFailures,
   putManyRetries,
   putRows,
-  retry,
-  sentRow,
 } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import type { Page, Request } from "playwright-core";
@@ -28,12 +28,12 @@ async function fill(count: number): Promise<void> {
   await putRows(
     dynamodb,
     "ProcessedEvents",
-    numbers.map((number) => sentRow(`order-${number}`)),
+    numbers.map((number) => buildSentRow(`order-${number}`)),
   );
   const some = numbers.slice(0, count / 4);
   await putFailures(
     dynamodb,
-    some.map((number) => failure(`invalid-${number}`)),
+    some.map((number) => buildFailure(`invalid-${number}`)),
   );
   const rows = some.flatMap((number) => {
     const at = isoTime(Date.now() - 86_400_000 + number);
@@ -92,7 +92,7 @@ test.each([
   ["/events", "1 event", POLLS.events],
 ])("%s makes the requests whose cost the manual gives", async (path, loaded, expected) => {
   if (path === "/events") {
-    const row = sentRow(`order-${++events}`, undefined, Date.now() - 60_000);
+    const row = buildSentRow(`order-${++events}`, undefined, Date.now() - 60_000);
     await putRows(system.clients.dynamodb, "ProcessedEvents", [row]);
   }
   const { skip } = await watch(path, loaded);
@@ -154,7 +154,9 @@ test("a filter that matches nothing reads the table once, and then polls its fir
 
 test("the list of retrying events waits five seconds per thousand rows", async () => {
   const expires_at = "2999-01-01T00:00:00.000Z";
-  const retries = Array.from({ length: 3_000 }, (_, index) => retry(`r-${index}`, { expires_at }));
+  const retries = Array.from({ length: 3_000 }, (_, index) =>
+    buildRetry(`r-${index}`, { expires_at }),
+  );
   await putManyRetries(system.clients.dynamodb, retries);
   // The filter matches none, and the API still reads them all.
   const { skip } = await watch("/retrying?type=never.sent", "No event matches");

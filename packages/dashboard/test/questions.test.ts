@@ -1,7 +1,7 @@
 import { storyApp } from "@todoke/testing/app/app";
 import { awsPauses } from "@todoke/testing/app/whole";
-import { putRows, sentRow } from "@todoke/testing/fill";
-import { rowsBehind } from "@todoke/testing/world";
+import { buildSentRow, putRows } from "@todoke/testing/fill";
+import { createDirectRows } from "@todoke/testing/world";
 import axe, { type Result } from "axe-core";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, test, vi } from "vitest";
@@ -107,7 +107,7 @@ test("Which type fails, or has gone quiet?", async () => {
 test("Replay Tuesday's events to a new subscriber.", async () => {
   const { dynamodb } = system.clients;
   const on = (day: number) => ({
-    ...sentRow(`old-${day}`, "C-42", Date.parse(`2026-05-${day}T12:00:00+09:00`)),
+    ...buildSentRow(`old-${day}`, "C-42", Date.parse(`2026-05-${day}T12:00:00+09:00`)),
     ttl: undefined,
   });
   await putRows(dynamodb, "ProcessedEvents", [on(18), on(19), on(20)]);
@@ -129,7 +129,7 @@ test("Replay Tuesday's events to a new subscriber.", async () => {
 
   const replayed = async () => {
     const inboxes = ["Audit", "Fulfilment", "Mail"].map((name) =>
-      rowsBehind(dynamodb).all(`${name}Inbox`),
+      createDirectRows(dynamodb).all(`${name}Inbox`),
     );
     const keys = (await Promise.all(inboxes)).flat().map(({ event_id }) => String(event_id));
     return keys.filter((key) => key.includes("old-"));

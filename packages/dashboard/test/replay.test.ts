@@ -1,5 +1,5 @@
 import { app, appFile } from "@todoke/testing/app/app";
-import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import { buildRowWithoutNotification, buildSentRow, putRows } from "@todoke/testing/fill";
 import axe, { type Result } from "axe-core";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
@@ -14,16 +14,17 @@ const at = (time: string) => Date.parse(`${time}+09:00`);
 
 beforeAll(async () => {
   const { dynamodb } = system.clients;
-  const tuesday = (id: string, time = "12:00:00") => sentRow(id, "C-42", at(`2026-04-14T${time}`));
+  const tuesday = (id: string, time = "12:00:00") =>
+    buildSentRow(id, "C-42", at(`2026-04-14T${time}`));
   const { recorded_at } = tuesday("");
   const rows = [
-    sentRow("monday", "C-42", at("2026-04-13T23:59:59")),
+    buildSentRow("monday", "C-42", at("2026-04-13T23:59:59")),
     tuesday("first", "00:00:00"),
     tuesday("handled"),
     { ...tuesday("viewed"), event_type: "order.viewed" },
-    { ...rowWithoutNotification("silent"), recorded_at },
+    { ...buildRowWithoutNotification("silent"), recorded_at },
     tuesday("last", "23:59:59"),
-    sentRow("wednesday", "C-42", at("2026-04-15T00:00:00")),
+    buildSentRow("wednesday", "C-42", at("2026-04-15T00:00:00")),
   ];
   // These days are over, and the local system deletes expired rows.
   await putRows(

@@ -2,8 +2,8 @@ import { once } from "node:events";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { createChangingApp } from "@todoke/testing/app/changing";
-import { putFailures, undelivered } from "@todoke/testing/fill";
-import { rowsBehind } from "@todoke/testing/world";
+import { buildUndelivered, putFailures } from "@todoke/testing/fill";
+import { createDirectRows } from "@todoke/testing/world";
 import axe, { type Result } from "axe-core";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
@@ -51,7 +51,8 @@ function joined(id: string): string {
 }
 const rode = (id: string) => JSON.stringify({ type: "rode", data: { id } });
 const pointsOf = async (id: string) =>
-  (await rowsBehind(system.clients.dynamodb).get("Orders", { order_id: `Points ${id}` }))?.times;
+  (await createDirectRows(system.clients.dynamodb).get("Orders", { order_id: `Points ${id}` }))
+    ?.times;
 const runAgain = (place: Page | Locator) => place.getByRole("button", { name: "Repeat handler …" });
 
 const untilHandled = (id: string, subscribers = ["Mail", "Points"]) =>
@@ -274,7 +275,7 @@ test("the warning adds up the pages of a preview, and fits a phone in Japanese",
 
 test("if Repeat handler did not finish and the event has expired, Send again is not offered", async () => {
   const missed = {
-    ...undelivered("member-15"),
+    ...buildUndelivered("member-15"),
     eventType: "joined",
     reason: "missed",
     facts: { case: "rerun_expired" },

@@ -1,7 +1,7 @@
 import { localTableNames } from "@todoke/core/dynamodb/tables";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { app } from "@todoke/testing/app/app";
-import { storyTables, tellOrderStory } from "@todoke/testing/order-story";
+import { processOrderStory, storyTables } from "@todoke/testing/order-story";
 import axe from "axe-core";
 import type { Page } from "playwright-core";
 import { beforeAll, expect, test } from "vitest";
@@ -23,7 +23,7 @@ beforeAll(async () => {
     sleep: async () => {},
     random: Math.random,
   });
-  await tellOrderStory(host);
+  await processOrderStory(host);
   // An event whose id is the one that a dead letter has guessed.
   await send([order("C-42")]);
   await recorded(8);

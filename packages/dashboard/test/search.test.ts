@@ -1,5 +1,5 @@
 import { markedReceipt } from "@todoke/core/inbox/receipt";
-import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { buildSentRow, buildUndelivered, putFailures, putRows } from "@todoke/testing/fill";
 import type { Page } from "playwright-core";
 import { expect, test } from "vitest";
 import { act, appWithMailer, order, recorded, send, system, useSystem } from "./system.ts";
@@ -69,7 +69,7 @@ test("the timeline follows an event to its subscriber", async () => {
   const deliveries = async () => (await act("GET", "/events/bounces-1/deliveries")).items;
   await expect.poll(deliveries).toMatchObject([{ subscriber: "Mailer", state: "failed" }]);
   await system.subscribers.Mailer?.pause();
-  await putFailures(system.clients.dynamodb, [undelivered("bounces-1")]);
+  await putFailures(system.clients.dynamodb, [buildUndelivered("bounces-1")]);
   await page.goto("/events/bounces-1");
   await says(timeline, /Undelivered to Mailer.*The mailbox is full/);
   await page.getByRole("link", { name: "Open the undelivered notification" }).click();
@@ -100,7 +100,7 @@ test("first hits appear before the search ends, and it continues after an error"
   const now = system.clock.now();
   // One shard, so that 450 rows need several steps.
   const rows = Array.from({ length: 450 }, (_, index) => ({
-    ...sentRow(`00${index}`, index % 100 === 0 ? "K-4711" : "C-1", now - index * 1_000),
+    ...buildSentRow(`00${index}`, index % 100 === 0 ? "K-4711" : "C-1", now - index * 1_000),
     shard: "03",
   }));
   await putRows(system.clients.dynamodb, "ProcessedEvents", rows);

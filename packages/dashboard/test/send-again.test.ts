@@ -2,8 +2,13 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { app, appFile } from "@todoke/testing/app/app";
-import { putFailures, putRows, sentRow, undelivered as toMailer } from "@todoke/testing/fill";
-import { rowsBehind } from "@todoke/testing/world";
+import {
+  buildSentRow,
+  putFailures,
+  putRows,
+  buildUndelivered as toMailer,
+} from "@todoke/testing/fill";
+import { createDirectRows } from "@todoke/testing/world";
 import axe, { type Result } from "axe-core";
 import type { Page, Route } from "playwright-core";
 import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
@@ -32,7 +37,7 @@ const lost = (number: number) => `mailer gives up ${number}`;
 const undelivered = async () => (await act("GET", "/dead-letters/list?kind=undelivered")).items;
 /** How often Mailer's handler has written its row for this event. */
 const mails = async (order_id: string) =>
-  (await rowsBehind(system.clients.dynamodb).get("Orders", { order_id }))?.mails;
+  (await createDirectRows(system.clients.dynamodb).get("Orders", { order_id }))?.mails;
 const actions = async (reason: string) =>
   (await act("GET", "/activity")).items.flatMap((one: { reason: string; action: string }) =>
     one.reason === reason ? one.action : [],
@@ -175,7 +180,7 @@ test("a subscriber has one Send again, for its undelivered notifications and for
 test("a stopped event can only go to all, also while the preview is unavailable", async () => {
   await putRows(system.clients.dynamodb, "ProcessedEvents", [
     {
-      ...sentRow("stopped"),
+      ...buildSentRow("stopped"),
       status: "pending",
       parked_at: new Date().toISOString(),
       sent_at: undefined,
@@ -203,11 +208,11 @@ test("a stopped event can only go to all, also while the preview is unavailable"
 
 test("a whole filter goes to one subscriber", async () => {
   const rows = Array.from({ length: 105 }, (_, index) => ({
-    ...sentRow(`old-${index}`),
+    ...buildSentRow(`old-${index}`),
     event_type: "old",
   }));
   const { dynamodb } = system.clients;
-  await putRows(dynamodb, "ProcessedEvents", [...rows, sentRow("other")]);
+  await putRows(dynamodb, "ProcessedEvents", [...rows, buildSentRow("other")]);
   await putRows(
     dynamodb,
     "MailerInbox",
@@ -237,7 +242,7 @@ const putSent = (event_type: string, ids: readonly string[], at = Date.now() - 1
   putRows(
     system.clients.dynamodb,
     "ProcessedEvents",
-    ids.map((id, index) => ({ ...sentRow(id, "C-42", at + index), event_type })),
+    ids.map((id, index) => ({ ...buildSentRow(id, "C-42", at + index), event_type })),
   );
 
 async function openFor(eventId: string, subscriber: string): Promise<Page> {

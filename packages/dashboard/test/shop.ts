@@ -10,7 +10,7 @@ import { sendMessages } from "@todoke/local/system/producer";
 import { app, appFile } from "@todoke/testing/app/app";
 import type { ShopFault, versions } from "@todoke/testing/app/shop";
 import { awsPauses } from "@todoke/testing/app/whole";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import type { Page } from "playwright-core";
 import { expect, onTestFinished } from "vitest";
 import { startSystem, system } from "./system.ts";
@@ -75,7 +75,7 @@ export async function workOneBatch(reader: Reader): Promise<void> {
 
 /** Starts the shop for one test, and lets it record and send a few orders. */
 export async function startShop({ fifo = false, mailer = {}, deploys = false } = {}) {
-  const folder = await scratchDirectory();
+  const folder = await createScratchDirectory();
   onTestFinished(folder.remove);
   const [faultFile, module] = [join(folder.path, "fault"), join(folder.path, "consumer.ts")];
   const shop = appFile("shop.ts");

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { app, appFile } from "@todoke/testing/app/app";
-import { putRows, sentRow } from "@todoke/testing/fill";
+import { buildSentRow, putRows } from "@todoke/testing/fill";
 import type { Locator, Page } from "playwright-core";
 import { afterAll, beforeAll, expect, test, vi } from "vitest";
 import { act, recorded, send, system, useSystem } from "./system.ts";
@@ -54,7 +54,8 @@ beforeAll(async () => {
   await sendStuck("overdue-1", "overdue-2");
   system.moveClock(90);
   await sendStuck("pending-1");
-  const old = (id: string, days: number) => sentRow(id, "C-42", system.clock.now() - days * DAY);
+  const old = (id: string, days: number) =>
+    buildSentRow(id, "C-42", system.clock.now() - days * DAY);
   await putRows(system.clients.dynamodb, "ProcessedEvents", [
     old("old-1", 29.5),
     old("old-2", 28.5),

@@ -5,7 +5,7 @@ import type { Web } from "@todoke/local/web/web";
 import { app, appFile } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { startFixedClock } from "@todoke/testing/clock";
-import { order as orderOf } from "@todoke/testing/domain";
+import { buildOrder as orderOf } from "@todoke/testing/domain";
 import { beforeAll, expect, inject, vi } from "vitest";
 
 export const appWithMailer = {

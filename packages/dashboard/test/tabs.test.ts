@@ -1,7 +1,13 @@
 import { isoTime } from "@todoke/core/base/time";
 import { isConsumer } from "@todoke/local/lambda/functions";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
-import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import {
+  buildFailure,
+  buildSentRow,
+  buildUndelivered,
+  putFailures,
+  putRows,
+} from "@todoke/testing/fill";
 import type { Locator, Page } from "playwright-core";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
@@ -30,7 +36,7 @@ const many = <T>(length: number, make: (index: number) => T) =>
   Array.from({ length }, (_, index) => make(index));
 
 function dueRow(id: string, dueAt: number) {
-  const { sent_at, sent_by, message_id, ttl, ...row } = sentRow(id, "C-42", ago(3));
+  const { sent_at, sent_by, message_id, ttl, ...row } = buildSentRow(id, "C-42", ago(3));
   return { ...row, status: "pending", pending_shard: row.shard, due_at: isoTime(dueAt) };
 }
 
@@ -61,11 +67,11 @@ test("Sent has ten new events as soon as the list does", async () => {
 test("type and time are in view on every tab, and are kept", async () => {
   const paid = { event_type: "order.paid" };
   await put([
-    sentRow("placed", "C-42", ago(0)),
-    { ...sentRow("paid", "C-42", ago(0)), ...paid },
-    { ...sentRow("paid earlier", "C-42", ago(2)), ...paid },
+    buildSentRow("placed", "C-42", ago(0)),
+    { ...buildSentRow("paid", "C-42", ago(0)), ...paid },
+    { ...buildSentRow("paid earlier", "C-42", ago(2)), ...paid },
   ]);
-  const letters = [failure, undelivered].flatMap((make) => [
+  const letters = [buildFailure, buildUndelivered].flatMap((make) => [
     { ...make("placed"), at: ago(0) },
     { ...make("paid"), eventType: "order.paid", at: ago(0) },
     { ...make("paid earlier"), eventType: "order.paid", at: ago(2) },
@@ -99,7 +105,7 @@ test("type and time are in view on every tab, and are kept", async () => {
 });
 
 test("on a phone, the filters are folded, and show the values that are set", async () => {
-  await put(many(5, (index) => sentRow(`sent-${index}`, "C-42", ago(0))));
+  await put(many(5, (index) => buildSentRow(`sent-${index}`, "C-42", ago(0))));
   const page = await open("/events?state=sent", { width: 390 });
   await says(bar(page), /^Filters 5 events/);
   const bottom = await page
@@ -127,9 +133,9 @@ test("on a phone, the filters are folded, and show the values that are set", asy
 });
 
 test("a cause counts and redrives only the dead letters of the chosen time", async () => {
-  const letters = [0, 2].map((hours) => ({ ...failure(`hours-${hours}`), at: ago(hours) }));
+  const letters = [0, 2].map((hours) => ({ ...buildFailure(`hours-${hours}`), at: ago(hours) }));
   // The only cause would have no button of its own.
-  const other = { ...failure("paid"), eventType: "order.paid", at: ago(0) };
+  const other = { ...buildFailure("paid"), eventType: "order.paid", at: ago(0) };
   await putFailures(system.clients.dynamodb, [...letters, other]);
   const page = await open(`/dead-letters?from=${isoTime(ago(1))}`);
   const request = page.waitForRequest((one) => one.method() === "POST");
@@ -140,9 +146,9 @@ test("a cause counts and redrives only the dead letters of the chosen time", asy
 });
 
 test("the sweeper's list and its export have what it sent in the last hour, and no job drops the filter", async () => {
-  const earlier = { ...sentRow("earlier", "C-42", ago(2)), sent_by: "sweeper" };
+  const earlier = { ...buildSentRow("earlier", "C-42", ago(2)), sent_by: "sweeper" };
   const stuck = many(101, (index) => dueRow(`stuck-${index}`, ago(1)));
-  await put([earlier, sentRow("at once", "C-42", ago(0)), ...stuck]);
+  await put([earlier, buildSentRow("at once", "C-42", ago(0)), ...stuck]);
   await system.sweeper.run();
   expect((await act("GET", "/event-summary")).recovered_last_hour).toBe(101);
 

@@ -1,4 +1,4 @@
-import { putRows, sentRow } from "@todoke/testing/fill";
+import { buildSentRow, putRows } from "@todoke/testing/fill";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { act, order, recorded, send, system, useSystem } from "./system.ts";
 import { confirm, heading, open, says, textOf, updatesTo, useBrowser } from "./visit.ts";
@@ -158,7 +158,7 @@ describe("personal data", () => {
 
   test("an admin erases what was confirmed, and a pending notification only with consent", async () => {
     // More than one request takes.
-    const rows = Array.from({ length: 26 }, (_, index) => sentRow(`sent-${index}`, EMAIL));
+    const rows = Array.from({ length: 26 }, (_, index) => buildSentRow(`sent-${index}`, EMAIL));
     await putRows(system.clients.dynamodb, "ProcessedEvents", rows);
     await act("PUT", "/sandbox", { sns_refuses: true });
     await send([hers("waits"), hers("wrong", { currency: "yen" })]);

@@ -1,5 +1,5 @@
 import { giftsApp } from "@todoke/testing/app/app";
-import { failure, putCounters, putFailures, undelivered } from "@todoke/testing/fill";
+import { buildFailure, buildUndelivered, putCounters, putFailures } from "@todoke/testing/fill";
 import { beforeAll, describe, expect, test, vi } from "vitest";
 import { act, recorded, send, system, useSystem } from "./system.ts";
 import { exportCsv, open, says, textOf, updatesTo, useBrowser, verdict } from "./visit.ts";
@@ -57,7 +57,7 @@ test("range and order are in the URL, and a changed figure moves no row", async 
   await says(names, `price.changed season.opened Type not known ${QUIET}`);
   await putFailures(
     system.clients.dynamodb,
-    ["A", "B"].map((id) => ({ ...failure(id), eventType: QUIET })),
+    ["A", "B"].map((id) => ({ ...buildFailure(id), eventType: QUIET })),
   );
   await updatesTo(page.getByRole("row").last(), /more .* Quiet 0 0 2 0 0 0$/);
 
@@ -69,8 +69,11 @@ test("range and order are in the URL, and a changed figure moves no row", async 
 });
 
 test("a type that fails only in a subscriber is first, and leads to its notifications", async () => {
-  const mails = ["A", "B", "C"].map((id) => ({ ...undelivered(id), eventType: "user.invited" }));
-  await putFailures(system.clients.dynamodb, [...mails, undelivered("D")]);
+  const mails = ["A", "B", "C"].map((id) => ({
+    ...buildUndelivered(id),
+    eventType: "user.invited",
+  }));
+  await putFailures(system.clients.dynamodb, [...mails, buildUndelivered("D")]);
   const page = await open("/types?order=failures");
   const first = page.getByRole("row").nth(1);
   await says(first, /^user.invited .*0 0 0 0 3 0$/);

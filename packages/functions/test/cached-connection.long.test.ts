@@ -7,14 +7,14 @@ import { notificationEvent } from "@todoke/functions/create-subscriber";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { createWorker } from "@todoke/local/lambda/lambda";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 
 const world = useWorld(() => startWorld({ tables: { RatesInbox: subscriberInbox } }));
-const directory = await scratchDirectory();
+const directory = await createScratchDirectory();
 afterAll(directory.remove);
 const entry = join(import.meta.dirname, "cached-connection.ts");
 const bundle = await bundleHandler({ entry, outDirectory: directory.path });
@@ -22,7 +22,7 @@ const bundle = await bundleHandler({ entry, outDirectory: directory.path });
 const recordsOf = {
   subscriber: (eventId: string) =>
     notificationEvent({ eventId, eventType: "rate.asked", body: {} }).Records,
-  consumer: (id: string) => [queueRecord({ type: "rate.asked", id }, { messageId: id })],
+  consumer: (id: string) => [createQueueRecord({ type: "rate.asked", id }, { messageId: id })],
 };
 
 /** One instance of a function, and the server that it connects to. */

@@ -3,14 +3,14 @@ import { join } from "node:path";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { type Code, createChangingApp } from "@todoke/testing/app/changing";
 import { startWhole } from "@todoke/testing/app/whole";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
-import { rowsBehind } from "@todoke/testing/world";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createDirectRows } from "@todoke/testing/world";
 import { expect, onTestFinished } from "vitest";
 
 export async function start(code: Code, settings: Record<string, object> = { Mail: {} }) {
   const changing = createChangingApp(code);
   onTestFinished(changing.remove);
-  const folder = await scratchDirectory();
+  const folder = await createScratchDirectory();
   onTestFinished(folder.remove);
   const [alerts, printed, skipped]: [string[], string[], unknown[]] = [[], [], []];
   const duplicates: unknown[] = [];
@@ -70,7 +70,7 @@ export async function start(code: Code, settings: Record<string, object> = { Mai
     },
     rows: async () =>
       Object.fromEntries(
-        (await rowsBehind(whole.system.clients.dynamodb).all("Orders")).map((row) => [
+        (await createDirectRows(whole.system.clients.dynamodb).all("Orders")).map((row) => [
           row.order_id,
           row.times,
         ]),
@@ -78,7 +78,7 @@ export async function start(code: Code, settings: Record<string, object> = { Mai
     /** The `yen` of each invoice and balance of the manual, by its id. */
     billing: async () =>
       Object.fromEntries(
-        (await rowsBehind(whole.system.clients.dynamodb).all("Billing")).map((row) => [
+        (await createDirectRows(whole.system.clients.dynamodb).all("Billing")).map((row) => [
           row.invoiceId ?? row.customerId,
           row.yen,
         ]),

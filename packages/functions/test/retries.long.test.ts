@@ -3,8 +3,8 @@ import { join } from "node:path";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { app, appFile } from "@todoke/testing/app/app";
 import { awsPauses, startWhole } from "@todoke/testing/app/whole";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
-import { rowsBehind } from "@todoke/testing/world";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createDirectRows } from "@todoke/testing/world";
 import { expect, onTestFinished, test } from "vitest";
 
 // Real functions with the permissions of a deploy, and with AWS's pauses: without quick retries,
@@ -13,7 +13,7 @@ import { expect, onTestFinished, test } from "vitest";
 const PATIENCE = { timeout: 60_000 };
 
 async function start({ fifo = false, mailer = {} } = {}) {
-  const folder = await scratchDirectory();
+  const folder = await createScratchDirectory();
   onTestFinished(folder.remove);
   const picky = (name: string) => ({
     module: appFile("picky.ts"),
@@ -29,7 +29,7 @@ async function start({ fifo = false, mailer = {} } = {}) {
     sweepIntervalSeconds: 1,
   });
   onTestFinished(stop);
-  const rows = rowsBehind(system.clients.dynamodb);
+  const rows = createDirectRows(system.clients.dynamodb);
   const ask = async (path: string, body?: object) => {
     const headers = { "content-type": "application/json" };
     const post = body && { method: "POST", body: JSON.stringify(body), headers };

@@ -7,7 +7,7 @@ import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { createTables } from "@todoke/local/engines/tables";
 import { startApiWorld } from "@todoke/testing/api-world";
 import { tick } from "@todoke/testing/clock";
-import { putRows, sentRow } from "@todoke/testing/fill";
+import { buildSentRow, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import type { Context } from "aws-lambda";
 import { beforeAll, beforeEach, expect, test, vi } from "vitest";
@@ -39,7 +39,7 @@ beforeEach(async () => {
   for (const table of ["SharedInbox", "OtherInbox"])
     for (const { event_id } of await world.rows.all(table))
       await world.rows.delete(table, { event_id });
-  const rows = ["A", "B", "C"].map((id) => sentRow(id));
+  const rows = ["A", "B", "C"].map((id) => buildSentRow(id));
   await putRows(world.direct, "ProcessedEvents", rows);
   tick();
   return () => {

@@ -14,8 +14,8 @@ import { readFigures } from "@todoke/operations/health/metrics";
 import { readTypeFigures } from "@todoke/operations/stats/by-type";
 import { app, giftsApp } from "@todoke/testing/app/app";
 import { cachedBundler } from "@todoke/testing/app/bundles";
-import { message, order } from "@todoke/testing/domain";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { buildMessage, buildOrder } from "@todoke/testing/domain";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { afterAll, expect, onTestFinished, test } from "vitest";
@@ -24,7 +24,7 @@ import { afterAll, expect, onTestFinished, test } from "vitest";
 // what it has not saved by then stays unsaved, as on Lambda.
 
 const world = useWorld(() => startWorld());
-const directory = await scratchDirectory();
+const directory = await createScratchDirectory();
 afterAll(directory.remove);
 const bundles = await cachedBundler(
   { consumer: app.consumer, gifts: giftsApp.consumer },
@@ -56,7 +56,7 @@ async function startConsumer(variables: Record<string, string> = {}, name = "con
   return {
     log,
     async process(...bodies: readonly (string | object)[]) {
-      const outcome = await worker.invoke({ Records: bodies.map((body) => message(body)) });
+      const outcome = await worker.invoke({ Records: bodies.map((body) => buildMessage(body)) });
       expect(outcome).toMatchObject({ value: { batchItemFailures: [] } });
     },
     probe: (types: string[]) => worker.invoke(probeEvent({ types }, false)),
@@ -77,8 +77,8 @@ async function startConsumer(variables: Record<string, string> = {}, name = "con
 
 test("eight single events show as eight, and a duplicate as one", async () => {
   const consumer = await startConsumer();
-  for (let index = 0; index < 8; index++) await consumer.process(order(`single-${index}`));
-  await consumer.process(order("single-0"));
+  for (let index = 0; index < 8; index++) await consumer.process(buildOrder(`single-${index}`));
+  await consumer.process(buildOrder("single-0"));
   expect(await consumer.figures()).toMatchObject({
     total: { recorded: 8, sent_consumer: 8, duplicates: 1 },
     latency: { count: 8 },
@@ -87,7 +87,7 @@ test("eight single events show as eight, and a duplicate as one", async () => {
 
 test("the counts are saved while the event is marked, not by a fourth sequential call", async () => {
   const consumer = await startConsumer();
-  await consumer.process(order("warm"));
+  await consumer.process(buildOrder("warm"));
   const calls: string[] = [];
   const allArrived = Promise.withResolvers<void>();
   const stop = world.gateway.onCall(async ({ phase, operation }) => {
@@ -98,7 +98,7 @@ test("the counts are saved while the event is marked, not by a fourth sequential
     return pass;
   });
   onTestFinished(stop);
-  await consumer.process(order("parallel"));
+  await consumer.process(buildOrder("parallel"));
   expect([...calls.slice(0, 2), calls.slice(2).toSorted()]).toEqual([
     "TransactWriteItems",
     "PublishBatch",
@@ -109,9 +109,9 @@ test("the counts are saved while the event is marked, not by a fourth sequential
 
 test("an event with nothing to publish waits for no save, and the next invocation saves its count", async () => {
   const consumer = await startConsumer();
-  await consumer.process(order("again"));
+  await consumer.process(buildOrder("again"));
   // A process saves after such a batch once a minute.
-  await consumer.process(order("again"));
+  await consumer.process(buildOrder("again"));
   const calls: string[] = [];
   const saving = Promise.withResolvers<void>();
   let isHeld = false;
@@ -123,12 +123,12 @@ test("an event with nothing to publish waits for no save, and the next invocatio
     return pass;
   });
   onTestFinished(stop);
-  await consumer.process(order("again"));
+  await consumer.process(buildOrder("again"));
   expect(calls).not.toContain("UpdateItem");
 
   // The transaction is not answered until the save has arrived.
   isHeld = true;
-  await consumer.process(order("again"));
+  await consumer.process(buildOrder("again"));
   expect(calls.filter((operation) => operation === "UpdateItem")).toHaveLength(2);
   expect((await consumer.figures()).total).toMatchObject({ recorded: 1, duplicates: 2 });
 });
@@ -136,7 +136,7 @@ test("an event with nothing to publish waits for no save, and the next invocatio
 test("an event that was published but not marked is counted once", async () => {
   const consumer = await startConsumer();
   const fault = world.faults.add({ operation: "BatchExecuteStatement", fault: { kind: "refuse" } });
-  await consumer.process(order("unmarked"));
+  await consumer.process(buildOrder("unmarked"));
   fault.remove();
   expect((await consumer.figures()).total).toMatchObject({ recorded: 1, left_pending: 1 });
   expect(await consumer.types()).toMatchObject([{ event_type: "order.placed", recorded: 1 }]);
@@ -166,7 +166,7 @@ test("the figures by type add no call, also for types that publish nothing", asy
 
 test.each(["WARN", "ERROR", "FATAL"])("metrics arrive at Lambda's log level %s", async (level) => {
   const consumer = await startConsumer({ AWS_LAMBDA_LOG_LEVEL: level });
-  await consumer.process(order(`quiet-${level}`));
+  await consumer.process(buildOrder(`quiet-${level}`));
   await expect
     .poll(() => consumer.log.map((line) => JSON.parse(line)))
     .toMatchObject([{ _aws: { CloudWatchMetrics: [{ Namespace: "Todoke" }] }, Recorded: 1 }]);
@@ -211,14 +211,14 @@ test("the definitions of old code that has reported late are replaced after a mi
 test("a probe stores the definitions too, and a consumer on a shared topic removes them", async () => {
   await (await startConsumer()).probe([]);
   expect((await storedTypes())?.map(({ type }) => type)).toContain("order.placed");
-  await (await startConsumer({ TODOKE_TOPIC_USE: "shared" })).process(order("shared"));
+  await (await startConsumer({ TODOKE_TOPIC_USE: "shared" })).process(buildOrder("shared"));
   expect(await storedTypes()).toBeUndefined();
 });
 
 test("a batch succeeds if the definitions cannot be stored", async () => {
   const fault = world.faults.add({ operation: "UpdateItem", fault: { kind: "refuse" } });
   onTestFinished(() => fault.remove());
-  await (await startConsumer()).process(order("without-ops"));
+  await (await startConsumer()).process(buildOrder("without-ops"));
 });
 
 test("a probe learns which types are not left to a wildcard", async () => {

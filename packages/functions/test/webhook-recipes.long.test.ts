@@ -12,7 +12,7 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 import { createClients } from "@todoke/local/base/clients";
 import { block } from "@todoke/testing/manual";
 import type { Consumer } from "@todoke/testing/page-code";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { startWorld } from "@todoke/testing/world";
 import { Resource } from "sst";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -94,7 +94,7 @@ async function queued(response: Promise<Response>): Promise<QueueRecord> {
   );
   const { Body = "", MessageId = "", MessageAttributes = {}, ReceiptHandle } = Messages[0] ?? {};
   await world.sqs.send(new DeleteMessageCommand({ QueueUrl, ReceiptHandle }));
-  return queueRecord(Body, {
+  return createQueueRecord(Body, {
     messageId: MessageId,
     attributes: toQueueAttributes(MessageAttributes),
   });
@@ -208,7 +208,7 @@ describe("the id of a paid invoice", () => {
       code.replace(/eventId: \(\{ data \}\) => `stripe.*/, "eventId: paymentId,"),
     );
     const body = letter?.body.replace('"amount_paid":500', `"amount_paid":${yen}`) ?? "";
-    expect(await consume(fixed, queueRecord(body))).toBe("recorded");
+    expect(await consume(fixed, createQueueRecord(body))).toBe("recorded");
     expect(await consume(fixed, await paid("evt_1"))).toBe("skipped");
     expect(await consume(fixed, await paid("evt_456", paidAgain))).toBe(ofRetry);
     expect(await consume(fixed, await paid("evt_457", paidAgain))).toBe("payload_mismatch");
@@ -391,7 +391,7 @@ describe("Shopify", () => {
   test("a retry of an event that was recorded without attributes is a duplicate", async () => {
     const consumer = { events: [ofType("shopify.orders/paid")] };
     const body = `{"id":"shopify/W-1","type":"shopify.orders/paid","source":"test.myshopify.com","data":${JSON.stringify(order)}}`;
-    expect(await consume(consumer, queueRecord(body))).toBe("sent");
+    expect(await consume(consumer, createQueueRecord(body))).toBe("sent");
     const retry = await queued(shopify(request("W-1", change)));
     expect(retry.body).toBe(body);
     expect(await consume(consumer, retry)).toBe("skipped");
@@ -406,7 +406,7 @@ test("no wildcard drops an event without a type, and the recipe names it", async
   const consumer = { events: [ofType("cards.settled")], ignore: ["cards.*"] };
   expect(await consume(consumer, record)).toBe("unknown_type");
   const [letter] = await world.deadLetters();
-  expect(await consume({ ...consumer, overrideType }, queueRecord(letter?.body ?? ""))).toBe(
+  expect(await consume({ ...consumer, overrideType }, createQueueRecord(letter?.body ?? ""))).toBe(
     "sent",
   );
 });

@@ -5,7 +5,7 @@ import { serve } from "@hono/node-server";
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { toQueueAttributes } from "@todoke/core/messages/attributes";
 import { createClients } from "@todoke/local/base/clients";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { Hono as Hono4 } from "hono";
@@ -85,7 +85,7 @@ async function start(fifo: boolean) {
       const { Body = "", MessageId = "", MessageAttributes = {}, ReceiptHandle } = Messages[0];
       const attributes = toQueueAttributes(MessageAttributes);
       const options = { messageId: MessageId, attributes, ...(fifo && { groupId: "g" }) };
-      const { events } = await world.process([queueRecord(Body, options)]);
+      const { events } = await world.process([createQueueRecord(Body, options)]);
       outcomes.push(...events.map(({ outcome }) => outcome));
       await sqs.send(new DeleteMessageCommand({ QueueUrl, ReceiptHandle }));
     }

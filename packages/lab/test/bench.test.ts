@@ -1,4 +1,4 @@
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { beforeAll, expect, test } from "vitest";
 import type { Benchmark, ResultTable } from "../src/bench/measure.ts";
 import { modelMissed } from "../src/bench/missed/model.ts";
@@ -8,7 +8,7 @@ import { recovery } from "../src/bench/recovery.ts";
 // The parts run together and once, as in `npm run bench`. costs.test.ts has the part `costs`.
 let tables: ResultTable[];
 beforeAll(async () => {
-  const directory = await scratchDirectory();
+  const directory = await createScratchDirectory();
   const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: directory.path };
   // The pattern by hand would take more than three minutes to recover.
   const quickRecovery: Benchmark = (own) => recovery(own, ["todoke"]);

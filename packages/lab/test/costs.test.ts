@@ -1,5 +1,5 @@
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
-import { page } from "@todoke/testing/manual";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { readDocsPage } from "@todoke/testing/manual";
 import { beforeAll, expect, test } from "vitest";
 import { ALARMS } from "../src/bench/costs.ts";
 import type { ResultTable } from "../src/bench/measure.ts";
@@ -8,7 +8,7 @@ import { benchmarks, runParts } from "../src/bench/parts.ts";
 /** The last one is that of the long list. */
 let tables: ResultTable[];
 beforeAll(async () => {
-  const directory = await scratchDirectory();
+  const directory = await createScratchDirectory();
   const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: directory.path };
   const parts = Object.entries(benchmarks).filter(([name]) => name === "costs");
   tables = await Array.fromAsync(runParts(parts, settings)).finally(directory.remove);
@@ -20,7 +20,7 @@ test("the manual has the calls, units and dollars that `npm run bench -- --only 
     .flatMap(({ figures }) => figures.map((row) => `| ${Object.values(row).join(" | ")} |`));
   expect(rows).toHaveLength(19);
   const manual = ["limits.md", "../packages/lab/README.md"].flatMap((name) =>
-    page(name).split("\n"),
+    readDocsPage(name).split("\n"),
   );
   expect(
     rows.filter((row) => !manual.includes(row)),
@@ -45,5 +45,5 @@ test("with 10,000 retrying events, only the sweeper and a filter read more than 
 
 // installed.test.ts compares the runbook with the alarms of a deploy.
 test("the costs count every alarm of the runbook that is not for one subscriber", () => {
-  expect(page("operations.md").match(/^### (?!Subscriber)\w+$/gm)).toHaveLength(ALARMS);
+  expect(readDocsPage("operations.md").match(/^### (?!Subscriber)\w+$/gm)).toHaveLength(ALARMS);
 });

@@ -4,7 +4,7 @@ import { ownTables } from "@todoke/core/dynamodb/tables";
 import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { putRows, sentRow } from "@todoke/testing/fill";
+import { buildSentRow, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -13,7 +13,7 @@ const world = useWorld(startApiWorld);
 let events = 0;
 function addPending(count: number): Promise<void> {
   const rows = Array.from({ length: count }, () => {
-    const { sent_at, sent_by, message_id, ttl, ...row } = sentRow(`waits-${++events}`);
+    const { sent_at, sent_by, message_id, ttl, ...row } = buildSentRow(`waits-${++events}`);
     return { ...row, status: "pending", pending_shard: row.shard, due_at: isoTime(events) };
   });
   return putRows(world.direct, "ProcessedEvents", rows);

@@ -3,7 +3,7 @@ import { sendMessages } from "@todoke/local/system/producer";
 import type { Chain } from "@todoke/operations/contract";
 import { storyApp } from "@todoke/testing/app/app";
 import { awsPauses, startWhole } from "@todoke/testing/app/whole";
-import { rowsBehind } from "@todoke/testing/world";
+import { createDirectRows } from "@todoke/testing/world";
 import { beforeAll, describe, expect, test } from "vitest";
 
 const PATIENT = { timeout: 60_000, interval: 200 };
@@ -31,7 +31,7 @@ describe.each([false, true])("FIFO: %s", (fifo) => {
     ]);
   const place = (orderId: string, more = {}, attributes = {}) =>
     send("order.placed", { customerId: "C-7", orderId, ...more }, attributes);
-  const rows = () => rowsBehind(whole.system.clients.dynamodb);
+  const rows = () => createDirectRows(whole.system.clients.dynamodb);
   /** One line for each event. `>` marks the requested one. */
   const treeOf = async (path: string) => {
     const { items }: Chain = await ask(`${path}/chain`);

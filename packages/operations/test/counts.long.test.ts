@@ -7,7 +7,7 @@ import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import type { Event } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import { buildRowWithoutNotification, buildSentRow, putRows } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import { useWorld } from "@todoke/testing/use-world";
 import fc from "fast-check";
@@ -31,7 +31,7 @@ const STATES = ["on_time", "stale", "parked", "sent", "no_notification"] as cons
 type State = (typeof STATES)[number];
 
 function rowIn(state: State, id: string): Record<string, unknown> {
-  const sent = sentRow(id, "C-42", world.clock() - 2 * HOUR);
+  const sent = buildSentRow(id, "C-42", world.clock() - 2 * HOUR);
   const { sent_at, sent_by, message_id, ttl, ...row } = sent;
   const due = (inMilliseconds: number) => ({
     ...row,
@@ -44,7 +44,7 @@ function rowIn(state: State, id: string): Record<string, unknown> {
     stale: due(-1),
     parked: { ...due(-HOUR), pending_shard: stoppedPartition(row.shard), parked_at: sent_at },
     sent,
-    no_notification: rowWithoutNotification(id),
+    no_notification: buildRowWithoutNotification(id),
   }[state];
 }
 
@@ -176,7 +176,7 @@ test("a poll does not read the same rows again to find those without a notificat
 
 test("the sweeper's list has what it recovered in the last hour, also if that was recorded earlier", async () => {
   const earlier = { ...rowIn("sent", "recovered earlier"), sent_by: "sweeper" };
-  await put([earlier, sentRow("by the consumer", "C-42", world.clock())]);
+  await put([earlier, buildSentRow("by the consumer", "C-42", world.clock())]);
   await record(["stale", "stale"]);
   await world.ask("POST /sweeper/run", { body: { reason: "SNS is back" } });
   expect((await world.get("/event-summary")).recovered_last_hour).toBe(2);

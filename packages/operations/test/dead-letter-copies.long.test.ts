@@ -2,7 +2,7 @@ import { createHash } from "node:crypto";
 import { LambdaClient } from "@aws-sdk/client-lambda";
 import { SetQueueAttributesCommand } from "@aws-sdk/client-sqs";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { counting, order, probing } from "@todoke/testing/domain";
+import { buildCountedBody, buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -28,7 +28,7 @@ test("a redrive or a correction leaves one copy if it fails again, and none if i
   const [{ message_id } = { message_id: "" }] = await world.list();
   const correct = (currency: string) =>
     world.post(`/dead-letters/${message_id}/correct`, {
-      body: JSON.stringify(order("again-0", { currency })),
+      body: JSON.stringify(buildOrder("again-0", { currency })),
     });
   await world.job("dead_letters.redrive", {});
   expect(world.copies()).toBe(1);
@@ -66,7 +66,7 @@ test("every route finds a dead letter by the MessageId of its copy", async () =>
     const { outcomes } = await world.job(`dead_letters.${action}`, { message_ids: [copyId] });
     expect(outcomes).toMatchObject([{ outcome }]);
   }
-  const valid = { body: JSON.stringify(order("named-0")) };
+  const valid = { body: JSON.stringify(buildOrder("named-0")) };
   expect(await world.post(`/dead-letters/${copyId}/correct`, valid)).toMatchObject({
     outcomes: [{ outcome: "recorded" }],
   });
@@ -93,27 +93,31 @@ test("a copy that the app corrects and redrives with SQS resolves its dead lette
 });
 
 test("a copy that the app has turned into another event leaves its dead letter open", async () => {
-  await world.process(order("first"));
-  await world.process(probing({ id: "conflict", orderId: "first" }));
-  await world.redriveWithSqs(() => JSON.stringify(order("another")));
+  await world.process(buildOrder("first"));
+  await world.process(buildProbeBody({ id: "conflict", orderId: "first" }));
+  await world.redriveWithSqs(() => JSON.stringify(buildOrder("another")));
   await world.process();
   expect(await world.eventIds()).toEqual(["conflict"]);
 });
 
 test("the sweeper resolves a redrive without a label, only if that very event is recorded", async () => {
   const { events, deadLetters } = world.messaging;
-  const moved = [counting("same", "sum", 1), counting("other", "sum", 1), order("lost")];
+  const moved = [
+    buildCountedBody("same", "sum", 1),
+    buildCountedBody("other", "sum", 1),
+    buildOrder("lost"),
+  ];
   for (const event of moved) await world.put(events.url, JSON.stringify(event));
   await world.useUpReceives();
   const consumer = world.consumerFunction;
   await world.runImport({ consumer });
   world.time.ahead += 24 * 3_600_000;
   await world.take(deadLetters.url);
-  await world.process(counting("same", "sum", 1), counting("other", "sum", 2));
+  await world.process(buildCountedBody("same", "sum", 1), buildCountedBody("other", "sum", 2));
   expect(await world.runImport({ consumer })).toMatchObject({ open: 2, error: undefined });
   expect(await world.eventIds("status=resolved")).toEqual(["same"]);
   // An event that was still in the event queue is found by the next reading.
-  await world.process(order("lost"));
+  await world.process(buildOrder("lost"));
   world.time.ahead += 16 * 60_000;
   await world.runImport({ consumer });
   expect(await world.eventIds()).toEqual(["other"]);
@@ -121,11 +125,11 @@ test("the sweeper resolves a redrive without a label, only if that very event is
 
 test("if the consumer cannot check such a redrive, the dead letter stays open until a job resolves it", async () => {
   const { events, deadLetters } = world.messaging;
-  await world.put(events.url, JSON.stringify(order("unchecked")));
+  await world.put(events.url, JSON.stringify(buildOrder("unchecked")));
   await world.useUpReceives();
   await world.runImport();
   await world.take(deadLetters.url);
-  await world.process(order("unchecked"));
+  await world.process(buildOrder("unchecked"));
   const send = () => Promise.reject(new Error("Denied"));
   const consumer = {
     ...world.consumerFunction,
@@ -160,7 +164,7 @@ test.each([
   "a dead letter that exceeds its queue's size and %s is not retried",
   async (name, bytes, text) => {
     await limitSize(world.messaging.deadLetters.url, bytes);
-    await world.process(order(name));
+    await world.process(buildOrder(name));
     const id = `${name} ${"i".repeat(900)}`;
     const body = JSON.stringify({ type: "probe", data: { id, orderId: name, noise: text } });
     expect(await world.process(body, "not JSON")).toMatchObject(
@@ -176,7 +180,7 @@ test.each([
 );
 
 test("a redrive fits an event queue that its label would exceed", async () => {
-  const body = JSON.stringify(order("tight", { currency: "yen", noise: noise(2_000) }));
+  const body = JSON.stringify(buildOrder("tight", { currency: "yen", noise: noise(2_000) }));
   await limitSize(world.messaging.events.url, Buffer.byteLength(body));
   await world.process(body);
   expect((await world.job("dead_letters.redrive", {})).outcomes).toEqual([

@@ -2,7 +2,7 @@ import { isoTime } from "@todoke/core/base/time";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { failure, putRows } from "@todoke/testing/fill";
+import { buildFailure, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -30,7 +30,7 @@ function startDay() {
     },
     async fail(minute: number, ...changes: Partial<FailedMessage>[]) {
       const at = noon + minute * MINUTE;
-      const failures = changes.map((change) => ({ ...failure("O-1"), at, ...change }));
+      const failures = changes.map((change) => ({ ...buildFailure("O-1"), at, ...change }));
       await storeFailures(failures, () => 60_000, { ...world.context, random: () => 0 });
     },
     async groups(minute: number, as: "viewer" | "operator" = "operator") {

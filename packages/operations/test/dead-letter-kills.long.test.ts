@@ -15,7 +15,7 @@ import { countDeadLetters } from "@todoke/operations/dead-letters/groups";
 import { createJob } from "@todoke/operations/jobs/jobs";
 import { loadJob } from "@todoke/operations/jobs/view";
 import { startWhole } from "@todoke/testing/app/whole";
-import { counting } from "@todoke/testing/domain";
+import { buildCountedBody } from "@todoke/testing/domain";
 import { beforeAll, expect, test } from "vitest";
 
 // Real processes and SIGKILL. Only writes change what the next process finds, so a kill before the
@@ -108,9 +108,10 @@ async function rowsOf(name: string) {
 
 /** The valid event adds 1 to a row, which shows how often it was applied. */
 const bodiesOf = (name: string) =>
-  [counting(`valid ${name}`, name, 1), { type: "counted", data: { id: `invalid ${name}` } }].map(
-    (body) => JSON.stringify(body),
-  );
+  [
+    buildCountedBody(`valid ${name}`, name, 1),
+    { type: "counted", data: { id: `invalid ${name}` } },
+  ].map((body) => JSON.stringify(body));
 
 async function timesApplied(name: string): Promise<number> {
   const get = new GetItemCommand({ TableName: "Orders", Key: { order_id: { S: name } } });

@@ -1,8 +1,8 @@
 import { dryRun } from "@todoke/core/consumer/dry-run";
 import type { DeadLetterGroup } from "@todoke/operations/contract";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { buildOrder } from "@todoke/testing/domain";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { subscribe } from "@todoke/testing/subscriber-queue";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
@@ -13,7 +13,7 @@ const atDepth = (depth: number) => ({
   todoke_caused_by: JSON.stringify({ event_id: "C-1", event_type: "cart.closed", depth }),
 });
 async function deliver(id: string, depth: number) {
-  await world.put(world.messaging.events.url, JSON.stringify(order(id)), atDepth(depth));
+  await world.put(world.messaging.events.url, JSON.stringify(buildOrder(id)), atDepth(depth));
   await world.process();
 }
 
@@ -33,7 +33,7 @@ test.each(["a job", "SQS"])("a redrive by %s starts the count of a chain again",
 });
 
 test("the check of a corrected body has the result of its redrive", async () => {
-  const todokeDryRun = queueRecord(order("O-1"), { attributes: atDepth(17) });
+  const todokeDryRun = createQueueRecord(buildOrder("O-1"), { attributes: atDepth(17) });
   expect(await dryRun({ todokeDryRun }, () => 30_000, world.processor)).toMatchObject({
     events: [{ result: "valid" }],
   });
@@ -53,7 +53,7 @@ test("a follow-up with other data is in a group that names its subscriber", asyn
   await deliver("O-3", 2);
   for (const [index, sender] of ["billing", "billing", "stock", undefined, 7].entries()) {
     const cause = { event_id: "C-1", event_type: "cart.closed", depth: 2, sender };
-    const body = JSON.stringify(order("O-3", { freight: 900 + index }));
+    const body = JSON.stringify(buildOrder("O-3", { freight: 900 + index }));
     await world.put(world.messaging.events.url, body, { todoke_caused_by: JSON.stringify(cause) });
     await world.process();
   }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { message, order, probing } from "@todoke/testing/domain";
+import { buildMessage, buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
 
@@ -27,7 +27,10 @@ const outcomes = async (...bodies: readonly (string | object)[]) =>
   (await world.process(...bodies)).map(({ outcome }) => outcome.kind);
 
 test("invalid events reach the dead-letter queue, and become one row each from there", async () => {
-  const invalid = [probing({ id: "thrown", breaks: "notify" }), [{ type: "a" }, { type: "a" }]];
+  const invalid = [
+    buildProbeBody({ id: "thrown", breaks: "notify" }),
+    [{ type: "a" }, { type: "a" }],
+  ];
   expect(await outcomes("not JSON", ...invalid)).toEqual(Array(4).fill("dead-lettered"));
   expect([world.copies(), await world.list()]).toEqual([4, []]);
   const queues = { ...world.context.queues, deadLettersSupplied: true };
@@ -47,28 +50,28 @@ test("invalid events reach the dead-letter queue, and become one row each from t
 });
 
 test("the facts of an error reach its row through the queue", async () => {
-  await world.process(probing({ id: "thrown", breaks: "notify" }));
+  await world.process(buildProbeBody({ id: "thrown", breaks: "notify" }));
   await world.runImport();
   const rows = (await world.rows.all("TodokeDeadLetters")).filter(({ sk }) => sk === "row");
   expect(rows).toMatchObject([{ error_facts: { function: "notify()", class: "Error" } }]);
 });
 
 test("a redelivery sends a second copy, but there is one row", async () => {
-  const record = message("not JSON");
+  const record = buildMessage("not JSON");
   for (const _ of [1, 2]) await world.processor.process([record], () => 30_000);
   expect(world.copies()).toBe(2);
   expect(await world.runImport()).toMatchObject({ open: 1 });
 });
 
 test("a redelivered event does not wait for the table that its role cannot read", async () => {
-  const record = message(order("second-receive"), { receiveCount: 2 });
+  const record = buildMessage(buildOrder("second-receive"), { receiveCount: 2 });
   const { events } = await world.processor.process([record], () => 30_000);
   expect(events).toMatchObject([{ outcome: { kind: "sent" } }]);
 });
 
 test("a job gets the results of its redrives", async () => {
-  await world.process(order("taken"));
-  await world.process(probing({ id: "waits", orderId: "taken" }), "not JSON");
+  await world.process(buildOrder("taken"));
+  await world.process(buildProbeBody({ id: "waits", orderId: "taken" }), "not JSON");
   await world.runImport();
   await world.rows.delete("Orders", { order_id: "taken" });
   const { id } = await world.job("dead_letters.redrive", {});
@@ -95,7 +98,7 @@ test("a redrive with SQS resolves its row", async () => {
 });
 
 test("events that need a look at the inbox or the topic are recorded once", async () => {
-  const many = Array.from({ length: 101 }, (_, index) => order(`many-${index}`));
+  const many = Array.from({ length: 101 }, (_, index) => buildOrder(`many-${index}`));
   await world.put(world.messaging.events.url, JSON.stringify(many));
   // A redelivered batch of this size is looked up first.
   await world.receive(world.messaging.events.url);
@@ -106,7 +109,7 @@ test("events that need a look at the inbox or the topic are recorded once", asyn
   expect(new Set(await outcomes())).toEqual(new Set(["skipped"]));
   // Two requests of 100 keys and one of two. None is a recording.
   expect(world.gateway.counts().TransactWriteItems).toBe(3);
-  expect(await outcomes(probing({ id: "long", note: "n".repeat(2_000) }))).toEqual(["sent"]);
+  expect(await outcomes(buildProbeBody({ id: "long", note: "n".repeat(2_000) }))).toEqual(["sent"]);
 });
 
 test("a message that fits the queue only without its body is not deleted", async () => {

@@ -1,6 +1,6 @@
 import { unwrap } from "@todoke/core/messages/message";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -20,7 +20,7 @@ const envelope = (message: object) => ({
 async function sentBy(path: string, body: object) {
   await world.ask(`POST ${path}`, { body: { reason: "a test", ...body } });
   return (await world.take(world.messaging.events.url)).flatMap(({ Body = "" }) => {
-    const unwrapped = unwrap(queueRecord(Body));
+    const unwrapped = unwrap(createQueueRecord(Body));
     return unwrapped.kind === "events" ? unwrapped.events.map(({ message }) => message.sns) : [];
   });
 }

@@ -1,7 +1,7 @@
 import { createHash } from "node:crypto";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order, probing } from "@todoke/testing/domain";
+import { buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -48,7 +48,7 @@ test("concurrent deliveries, conflicts and a delivery after a discard leave exac
 });
 
 test("one cause is one group, and viewers see no payload in it", async () => {
-  const broken = (id: string, note: string) => probing({ id, note, breaks: "notify" });
+  const broken = (id: string, note: string) => buildProbeBody({ id, note, breaks: "notify" });
   await world.process(broken("G-1", "order 1001"), broken("G-2", "order 1002"), broken("G-3", "7"));
   await world.refuse("secret", 2);
   const { items, count } = await world.get("/dead-letters/groups");
@@ -124,7 +124,7 @@ test("a message of 1 MiB that cannot be compressed is stored whole, noticed and 
       .toString()
       .replaceAll("\\", "!"),
   );
-  await world.process(order("taken"));
+  await world.process(buildOrder("taken"));
   await world.process(body);
   const [{ message_id } = { message_id: "" }] = await world.list();
   expect((await world.get(`/dead-letters/${message_id}`)).body === body).toBe(true);
@@ -198,7 +198,7 @@ test("a correction keeps the original and the attributes, and is written only wi
 test("a dead letter says when its id has been recorded meanwhile, even after the inbox row expires", async () => {
   await world.refuse("elsewhere", 1);
   expect((await world.list())[0]?.recorded).toBeUndefined();
-  await world.process(order("elsewhere-0"));
+  await world.process(buildOrder("elsewhere-0"));
   expect(await world.list()).toMatchObject([{ recorded: "meanwhile", state: "sent" }]);
   await world.pass(35 * 86_400_000);
   expect(await world.list()).toMatchObject([{ recorded: "meanwhile" }]);
@@ -206,7 +206,7 @@ test("a dead letter says when its id has been recorded meanwhile, even after the
 
 test("an event of another type with the same id does not count as a fix", async () => {
   await world.process({ type: "order.cancelled", data: { orderId: "cancelled" } });
-  await world.process(order("cancelled"));
+  await world.process(buildOrder("cancelled"));
   expect((await world.list()).map(({ state, recorded }) => [state, recorded])).toEqual([
     ["sent", undefined],
   ]);

@@ -6,7 +6,7 @@ import { createTables } from "@todoke/local/engines/tables";
 import { pass } from "@todoke/local/faults/gateway";
 import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -49,7 +49,7 @@ const storeUndelivered = (eventId: string, subscriber: string) => {
 
 test("a subscriber whose types lack the event skips it, unless there is evidence that it got it", async () => {
   await subscribe("Refunds", ["refund"]);
-  await world.process(order("A-1"), order("A-2"), order("A-3"));
+  await world.process(buildOrder("A-1"), buildOrder("A-2"), buildOrder("A-3"));
   const subscriber = "Refunds";
   expect(await delivery("A-1", subscriber)).toEqual({
     subscriber,
@@ -86,7 +86,7 @@ test("a subscriber whose types lack the event skips it, unless there is evidence
 
 test("a missing handler counts only if the subscriber has reported since the event", async () => {
   const id = await subscribe("Mail");
-  await world.process(order("B-1"));
+  await world.process(buildOrder("B-1"));
   const reasonWith = async (handlers: string[] | null, handlers_at: number) => {
     await world.rows.put("Ops", { kind: "subscriber progress", id, handlers, handlers_at });
     return (await delivery("B-1", "Mail")).reason;
@@ -100,7 +100,7 @@ test("a missing handler counts only if the subscriber has reported since the eve
 
 test("a subscriber that was added after the event was sent says so, until it is published again", async () => {
   world.time.ahead = -60_000;
-  await world.process(order("C-1"));
+  await world.process(buildOrder("C-1"));
   world.time.ahead = 0;
   await subscribe("Late", ["order.placed"]);
   expect(await delivery("C-1", "Late")).toMatchObject({ state: "not_seen", reason: "added_later" });
@@ -123,12 +123,12 @@ test("with a role that may not read filters, the answer says so", async () => {
     ),
   );
   await subscribe("Unread", ["refund"]);
-  await world.process(order("D-1"));
+  await world.process(buildOrder("D-1"));
   expect((await delivery("D-1", "Unread")).reason).toBe("types_unknown");
 });
 
 test("a subscriber that is no longer subscribed keeps its undelivered notification", async () => {
-  await world.process(order("A-1"));
+  await world.process(buildOrder("A-1"));
   await storeUndelivered("A-1", "Removed");
   expect(await delivery("A-1", "Removed")).toMatchObject({ state: "undelivered" });
 });

@@ -1,6 +1,6 @@
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
-import { failure, putFailures, putRows, sentRow } from "@todoke/testing/fill";
+import { buildFailure, buildSentRow, putFailures, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -11,7 +11,7 @@ const EMAIL = "Hanako@Example.com";
 test("an erase that is cut off at any call is finished by the same request", async () => {
   for (let point = 0, isCut = true; isCut; point++) {
     await world.reset();
-    await world.process(order(`K-${point}`, { customerId: EMAIL }), { id: EMAIL });
+    await world.process(buildOrder(`K-${point}`, { customerId: EMAIL }), { id: EMAIL });
     await world.job("dead_letters.discard", { reason: "schema_failed" });
     const hits = await world.search(EMAIL);
     // As for a killed process: the call at this point takes effect, and no later one does.
@@ -30,13 +30,13 @@ test("an erase that is cut off at any call is finished by the same request", asy
 
 test("the search reads on until the last row", async () => {
   const numbers = Array.from({ length: 1_700 }, (_, index) => index);
-  const rows = numbers.map((index) => sentRow(`S-${index}`, EMAIL));
+  const rows = numbers.map((index) => buildSentRow(`S-${index}`, EMAIL));
   const notes = numbers.map((id) => ({ kind: "audit", id: `${id}`, reason: EMAIL.padEnd(700) }));
   await putRows(world.direct, "ProcessedEvents", rows);
   await putRows(world.direct, "Ops", notes);
   await putFailures(
     world.direct,
-    numbers.slice(0, 210).map((index) => failure(`F-${index}`, EMAIL)),
+    numbers.slice(0, 210).map((index) => buildFailure(`F-${index}`, EMAIL)),
   );
   expect(await world.search(EMAIL)).toHaveLength(1_700 + 1_700 + 210);
 });

@@ -4,9 +4,15 @@ import { NotYet } from "@todoke/core/base/errors";
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { createTables } from "@todoke/local/engines/tables";
-import { order, probing } from "@todoke/testing/domain";
+import { buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
-import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import {
+  buildFailure,
+  buildSentRow,
+  buildUndelivered,
+  putFailures,
+  putRows,
+} from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test, vi } from "vitest";
 
@@ -14,7 +20,8 @@ const world = useWorld(startErasingWorld);
 
 const EMAIL = "Hanako@Example.com";
 const MINUTE = 60_000;
-const hers = (id: string, changes: object = {}) => order(id, { customerId: EMAIL, ...changes });
+const hers = (id: string, changes: object = {}) =>
+  buildOrder(id, { customerId: EMAIL, ...changes });
 const event = (id: string, force = false) => ({ kind: "event", id, force }) as const;
 const forced = <Hit extends object>(hits: readonly Hit[]) =>
   hits.map((hit) => ({ ...hit, force: true }));
@@ -34,11 +41,14 @@ async function leavePending(body: object): Promise<void> {
 
 test("after an erase, none of Todoke's tables holds the value", async () => {
   // Events: in the body, the subject, an attribute, a business key, and an error.
-  await world.process(hers("A-1"), order("other"), order("other-2", { currency: "yen" }));
-  await world.process(probing({ id: "A-2", subject: EMAIL }), probing({ id: "A-3", city: EMAIL }));
-  await world.process(probing({ id: "A-4", orderId: EMAIL }));
+  await world.process(hers("A-1"), buildOrder("other"), buildOrder("other-2", { currency: "yen" }));
+  await world.process(
+    buildProbeBody({ id: "A-2", subject: EMAIL }),
+    buildProbeBody({ id: "A-3", city: EMAIL }),
+  );
+  await world.process(buildProbeBody({ id: "A-4", orderId: EMAIL }));
   await leavePending(hers("A-5"));
-  await putRows(world.direct, "ProcessedEvents", [{ ...sentRow("A-6"), last_error: EMAIL }]);
+  await putRows(world.direct, "ProcessedEvents", [{ ...buildSentRow("A-6"), last_error: EMAIL }]);
   await republish("A-6");
   // Dead letters: open, discarded, a guessed id, an unknown type, an attribute, and too long for the index.
   const invalid = (id: string) => hers(id, { currency: "yen" });
@@ -49,7 +59,7 @@ test("after an erase, none of Todoke's tables holds the value", async () => {
   );
   await world.process({ filler: "x".repeat(2_000), ...invalid("D-4") });
   await world.put(world.messaging.events.url, "not JSON", { sender: EMAIL });
-  await world.process(order("D-5", { currency: "yen" }));
+  await world.process(buildOrder("D-5", { currency: "yen" }));
   await world.job("dead_letters.redrive", {});
   await world.post("/jobs", {
     action: "dead_letters.discard",
@@ -59,15 +69,15 @@ test("after an erase, none of Todoke's tables holds the value", async () => {
   // Corrections: the value only in the original, and only in the correction.
   const correct = async (id: string, body: object) =>
     world.post(`/dead-letters/${await idOf(id)}/correct`, { body: JSON.stringify(body) });
-  await correct("D-3", order("D-3"));
+  await correct("D-3", buildOrder("D-3"));
   await correct("D-5", invalid("D-5"));
   // Errors that were not redacted. The two dead letters share a group, and one of them stays.
   const thrown = (id: string, address: string) => ({
-    ...failure(id),
+    ...buildFailure(id),
     reason: "definition_failed",
     detail: `write() failed: Error: no account for ${address} (at src/events.ts:7)`,
   });
-  const notification = { ...undelivered("A-1", EMAIL), messageGroupId: EMAIL };
+  const notification = { ...buildUndelivered("A-1", EMAIL), messageGroupId: EMAIL };
   await putFailures(world.direct, [
     thrown("D-6", EMAIL),
     thrown("D-7", "taro@example.com"),
@@ -150,7 +160,7 @@ describe("an erased event", () => {
   });
 
   test("is still listed if its id holds the value", async () => {
-    await world.process(order(`signup-${EMAIL}`));
+    await world.process(buildOrder(`signup-${EMAIL}`));
     await world.erase(await world.search(EMAIL));
     expect(await world.search(EMAIL)).toMatchObject([{ state: "erased", in_event_id: true }]);
   });
@@ -389,7 +399,7 @@ test("the search reads a deployed inbox without a subscription, and fails if tha
 
 test("an address in the base64 of a link is found and erased", async () => {
   const token = Buffer.from(EMAIL).toString("base64url");
-  await world.process(order("L-1", { customerId: `/u/${token}` }), order("L-2"));
+  await world.process(buildOrder("L-1", { customerId: `/u/${token}` }), buildOrder("L-2"));
   const hits = await world.search(EMAIL);
   expect(hits).toMatchObject([{ kind: "event", id: "L-1" }]);
   await world.erase(hits);
@@ -400,7 +410,7 @@ describe("on FIFO", () => {
   const fifo = useWorld(() => startErasingWorld({ fifo: true }));
 
   test("the message group is erased too", async () => {
-    for (const body of [order("F-1"), order("F-2", { currency: "yen" })]) {
+    for (const body of [buildOrder("F-1"), buildOrder("F-2", { currency: "yen" })]) {
       const ids = { MessageGroupId: EMAIL, MessageDeduplicationId: body.orderId };
       const QueueUrl = fifo.messaging.events.url;
       await fifo.owner.sqs.send(

@@ -1,9 +1,9 @@
 import type { Message } from "@aws-sdk/client-sqs";
 import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/store";
 import { readUndeliveredMessages } from "@todoke/operations/dead-letters/received";
-import { order, probing } from "@todoke/testing/domain";
+import { buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
-import { failure, putRetries, putRows, retry } from "@todoke/testing/fill";
+import { buildFailure, buildRetry, putRetries, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test } from "vitest";
 
@@ -24,7 +24,7 @@ async function causeOf(code: string) {
 }
 const store = (...changes: Partial<FailedMessage>[]) =>
   storeFailures(
-    changes.map((change) => ({ ...failure("O-1"), ...change })),
+    changes.map((change) => ({ ...buildFailure("O-1"), ...change })),
     () => 60_000,
     { ...world.owner, random: () => 0 },
   );
@@ -33,7 +33,7 @@ describe("a retry row", () => {
   const facts = { function: "transaction()", class: "RangeError" };
   const OLD = "transaction() failed: RangeError: Sato";
   const save = (error: string | undefined, more = {}) =>
-    putRetries(world.direct, [{ ...retry("O-1", { message_id: "m", error }), ...more }]);
+    putRetries(world.direct, [{ ...buildRetry("O-1", { message_id: "m", error }), ...more }]);
   const listed = async () => (await world.get("/retrying", "viewer")).items[0];
 
   test.each([
@@ -89,7 +89,7 @@ describe("a dead letter", () => {
   test.each([
     [{ Type: "SubscriptionConfirmation", SubscribeURL: "https://sns.example/" }, unconfirmed],
     [{ type: "order.lost", data: {} }, { unknown_type: "order.lost" }],
-    [probing({ id: "P-1", breaks: "write" }), { function: "write()", class: "Error" }],
+    [buildProbeBody({ id: "P-1", breaks: "write" }), { function: "write()", class: "Error" }],
   ])("for %j and its counter get the facts %j", async (body, error_facts) => {
     await world.process(body);
     const rows = (await world.rows.all("TodokeDeadLetters")).filter(({ reason }) => reason);
@@ -134,7 +134,7 @@ describe("a dead letter", () => {
   test("of a subscriber that crashed says so, and joins the group of 0.6", async () => {
     const queueArn = "arn:aws:sqs:ap-northeast-1:000000000000:Mailer";
     const crash = (message_id: string, error: string) =>
-      retry("O-1", { message_id, error, reason: "handler_failed" }, { reader: { queueArn } });
+      buildRetry("O-1", { message_id, error, reason: "handler_failed" }, { reader: { queueArn } });
     const today = { ...crash("today", "It is gone"), facts: { case: "crashed" } } as const;
     await putRetries(world.direct, [today, crash("old", OLD_CRASH)]);
     const Attributes = { DeadLetterQueueSourceArn: queueArn };
@@ -158,7 +158,7 @@ describe("what an earlier attempt has left", () => {
   const error = "Error: No stock (at src/mail.ts:7)";
   const queueArn = () => world.messaging.events.arn.replace(/[^:]+$/, "mailer");
   const row = (id: string, reason: "handler_failed" | "not_yet" = "handler_failed") =>
-    retry(id, { message_id: id, error, reason }, { reader: { queueArn: queueArn() } });
+    buildRetry(id, { message_id: id, error, reason }, { reader: { queueArn: queueArn() } });
   async function storeUndelivered(message: Message): Promise<void> {
     const read = await readUndeliveredMessages([message], [], world.context);
     await store(...read.map((one) => one.failure));
@@ -231,13 +231,13 @@ test.each([
   ["InternalServerError", undefined],
 ])("DynamoDB's %s has the case %s", async (name, expected) => {
   const error = `Any words of ours: ${name}: No`;
-  await putRetries(world.direct, [retry("O-1", { reason: "unavailable", error })]);
+  await putRetries(world.direct, [buildRetry("O-1", { reason: "unavailable", error })]);
   expect((await causeOf("not_recording")).error_case).toBe(expected);
 });
 
 test("the consumer stores facts also with an error that has none", async () => {
   world.faults.add({ operation: "TransactWriteItems", fault: { kind: "unavailable" } });
-  await world.process(order("O-1"));
+  await world.process(buildOrder("O-1"));
   const rows = (await world.rows.all("Ops")).filter(({ reason }) => reason === "unavailable");
   expect(rows).toMatchObject([{ error_facts: { text_hash: expect.any(String) } }]);
 });

@@ -3,8 +3,8 @@ import { receiptOf } from "@todoke/core/inbox/receipt";
 import { createNoNotificationFlag } from "@todoke/core/telemetry/no-notification";
 import { pass } from "@todoke/local/faults/gateway";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { order } from "@todoke/testing/domain";
-import { rowWithoutNotification } from "@todoke/testing/fill";
+import { buildOrder } from "@todoke/testing/domain";
+import { buildRowWithoutNotification } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -15,7 +15,7 @@ const republish = (id: string, options = {}) =>
   world.ask(`POST /events/${id}/republish`, { body: { ...because, force: true }, ...options });
 
 test("a republished event keeps its history and names the operator", async () => {
-  await world.process(order("again-1"));
+  await world.process(buildOrder("again-1"));
   const before = await world.get("/events/again-1");
   expect(before.event).toMatchObject({ state: "sent", sent_by: "consumer", attempts: 1 });
   expect(await republish("again-1", { body: because })).toMatchObject({
@@ -47,7 +47,7 @@ test("a republished event keeps its history and names the operator", async () =>
 });
 
 test("a job that skips a sent event does not appear in its timeline", async () => {
-  await world.process(order("skipped-1"));
+  await world.process(buildOrder("skipped-1"));
   const body = { action: "event.republish", events: { event_ids: ["skipped-1"] }, ...because };
   const { outcomes } = (await world.ask("POST /jobs", { body })).body;
   expect(outcomes).toEqual([{ outcome: "already_sent", count: 1 }]);
@@ -56,7 +56,7 @@ test("a job that skips a sent event does not appear in its timeline", async () =
 });
 
 test("if two operators republish one event at once, one gets a conflict", async () => {
-  await world.process(order("both-1"));
+  await world.process(buildOrder("both-1"));
   // Both have read the row before either claims it. A later request would be a second republish.
   const bothHaveRead = Promise.withResolvers<void>();
   let claims = 0;
@@ -74,7 +74,7 @@ test("if two operators republish one event at once, one gets a conflict", async 
 });
 
 test("a retry with the same key does nothing twice, even when the first answer was lost", async () => {
-  await world.process(order("retry-1"));
+  await world.process(buildOrder("retry-1"));
   const headers = { "idempotency-key": "a-click-of-taro" };
   const isAudited = { operation: "TransactWriteItems", caller: "api" };
   world.faults.add({ ...isAudited, times: 1, fault: { kind: "drop-response" } });
@@ -88,7 +88,7 @@ test("a retry with the same key does nothing twice, even when the first answer w
 });
 
 test("a republish that SNS refuses stays pending with its error, and the sweeper retries", async () => {
-  await world.process(order("refused-1"));
+  await world.process(buildOrder("refused-1"));
   const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
   expect((await republish("refused-1")).body).toMatchObject({ outcome: "still_pending" });
   fault.remove();
@@ -138,7 +138,7 @@ test("restarting a stopped event resets its attempts and keeps its error in the 
 });
 
 test("a business row is shown with all digits of its decimals", async () => {
-  await world.process(order("long-rate"));
+  await world.process(buildOrder("long-rate"));
   const Item = { order_id: { S: "long-rate" }, rate: { N: "0.123456789012345678901" } };
   await world.direct.send(new PutItemCommand({ TableName: "Orders", Item }));
   const { payload } = await world.get("/events/long-rate");
@@ -148,9 +148,12 @@ test("a business row is shown with all digits of its decimals", async () => {
 test("operators see payloads with every digit, and viewers see none", async () => {
   const secret = { customerId: "C-高橋", shipTo: { city: "札幌市", country: "JP" } };
   await world.process(
-    JSON.stringify(order("big-1", secret)).replace('"freight":550', '"freight":9007199254740993'),
+    JSON.stringify(buildOrder("big-1", secret)).replace(
+      '"freight":550',
+      '"freight":9007199254740993',
+    ),
   );
-  await world.process(order("seen-1", secret));
+  await world.process(buildOrder("seen-1", secret));
   const { payload } = await world.get("/events/seen-1");
   expect(payload.notification).toMatchObject({
     subject: "Order placed",
@@ -182,7 +185,7 @@ test("operators see payloads with every digit, and viewers see none", async () =
 });
 
 test("an expired event still shows when it was recorded, and its manual actions", async () => {
-  await world.process(order("gone-1"));
+  await world.process(buildOrder("gone-1"));
   await republish("gone-1");
   await world.rows.expire("gone-1");
   const { body } = await world.ask("GET /events/gone-1?include=receipt");
@@ -200,7 +203,7 @@ test("an event without a notification is final, and is never shown or counted as
   const sent = await world.get("/event-count?state=sent");
   // Until the app has such an event, the count reads only the flag and the index.
   expect(world.gateway.counts().BatchGetItem).toBe(1);
-  const row = rowWithoutNotification("silent-1");
+  const row = buildRowWithoutNotification("silent-1");
   await Promise.all([row, receiptOf(row)].map(world.rows.putInbox));
   await createNoNotificationFlag(world.context.dynamodb, "Ops")(() => 10_000);
   const event = { event_id: "silent-1", state: "no_notification", ttl: row.ttl };
@@ -218,7 +221,7 @@ test("an event without a notification is final, and is never shown or counted as
   });
   expect(await world.get("/events/silent-1/deliveries")).toEqual({ items: [] });
 
-  await world.process(order("silent-1", { currency: "yen" }));
+  await world.process(buildOrder("silent-1", { currency: "yen" }));
   const { dead_letters } = await world.get("/events/silent-1");
   expect(dead_letters).toMatchObject([{ state: "no_notification" }]);
 
@@ -231,7 +234,7 @@ test("an event without a notification is final, and is never shown or counted as
 });
 
 test("republishing an event without a notification changes nothing, alone or in a job", async () => {
-  await world.rows.putInbox(rowWithoutNotification("silent-2"));
+  await world.rows.putInbox(buildRowWithoutNotification("silent-2"));
   const read = () =>
     Promise.all([world.rows.inbox("silent-2"), world.get("/events/silent-2", "viewer")]);
   const before = await read();
@@ -254,7 +257,7 @@ test("republishing an event without a notification changes nothing, alone or in 
 test("pages of a list reach each event once, however many share a millisecond", async () => {
   const ids = Array.from({ length: 45 }, (_, index) => `page-${index}`);
   await world.process(
-    ...ids.map((id) => (id.endsWith("7") ? { type: "probe", data: { id } } : order(id))),
+    ...ids.map((id) => (id.endsWith("7") ? { type: "probe", data: { id } } : buildOrder(id))),
   );
   const walk = async (filter: string) => {
     const pages = await world.allPages(`/events?limit=10${filter}`);

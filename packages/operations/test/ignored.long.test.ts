@@ -21,8 +21,8 @@ import { listNewlyIgnoredTypes } from "@todoke/operations/health/rules/ignored";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { trackIgnoredTypes } from "@todoke/sweeper/tasks/ignored-types";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
-import { putCounters, putRows, sentRow } from "@todoke/testing/fill";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { buildSentRow, putCounters, putRows } from "@todoke/testing/fill";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, expect, test } from "vitest";
 
@@ -66,7 +66,7 @@ function deploy(types: string[], ignore: RegistryOptions["ignore"] = ["stripe.*"
   const { handle } = wireConsumer({ ...wired, publisher, registry, warn });
   return (...batch: string[]) => {
     pass(1);
-    const records = batch.map((type) => queueRecord({ type, data: { id: randomUUID() } }));
+    const records = batch.map((type) => createQueueRecord({ type, data: { id: randomUUID() } }));
     return handle(records, () => 60_000);
   };
 }
@@ -164,7 +164,7 @@ test.each([
 
 test("a loss that only the history reveals is seen by two sweeps, although it is fixed", async () => {
   await putRows(world.direct, "ProcessedEvents", [
-    { ...sentRow("A", "C-42", now - DAY), event_type: PAID },
+    { ...buildSentRow("A", "C-42", now - DAY), event_type: PAID },
   ]);
   await sweep();
   await deploy([])(PAID);
@@ -189,7 +189,7 @@ test("a type of weeks ago is known, also from an older version or only from the 
   const id = `${isoTime(now - 20 * DAY).slice(0, 13)}#stripe.old`;
   await putRows(world.direct, "Ops", [{ kind: "hour", id, recorded: 1 }]);
   await putRows(world.direct, "ProcessedEvents", [
-    { ...sentRow("A", "C-42", now - DAY), event_type: "stripe.uncounted" },
+    { ...buildSentRow("A", "C-42", now - DAY), event_type: "stripe.uncounted" },
   ]);
   await sweep();
   await deploy([])(PAID, "stripe.old", "stripe.uncounted", "stripe.never");

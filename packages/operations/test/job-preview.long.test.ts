@@ -4,13 +4,13 @@ import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, readNotification } from "@todoke/core/subscriber/subscriber";
 import type { JobPreview } from "@todoke/operations/contract";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import {
+  buildRowWithoutNotification,
+  buildSentRow,
+  buildUndelivered,
   putFailures,
   putRows,
-  rowWithoutNotification,
-  sentRow,
-  undelivered,
 } from "@todoke/testing/fill";
 import { subscribe, type World } from "@todoke/testing/subscriber-queue";
 import { useWorld } from "@todoke/testing/use-world";
@@ -92,7 +92,10 @@ describe("on standard queues", () => {
     const mail = await subscribe(world, "Mail", { "todoke:types": "1" });
     await mail.filter(["order.placed"]);
     await mail.storeName({ handlers: null });
-    const row = (id: string, more = {}) => ({ ...sentRow(id, "C-42", world.clock() - 9), ...more });
+    const row = (id: string, more = {}) => ({
+      ...buildSentRow(id, "C-42", world.clock() - 9),
+      ...more,
+    });
     const { recorded_at } = row("");
     await putRows(world.direct, "ProcessedEvents", [
       ...["new", "handled", "expired"].map((id) => row(id)),
@@ -104,7 +107,7 @@ describe("on standard queues", () => {
         due_at: recorded_at,
       }),
       row("erased", { erased_at: recorded_at, notification: undefined }),
-      { ...rowWithoutNotification("silent"), recorded_at },
+      { ...buildRowWithoutNotification("silent"), recorded_at },
     ]);
     await mail.handle("mail/handled");
     await mail.handle("mail/expired");
@@ -172,7 +175,7 @@ describe("on standard queues", () => {
   test("undelivered notifications are previewed for their own subscriber, also after the event has expired", async () => {
     const mail = await subscribe(world, "Mail");
     await mail.storeName({ handlers: null });
-    await world.process(order("lost"), order("late"));
+    await world.process(buildOrder("lost"), buildOrder("late"));
     const bodies = new Map(
       (await mail.take()).map(({ Body = "" }) => [readNotification(Body, {})?.eventId, Body]),
     );
@@ -223,11 +226,11 @@ describe("on standard queues", () => {
 
   test("several events are sent to the subscriber that did not get them, as one is", async () => {
     await subscribe(world, "Mail");
-    await world.process(order("U-1"), order("U-2"), order("fine"));
+    await world.process(buildOrder("U-1"), buildOrder("U-2"), buildOrder("fine"));
     await putFailures(
       world.direct,
       ["U-1", "U-2"].map((id) => ({
-        ...undelivered(id),
+        ...buildUndelivered(id),
         id: `m-${id}`,
         eventType: "order.placed",
         subscriber: "Mail",
@@ -250,7 +253,7 @@ describe("on standard queues", () => {
 
   test("it says that a subscriber handles an event only if that is certain", async () => {
     const mail = await subscribe(world, "Mail");
-    await world.process(order("O-1"));
+    await world.process(buildOrder("O-1"));
     const request = toMail({ event_ids: ["O-1"] });
     await mail.storeName({ handlers: ["refund"] });
     expect(await preview(world, request)).toEqual({ "Mail no_handler": 1, sent: 1 });
@@ -268,7 +271,7 @@ describe("on standard queues", () => {
     await putRows(
       world.direct,
       "ProcessedEvents",
-      ids.map((id, index) => sentRow(id, "C-42", start + index)),
+      ids.map((id, index) => buildSentRow(id, "C-42", start + index)),
     );
     const confirmed = { at: new Date(start + 279).toISOString() };
     expect(await preview(world, { ...toMail({ state: "sent" }), confirmed })).toEqual({
@@ -300,7 +303,7 @@ describe("on FIFO queues", () => {
   test("copies within the topic's five minutes arrive, as the preview says", async () => {
     const mail = await subscribe(world, "Mail");
     await mail.storeName({ handlers: null });
-    await world.process(order("recent"));
+    await world.process(buildOrder("recent"));
     const [first] = await mail.take();
     const events = { event_ids: ["recent"] };
     expect(await preview(world, toAll(events))).toEqual({ "Mail gets": 1, sent: 1 });
@@ -319,7 +322,7 @@ describe("on FIFO queues", () => {
     ["it was not marked", { operation: "BatchExecuteStatement", fault: { kind: "unavailable" } }],
   ] as const)("a republish arrives once if %s, and the sweeper takes over", async (id, rule) => {
     const mail = await subscribe(world, "Mail");
-    await world.process(order(id));
+    await world.process(buildOrder(id));
     await mail.take();
     const fault = world.faults.add(rule);
     const body = { ...because, force: true };
@@ -334,13 +337,13 @@ describe("on FIFO queues", () => {
 
   test("a republish arrives if a redelivery of the event takes over", async () => {
     const mail = await subscribe(world, "Mail");
-    await world.process(order("redelivered"));
+    await world.process(buildOrder("redelivered"));
     await mail.take();
     const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
     await world.ask("POST /events/redelivered/republish", { body: { ...because, force: true } });
     fault.remove();
     expect((await world.get("/events/redelivered")).event.message_id).toBeUndefined();
-    await world.process(order("redelivered"));
+    await world.process(buildOrder("redelivered"));
     expect(await mail.takeIds()).toEqual(["redelivered"]);
   });
 });

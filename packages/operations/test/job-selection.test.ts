@@ -2,8 +2,8 @@ import { isoTime } from "@todoke/core/base/time";
 import { storeFailures } from "@todoke/core/dead-letters/store";
 import type { Overview } from "@todoke/operations/contract";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
-import { failure, putRows, sentRow } from "@todoke/testing/fill";
+import { buildOrder } from "@todoke/testing/domain";
+import { buildFailure, buildSentRow, putRows } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -12,12 +12,12 @@ const world = useWorld(startDeadLetterWorld);
 /** Stores dead letters that first failed an hour ago, in this order. A redrive records them. */
 function store(...ids: readonly string[]) {
   const failures = ids.map((id) => ({
-    ...failure(id),
+    ...buildFailure(id),
     id,
     reason: "too_many_receives",
     at: Date.now() - 3_600_000,
     message: {
-      body: JSON.stringify(order(id, id.startsWith("bad") ? { lines: [] } : {})),
+      body: JSON.stringify(buildOrder(id, id.startsWith("bad") ? { lines: [] } : {})),
       messageAttributes: {},
     },
   }));
@@ -87,9 +87,9 @@ test.each([
 test("a republish leaves out events that were sent or recorded after the count", async () => {
   const hourAgo = Date.now() - 3_600_000;
   const confirmed = await see(2);
-  const late = { ...sentRow("late", "C-1", hourAgo + 2), sent_at: isoTime(world.clock()) };
-  const seen = [0, 1].map((index) => sentRow(`seen-${index}`, "C-1", hourAgo + index));
-  const rows = [...seen, late, sentRow("new", "C-1", world.clock())];
+  const late = { ...buildSentRow("late", "C-1", hourAgo + 2), sent_at: isoTime(world.clock()) };
+  const seen = [0, 1].map((index) => buildSentRow(`seen-${index}`, "C-1", hourAgo + index));
+  const rows = [...seen, late, buildSentRow("new", "C-1", world.clock())];
   await putRows(world.owner.dynamodb, "ProcessedEvents", rows);
   const request = { action: "event.republish", events: { state: "sent" }, force: true, confirmed };
   expect((await world.post("/jobs", request)).total).toBe(2);

@@ -1,5 +1,5 @@
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -9,8 +9,8 @@ const because = { reason: "the cause is fixed", rate_per_second: 50 };
 const DAY = 86_400_000;
 
 test("a redrive reports each event as recorded, duplicate or failed again, with one audit row", async () => {
-  await world.process(order("known"));
-  await world.moveToDeadLetters(order("valid"), order("known"));
+  await world.process(buildOrder("known"));
+  await world.moveToDeadLetters(buildOrder("valid"), buildOrder("known"));
   await world.refuse("bad", 2);
   const job = await world.job("dead_letters.redrive", {});
   expect(job).toMatchObject({ state: "done", total: 4 });
@@ -33,7 +33,7 @@ test("a redrive reports each event as recorded, duplicate or failed again, with 
 });
 
 test("a redriven dead letter stays open until its result, which counts even after the job's end", async () => {
-  await world.moveToDeadLetters(order("late"));
+  await world.moveToDeadLetters(buildOrder("late"));
   const body = { action: "dead_letters.redrive", letters: {}, ...because };
   const { body: job } = await world.ask("POST /jobs", { body });
   world.time.ahead += 120_000;
@@ -51,7 +51,7 @@ test("a redriven dead letter stays open until its result, which counts even afte
 });
 
 test("a job does not wait for a dead letter that a later job has taken", async () => {
-  await world.moveToDeadLetters(order("twice"));
+  await world.moveToDeadLetters(buildOrder("twice"));
   const body = { action: "dead_letters.redrive", letters: {}, ...because };
   const { body: first } = await world.ask("POST /jobs", { body });
   const second = await world.job("dead_letters.redrive", {});
@@ -79,7 +79,10 @@ test("two workers never run one job at once, and an operator can stop it", async
 
 test("all events that match a filter are republished, and no later ones", async () => {
   const begun = new Date(world.clock()).toISOString();
-  await world.process(order("many-1"), order("many-2"), { type: "probe", data: { id: "many-3" } });
+  await world.process(buildOrder("many-1"), buildOrder("many-2"), {
+    type: "probe",
+    data: { id: "many-3" },
+  });
   await world.published();
   const filter = { state: "sent", event_type: "order.placed", from: begun };
   const body = {
@@ -91,7 +94,7 @@ test("all events that match a filter are republished, and no later ones", async 
   };
   world.time.meanwhile = async () => {
     world.time.meanwhile = async () => undefined;
-    await world.process(order("many-4"));
+    await world.process(buildOrder("many-4"));
   };
   expect((await world.ask("POST /jobs", { body })).body).toMatchObject({
     state: "done",
@@ -160,7 +163,7 @@ test("a discard can be undone for 30 days, its history stays a year, and open de
 });
 
 test("a redriven message with several events leaves one dead letter per invalid event", async () => {
-  await world.moveToDeadLetters([order("part-1"), order("part-2", { lines: [] })]);
+  await world.moveToDeadLetters([buildOrder("part-1"), buildOrder("part-2", { lines: [] })]);
   expect((await world.job("dead_letters.redrive", {})).outcomes).toEqual([
     { outcome: "split", count: 1 },
   ]);
@@ -191,7 +194,7 @@ test("a correction that was replaced while it was queued does not become a secon
   const [deadLetter] = await world.list();
   for (const changes of [{ currency: "jpy!" }, {}]) {
     await world.ask(`POST /dead-letters/${deadLetter?.message_id}/correct`, {
-      body: { reason: "a typo", body: JSON.stringify(order("typo-0", changes)) },
+      body: { reason: "a typo", body: JSON.stringify(buildOrder("typo-0", changes)) },
     });
   }
   await world.process();

@@ -9,14 +9,14 @@ import type { Memory } from "@todoke/operations/health/rules/parts";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
-import { createAlerts, factsAt, minuteAt, queueAt } from "@todoke/testing/facts";
+import { buildFacts, buildMinute, buildQueueFacts, createAlerts } from "@todoke/testing/facts";
 import {
+  buildRetry,
+  buildSentRow,
+  buildUndelivered,
   putFailures,
   putRetries,
   putRows,
-  retry,
-  sentRow,
-  undelivered,
 } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, describe, expect, test } from "vitest";
@@ -79,8 +79,8 @@ describe("giving up", () => {
         finished_at: now,
         gave_up_at: now,
       };
-      const mail = queueAt(now, { in_flight: 2 }, { report });
-      return withUndelivered(factsAt(now, { mail }), "subscriber_gave_up");
+      const mail = buildQueueFacts(now, { in_flight: 2 }, { report });
+      return withUndelivered(buildFacts(now, { mail }), "subscriber_gave_up");
     });
     expect(mail).toMatchObject({
       finished_per_minute: done,
@@ -94,17 +94,17 @@ describe("giving up", () => {
 
   test("one dead letter does not keep the alert of a pause open", () => {
     const { alerts } = watch(8, (now, minute) => ({
-      ...factsAt(now),
+      ...buildFacts(now),
       consumer: { state: minute < 3 ? "paused" : "running" },
-      minutes: [minuteAt(now, { dead_lettered: Number(minute === 3) })],
+      minutes: [buildMinute(now, { dead_lettered: Number(minute === 3) })],
     }));
     expect(alerts).toEqual(["problem consumer#paused", "over consumer#paused"]);
   });
 
   test("the consumer's dead letters are not done", () => {
     const { pipeline } = watch(3, (now) => ({
-      ...factsAt(now),
-      minutes: [minuteAt(now - MINUTE, { dead_lettered: 11 }), minuteAt(now)],
+      ...buildFacts(now),
+      minutes: [buildMinute(now - MINUTE, { dead_lettered: 11 }), buildMinute(now)],
     }));
     expect(pipeline?.consumer).toMatchObject({
       giving_up: true,
@@ -119,12 +119,14 @@ describe("giving up", () => {
   ])("if Mail $what, its alert is not over when SQS moves the message away", ({ report }) => {
     const { alerts } = watch(12, (now, minute) => {
       const since = START - 30 * MINUTE;
-      const { columns } = retry("A", { reason: "handler_failed" }, { at: now });
+      const { columns } = buildRetry("A", { reason: "handler_failed" }, { at: now });
       const row = { ...columns, id: "A", first_at: isoTime(since), failing_since: isoTime(since) };
       const stuck = report
         ? { rows: [row] }
         : { in_flight: 1, oldest: { at: since, ageSeconds: 1_800 } };
-      const facts = factsAt(now, { mail: queueAt(now, minute < 4 ? stuck : {}, { report }) });
+      const facts = buildFacts(now, {
+        mail: buildQueueFacts(now, minute < 4 ? stuck : {}, { report }),
+      });
       // The overview of the importing run does not have the row yet.
       return minute < 5 ? facts : withUndelivered(facts, "subscriber_failed", START + 4 * MINUTE);
     });
@@ -155,7 +157,7 @@ describe("at the routes", () => {
     putFailures(
       world.direct,
       ids.map((eventId) => ({
-        ...undelivered(eventId),
+        ...buildUndelivered(eventId),
         eventId,
         eventType: "order.placed",
         at: world.clock() - MINUTE,
@@ -175,7 +177,7 @@ describe("at the routes", () => {
     await putRows(
       world.direct,
       "ProcessedEvents",
-      ids.map((id) => sentRow(id, "C-42", world.clock() - MINUTE)),
+      ids.map((id) => buildSentRow(id, "C-42", world.clock() - MINUTE)),
     );
     const events = { event_types: ["order.placed"] };
     const body = { action: "subscriber.replay", subscriber: "Mailer", events, reason: "a test" };
@@ -269,8 +271,8 @@ describe("at the routes", () => {
   test("operators find what Retrying shows, and a viewer cannot test a guess", async () => {
     await world.put(world.messaging.events.url, "{}");
     await putRetries(world.direct, [
-      retry("pay", { reason: "not_yet", waits_for: "No booking BK-77", error: "NotYet" }),
-      retry(
+      buildRetry("pay", { reason: "not_yet", waits_for: "No booking BK-77", error: "NotYet" }),
+      buildRetry(
         "mail",
         { reason: "handler_failed", error: "Error: Box X-9 is full", message_group_id: "K-15" },
         { reader: { queueArn: queueArn() } },
@@ -295,7 +297,7 @@ describe("at the routes", () => {
 
   test("a long list is searched in its rows, because its snapshot has no texts", async () => {
     const rows = many(1_000, (index) => {
-      const { row, columns } = retry(`pay-${index}`, {
+      const { row, columns } = buildRetry(`pay-${index}`, {
         reason: "not_yet",
         waits_for: `No BK-${index}`,
       });

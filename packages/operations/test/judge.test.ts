@@ -17,7 +17,14 @@ import { hasRecentLoss } from "@todoke/operations/health/rules/lost-work";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
 import { buildAlertMessage, createAlertFormat } from "@todoke/sweeper/alerts/message";
-import { createAlerts, factsAt, minuteAt, queueAt, runAt, waitAt } from "@todoke/testing/facts";
+import {
+  buildFacts,
+  buildMinute,
+  buildQueueFacts,
+  buildSweepRun,
+  buildWaitRow,
+  createAlerts,
+} from "@todoke/testing/facts";
 import { describe, expect, test } from "vitest";
 
 const MINUTE = 60_000;
@@ -26,21 +33,24 @@ const NOW = BEGAN + 10 * MINUTE;
 const began = isoTime(BEGAN);
 
 type Change = (now: number) => Partial<Facts>;
-type Queue = typeof queueAt;
+type Queue = typeof buildQueueFacts;
 
 const inConsumer =
   (queue: Queue): Change =>
   (now) =>
-    factsAt(now, { consumer: queue(now) });
+    buildFacts(now, { consumer: queue(now) });
 const inMail =
   (queue: Queue): Change =>
   (now) =>
-    factsAt(now, { mail: queue(now) });
+    buildFacts(now, { mail: queue(now) });
 
 const aged =
   (seconds: number): Queue =>
   (now) =>
-    queueAt(now, { waiting: 50, oldest: { at: now - seconds * 1_000, ageSeconds: seconds } });
+    buildQueueFacts(now, {
+      waiting: 50,
+      oldest: { at: now - seconds * 1_000, ageSeconds: seconds },
+    });
 const stalled: Queue = (now) => ({ ...aged(600)(now), report: { finished_at: 1 } });
 const retrying =
   (reason: RetryRow["reason"]): Queue =>
@@ -58,14 +68,16 @@ const retrying =
       next_at: isoTime(now + MINUTE),
       deadline: isoTime(now + 60 * MINUTE),
     };
-    return queueAt(now, { rows: [row] });
+    return buildQueueFacts(now, { rows: [row] });
   };
 
 const pausing =
   (reason: RetryRow["reason"]): Queue =>
   (now) => {
     const rows = retrying(reason)(now).content?.retries.rows ?? [];
-    return queueAt(now, { rows: rows.map((row) => ({ ...row, paused_until: row.next_at })) });
+    return buildQueueFacts(now, {
+      rows: rows.map((row) => ({ ...row, paused_until: row.next_at })),
+    });
   };
 
 /** At `NOW`, they have waited so many of their 60 minutes. */
@@ -73,9 +85,9 @@ const waiting =
   (length: number, minutes: number, change: Partial<RetryRow> = {}): Queue =>
   (now) => {
     const rows = Array.from({ length }, (_, index) =>
-      waitAt(now, `m${index}`, NOW - minutes * MINUTE + index * 1_000),
+      buildWaitRow(now, `m${index}`, NOW - minutes * MINUTE + index * 1_000),
     );
-    return queueAt(now, { rows: rows.map((row) => ({ ...row, ...change })) });
+    return buildQueueFacts(now, { rows: rows.map((row) => ({ ...row, ...change })) });
   };
 
 const refusals = {
@@ -107,7 +119,7 @@ const group = {
   ongoing: false,
 };
 const tenMinutes = (now: number, counts: object) =>
-  Array.from({ length: 10 }, (_, index) => minuteAt(now - (9 - index) * MINUTE, counts));
+  Array.from({ length: 10 }, (_, index) => buildMinute(now - (9 - index) * MINUTE, counts));
 
 const lostRows = {
   code: "write_returned_nothing",
@@ -126,12 +138,16 @@ const mailReports =
   (report: ProgressColumns): Change =>
   (now) => {
     const usual = { handlers: ["order.settled"], handlers_at: now };
-    const mail = queueAt(now, {}, { report: { finished_at: now, ...usual, ...report } });
-    return { ...factsAt(now, { mail }), definitions };
+    const mail = buildQueueFacts(now, {}, { report: { finished_at: now, ...usual, ...report } });
+    return { ...buildFacts(now, { mail }), definitions };
   };
 const mailFilters: Change = (now) => {
-  const mail = queueAt(now, {}, { report: { finished_at: now, handlers: ["order.settled"] } });
-  const { topic, ...facts } = factsAt(now, { mail });
+  const mail = buildQueueFacts(
+    now,
+    {},
+    { report: { finished_at: now, handlers: ["order.settled"] } },
+  );
+  const { topic, ...facts } = buildFacts(now, { mail });
   const subscriptions = topic?.subscriptions.map((one) => ({ ...one, types: ["order.settled"] }));
   return {
     ...facts,
@@ -215,7 +231,7 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   [
     "subscriber_missing",
     (now) => ({
-      queues: [queueAt(now)],
+      queues: [buildQueueFacts(now)],
       topic: { subscriptions: [], inboxes: ["shop-dev-MailInboxTable-abc"] },
     }),
     "Mail has lost its subscription",
@@ -225,13 +241,13 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   ["consumer_behind", inConsumer(aged(600)), "The consumer is behind by 10m", "consumer#behind"],
   [
     "sweeper_failing",
-    (now) => sweeper({ runs: [runAt(now, { status: "failed" })] }),
+    (now) => sweeper({ runs: [buildSweepRun(now, { status: "failed" })] }),
     "The sweeper fails",
     "sweeper",
   ],
   [
     "sweeper_late",
-    () => sweeper({ runs: [runAt(BEGAN)] }),
+    () => sweeper({ runs: [buildSweepRun(BEGAN)] }),
     "The sweeper has not run since 09:00:00",
   ],
   [
@@ -349,7 +365,7 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
     "task_failing",
     (now) => {
       const jobs = { since: began, failed_at: isoTime(now), error: "AccessDeniedException: No" };
-      return { sweeper: { ...factsAt(now).sweeper, flag: { failed_tasks: { jobs } } } };
+      return { sweeper: { ...buildFacts(now).sweeper, flag: { failed_tasks: { jobs } } } };
     },
     "The sweeper's task “jobs” keeps failing",
     "task#failing jobs",
@@ -362,7 +378,9 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   ],
   [
     "sent_again",
-    inMail((now) => queueAt(now, { in_flight: 2 }, { report: { finished_at: 1 }, resentAt: now })),
+    inMail((now) =>
+      buildQueueFacts(now, { in_flight: 2 }, { report: { finished_at: 1 }, resentAt: now }),
+    ),
     "Notifications were sent to Mail again",
   ],
   ["alerts_failing", () => ({ alertError: "Slack answered 404" }), "Alerts cannot be sent"],
@@ -375,7 +393,7 @@ const examples: [code: CauseCode, change: Change, title: string, subject?: strin
   ],
 ];
 
-const factsOf = (change: Change, now = NOW): Facts => ({ ...factsAt(now), ...change(now) });
+const factsOf = (change: Change, now = NOW): Facts => ({ ...buildFacts(now), ...change(now) });
 
 function pageOf(change: Change, language: "en" | "ja" = "en", memory: Memory = {}) {
   const { overview } = judgeOverview(factsOf(change), memory);
@@ -435,7 +453,7 @@ test.each<[string, Change, string[]]>([
   [
     "a deploy has removed both names from its types",
     (now) => {
-      const { topic = expect.unreachable() } = factsAt(now);
+      const { topic = expect.unreachable() } = buildFacts(now);
       const subscriptions = topic.subscriptions.map((one) => ({ ...one, types: ["other"] }));
       return { ...mailReports({})(now), topic: { ...topic, subscriptions } };
     },
@@ -477,7 +495,7 @@ test.each<[string, Change, string[]]>([
   [
     "another component has a subscriber on the topic",
     (now) => {
-      const { topic = expect.unreachable() } = factsAt(now);
+      const { topic = expect.unreachable() } = buildFacts(now);
       return { ...mailReports({})(now), topic: { ...topic, hasOtherComponent: true } };
     },
     [],
@@ -519,7 +537,7 @@ test("lost work alerts again, and fires its alarm again, only after a quiet hour
     const now = NOW + minute * MINUTE;
     if (minute === 240 || minute === 250) row = { ...row, fixed_up_to: row.last_at };
     if (warnings.includes(minute)) row = { ...row, last_at: isoTime(now) };
-    const facts = { ...factsAt(now), lostWork: [row] };
+    const facts = { ...buildFacts(now), lostWork: [row] };
     alerts.push(
       ...alert(judgeOverview(facts, {}).overview, now).map(({ kind }) => `${minute} ${kind}`),
     );
@@ -541,16 +559,16 @@ test("a stored subject leads to one part and one evidence of its end", () => {
 });
 
 const withoutQueue: Change = (now) => ({
-  ...factsAt(now, { consumer: queueAt(now, {}, { content: undefined }) }),
+  ...buildFacts(now, { consumer: buildQueueFacts(now, {}, { content: undefined }) }),
   unanswered: ["SQS"],
 });
 const withoutTopic: Change = (now) => ({
-  queues: [queueAt(now)],
+  queues: [buildQueueFacts(now)],
   topic: undefined,
   unanswered: ["SNS"],
 });
 const withoutProbe: Change = () => ({ probed: { ...NOT_PROBED, isKnown: false } });
-const mailUnread = inMail((now) => queueAt(now, {}, { content: undefined }));
+const mailUnread = inMail((now) => buildQueueFacts(now, {}, { content: undefined }));
 
 test.each([
   ["No problems.", healthy],
@@ -563,7 +581,7 @@ test.each([
 });
 
 test("the heading says what to do about a subscriber that reports no progress", () => {
-  const silent = inMail((now) => queueAt(now, { waiting: 5 }, { report: undefined }));
+  const silent = inMail((now) => buildQueueFacts(now, { waiting: 5 }, { report: undefined }));
   let memory: Memory = {};
   for (let seconds = 120; seconds > 0; seconds -= 10)
     ({ memory } = judgeOverview(factsOf(silent, NOW - seconds * 1_000), memory));
@@ -593,7 +611,7 @@ test("the consumer's and the subscribers' retrying events are counted apart", ()
 });
 
 test("a stall is not over while its part is unknown, or only its queue is empty", () => {
-  const emptied: Queue = (now) => queueAt(now, {}, { report: { finished_at: 1 } });
+  const emptied: Queue = (now) => buildQueueFacts(now, {}, { report: { finished_at: 1 } });
   expect(
     alertsOf([inConsumer(stalled), withoutQueue, inConsumer(emptied), withoutProbe, healthy]),
   ).toEqual(["problem consumer", "", "", "", "over consumer"]);
@@ -617,7 +635,7 @@ test("a problem is not over while the same events still fail, although a healthy
         message_id: id,
         failing_since: isoTime(NOW),
       }));
-      return queueAt(now, { rows }, { report: { finished_at: finishedAt(now) } });
+      return buildQueueFacts(now, { rows }, { report: { finished_at: finishedAt(now) } });
     };
   const afterOne = inConsumer(failing((now) => now));
   expect(pageOf(afterOne).cards).toMatchObject([
@@ -711,11 +729,11 @@ describe("on FIFO, an event holds back 20 messages", () => {
       const [row = expect.unreachable()] = retrying(reason)(now).content?.retries.rows ?? [];
       const first = { ...row, event_id: "O-1", message_group_id: "K-0815", error: "Error: 502" };
       const behind = Array.from({ length: 9 }, (_, index) => ({
-        ...waitAt(now, `m${index}`, BEGAN),
+        ...buildWaitRow(now, `m${index}`, BEGAN),
         reason: "behind_a_failure" as const,
         message_group_id: "K-0815",
       }));
-      return queueAt(now, { rows: [first, ...behind], waiting: 11 }, { isFifo: true });
+      return buildQueueFacts(now, { rows: [first, ...behind], waiting: 11 }, { isFifo: true });
     };
   const counts =
     "Up to 20 later messages wait. Retrying lists 10 of the 21 in the queue: SQS has not delivered the others yet. ";
@@ -745,13 +763,13 @@ describe("on FIFO, an event holds back 20 messages", () => {
     const ageSeconds = LIMIT + 10;
     const failing_since = isoTime(NOW - seconds * 1_000);
     const row = {
-      ...waitAt(NOW - 20_000, "m", NOW - seconds * 1_000),
+      ...buildWaitRow(NOW - 20_000, "m", NOW - seconds * 1_000),
       reason: "load_failed" as const,
       message_group_id: "K-0815",
       failing_since,
     };
     const oldest = { at: NOW - ageSeconds * 1_000, ageSeconds };
-    const queue = queueAt(NOW, { rows: [row], waiting: 20, oldest }, { isFifo: true });
+    const queue = buildQueueFacts(NOW, { rows: [row], waiting: 20, oldest }, { isFifo: true });
     const { causes } = pageOf(inConsumer(() => queue)).overview;
     expect(causes.filter(({ severity }) => severity !== "info")).toMatchObject([{ code }]);
   });
@@ -796,7 +814,7 @@ describe("a wait", () => {
     const holding =
       (message_group_id: string): Queue =>
       (now) => {
-        const first = { ...waitAt(now, "a", NOW - 31 * MINUTE), message_group_id: "G" };
+        const first = { ...buildWaitRow(now, "a", NOW - 31 * MINUTE), message_group_id: "G" };
         const behind = ["b", "c"].map(
           (id): RetryRow => ({
             ...first,
@@ -806,7 +824,7 @@ describe("a wait", () => {
             reason: "behind_a_failure",
           }),
         );
-        return queueAt(now, { rows: [first, ...behind] }, { isFifo: true });
+        return buildQueueFacts(now, { rows: [first, ...behind] }, { isFifo: true });
       };
     expect(["G", "other"].flatMap((name) => alertsOf([inMail(holding(name))]))).toEqual([
       "problem wait Mail#late order.paid",

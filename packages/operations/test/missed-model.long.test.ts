@@ -11,8 +11,8 @@ import { judgeOverview } from "@todoke/operations/health/rules/judge";
 import type { Memory } from "@todoke/operations/health/rules/parts";
 import { findMissedNotifications } from "@todoke/operations/missed/check";
 import type { Run } from "@todoke/operations/missed/report";
-import { factsAt, queueAt, runAt } from "@todoke/testing/facts";
-import { sentRow, undelivered } from "@todoke/testing/fill";
+import { buildFacts, buildQueueFacts, buildSweepRun } from "@todoke/testing/facts";
+import { buildSentRow, buildUndelivered } from "@todoke/testing/fill";
 import { expect, onTestFinished, test } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
 import { ARN, createAws } from "./missed-aws.ts";
@@ -127,10 +127,10 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
       groups: [],
     }));
     const facts: Facts = {
-      ...factsAt(now),
-      queues: [queueAt(now), ...subscribers.map((one) => one.read())],
+      ...buildFacts(now),
+      queues: [buildQueueFacts(now), ...subscribers.map((one) => one.read())],
       topic: { subscriptions, inboxes: subscribers.map(({ name }) => name) },
-      sweeper: { flag: undefined, runs: [runAt(now - MINUTE)], intervalSeconds: 60 },
+      sweeper: { flag: undefined, runs: [buildSweepRun(now - MINUTE)], intervalSeconds: 60 },
       minutes: [],
       countedUntil: [...events.values()].at(-1)?.at,
     };
@@ -146,12 +146,12 @@ async function runHistory(seed: number, saw: (feature: string) => void): Promise
     for (const { name: subscriber, givenUp } of subscribers)
       for (const { id: eventId, type: eventType } of givenUp.splice(0)) {
         const id = `failed-${aws.rows.size}`;
-        const failure = { ...undelivered(eventId), id, subscriber, eventType, at: now };
+        const failure = { ...buildUndelivered(eventId), id, subscriber, eventType, at: now };
         await storeFailures([failure], () => 50_000, createRun());
       }
   }
 
-  const rowOf = ({ id, type, at }: Event) => ({ ...sentRow(id, "C-1", at), event_type: type });
+  const rowOf = ({ id, type, at }: Event) => ({ ...buildSentRow(id, "C-1", at), event_type: type });
 
   function record(type = "a", pendingFor = 0): void {
     const event = { id: `${type}-${(now - START) / MINUTE}-${events.size}`, type, at: now };

@@ -4,7 +4,7 @@ import type { ProgressColumns } from "@todoke/core/ops/columns";
 import { toDeliverySettings } from "@todoke/core/subscriber/delivery";
 import type { OldestMessage } from "@todoke/operations/base/context";
 import type { QueueFacts } from "@todoke/operations/retrying/queue-facts";
-import { queueAt } from "@todoke/testing/facts";
+import { buildQueueFacts } from "@todoke/testing/facts";
 import { ARN } from "./missed-aws.ts";
 
 export const MINUTE = 60_000;
@@ -249,7 +249,7 @@ export class Subscriber {
     }));
     const { name, report, resentAt, isFifo } = this;
     const subscriber = { name, queueArn: ARN + name };
-    return queueAt(
+    return buildQueueFacts(
       now,
       { ...counts, rows, oldest: age?.ageSeconds ? age : undefined, noneBefore: age?.at },
       { subscriber, report, resentAt, isFifo, timeoutSeconds, visibilitySeconds },

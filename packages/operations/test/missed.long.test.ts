@@ -18,8 +18,8 @@ import { findMissedNotifications, type Reading } from "@todoke/operations/missed
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { factsAt, queueAt, runAt } from "@todoke/testing/facts";
-import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { buildFacts, buildQueueFacts, buildSweepRun } from "@todoke/testing/facts";
+import { buildSentRow, buildUndelivered, putFailures, putRows } from "@todoke/testing/fill";
 import { subscribe } from "@todoke/testing/subscriber-queue";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
@@ -43,8 +43,13 @@ async function readQuickly(context: HealthContext = world.context): Promise<Read
   };
   const groups = readGroups("undelivered", noCache, context);
   const { topic, queues } = await readTopic(groups, sources, context);
-  const sweeper = { flag: undefined, runs: [runAt(now - MINUTE)], intervalSeconds: 60 };
-  const facts: Facts = { ...factsAt(now), topic, queues: [queueAt(now), ...queues], sweeper };
+  const sweeper = { flag: undefined, runs: [buildSweepRun(now - MINUTE)], intervalSeconds: 60 };
+  const facts: Facts = {
+    ...buildFacts(now),
+    topic,
+    queues: [buildQueueFacts(now), ...queues],
+    sweeper,
+  };
   return { facts, overview: judgeOverview(facts, {}).overview };
 }
 
@@ -82,7 +87,7 @@ function lose(...events: (string | [id: string, columns: object])[]): Promise<vo
   const rows = events.map((event) => {
     const [id, columns] = typeof event === "string" ? [event] : event;
     world.time.ahead += 1;
-    return { ...sentRow(id, "C-42", world.clock()), ...columns };
+    return { ...buildSentRow(id, "C-42", world.clock()), ...columns };
   });
   return putRows(world.direct, "ProcessedEvents", rows);
 }
@@ -269,7 +274,7 @@ test("a notification that is sent again and missed again reopens", async () => {
     putFailures(
       world.direct,
       ids.map((id) => ({
-        ...undelivered(id),
+        ...buildUndelivered(id),
         ...(id === "unwanted" && { eventType: "refund" }),
         subscriber: "Mail",
         at: world.clock(),
@@ -311,7 +316,7 @@ test("only sent events count, and only a receipt or a row of their own type", as
   await mail.handle("mail/other-receipt", { event_type: "refund" });
   await mail.handle("mail/both-receipts", { event_type: "refund" });
   await mail.handle("mail/both-receipts#type=order.placed", PLACED);
-  const other = { ...undelivered("other-row"), subscriber: "Mail", eventType: "refund" };
+  const other = { ...buildUndelivered("other-row"), subscriber: "Mail", eventType: "refund" };
   await putFailures(world.direct, [other]);
   await settle();
   expect(await missed()).toEqual(["odd-type", "other-receipt", "other-row"]);

@@ -20,7 +20,7 @@ import type { Counts } from "@todoke/core/telemetry/counters";
 import { SUBSCRIBER_TAG } from "@todoke/operations/base/subscriptions";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { counting, order } from "@todoke/testing/domain";
+import { buildCountedBody, buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -41,7 +41,7 @@ const sweep = () => world.ask("POST /sweeper/run", { body: because });
 test("there are no problems before and after the first event", async () => {
   expect(await overview()).toMatchObject({ causes: [], is_new: true });
   await sweep();
-  await world.process(order("calm-1"));
+  await world.process(buildOrder("calm-1"));
   world.context.counters.add({ recorded: 1, sent_consumer: 1 });
   await world.context.counters.flushIfDue(() => 10_000);
   expect(await overview()).toMatchObject({
@@ -93,7 +93,7 @@ async function failToRecord(id: string): Promise<void> {
     operation: "TransactWriteItems",
     fault: { kind: "unavailable" },
   });
-  await world.process(order(id));
+  await world.process(buildOrder(id));
   fault.remove();
 }
 
@@ -112,9 +112,9 @@ test("a failure to record lasts until an event of the same type is recorded", as
   expect(cause.since >= second, "the first outage had ended").toBe(true);
 
   minutes(0.2);
-  await world.process(counting("other-type", "counter", 1));
+  await world.process(buildCountedBody("other-type", "counter", 1));
   expect(await causes()).toEqual(["info not_recording"]);
-  await world.process(order("works-again"));
+  await world.process(buildOrder("works-again"));
   expect(await causes()).toEqual([]);
 });
 
@@ -142,7 +142,7 @@ test("a failing load and waiting events are named by type, and are not an outage
   await retry("consumer", "fails", { reason: "load_failed", ...fails });
   // Another event of the type succeeds. The failed one still waits for its retry.
   minutes(0.5);
-  await world.process(order("loads-well"));
+  await world.process(buildOrder("loads-well"));
   expect((await world.get("/overview")).causes).toMatchObject([
     { code: "load_failing", severity: "info", event_types: ["order.placed"], error: fails.error },
     {
@@ -172,7 +172,7 @@ test("a service that does not answer is named, and the rest is answered", async 
 test("while SNS refuses, SNS is the cause and not the sweeper", async () => {
   minutes(10);
   const fault = world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-  await world.process(order("quiet-1"), order("quiet-2"));
+  await world.process(buildOrder("quiet-1"), buildOrder("quiet-2"));
   minutes(2);
   expect((await sweep()).body).toMatchObject({ status: "topic_fault" });
   // A transient error needs no operator for five minutes.
@@ -215,7 +215,11 @@ test("a paused sweeper says by whom and until when, and resumes by itself", asyn
 });
 
 test("dead letters are grouped by cause at once", async () => {
-  await world.process("{half", order("odd-1", { lines: [] }), order("odd-2", { lines: [] }));
+  await world.process(
+    "{half",
+    buildOrder("odd-1", { lines: [] }),
+    buildOrder("odd-2", { lines: [] }),
+  );
   expect(await overview()).toMatchObject({
     causes: [{ code: "dead_letters", severity: "warning" }],
     dead_letters: { count: 3 },
@@ -236,7 +240,7 @@ test("every subscriber is listed, and viewers see neither its address nor its er
   // The tags are cached for a minute.
   minutes(1);
   // A subscriber is failing only while its queue has a message.
-  await world.process(order("waiting"));
+  await world.process(buildOrder("waiting"));
   const queueArn = world.messaging.notifications.arn;
   const failure = { reason: "handler_failed", error: "TypeError: no address for Yamada" } as const;
   await retry({ queueArn }, "m-1", failure);
@@ -252,7 +256,7 @@ test("every subscriber is listed, and viewers see neither its address nor its er
 });
 
 test("a subscriber with a long timeout stays failing between its attempts", async () => {
-  await world.process(order("slow"));
+  await world.process(buildOrder("slow"));
   const reader = { queueArn: world.messaging.notifications.arn };
   const fail = (attempts: number) =>
     retry(reader, "m-2", { reason: "handler_failed", error: "Error", attempts }, 1_100);
@@ -397,7 +401,7 @@ test("a consumer without the option database needs action at once, and is no out
   await world.owner.sqs.send(new PurgeQueueCommand({ QueueUrl: world.owner.queues.events }));
   minutes(70);
   await sweep();
-  await world.process(withStamp(JSON.stringify(order("with-tx")), { key: randomUUID() }));
+  await world.process(withStamp(JSON.stringify(buildOrder("with-tx")), { key: randomUUID() }));
   expect((await causes()).filter((one: string) => !one.endsWith("dead_letters"))).toEqual([
     "warning no_database",
   ]);

@@ -12,7 +12,7 @@ import type { Memory } from "@todoke/operations/health/rules/parts";
 import type { RetryRow } from "@todoke/operations/retrying/rows";
 import { createAlertFormat } from "@todoke/sweeper/alerts/message";
 import { findUnreadQueues } from "@todoke/sweeper/alerts/read";
-import { createAlerts, factsAt, minuteAt, queueAt } from "@todoke/testing/facts";
+import { buildFacts, buildMinute, buildQueueFacts, createAlerts } from "@todoke/testing/facts";
 
 const START = 1_800_000_000;
 export const TIMEOUT = limits.consumerTimeoutSeconds;
@@ -70,7 +70,7 @@ export function createModel(options: Options = {}) {
   let running: { endsAt: number; batch: Message[]; mode: Mode }[] = [];
   const counts: { waiting: number; in_flight: number }[] = [];
   const ages: { at: number; ageSeconds: number; knownAt: number }[] = [];
-  const minutes: ReturnType<typeof minuteAt>[] = [];
+  const minutes: ReturnType<typeof buildMinute>[] = [];
   const report = { finished: 0, late_at: 0, given_up: 0, gave_up_at: 0 };
   const alertsOf = createAlerts();
   let memory: Memory = {};
@@ -86,7 +86,7 @@ export function createModel(options: Options = {}) {
     const at = iso(truth.now - (truth.now % 60));
     const last = minutes.at(-1);
     if (last?.at === at) return last;
-    const next = minuteAt(truth.now * 1_000);
+    const next = buildMinute(truth.now * 1_000);
     minutes.push(next);
     return next;
   }
@@ -163,7 +163,7 @@ export function createModel(options: Options = {}) {
     const rows = [...messages].flatMap(({ row }) =>
       row && row.expires_at > expired && !isEmpty && !isSilent ? row : [],
     );
-    const queue = queueAt(
+    const queue = buildQueueFacts(
       now,
       { ...late, rows, oldest: !isEmpty && age?.ageSeconds ? age : undefined },
       {
@@ -171,9 +171,10 @@ export function createModel(options: Options = {}) {
         report: isSilent ? undefined : { ...report, finished_at: truth.finishedAt * 1_000 },
       },
     );
-    if (isSubscriber) return factsAt(now, { consumer: queueAt(now, {}, { isFifo }), mail: queue });
+    if (isSubscriber)
+      return buildFacts(now, { consumer: buildQueueFacts(now, {}, { isFifo }), mail: queue });
     return {
-      ...factsAt(now, { consumer: queue }),
+      ...buildFacts(now, { consumer: queue }),
       minutes: minutes.slice(-10),
       newestRows: [{ event_type: "order", recorded_at: iso(doneAt) }],
     };

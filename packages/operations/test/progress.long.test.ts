@@ -1,7 +1,7 @@
 import { knownReasons, undeliveredReasons } from "@todoke/core/base/reasons";
 import { judgeProgress, observeSample } from "@todoke/operations/health/rules/progress";
 import { buildQueueLimits, buildQueueSample } from "@todoke/operations/health/rules/samples";
-import { queueAt, waitAt } from "@todoke/testing/facts";
+import { buildQueueFacts, buildWaitRow } from "@todoke/testing/facts";
 import { describe, expect, test, vi } from "vitest";
 import { seededRandom } from "../../lab/src/explore/random.ts";
 import { createModel, FAULTS, type Mode, type Options, RETRY, TIMEOUT } from "./pipeline-model.ts";
@@ -443,13 +443,13 @@ test.each([
   const now = 1_800_000_000_000;
   const at = (offset: number) => new Date(now + offset * 1_000).toISOString();
   const failed = {
-    ...waitAt(now, "m", now - 100_000),
+    ...buildWaitRow(now, "m", now - 100_000),
     reason: "load_failed",
     failing_since: at(-100),
     next_at: at(120),
   } as const;
   const rows = [failed, { ...failed, id: "m#2", paused_until: seconds ? at(seconds) : undefined }];
-  const { content } = queueAt(now, { rows, in_flight: 1 });
+  const { content } = buildQueueFacts(now, { rows, in_flight: 1 });
   expect(content && buildQueueSample(content, {}, buildQueueLimits(TIMEOUT, RETRY))).toMatchObject(
     expected,
   );

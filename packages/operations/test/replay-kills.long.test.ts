@@ -8,7 +8,7 @@ import { createJob } from "@todoke/operations/jobs/jobs";
 import { loadJob } from "@todoke/operations/jobs/view";
 import { app, appFile } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
-import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import { buildRowWithoutNotification, buildSentRow, putRows } from "@todoke/testing/fill";
 import { expect, onTestFinished, test } from "vitest";
 
 // Real processes and SIGKILL: once before the sweeper's first write, and once after each write.
@@ -45,8 +45,8 @@ test.each([
       const start = anHourAgo + point * 1_000;
       const ids = ["b", "c", "a"].map((name) => `${point}-${name}`);
       await putRows(dynamodb, "ProcessedEvents", [
-        ...ids.map((id, index) => sentRow(id, "C-42", start + index)),
-        { ...rowWithoutNotification(`${point}-silent`), recorded_at: isoTime(start) },
+        ...ids.map((id, index) => buildSentRow(id, "C-42", start + index)),
+        { ...buildRowWithoutNotification(`${point}-silent`), recorded_at: isoTime(start) },
       ]);
       const events = { from: isoTime(start), to: isoTime(start + 999) };
       const request = {

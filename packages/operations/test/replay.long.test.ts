@@ -1,8 +1,8 @@
 import { pass } from "@todoke/local/faults/gateway";
 import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { counting, order } from "@todoke/testing/domain";
-import { putRows, rowWithoutNotification, sentRow } from "@todoke/testing/fill";
+import { buildCountedBody, buildOrder } from "@todoke/testing/domain";
+import { buildRowWithoutNotification, buildSentRow, putRows } from "@todoke/testing/fill";
 import { subscribe, type World } from "@todoke/testing/subscriber-queue";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, onTestFinished, test } from "vitest";
@@ -20,7 +20,7 @@ async function replay(world: World, events: object, more = {}, headers = {}) {
 /** Sent orders, one in each second of Tuesday. */
 async function fill(world: World, count: number) {
   const ids = Array.from({ length: count }, (_, index) => `O-${100 + index}`);
-  const rows = ids.map((id, index) => sentRow(id, "C-42", TUESDAY + index * 1_000));
+  const rows = ids.map((id, index) => buildSentRow(id, "C-42", TUESDAY + index * 1_000));
   await putRows(world.direct, "ProcessedEvents", rows);
   return ids;
 }
@@ -40,7 +40,7 @@ describe("on standard queues", () => {
     const mail = await subscribe(world, "Mail");
     const points = await subscribe(world, "Points");
     const foreign = await subscribe(world, "Theirs", { "todoke:ops": "TheirOps" });
-    await world.process(order("注文 𠮷%1", { customerId: '"札幌"\\' }));
+    await world.process(buildOrder("注文 𠮷%1", { customerId: '"札幌"\\' }));
     const [fromSns] = await mail.take();
     await Promise.all([points.take(), foreign.take(), world.published()]);
     const row = await world.rows.inbox("注文 𠮷%1");
@@ -70,7 +70,7 @@ describe("on standard queues", () => {
   test("a replay keeps to the subscriber's types, and is refused if it may not read them", async () => {
     const mail = await subscribe(world, "Mail", { "todoke:types": "1" });
     await mail.filter(["order.placed"]);
-    const at = (id: string) => sentRow(id, "C-42", TUESDAY + 5);
+    const at = (id: string) => buildSentRow(id, "C-42", TUESDAY + 5);
     const rows = [at("wanted"), { ...at("viewed"), event_type: "order.viewed" }];
     await putRows(world.direct, "ProcessedEvents", rows);
     expect((await replay(world, tuesday)).outcomes).toContainEqual(
@@ -102,15 +102,15 @@ describe("on standard queues", () => {
 
   test("the count and the job agree on what is sent, and on why the rest is skipped", async () => {
     const mail = await subscribe(world, "Mail");
-    const at = (id: string, more = {}) => ({ ...sentRow(id, "C-42", TUESDAY + 5), ...more });
+    const at = (id: string, more = {}) => ({ ...buildSentRow(id, "C-42", TUESDAY + 5), ...more });
     const { recorded_at } = at("");
     await putRows(world.direct, "ProcessedEvents", [
       ...["new", "handled", "handled-by-0.1", "failed", "same-id"].map((id) => at(id)),
       at("pending", { status: "pending" }),
       at("erased", { erased_at: recorded_at, notification: undefined }),
-      { ...rowWithoutNotification("silent"), event_type: "order.placed", recorded_at },
-      sentRow("monday", "C-42", TUESDAY - 1),
-      sentRow("wednesday", "C-42", TUESDAY + 86_400_000),
+      { ...buildRowWithoutNotification("silent"), event_type: "order.placed", recorded_at },
+      buildSentRow("monday", "C-42", TUESDAY - 1),
+      buildSentRow("wednesday", "C-42", TUESDAY + 86_400_000),
     ]);
     await mail.storeName();
     await mail.handle("mail/handled", { event_type: "order.placed" });
@@ -151,7 +151,7 @@ describe("on standard queues", () => {
 
   test("it takes only the chosen types, and no more than was confirmed", async () => {
     const mail = await subscribe(world, "Mail");
-    await world.process(counting("count-1", "counter", 1));
+    await world.process(buildCountedBody("count-1", "counter", 1));
     await fill(world, 3);
     await mail.take();
     await replay(world, { event_types: ["counted"] });
@@ -164,9 +164,9 @@ describe("on standard queues", () => {
 
   test("it takes given ids, or the filter of a list, and a worker of version 0.4 takes neither", async () => {
     const mail = await subscribe(world, "Mail");
-    await world.process(counting("count-1", "counter", 1));
+    await world.process(buildCountedBody("count-1", "counter", 1));
     await fill(world, 3);
-    await world.rows.putInbox({ ...sentRow("pending", "C-42", TUESDAY), status: "pending" });
+    await world.rows.putInbox({ ...buildSentRow("pending", "C-42", TUESDAY), status: "pending" });
     await mail.take();
     const cases = [
       [{ event_ids: ["O-102", "O-100", "O-102", "unknown"] }, 3, ["O-100", "O-102"]],
@@ -252,7 +252,7 @@ describe("on standard queues", () => {
   test("after a failed entry, only that event is sent again, and a refused one blocks no other", async () => {
     const mail = await subscribe(world, "Mail", {}, { MaximumMessageSize: "1024" });
     const ids = await fill(world, 14);
-    await world.rows.putInbox(sentRow("large", "x".repeat(2_000), TUESDAY + 1));
+    await world.rows.putInbox(buildSentRow("large", "x".repeat(2_000), TUESDAY + 1));
     failSend(world, "O-103");
     const job = await replay(world, tuesday);
     expect(job).toMatchObject({ state: "running", error: expect.stringContaining("O-103") });
@@ -297,7 +297,11 @@ describe("on standard queues", () => {
     await mail.storeName({ handlers: null });
     await fill(world, 6);
     const steps = [
-      () => world.rows.putInbox({ ...sentRow("O-101", "C-42", TUESDAY + 1_000), erased_at: "now" }),
+      () =>
+        world.rows.putInbox({
+          ...buildSentRow("O-101", "C-42", TUESDAY + 1_000),
+          erased_at: "now",
+        }),
       () => world.rows.expire("O-102"),
       async () => undefined,
       async () => {
@@ -326,8 +330,8 @@ describe("on FIFO queues", () => {
     const mail = await subscribe(world, "Mail");
     const ids = ["g", "c", "k", "a", "e", "l", "b", "j", "d", "h", "f", "i"].map((id) => `O-${id}`);
     await world.process(
-      ...ids.slice(0, 7).map((id) => order(id)),
-      ids.slice(7).map((id) => order(id)),
+      ...ids.slice(0, 7).map((id) => buildOrder(id)),
+      ids.slice(7).map((id) => buildOrder(id)),
     );
     const [fromSns] = await mail.take();
     failSend(world, "O-a");
@@ -370,7 +374,7 @@ describe("on FIFO queues", () => {
   test("no event passes one that the queue refuses", async () => {
     const mail = await subscribe(world, "Mail", {}, { MaximumMessageSize: "1024" });
     await fill(world, 3);
-    await world.rows.putInbox(sentRow("large", "x".repeat(2_000), TUESDAY + 1));
+    await world.rows.putInbox(buildSentRow("large", "x".repeat(2_000), TUESDAY + 1));
     expect((await replay(world, ALL)).error).toContain("(event large)");
     expect(await mail.takeIds()).toEqual(["O-100"]);
   });
@@ -379,7 +383,7 @@ describe("on FIFO queues", () => {
     const mail = await subscribe(world, "Mail");
     // All in one shard, whose page has 25 keys. Sequence numbers grow from one digit to two.
     const rows = Array.from({ length: 70 }, (_, index) => ({
-      ...sentRow(`O-${(index * 37) % 70}`, "C-42", TUESDAY + Math.max(0, index - 39)),
+      ...buildSentRow(`O-${(index * 37) % 70}`, "C-42", TUESDAY + Math.max(0, index - 39)),
       shard: "00",
       source: { group_id: "C-42", sequence: String(index) },
     }));

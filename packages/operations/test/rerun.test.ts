@@ -14,11 +14,11 @@ import { pass } from "@todoke/local/faults/gateway";
 import { createErrorResponse } from "@todoke/local/faults/wire";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
 import {
+  buildRowWithoutNotification,
+  buildSentRow,
+  buildUndelivered,
   putFailures,
   putRows,
-  rowWithoutNotification,
-  sentRow,
-  undelivered,
 } from "@todoke/testing/fill";
 import { subscribe } from "@todoke/testing/subscriber-queue";
 import { useWorld } from "@todoke/testing/use-world";
@@ -35,7 +35,7 @@ const record = (...ids: string[]) =>
   putRows(
     world.direct,
     "ProcessedEvents",
-    ids.map((id) => sentRow(id, "C-42", world.clock() - 1_000)),
+    ids.map((id) => buildSentRow(id, "C-42", world.clock() - 1_000)),
   );
 
 /** A subscriber whose receipts are written by the real code. */
@@ -146,7 +146,7 @@ test("only a notification whose handler has called neither once nor remember run
   await mail.handle("mail/old", { event_type: PLACED, attempts: 1 });
   await mail.run("failing", fail);
   const silent = {
-    ...rowWithoutNotification("silent"),
+    ...buildRowWithoutNotification("silent"),
     event_type: PLACED,
     recorded_at: isoTime(world.clock()),
   };
@@ -259,7 +259,7 @@ test("a notification whose handler was running during the preview is not run aga
 test("a job runs nothing that its preview has left out", async () => {
   const mail = await deploy("Mail", { handlers: [PLACED] });
   const row = (id: string, more = {}) =>
-    world.rows.putInbox({ ...sentRow(id, "C-42", world.clock() - 1_000), ...more });
+    world.rows.putInbox({ ...buildSentRow(id, "C-42", world.clock() - 1_000), ...more });
   await Promise.all([
     row("A"),
     row("pending", { status: "pending" }),
@@ -367,7 +367,7 @@ test("sending undelivered notifications warns of a moved handler, even after the
   await putFailures(
     world.direct,
     ids.map((id, index) => ({
-      ...undelivered(id),
+      ...buildUndelivered(id),
       id: `m-${index}`,
       subscriber: "Mail",
       at: world.clock(),

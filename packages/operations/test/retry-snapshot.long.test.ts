@@ -12,8 +12,8 @@ import { readRecentRetries } from "@todoke/operations/retrying/recent";
 import { readAllRetries } from "@todoke/operations/retrying/rows";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
-import { factsAt, queueAt } from "@todoke/testing/facts";
-import { putManyRetries, putRetries, retry } from "@todoke/testing/fill";
+import { buildFacts, buildQueueFacts } from "@todoke/testing/facts";
+import { buildRetry, putManyRetries, putRetries } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, expect, test } from "vitest";
@@ -59,7 +59,7 @@ const nextMessageId = () => hash("md5", String(messages++));
 async function add(length: number, columns: Partial<RetryColumns>, secondsAgo = 120) {
   const at = world.clock() - secondsAgo * 1_000 - length;
   const retries = Array.from({ length }, (_, index) =>
-    retry(`event-${index}`, { message_id: nextMessageId(), ...columns }, { at: at + index }),
+    buildRetry(`event-${index}`, { message_id: nextMessageId(), ...columns }, { at: at + index }),
   );
   await putManyRetries(world.direct, retries);
   return retries;
@@ -101,7 +101,7 @@ test("a few failures among many waits show and end at once, also of an event tha
   seconds(15);
   const changed = waits
     .slice(300, 303)
-    .map(({ row }) => retry("changed", { message_id: row.id }, { at: world.clock() }));
+    .map(({ row }) => buildRetry("changed", { message_id: row.id }, { at: world.clock() }));
   await putRetries(world.direct, changed);
   await add(4, {}, 0);
   await finish(earlier.slice(1, 7));
@@ -171,7 +171,7 @@ test("a conflict that turns into an error shows at once", async () => {
   const ids = conflicts.slice(500, 503).map(({ row }) => row.id);
   await putRetries(
     world.direct,
-    ids.map((message_id) => retry("changed", { message_id }, { at: world.clock() })),
+    ids.map((message_id) => buildRetry("changed", { message_id }, { at: world.clock() })),
   );
   expect(await counts()).toEqual(["load_failing 3"]);
 });
@@ -262,7 +262,7 @@ test.each([1, 2, 3, 4])(
     const make = (index: number, at: number, reason: RetryColumns["reason"]) => {
       const message_group_id = seed % 2 ? `K-${index % 90}` : undefined;
       const texts = { error: `Error: ${index}`, waits_for: String(index) };
-      return retry(
+      return buildRetry(
         `event-${index}`,
         {
           message_id: `m-${index}`,
@@ -295,7 +295,7 @@ test.each([1, 2, 3, 4])(
     const now = recent.readAt;
     const [fromSnapshot, fromAll] = [recent, all].map(({ rows }) => {
       const { causes, pipeline } = judgeOverview(
-        factsAt(now, { consumer: queueAt(now, { rows }) }),
+        buildFacts(now, { consumer: buildQueueFacts(now, { rows }) }),
         {},
       ).overview;
       return { pipeline, causes };

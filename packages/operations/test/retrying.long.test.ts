@@ -4,15 +4,15 @@ import type { RetryColumns } from "@todoke/core/ops/columns";
 import type { RetryUpdate } from "@todoke/core/retrying/rows";
 import type { Event, RetryingEvent } from "@todoke/operations/contract";
 import { createRetryCleaner } from "@todoke/sweeper/tasks/retry-rows";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
 import {
+  buildRetry,
+  buildSentRow,
+  buildUndelivered,
   putFailures,
   putRetries,
   putRows,
-  retry,
-  sentRow,
-  undelivered,
 } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, describe, expect, test } from "vitest";
@@ -28,7 +28,7 @@ const save = (...retries: RetryUpdate[]) => putRetries(world.direct, retries);
 const ago = (minutes: number) => ({ at: world.clock() - minutes * MINUTE });
 const mailerUrl = () => world.messaging.events.url.replace(/[^/]+$/, "mailer");
 const inMailer = (id: string, changes: Partial<RetryColumns> = {}, minutesAgo = 0) =>
-  retry(
+  buildRetry(
     id,
     { reason: "handler_failed", error: "RangeError: The mailbox is full", ...changes },
     {
@@ -58,7 +58,7 @@ test.each([0, 400])(
     await putRows(
       world.direct,
       "ProcessedEvents",
-      ids.map((id) => sentRow(id, "C-42", ago(1).at)),
+      ids.map((id) => buildSentRow(id, "C-42", ago(1).at)),
     );
     await save(
       ...[...failing, ...many(others, String), "e-handled"].map((id) => inMailer(id)),
@@ -66,7 +66,7 @@ test.each([0, 400])(
       inMailer("e-copy", { reason: "claimed" }),
       inMailer("e-type", { event_type: "refund.made" }),
       inMailer("e-old", {}, 11),
-      retry("e-consumer"),
+      buildRetry("e-consumer"),
     );
     await world.rows.put("MailerInbox", { event_id: "mailer/e-handled", done_at: world.clock() });
     async function marks(path: string): Promise<string[]> {
@@ -88,10 +88,15 @@ test.each([0, 400])(
 
 describe("the list", () => {
   test("has the consumer's and the subscribers' events, the longest wait first", async () => {
-    const first = retry("A", NOT_YET, ago(5));
-    await save(retry("C", {}, ago(1)), first, inMailer("B", {}, 3), retry("expired", {}, ago(11)));
+    const first = buildRetry("A", NOT_YET, ago(5));
+    await save(
+      buildRetry("C", {}, ago(1)),
+      first,
+      inMailer("B", {}, 3),
+      buildRetry("expired", {}, ago(11)),
+    );
     // Another attempt does not move an event.
-    await save(retry("A", { ...NOT_YET, message_id: first.columns.message_id, attempts: 2 }));
+    await save(buildRetry("A", { ...NOT_YET, message_id: first.columns.message_id, attempts: 2 }));
     const { items, ...rest } = await world.get("/retrying");
     expect(items).toMatchObject([
       { event_id: "A", reader: "consumer", attempts: 2, first_at: first.columns.last_at },
@@ -112,8 +117,8 @@ describe("the list", () => {
 
   test("is filtered by reader, reason, type, group and a part of the id", async () => {
     await save(
-      retry("order-10532", NOT_YET),
-      retry("注文-B", { event_type: "order.paid & more" }),
+      buildRetry("order-10532", NOT_YET),
+      buildRetry("注文-B", { event_type: "order.paid & more" }),
       inMailer("C", { message_group_id: "K-1" }),
     );
     expect(await listed("reader=subscriber:Mailer")).toEqual(["C"]);
@@ -129,7 +134,7 @@ describe("the list", () => {
   });
 
   test("is filtered by the first attempt, and to all subscribers", async () => {
-    await save(retry("A", {}, ago(5)), inMailer("B", {}, 3), retry("C", {}, ago(1)));
+    await save(buildRetry("A", {}, ago(5)), inMailer("B", {}, 3), buildRetry("C", {}, ago(1)));
     const time = (minutes: number) => new Date(ago(minutes).at).toISOString();
     expect(await listed("reader=subscribers")).toEqual(["B"]);
     expect(await listed(`from=${time(4)}`)).toEqual(["B", "C"]);
@@ -138,7 +143,7 @@ describe("the list", () => {
 
   test("has each event once in its pages, also if all failed in one millisecond", async () => {
     const now = ago(0);
-    await save(...many(25, (index) => retry(`A-${index}`, {}, now)));
+    await save(...many(25, (index) => buildRetry(`A-${index}`, {}, now)));
     const pages = await world.allPages("/retrying?limit=10");
     expect(pages.map(({ items, total }) => `${items.length}/${total}`).join()).toBe(
       "10/25,10/25,5/25",
@@ -149,8 +154,8 @@ describe("the list", () => {
   test("names the event that holds back a group, of the same reader", async () => {
     const behind = { reason: "behind_a_failure", message_group_id: "K-1" } as const;
     await save(
-      retry("first", { ...NOT_YET, message_group_id: "K-1" }, ago(3)),
-      retry("second", behind, ago(2)),
+      buildRetry("first", { ...NOT_YET, message_group_id: "K-1" }, ago(3)),
+      buildRetry("second", behind, ago(2)),
       inMailer("third", behind, 1),
     );
     const [first] = (await world.get("/retrying")).items;
@@ -164,8 +169,8 @@ describe("the list", () => {
 
   test("shows viewers no text of the app", async () => {
     await save(
-      retry("A", { ...NOT_YET, message_group_id: "K-0815" }, ago(2)),
-      retry("A", {}, ago(1)),
+      buildRetry("A", { ...NOT_YET, message_group_id: "K-0815" }, ago(2)),
+      buildRetry("A", {}, ago(1)),
       inMailer("A"),
     );
     const errorsOf = (items: RetryingEvent[]) => items.map(({ error }) => error);
@@ -188,12 +193,12 @@ describe("the list", () => {
     while ((await world.receive(url, 600)).length > 0);
     const queue = async () => (await world.get("/retrying?reader=consumer")).queues[0];
     expect(await queue()).toMatchObject({ retrying: 0, in_flight: 60, has_unlisted: true });
-    await save(...many(20, (index) => retry(`A-${index}`)));
+    await save(...many(20, (index) => buildRetry(`A-${index}`)));
     expect(await queue()).toMatchObject({ retrying: 20, in_flight: 60, has_unlisted: false });
   });
 
   test("reads a bounded part of too many rows, and shares that read for a while", async () => {
-    const { columns, row } = retry("one");
+    const { columns, row } = buildRetry("one");
     const one = { ...columns, first_at: columns.last_at, kind: row.kind };
     await putRows(
       world.direct,
@@ -204,7 +209,7 @@ describe("the list", () => {
     const first = await world.get("/retrying?reader=consumer");
     expect(first).toMatchObject({ total: 3_000, queues: [{ capped: true }] });
 
-    const other = many(20, (index) => retry(`new-${index}`)).filter(
+    const other = many(20, (index) => buildRetry(`new-${index}`)).filter(
       (it) => it.row.kind !== row.kind,
     );
     await save(...other);
@@ -222,20 +227,20 @@ describe("the list", () => {
 
   test("has the events of one batch in the order in which they were sent", async () => {
     const sent = (id: string, order: number) =>
-      retry(id, { sent_at: isoTime(world.clock() - MINUTE + order) }, ago(0));
+      buildRetry(id, { sent_at: isoTime(world.clock() - MINUTE + order) }, ago(0));
     await save(sent("c", 1), sent("a", 2), sent("b", 3));
     expect(await listed()).toEqual(["c", "a", "b"]);
   });
 
   test("leaves out an event after its last attempt, but not a wait at its deadline", async () => {
     const deadline = isoTime(world.clock() - 1);
-    await save(inMailer("moved", { deadline }), retry("waits", { ...NOT_YET, deadline }));
+    await save(inMailer("moved", { deadline }), buildRetry("waits", { ...NOT_YET, deadline }));
     expect(await listed()).toEqual(["waits"]);
     expect((await world.get("/events/moved/retrying")).items).toEqual([]);
   });
 
   test("has the consumer's events while SNS and SQS are unavailable", async () => {
-    await save(retry("A"), inMailer("B"));
+    await save(buildRetry("A"), inMailer("B"));
     world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
     world.faults.add({ service: "sqs", fault: { kind: "unavailable" } });
     const { items, queues, subscribers_unknown } = await world.get("/retrying");
@@ -248,7 +253,12 @@ describe("the list", () => {
 
 describe("one event", () => {
   test("is found while it is retrying, and is still not a recorded event", async () => {
-    await save(retry("10532"), retry("10532", {}, ago(11)), inMailer("10532"), retry("other"));
+    await save(
+      buildRetry("10532"),
+      buildRetry("10532", {}, ago(11)),
+      inMailer("10532"),
+      buildRetry("other"),
+    );
     const expected = [{ reader: "consumer" }, { reader: "subscriber:Mailer" }];
     expect((await world.get("/events/10532/retrying")).items).toMatchObject(expected);
     expect(await world.get("/search?text=order+10532")).toMatchObject({
@@ -259,7 +269,7 @@ describe("one event", () => {
   });
 
   test("keeps its timeline, however many copies are retrying", async () => {
-    await world.process(order("A"));
+    await world.process(buildOrder("A"));
     await world.ask("POST /events/A/republish", { body: { reason: "a test", force: true } });
     const { timeline } = await world.get("/events/A");
     expect(timeline).toContainEqual(expect.objectContaining({ action: "event.republish" }));
@@ -273,7 +283,7 @@ describe("erasing", () => {
   const holding = async () => (await world.scanTables()).filter((item) => item.includes(EMAIL));
 
   test("removes the texts, keeps id and reason, and says that they can return", async () => {
-    const waits = retry(EMAIL, NOT_YET, ago(2));
+    const waits = buildRetry(EMAIL, NOT_YET, ago(2));
     await save(waits, inMailer("B", { error: `No ${EMAIL}`, message_group_id: EMAIL }, 1));
     const hits = await world.search(EMAIL);
     expect(hits.toSorted((a, b) => a.id.localeCompare(b.id))).toMatchObject([
@@ -293,9 +303,9 @@ describe("erasing", () => {
   });
 
   test("an undelivered notification erases the row that its subscriber has left", async () => {
-    const failure = undelivered("A");
+    const failure = buildUndelivered("A");
     await putFailures(world.direct, [failure]);
-    await save(inMailer("A", { message_id: failure.id, error: EMAIL }), retry("A"));
+    await save(inMailer("A", { message_id: failure.id, error: EMAIL }), buildRetry("A"));
     const item = { kind: "undelivered", id: failure.id, force: true } as const;
     expect(await world.erase([item])).toEqual(["erased"]);
     expect(await holding()).toEqual([]);
@@ -311,10 +321,10 @@ describe("the sweeper", () => {
 
   test("removes expired rows, but none that a message in SQS may still need", async () => {
     await save(
-      retry("current"),
-      retry("just-expired", {}, ago(15)),
-      retry("failed", {}, ago(60)),
-      retry("waited", { ...NOT_YET, waits: 3 }, ago(60)),
+      buildRetry("current"),
+      buildRetry("just-expired", {}, ago(15)),
+      buildRetry("failed", {}, ago(60)),
+      buildRetry("waited", { ...NOT_YET, waits: 3 }, ago(60)),
       inMailer("mail", {}, 60),
     );
     const purge = (QueueUrl: string) => world.owner.sqs.send(new PurgeQueueCommand({ QueueUrl }));
@@ -335,11 +345,11 @@ describe("the sweeper", () => {
   });
 
   test("keeps a row that an attempt renews meanwhile", async () => {
-    const old = retry("A", {}, ago(60));
+    const old = buildRetry("A", {}, ago(60));
     await save(old);
     const stop = world.gateway.onCall(async ({ phase, operation }) => {
       if (phase === "request" && operation === "DeleteItem") {
-        await save(retry("A", { message_id: old.columns.message_id }));
+        await save(buildRetry("A", { message_id: old.columns.message_id }));
       }
       return { kind: "pass" };
     });
@@ -349,7 +359,7 @@ describe("the sweeper", () => {
   });
 
   test("continues a long partition in its next run, and then makes no call for 15 minutes", async () => {
-    const { row } = retry("");
+    const { row } = buildRetry("");
     const rowOf = (id: string, minutes: number) => {
       return { kind: row.kind, id, expires_at: isoTime(world.clock() + minutes * MINUTE) };
     };

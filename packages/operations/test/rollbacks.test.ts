@@ -5,7 +5,7 @@ import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { createRollbackCounter } from "@todoke/core/telemetry/rollbacks";
 import { recheckDroppedEvents } from "@todoke/sweeper/tasks/dropped-events";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -16,7 +16,7 @@ const database = {
     new Map(stamps.map(({ key }) => [key, states.get(key) ?? "rolled_back"])),
 };
 const world = useWorld(() => startDeadLetterWorld({ database }));
-const stamped = (id: string, key: string) => withStamp(JSON.stringify(order(id)), { key });
+const stamped = (id: string, key: string) => withStamp(JSON.stringify(buildOrder(id)), { key });
 
 test("events that a wrong database has dropped are restored, and a redrive checks each commit again", async () => {
   const [paid, cancelled] = [randomUUID(), randomUUID()];
@@ -141,7 +141,7 @@ test("a dead letter remembers its commit, so its redrive needs no stamp in Postg
   const key = randomUUID();
   states.set(key, "committed");
   const body = (currency: string) =>
-    withStamp(JSON.stringify(order("seen", { currency })), { key });
+    withStamp(JSON.stringify(buildOrder("seen", { currency })), { key });
   await world.process(body("yen"));
   states.delete(key);
   await world.job("dead_letters.redrive", { reason: "schema_failed" });

@@ -1,12 +1,12 @@
 import type { Role } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { putRows, rowWithoutNotification } from "@todoke/testing/fill";
-import { storyTables, tellOrderStory } from "@todoke/testing/order-story";
+import { buildRowWithoutNotification, putRows } from "@todoke/testing/fill";
+import { processOrderStory, storyTables } from "@todoke/testing/order-story";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
 
 const world = useWorld(() => startApiWorld({ tables: storyTables }));
-beforeAll(() => tellOrderStory(world.owner));
+beforeAll(() => processOrderStory(world.owner));
 
 const search = (route: string, text: string, as?: Role) =>
   world.get(`${route}?${new URLSearchParams({ text })}`, as);
@@ -114,7 +114,7 @@ test("an erased event is counted as unsearched, and an expired one needs its who
 });
 
 test("an event of a FIFO queue is found by its message group", async () => {
-  const row = { ...rowWithoutNotification("counted-1"), source: { group_id: "O-2002" } };
+  const row = { ...buildRowWithoutNotification("counted-1"), source: { group_id: "O-2002" } };
   await putRows(world.owner.dynamodb, "ProcessedEvents", [row]);
   expect(idsOf(await search("/search/events", "O-2002"))).toEqual(["counted-1"]);
   expect(idsOf(await search("/search/events", "O-2002", "viewer"))).toEqual([]);

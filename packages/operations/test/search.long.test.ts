@@ -1,22 +1,32 @@
 import type { Role } from "@todoke/operations/contract";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { order, probing } from "@todoke/testing/domain";
-import { failure, putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { buildOrder, buildProbeBody } from "@todoke/testing/domain";
+import {
+  buildFailure,
+  buildSentRow,
+  buildUndelivered,
+  putFailures,
+  putRows,
+} from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
 
 const world = useWorld(startApiWorld);
 /** All in one shard and one millisecond, so that a search and a count need several steps. */
 const many = Array.from({ length: 2_100 }, (_, index) => ({
-  ...sentRow(`many-${index}`, index % 700 === 0 ? "K-0815" : "C-1", Date.parse("2026-05-20")),
+  ...buildSentRow(`many-${index}`, index % 700 === 0 ? "K-0815" : "C-1", Date.parse("2026-05-20")),
   shard: "03",
 }));
 beforeAll(async () => {
   await putRows(world.owner.dynamodb, "ProcessedEvents", many);
-  await putFailures(world.owner.dynamodb, [undelivered("many-0", "K-0815")]);
+  await putFailures(world.owner.dynamodb, [buildUndelivered("many-0", "K-0815")]);
   await world.process(
-    ...[order("10532"), order("order-20644"), probing({ id: "probe-1", orderId: "O-777" })],
-    order("30755", { customerId: "K-0815", lines: [] }),
+    ...[
+      buildOrder("10532"),
+      buildOrder("order-20644"),
+      buildProbeBody({ id: "probe-1", orderId: "O-777" }),
+    ],
+    buildOrder("30755", { customerId: "K-0815", lines: [] }),
   );
 });
 
@@ -63,7 +73,7 @@ test("a viewer finds ids, and cannot test a guess about a payload", async () => 
 
 test("a count that needs several steps ends with the exact total", async () => {
   world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-  await world.process(order("unsent-1"));
+  await world.process(buildOrder("unsent-1"));
   const totals = { "": 2_104, "state=sent": 2_103, "state=sent&event_type=order.placed": 2_102 };
   for (const [filter, count] of Object.entries(totals)) {
     const steps = await world.allPages(`/event-count?${filter}`);
@@ -72,7 +82,7 @@ test("a count that needs several steps ends with the exact total", async () => {
 });
 
 test("a step that ends early because of many hits loses none of them", async () => {
-  const rows = Array.from({ length: 600 }, (_, index) => sentRow(`spread-${index}`));
+  const rows = Array.from({ length: 600 }, (_, index) => buildSentRow(`spread-${index}`));
   await putRows(world.owner.dynamodb, "ProcessedEvents", rows);
   const steps = await world.allPages("/search/events?text=spread", "viewer");
   expect(steps[0].items.length).toBeLessThan(600);
@@ -103,12 +113,12 @@ test("only an operator finds failures by their trace id, and only by the whole i
   const traceId = "0af7651916cd43dd8448eb211c80319c";
   const traceparent = { dataType: "String", stringValue: `00-${traceId}-b7ad6b7169203331-01` };
   // The oldest rows, behind more rows than one step reads.
-  const traced = [failure("traced-1"), undelivered("traced-2")].map((one) => ({
+  const traced = [buildFailure("traced-1"), buildUndelivered("traced-2")].map((one) => ({
     ...one,
     at: one.at - 60_000,
     message: { ...one.message, messageAttributes: { traceparent } },
   }));
-  const others = Array.from({ length: 900 }, (_, index) => failure(`other-${index}`));
+  const others = Array.from({ length: 900 }, (_, index) => buildFailure(`other-${index}`));
   await putFailures(world.owner.dynamodb, [...traced, ...others]);
   expect(await hitsOf(`/search/dead-letters?text=${traceId}`)).toEqual(["traced-1", "traced-2"]);
   expect(await hitsOf(`/search/dead-letters?text=${traceId}`, "viewer")).toEqual([]);

@@ -4,7 +4,7 @@ import { type FailedMessage, storeFailures } from "@todoke/core/dead-letters/sto
 import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createTables } from "@todoke/local/engines/tables";
 import { startApiWorld } from "@todoke/testing/api-world";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, expect, test } from "vitest";
 
@@ -25,7 +25,7 @@ beforeAll(async () => {
     await sns.send(new SubscribeCommand({ TopicArn, Protocol: "sqs", Endpoint }));
   }
   await createTables(world.direct, { MailInbox: subscriberInbox });
-  await world.process(order("O-1"));
+  await world.process(buildOrder("O-1"));
 });
 
 async function states(): Promise<Record<string, string>> {

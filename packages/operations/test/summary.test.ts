@@ -4,13 +4,13 @@ import { subscriberInbox } from "@todoke/core/dynamodb/tables";
 import { createTables } from "@todoke/local/engines/tables";
 import { startApiWorld } from "@todoke/testing/api-world";
 import {
+  buildRetry,
+  buildSentRow,
+  buildUndelivered,
   putCounters,
   putFailures,
   putRetries,
   putRows,
-  retry,
-  sentRow,
-  undelivered,
 } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
@@ -20,7 +20,7 @@ const world = useWorld(startApiWorld);
 const HOUR = 3_600_000;
 const DAY = 24 * HOUR;
 const sentAgo = (id: string, milliseconds: number) =>
-  sentRow(id, "C-42", world.clock() - milliseconds);
+  buildSentRow(id, "C-42", world.clock() - milliseconds);
 const put = (rows: Record<string, unknown>[]) => putRows(world.direct, "ProcessedEvents", rows);
 
 test("only rows whose TTL is within a day count as expiring", async () => {
@@ -102,7 +102,7 @@ test("it also counts once if the sweeper has to send it", async () => {
 test("retrying events whose rows cannot be read are not counted as 0", async () => {
   const QueueUrl = world.messaging.events.url;
   await world.owner.sqs.send(new SendMessageCommand({ QueueUrl, MessageBody: "{}" }));
-  await putRetries(world.direct, [retry("A-1", {}, { at: world.clock() })]);
+  await putRetries(world.direct, [buildRetry("A-1", {}, { at: world.clock() })]);
   expect((await world.get("/overview")).retrying).toEqual({ count: 1, capped: false });
   world.faults.add({
     operation: "Query",
@@ -134,15 +134,15 @@ test.each([0, 120])(
     const ids = ["fine", "open", "both", "discarded", "handled", "other type", "dead letter"];
     await put(ids.map((id) => sentAgo(id, 60_000)));
     const at = world.clock() - 30_000;
-    const closed = ["discarded", "handled"].map((id) => ({ ...undelivered(id), at }));
+    const closed = ["discarded", "handled"].map((id) => ({ ...buildUndelivered(id), at }));
     await putFailures(world.direct, [
       ...closed,
-      ...["open", "both"].map((id) => ({ ...undelivered(id), at })),
-      { ...undelivered("both"), subscriber: "Audit", at },
-      { ...undelivered("other type"), eventType: "refund.made", at },
-      { ...undelivered("dead letter"), kind: "dead_letter", at },
+      ...["open", "both"].map((id) => ({ ...buildUndelivered(id), at })),
+      { ...buildUndelivered("both"), subscriber: "Audit", at },
+      { ...buildUndelivered("other type"), eventType: "refund.made", at },
+      { ...buildUndelivered("dead letter"), kind: "dead_letter", at },
       ...Array.from({ length: others }, (_, index) => ({
-        ...undelivered(`x-${index}`),
+        ...buildUndelivered(`x-${index}`),
         at: at + 1,
       })),
     ]);

@@ -4,14 +4,14 @@ import { readKnownTypes } from "@todoke/operations/stats/known-types";
 import { createTypeSummary } from "@todoke/sweeper/tasks/known-types";
 import { startErasingWorld } from "@todoke/testing/erasing-world";
 import {
-  failure,
+  buildFailure,
+  buildRetry,
+  buildSentRow,
+  buildUndelivered,
   putCounters,
   putFailures,
   putRetries,
   putRows,
-  retry,
-  sentRow,
-  undelivered,
 } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
@@ -89,18 +89,18 @@ test("dead letters and retrying events are the totals of their lists, however ol
   const cut = `${"長".repeat(199)}…`;
   await count(now, "recorded", [long]);
   await putFailures(world.direct, [
-    { ...failure("A"), at: now - 20 * DAY },
-    { ...failure("B"), detail: "Another cause" },
-    { ...failure("C"), eventType: undefined, reason: "unknown_type" },
-    { ...failure("D"), eventType: long },
-    undelivered("E"),
+    { ...buildFailure("A"), at: now - 20 * DAY },
+    { ...buildFailure("B"), detail: "Another cause" },
+    { ...buildFailure("C"), eventType: undefined, reason: "unknown_type" },
+    { ...buildFailure("D"), eventType: long },
+    buildUndelivered("E"),
   ]);
   const mailer = { queueArn: world.messaging.events.arn.replace(/[^:]+$/, "mailer") };
   await putRetries(world.direct, [
-    retry("F", { event_type: "only.retrying" }, { at: now }),
-    retry("G", { event_type: "only.retrying" }, { at: now, reader: mailer }),
-    retry("H", { event_type: undefined }, { at: now }),
-    retry("expired", {}, { at: now - HOUR }),
+    buildRetry("F", { event_type: "only.retrying" }, { at: now }),
+    buildRetry("G", { event_type: "only.retrying" }, { at: now, reader: mailer }),
+    buildRetry("H", { event_type: undefined }, { at: now }),
+    buildRetry("expired", {}, { at: now - HOUR }),
   ]);
   expect((await figures("hour")).items).toEqual([
     { ...NONE, event_type: "only.retrying", retrying: 2 },
@@ -208,7 +208,7 @@ test("without SNS, the retrying events of subscribers are said to be missing", a
 test("with little traffic, events that the counters lack are counted from their inbox rows", async () => {
   const ofType = (event_type: string, length: number) =>
     many(length, (index) => ({
-      ...sentRow(`${event_type}-${index}`, "C-1", now - MINUTE),
+      ...buildSentRow(`${event_type}-${index}`, "C-1", now - MINUTE),
       event_type,
     }));
   await putRows(world.direct, "ProcessedEvents", [

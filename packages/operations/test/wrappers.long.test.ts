@@ -5,7 +5,7 @@ import { createOperationsContext } from "@todoke/local/web/web";
 import { createProber } from "@todoke/operations/health/read/prober";
 import { app, appFile, giftsApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { expect, onTestFinished, test } from "vitest";
 
 const module = appFile("wrapped.ts");
@@ -46,7 +46,7 @@ test.each(["readsFirst", "passesRecords"])(
 
 test("the sweeper does not invoke a healthy consumer, and the definitions are stored", async () => {
   const { system, batchSizes } = await start("readsFirst", giftsApp.subscribers);
-  const message = toMessage(JSON.stringify(order("O-1")));
+  const message = toMessage(JSON.stringify(buildOrder("O-1")));
   await sendMessages(system.clients.sqs, system.messaging.events.url, [message]);
   await expect.poll(() => system.notifications.count).toBe(1);
   for (let run = 0; run < 3; run++) {
@@ -63,7 +63,7 @@ test("a correction is checked through a wrapper that reads Records[0]", async ()
   await sendMessages(system.clients.sqs, system.messaging.events.url, [toMessage("{}")]);
   await expect.poll(async () => (await ask("/dead-letters/list")).items).toHaveLength(1);
   const [{ message_id }] = (await ask("/dead-letters/list")).items;
-  const body = JSON.stringify(order("O-1"));
+  const body = JSON.stringify(buildOrder("O-1"));
   expect(await ask(`/dead-letters/${message_id}/check`, { body })).toMatchObject({
     events: [{ result: "valid" }],
   });

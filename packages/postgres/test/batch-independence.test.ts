@@ -4,7 +4,7 @@ import { createRegistry, defineEvent, unlessSuperseded } from "@todoke/core/defi
 import { ownTables } from "@todoke/core/dynamodb/tables";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { createTables } from "@todoke/local/engines/tables";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import fc from "fast-check";
 import pg from "pg";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -143,7 +143,7 @@ async function resultOf(
   for (let receiveCount = 1; queue.length > 0; receiveCount++) {
     expect(receiveCount, "the message never finishes").toBeLessThan(5);
     const records = queue.map(({ body, messageId }) =>
-      queueRecord(body, { messageId, receiveCount, ...(isFifo && { groupId: "all" }) }),
+      createQueueRecord(body, { messageId, receiveCount, ...(isFifo && { groupId: "all" }) }),
     );
     const failed: string[] = [];
     for (const batch of form === "singly" ? records.map((one) => [one]) : [records]) {

@@ -12,7 +12,7 @@ import {
   type SqlWorld,
   shortFirstTry,
   startSqlWorld,
-  summary,
+  summarizeOutcomes,
 } from "./world.ts";
 
 let world: SqlWorld;
@@ -40,9 +40,9 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
 
   test("one effect: commits each event in its own transaction, and skips its redelivery", async () => {
     const batch = [invoice(), invoice({ id: `'); \\ $1 ? "請求書" ${invoice().id}` }), invoice()];
-    expect(summary(await consumer()(batch))).toEqual(["sent", "sent", "sent"]);
+    expect(summarizeOutcomes(await consumer()(batch))).toEqual(["sent", "sent", "sent"]);
     expect(await world.postgres.query("select distinct xmin::text from invoices")).toHaveLength(3);
-    expect(summary(await consumer()(batch))).toEqual(["skipped", "skipped", "skipped"]);
+    expect(summarizeOutcomes(await consumer()(batch))).toEqual(["skipped", "skipped", "skipped"]);
     expect(await world.balance()).toBe(300);
     expect(world.aws.asked).toHaveLength(3);
   });
@@ -76,7 +76,7 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
       execFileSync(process.execPath, ["--eval", program, world.postgres.url], {
         cwd: import.meta.dirname,
       });
-      expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+      expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
     },
   );
 
@@ -95,7 +95,7 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
       { ...marked(), yen: 1 },
       invoice(),
     ]);
-    expect(summary(outcomes)).toEqual([
+    expect(summarizeOutcomes(outcomes)).toEqual([
       "sent",
       "business_conflict",
       "row_missing",
@@ -140,7 +140,7 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
     async (code) => {
       let tries = 0;
       const deliver = consumer((query) => tries++ === 0 && query(raise(code)));
-      expect(summary(await deliver([marked()]))).toEqual(["sent"]);
+      expect(summarizeOutcomes(await deliver([marked()]))).toEqual(["sent"]);
       expect([tries, await world.balance()]).toEqual([2, 100]);
     },
   );
@@ -156,7 +156,7 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
     const deliver = consumer((query) => query("select 7"));
     world.relay.plan(at, fault);
     const time = fault === "hang" || fault === "late" ? shortFirstTry(world.relay) : {};
-    expect(summary(await deliver([marked(), invoice()], time))).toEqual(["sent", "sent"]);
+    expect(summarizeOutcomes(await deliver([marked(), invoice()], time))).toEqual(["sent", "sent"]);
     expect(world.relay.hasUnusedFault()).toBe(false);
     expect(await world.balance()).toBe(200);
   });
@@ -168,8 +168,10 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
       late = resume.promise.then(() => query("update balances set yen = 5"));
       return late;
     });
-    expect(summary(await deliver([marked()], { timeLeft: () => 5_000 }))).toEqual(["unavailable"]);
-    expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+    expect(summarizeOutcomes(await deliver([marked()], { timeLeft: () => 5_000 }))).toEqual([
+      "unavailable",
+    ]);
+    expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
     resume.resolve();
     await expect(late).rejects.toThrow();
     expect(await world.balance()).toBe(100);
@@ -184,7 +186,7 @@ describe.each(clients)("$name", ({ name, open, isGuarded, roundTrips }) => {
     const waits = { why: "unavailable", error: expect.stringMatching(/^Postgres/) };
     expect(await deliver(batch, { timeLeft: () => 5_000 })).toMatchObject([waits, waits]);
     world.relay.isDown = false;
-    expect(summary(await deliver(batch))).toEqual(["sent", "sent"]);
+    expect(summarizeOutcomes(await deliver(batch))).toEqual(["sent", "sent"]);
     expect(await world.balance()).toBe(300);
   });
 });
@@ -199,7 +201,7 @@ const ignore = () => undefined;
 async function runEach(client: Client, ...bodies: Parameters<Client["run"]>[0][]) {
   const deliver = world.consumer(({ yen }) => client.run((...given) => bodies[yen]?.(...given)));
   const outcomes = await deliver(bodies.map((_, yen) => invoice({ yen })));
-  return { results: summary(outcomes), outcomes, warned: deliver.warnings };
+  return { results: summarizeOutcomes(outcomes), outcomes, warned: deliver.warnings };
 }
 
 /** A function that sends these statements in order. */
@@ -358,7 +360,9 @@ for (const isPooled of [false, true]) {
           )(query),
         ),
       );
-      expect(summary(await deliver([invoice()], { envelope: { till: "east" } }))).toEqual(["sent"]);
+      expect(summarizeOutcomes(await deliver([invoice()], { envelope: { till: "east" } }))).toEqual(
+        ["sent"],
+      );
       expect(await notes()).toEqual(["east"]);
     });
 

@@ -7,7 +7,7 @@ import { transaction } from "../src/pg.ts";
 import { receiptsTable } from "../src/receipts.ts";
 import { type Client, openPg } from "./clients.ts";
 import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
-import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+import { invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
 
 let world: SqlWorld;
 let producer: Client;
@@ -361,7 +361,7 @@ test("a definition can send in its own transaction, and an outage of SQS is not 
   const error = expect.stringContaining("SQS did not answer");
   expect(await deliver(batch)).toMatchObject([{ why: "unavailable", error }]);
   losesAnswer = false;
-  expect(summary(await deliver(batch))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await deliver(batch))).toEqual(["sent"]);
   const results = (await queue.deliver(consumer.database)).summary;
   expect(results.pop()).toBe("sent");
   expect(new Set(results)).toEqual(new Set(["rolled-back"]));

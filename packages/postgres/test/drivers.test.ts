@@ -17,7 +17,7 @@ import { transaction as withKysely } from "../src/kysely.ts";
 import { transaction as withPg } from "../src/pg.ts";
 import { transaction as withPostgres } from "../src/postgres.ts";
 import { drizzles } from "./clients.ts";
-import { failureOf, invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+import { failureOf, invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
 
 let world: SqlWorld;
 let pool: Pool;
@@ -38,7 +38,7 @@ test.each([
   "create temp table gone (); drop table gone",
 ])("a temporary table that Todoke cannot drop does not fail the event: %s", async (text) => {
   const deliver = world.consumer(() => withPg(pool, (tx) => tx.query(`${text}; ${ADD}`)));
-  expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
   expect(await world.balance()).toBe(1);
 });
 
@@ -117,7 +117,7 @@ describe("a client whose private fields have changed", () => {
     "Drizzle on %s driver works, with a warning",
     async (kind) => {
       const deliver = addWithDrizzle(kind === "a supported" ? pool : {});
-      expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+      expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
       expect([await world.balance(), ...deliver.warnings]).toEqual([1, "unsupported_driver"]);
     },
   );
@@ -164,7 +164,7 @@ describe.each(drizzles)("$name", ({ onPg, core }) => {
         await tx.transaction((inner) => inner.execute(ADD));
       }),
     );
-    expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+    expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
     expect([await world.balance(), ...deliver.warnings]).toEqual([1]);
   });
 
@@ -190,7 +190,7 @@ describe.each(drizzles)("$name", ({ onPg, core }) => {
     const deliver = world.consumer(({ note }) =>
       withDrizzle(db, (tx) => (note ? db : tx).execute(ADD)),
     );
-    expect(summary(await deliver([invoice(), invoice({ note: "db" })]))).toEqual([
+    expect(summarizeOutcomes(await deliver([invoice(), invoice({ note: "db" })]))).toEqual([
       "sent",
       "definition_failed",
     ]);
@@ -229,7 +229,7 @@ test("Drizzle 1.0 on its own driver works, with a warning", async () => {
   const db = drizzle1OnOwnDriver(world.postgres.url);
   onTestFinished(() => db.$client.end());
   const deliver = world.consumer(() => withDrizzle(db, (tx) => tx.execute(ADD)));
-  expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
   expect([await world.balance(), ...deliver.warnings]).toEqual([1, "unsupported_driver"]);
 });
 
@@ -301,7 +301,7 @@ describe.each<[number, typeof postgres]>([
         await tx.savepoint("named", (inner) => inner.unsafe(ADD));
       }),
     );
-    expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+    expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
     expect([await world.balance(), ...deliver.warnings]).toEqual([6]);
   });
 

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { block, writeInto } from "@todoke/testing/manual";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { root } from "@todoke/testing/root";
 import { installPackages, shell, TSC } from "@todoke/testing/shell";
 import { Pool } from "pg";
@@ -24,7 +24,7 @@ import {
 import { sqs } from "../../functions/src/library/sqs.ts";
 import { database } from "../src/pg.ts";
 import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
-import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+import { invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
 
 const RECIPE = "recipes/knex-typeorm-sequelize.md";
 const PACKAGES = `knex@3.3.0 typeorm@1.1.4 sequelize@6.37.8 pg@${pg.version}`;
@@ -140,7 +140,9 @@ test("the recipe's order and its event commit together, or not at all", async ()
     registry,
     database: database(pool),
   });
-  const records = bodies.slice(0, 2).map((body) => queueRecord(body, { messageId: randomUUID() }));
+  const records = bodies
+    .slice(0, 2)
+    .map((body) => createQueueRecord(body, { messageId: randomUUID() }));
   const { events } = await consumer.process(records, () => 30_000);
-  expect(summary(events.map(({ outcome }) => outcome))).toEqual(["sent", "rolled-back"]);
+  expect(summarizeOutcomes(events.map(({ outcome }) => outcome))).toEqual(["sent", "rolled-back"]);
 });

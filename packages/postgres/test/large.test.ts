@@ -1,5 +1,5 @@
 import { processBatch } from "@todoke/core/consumer/process";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { expect, onTestFinished, test } from "vitest";
 import { openPg } from "./clients.ts";
 import { invoice, startSqlWorld } from "./world.ts";
@@ -20,7 +20,7 @@ test("a message with 2,000 events makes progress on each delivery", async () => 
   const progress = [];
   for (const receiveCount of [1, 2, 3]) {
     world.relay.sent.length = 0;
-    const record = queueRecord(events, { messageId: "large", receiveCount });
+    const record = createQueueRecord(events, { messageId: "large", receiveCount });
     const { failedMessageIds } = await processBatch([record], timeLeft, deliver.processor);
     progress.push([await world.balance(), ...failedMessageIds]);
   }

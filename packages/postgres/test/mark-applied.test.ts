@@ -12,10 +12,10 @@ import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { openState } from "@todoke/local/base/state";
 import { createTables } from "@todoke/local/engines/tables";
-import { summary } from "@todoke/testing/load-world";
+import { summarizeOutcomes } from "@todoke/testing/load-world";
 import { block } from "@todoke/testing/manual";
 import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { root } from "@todoke/testing/root";
 import { startWorld, type World } from "@todoke/testing/world";
 import { Pool } from "pg";
@@ -129,10 +129,13 @@ async function deliver(
     registry: createRegistry([definitions[rows]]),
   });
   const records = payments.map((data) =>
-    queueRecord({ type: "paid", data }, { messageId: randomUUID(), ...(fifo && { groupId: "g" }) }),
+    createQueueRecord(
+      { type: "paid", data },
+      { messageId: randomUUID(), ...(fifo && { groupId: "g" }) },
+    ),
   );
   const { events } = await consumer.process(records, () => 30_000);
-  return summary(events.map(({ outcome }) => outcome));
+  return summarizeOutcomes(events.map(({ outcome }) => outcome));
 }
 
 const OLD = [

@@ -5,7 +5,7 @@ import { pass } from "@todoke/local/faults/gateway";
 import { sendMessages } from "@todoke/local/system/producer";
 import { app } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { startPostgres } from "@todoke/testing/postgres/server";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
@@ -46,7 +46,7 @@ const groupOf = (id: string): string => id.charAt(0);
 
 function send(ids: readonly string[]): Promise<void> {
   const { clients, messaging } = world.system;
-  const messages = ids.map((id) => ({ body: JSON.stringify(order(id)), group: groupOf(id) }));
+  const messages = ids.map((id) => ({ body: JSON.stringify(buildOrder(id)), group: groupOf(id) }));
   return sendMessages(clients.sqs, messaging.events.url, messages);
 }
 

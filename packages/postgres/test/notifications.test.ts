@@ -4,7 +4,7 @@ import { createRegistry } from "@todoke/core/definition/event";
 import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { block } from "@todoke/testing/manual";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { Pool } from "pg";
 import {
   afterAll,
@@ -21,7 +21,7 @@ import { z } from "zod";
 import { createNotificationStore, notificationsTable } from "../src/notifications.ts";
 import { transaction } from "../src/pg.ts";
 import { type Client, clients } from "./clients.ts";
-import { type SqlWorld, startSqlWorld, summary } from "./world.ts";
+import { type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
 
 let world: SqlWorld;
 let pool: Pool;
@@ -74,7 +74,9 @@ function consumer(event: EventType, host: object = {}) {
     warn: (warning) => warnings.push(formatWarning(warning)),
   });
   const deliver = async (...ids: string[]) => {
-    const records = ids.map((id) => queueRecord({ type: "t", id }, { messageId: randomUUID() }));
+    const records = ids.map((id) =>
+      createQueueRecord({ type: "t", id }, { messageId: randomUUID() }),
+    );
     return (await processor.process(records, () => 30_000)).events.map(({ outcome }) => outcome);
   };
   return Object.assign(deliver, { processor, warnings });
@@ -86,7 +88,7 @@ async function interrupt(event: EventType, id: string) {
     operation: "TransactWriteItems",
     fault: { kind: "refuse" },
   });
-  expect(summary(await consumer(event)(id))).toEqual(["unavailable"]);
+  expect(summarizeOutcomes(await consumer(event)(id))).toEqual(["unavailable"]);
   fault.remove();
 }
 const changes = async () => (await world.postgres.query("select from changes")).length;
@@ -118,7 +120,7 @@ describe.each(clients)("$name", ({ open }) => {
     await interrupt(event, id);
     const [{ body }] = await stored();
     expect(body).toMatch(/^「[\da-f-]{36}」'\\$/);
-    expect(summary(await consumer(event)(id, id))).toEqual(["sent", "skipped"]);
+    expect(summarizeOutcomes(await consumer(event)(id, id))).toEqual(["sent", "skipped"]);
     expect([await bodies(), await changes()]).toEqual([[body], 1]);
   });
 
@@ -167,7 +169,7 @@ test("a function that returns NotYet commits nothing", async () => {
     ...base,
     write: () => transaction(pool, () => new NotYet("No user")),
   });
-  expect([summary(await consumer(event)(randomUUID())), await world.receipts()]).toEqual([
+  expect([summarizeOutcomes(await consumer(event)(randomUUID())), await world.receipts()]).toEqual([
     ["definition_failed"],
     0,
   ]);
@@ -176,7 +178,7 @@ test("a function that returns NotYet commits nothing", async () => {
 test("a decision against a notification is stored too", async () => {
   const id = randomUUID();
   await interrupt(defineEvent({ ...base, write: insert, notifyAfter: () => null }), id);
-  expect(summary(await consumer(changed)(id))).toEqual(["recorded"]);
+  expect(summarizeOutcomes(await consumer(changed)(id))).toEqual(["recorded"]);
   expect(await bodies()).toEqual([]);
 });
 
@@ -192,7 +194,9 @@ test("a notification that uses loaded is stored, and one that does not needs no 
   await world.postgres.query("drop table todoke_notifications");
   onTestFinished(async () => void (await world.postgres.query(notificationsTable)));
   expect(
-    summary(await consumer(defineEvent({ ...loading, notify: () => ({}) }))(randomUUID())),
+    summarizeOutcomes(
+      await consumer(defineEvent({ ...loading, notify: () => ({}) }))(randomUUID()),
+    ),
   ).toEqual(["sent"]);
   expect(await consumer(event)(randomUUID())).toMatchObject([
     { kind: "given-back", error: expect.stringContaining("npx todoke sql notifications") },
@@ -212,7 +216,7 @@ test.each([
   ],
 ])("if notifyAfter %s, nothing is committed", async (_, notifyAfter, reason) => {
   const event = defineEvent({ ...base, write: insert, notifyAfter: Object(notifyAfter) });
-  expect(summary(await consumer(event)(randomUUID()))).toEqual([reason]);
+  expect(summarizeOutcomes(await consumer(event)(randomUUID()))).toEqual([reason]);
   expect([await changes(), await world.receipts()]).toEqual([0, 0]);
 });
 
@@ -220,23 +224,26 @@ test("a receipt without a stored notification is a dead letter, and nothing is i
   const plain = defineEvent({ ...base, write: insert, notify: () => ({}) });
   const id = randomUUID();
   await interrupt(plain, id);
-  expect(summary(await consumer(changed)(id))).toEqual(["notification_missing"]);
+  expect(summarizeOutcomes(await consumer(changed)(id))).toEqual(["notification_missing"]);
   expect(await bodies()).toEqual([]);
   // What the dead letter advises.
-  expect([summary(await consumer(plain)(id)), await changes()]).toEqual([["sent"], 1]);
+  expect([summarizeOutcomes(await consumer(plain)(id)), await changes()]).toEqual([["sent"], 1]);
 });
 
 test("the manual's query finds a dead letter whose rows are committed, and a redrive publishes it", async () => {
   await interrupt(changed, "I-1001");
   const stricter = defineEvent({ ...base, schema: base.schema.extend({ yen: z.number() }) });
-  expect(summary(await consumer(stricter)("I-1001", "I-1002"))).toEqual([
+  expect(summarizeOutcomes(await consumer(stricter)("I-1001", "I-1002"))).toEqual([
     "schema_failed",
     "schema_failed",
   ]);
   expect(await world.postgres.query(block("dead-letters.md", "select event_id"))).toMatchObject([
     { event_id: "I-1001" },
   ]);
-  expect([summary(await consumer(changed)("I-1001")), await changes()]).toEqual([["sent"], 1]);
+  expect([summarizeOutcomes(await consumer(changed)("I-1001")), await changes()]).toEqual([
+    ["sent"],
+    1,
+  ]);
 });
 
 test("an event that leaves out its transaction after a crash loses no notification", async () => {
@@ -251,7 +258,7 @@ test("an event that leaves out its transaction after a crash loses no notificati
   });
   const id = randomUUID();
   await interrupt(sometimes, id);
-  expect(summary(await consumer(sometimes)(id, randomUUID()))).toEqual([
+  expect(summarizeOutcomes(await consumer(sometimes)(id, randomUUID()))).toEqual([
     "definition_failed",
     "recorded",
   ]);
@@ -276,9 +283,9 @@ test("an event that waits because of its own committed rows says so", async () =
 });
 
 test("a transaction in load() is refused, and one that changes loaded is reported", async () => {
-  expect(summary(await consumer(defineEvent({ ...base, load: insert }))(randomUUID()))).toEqual([
-    "definition_failed",
-  ]);
+  expect(
+    summarizeOutcomes(await consumer(defineEvent({ ...base, load: insert }))(randomUUID())),
+  ).toEqual(["definition_failed"]);
   const deliver = consumer(
     defineEvent({
       ...base,
@@ -303,7 +310,9 @@ test("a copy that was recorded and cleaned up since the lookup is a duplicate", 
     await world.postgres.query("delete from todoke_notifications");
     return answer;
   });
-  expect(summary(await consumer(changed, { dynamodb: { send } })(id))).toEqual(["skipped"]);
+  expect(summarizeOutcomes(await consumer(changed, { dynamodb: { send } })(id))).toEqual([
+    "skipped",
+  ]);
 });
 
 test("after a commit in Postgres only, a copy in the batch writes to no other database", async () => {
@@ -319,7 +328,10 @@ test("after a commit in Postgres only, a copy in the batch writes to no other da
     fault: { kind: "refuse" },
   });
   const id = randomUUID();
-  expect(summary(await consumer(event)(id, id))).toEqual(["unavailable", "behind_a_failure"]);
+  expect(summarizeOutcomes(await consumer(event)(id, id))).toEqual([
+    "unavailable",
+    "behind_a_failure",
+  ]);
 });
 
 test("get() with a transaction is refused, and a write() that only sometimes has one is reported", async () => {
@@ -355,7 +367,7 @@ test("a stored notification is deleted after an hour, but only if DynamoDB has i
   expect(await deliver.processor.recorder.deleteOldNotifications(() => 30_000)).toBeUndefined();
   const left = await world.postgres.query("select event_id from todoke_notifications");
   expect(left.map(({ event_id }) => event_id).sort()).toEqual([interrupted, recent].sort());
-  expect(summary(await deliver(recorded, interrupted))).toEqual(["skipped", "sent"]);
+  expect(summarizeOutcomes(await deliver(recorded, interrupted))).toEqual(["skipped", "sent"]);
 
   world.relay.sent.length = 0;
   await deliver.processor.recorder.deleteOldNotifications(() => 30_000);
@@ -453,7 +465,7 @@ describe.each([
     });
     // The first run of the SQL function fails, so the notification is built once more.
     world.relay.plan(/insert into changes/, "disconnect");
-    const record = queueRecord(
+    const record = createQueueRecord(
       { type: "t", id: `${name}-${bytes}` },
       { attributes: { traceparent } },
     );

@@ -3,7 +3,7 @@
 import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
 import { clients } from "./clients.ts";
 import { createQueue, ROLL_BACK, rolledBack } from "./producer.ts";
-import { invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+import { invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
 
 let world: SqlWorld;
 beforeAll(async () => {
@@ -20,8 +20,8 @@ test.each(clients)("$name commits once, and continues after an SQL error", async
   );
   const [first, last] = [invoice(), invoice()];
   const outcomes = await deliver([first, invoice({ note: "fails" }), last]);
-  expect(summary(outcomes)).toEqual(["sent", "write_refused", "sent"]);
-  expect(summary(await deliver([first, last]))).toEqual(["skipped", "skipped"]);
+  expect(summarizeOutcomes(outcomes)).toEqual(["sent", "write_refused", "sent"]);
+  expect(summarizeOutcomes(await deliver([first, last]))).toEqual(["skipped", "skipped"]);
   expect(await world.balance()).toBe(200);
 });
 

@@ -1,7 +1,7 @@
 import { randomUUID } from "node:crypto";
 import { createRegistry, defineEvent, type EventType } from "@todoke/core/definition/event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import type { Pool } from "pg";
 import { Resource } from "sst";
 import type { EventShape } from "todoke/send";
@@ -13,7 +13,7 @@ import * as prisma7 from "../src/prisma.ts";
 import type { SqlTransaction } from "../src/write.ts";
 import { installPrisma8 } from "./prisma-8.ts";
 import { createQueue } from "./producer.ts";
-import { failureOf, invoice, type SqlWorld, startSqlWorld, summary } from "./world.ts";
+import { failureOf, invoice, type SqlWorld, startSqlWorld, summarizeOutcomes } from "./world.ts";
 
 let world: SqlWorld;
 let app: {
@@ -64,7 +64,7 @@ async function consume(bodies: readonly (string | object)[]) {
     database: database(app.pool),
     warn: ({ code }) => warnings.push(code),
   });
-  const records = bodies.map((body) => queueRecord(body, { messageId: randomUUID() }));
+  const records = bodies.map((body) => createQueueRecord(body, { messageId: randomUUID() }));
   const { events } = await consumer.process(records, () => 30_000);
   return { outcomes: events.map(({ outcome }) => outcome), warnings };
 }
@@ -77,16 +77,16 @@ const paid = (invoiceId: string, customerId = "C-7") => ({
 test("the recipe writes each event once, in its first try and without a warning", async () => {
   const batch = [paid("I-1"), paid("I-2")];
   const { outcomes, warnings } = await consume(batch);
-  expect([summary(outcomes), warnings]).toEqual([["recorded", "recorded"], []]);
+  expect([summarizeOutcomes(outcomes), warnings]).toEqual([["recorded", "recorded"], []]);
   expect(world.relay.sent.join()).not.toMatch(/rollback/i);
-  expect(summary((await consume(batch)).outcomes)).toEqual(["skipped", "skipped"]);
+  expect(summarizeOutcomes((await consume(batch)).outcomes)).toEqual(["skipped", "skipped"]);
   expect([await idsIn("bills"), await world.receipts()]).toEqual([["I-1", "I-2"], 2]);
 });
 
 test("a violated constraint gets its reason", async () => {
   await world.postgres.query(`insert into bills (id, "customerId", yen) values ('I-3', 'C-7', 1)`);
   const { outcomes } = await consume([paid("I-3"), paid("I-4", "stranger")]);
-  expect(summary(outcomes)).toEqual(["business_conflict", "row_missing"]);
+  expect(summarizeOutcomes(outcomes)).toEqual(["business_conflict", "row_missing"]);
   expect(JSON.stringify(outcomes)).not.toContain("stranger");
   expect(await world.receipts()).toBe(0);
 });
@@ -104,14 +104,14 @@ test("a nested write commits and rolls back with its event", async () => {
     }),
   );
   const outcomes = await deliver([invoice({ id: "A", note: "No" }), invoice({ id: "B" })]);
-  expect(summary(outcomes)).toEqual(["definition_failed", "sent"]);
+  expect(summarizeOutcomes(outcomes)).toEqual(["definition_failed", "sent"]);
   expect([await idsIn("customers"), await idsIn("bills")]).toEqual([["B", "C-7"], ["B"]]);
   expect([...deliver.warnings]).toEqual([]);
 });
 
 test("a lost connection is not the event's fault", async () => {
   world.relay.plan(/insert into "public"."bills"/i, "disconnect");
-  expect(summary((await consume([paid("I-5")])).outcomes)).toEqual(["recorded"]);
+  expect(summarizeOutcomes((await consume([paid("I-5")])).outcomes)).toEqual(["recorded"]);
   expect([world.relay.hasUnusedFault(), await idsIn("bills")]).toEqual([false, ["I-5"]]);
 });
 
@@ -136,7 +136,10 @@ test("sent with the commit: the order and its event commit together, or not at a
   await app.placeOrder("O-1", 100);
   await expect(app.placeOrder("O-2", 100)).rejects.toThrow("AccessDenied");
   expect(await idsIn("orders")).toEqual(["O-1"]);
-  expect(summary((await consume(bodies.slice(0, 2))).outcomes)).toEqual(["sent", "rolled-back"]);
+  expect(summarizeOutcomes((await consume(bodies.slice(0, 2))).outcomes)).toEqual([
+    "sent",
+    "rolled-back",
+  ]);
 });
 
 test("send refuses Prisma's own tx and db, and names the recipe", async () => {

@@ -10,7 +10,7 @@ import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { block } from "@todoke/testing/manual";
 import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { startWorld, type World } from "@todoke/testing/world";
 import { Pool } from "pg";
 import { afterAll, beforeAll, beforeEach, expect, test } from "vitest";
@@ -73,7 +73,7 @@ async function deliver({ component = "shop/Invoices", dynamoDb = false } = {}): 
       dynamoDb ? [{ Put: { TableName: "Tallies", Item: { id: "I-1" } } }] : toPostgres("consumer"),
     notify: () => ({ body: {} }),
   });
-  const record = queueRecord({ type: event.type, data: {} }, { messageId: randomUUID() });
+  const record = createQueueRecord({ type: event.type, data: {} }, { messageId: randomUUID() });
   const consumer = wireConsumer({
     ...aws.host,
     ...common,

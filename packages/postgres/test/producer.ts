@@ -6,10 +6,10 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 import { sendInTransaction } from "@todoke/core/sending/in-transaction";
 import { toOutgoingEvents } from "@todoke/core/sending/outgoing-event";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { z } from "zod";
 import { createSenderTransaction } from "../src/sender.ts";
-import { type SqlWorld, summary } from "./world.ts";
+import { type SqlWorld, summarizeOutcomes } from "./world.ts";
 
 export const invoiceSent = defineEvent({
   type: "invoice.sent",
@@ -37,7 +37,7 @@ export function createQueue(world: SqlWorld) {
         () => toOutgoingEvents(invoiceSent, payloads),
         async (events) => {
           for (const { body } of events)
-            records.push(queueRecord(body, { messageId: randomUUID(), ...options }));
+            records.push(createQueueRecord(body, { messageId: randomUUID(), ...options }));
           if (losesAnswer) throw new Error("SQS did not answer");
         },
       ),
@@ -59,7 +59,7 @@ export function createQueue(world: SqlWorld) {
         records.push({ ...record, attributes: { ...record.attributes, ApproximateReceiveCount } });
       }
       const outcomes = events.map(({ outcome }) => outcome);
-      return { events, outcomes, summary: summary(outcomes) };
+      return { events, outcomes, summary: summarizeOutcomes(outcomes) };
     },
   };
 }

@@ -11,7 +11,7 @@ import {
   type NoticeHandler,
 } from "@todoke/core/subscriber/subscriber";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { TransactionRollbackError } from "drizzle-orm";
 import { drizzle } from "drizzle-orm/node-postgres";
 import { NoResultError } from "kysely";
@@ -30,7 +30,7 @@ import {
   type SqlWorld,
   shortFirstTry,
   startSqlWorld,
-  summary,
+  summarizeOutcomes,
 } from "./world.ts";
 
 let world: SqlWorld;
@@ -67,11 +67,11 @@ describe("two databases", () => {
   test("no loss: an event with a receipt in Postgres only is published on redelivery", async () => {
     const [deliver, one] = [world.consumer(write), invoice()];
     failDynamoDb("TransactWriteItems");
-    expect(summary(await deliver([one]))).toEqual(["unavailable"]);
+    expect(summarizeOutcomes(await deliver([one]))).toEqual(["unavailable"]);
     expect([await world.balance(), world.aws.asked.length]).toEqual([100, 0]);
     world.aws.faults.clear();
-    expect(summary(await deliver([{ ...one, yen: 7 }]))).toEqual(["payload_mismatch"]);
-    expect(summary(await deliver([one]))).toEqual(["sent"]);
+    expect(summarizeOutcomes(await deliver([{ ...one, yen: 7 }]))).toEqual(["payload_mismatch"]);
+    expect(summarizeOutcomes(await deliver([one]))).toEqual(["sent"]);
     expect([await world.balance(), world.aws.asked.length]).toEqual([100, 1]);
   });
 
@@ -81,7 +81,7 @@ describe("two databases", () => {
     );
     const one = invoice();
     const send = async (action: string, retry: number) =>
-      summary(await deliver([one], { envelope: { action, retry } }));
+      summarizeOutcomes(await deliver([one], { envelope: { action, retry } }));
     failDynamoDb("TransactWriteItems");
     await send("create", 1);
     world.aws.faults.clear();
@@ -103,17 +103,20 @@ describe("two databases", () => {
     world.relay.isDown = true;
     world.relay.disconnectAll();
     const records = ["create", "remove"].map((action) =>
-      queueRecord({ type: "invoice.paid", data, action }, { messageId: action }),
+      createQueueRecord({ type: "invoice.paid", data, action }, { messageId: action }),
     );
     const { events } = await processBatch(records, () => 30_000, deliver.processor);
-    expect(summary(events.map(({ outcome }) => outcome))).toEqual(["skipped", "payload_mismatch"]);
+    expect(summarizeOutcomes(events.map(({ outcome }) => outcome))).toEqual([
+      "skipped",
+      "payload_mismatch",
+    ]);
   });
 
   test("an event whose inbox row has expired is neither written nor published again", async () => {
     const [deliver, one] = [world.consumer(write), invoice()];
     await deliver([one]);
     await world.aws.rows.expire(one.id);
-    expect(summary(await deliver([one]))).toEqual(["skipped"]);
+    expect(summarizeOutcomes(await deliver([one]))).toEqual(["skipped"]);
     expect([await world.balance(), world.aws.asked.length]).toEqual([100, 1]);
   });
 
@@ -127,7 +130,7 @@ describe("two databases", () => {
       { ...changed, yen: 7 },
       invoice(),
     ]);
-    expect(summary(outcomes)).toEqual(["skipped", "skipped", "payload_mismatch", "sent"]);
+    expect(summarizeOutcomes(outcomes)).toEqual(["skipped", "skipped", "payload_mismatch", "sent"]);
     expect([await world.balance(), await world.receipts()]).toEqual([100, 1]);
   });
 
@@ -143,7 +146,7 @@ describe("two databases", () => {
     world.relay.isDown = true;
     world.relay.disconnectAll();
     const outcomes = await world.consumer(write)([invoice(), invoice({ note: "dynamodb" })]);
-    expect(summary(outcomes)).toEqual(["unavailable", "sent"]);
+    expect(summarizeOutcomes(outcomes)).toEqual(["unavailable", "sent"]);
   });
 
   test("a database that is down is tried twice in a batch, however many events it has", async () => {
@@ -177,7 +180,7 @@ describe("two databases", () => {
       invoice(),
       last,
     ];
-    expect(summary(await deliver(group, fifo))).toEqual([
+    expect(summarizeOutcomes(await deliver(group, fifo))).toEqual([
       "sent",
       "sent",
       "unavailable",
@@ -186,7 +189,7 @@ describe("two databases", () => {
     ]);
     expect(await world.aws.rows.order(last.id)).toBeUndefined();
     failDynamoDb("TransactWriteItems");
-    expect(summary(await deliver([last, invoice()], fifo))).toEqual([
+    expect(summarizeOutcomes(await deliver([last, invoice()], fifo))).toEqual([
       "unavailable",
       "behind_a_failure",
     ]);
@@ -198,7 +201,7 @@ describe("two databases", () => {
       ...write(one),
       ...write({ ...one, note: "dynamodb" }),
     ]);
-    expect(summary(await deliver([invoice()]))).toEqual(["definition_failed"]);
+    expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["definition_failed"]);
   });
 });
 
@@ -213,7 +216,7 @@ describe("one id twice in a batch", () => {
       { ...one, yen: 7 },
       double,
     ]);
-    expect(summary(outcomes)).toEqual([
+    expect(summarizeOutcomes(outcomes)).toEqual([
       "write_refused",
       "sent",
       "skipped",
@@ -248,7 +251,10 @@ describe("one id twice in a batch", () => {
     const deliver = world.consumer((each) =>
       client.pay(each, (query) => query(statements.pop() ?? "select")),
     );
-    expect(summary(await deliver([one, { ...one, yen: 7 }]))).toEqual(["sent", "payload_mismatch"]);
+    expect(summarizeOutcomes(await deliver([one, { ...one, yen: 7 }]))).toEqual([
+      "sent",
+      "payload_mismatch",
+    ]);
   });
 
   test.each([
@@ -261,7 +267,7 @@ describe("one id twice in a batch", () => {
       const outcomes = await world.consumer(write)(
         [first, second].map((note) => invoice({ id, note })),
       );
-      expect(summary(outcomes)).toEqual(["sent", "payload_mismatch"]);
+      expect(summarizeOutcomes(outcomes)).toEqual(["sent", "payload_mismatch"]);
       expect([await world.balance(), Boolean(await world.aws.rows.order(id))]).toEqual([
         yen,
         hasOrder,
@@ -279,9 +285,9 @@ describe("one id twice in a batch", () => {
     const one = invoice();
     const batch = [one, { ...one, note: "second" }];
     failDynamoDb("TransactWriteItems");
-    expect(summary(await deliver(batch))).toEqual(["unavailable", "behind_a_failure"]);
+    expect(summarizeOutcomes(await deliver(batch))).toEqual(["unavailable", "behind_a_failure"]);
     world.aws.faults.clear();
-    expect(summary(await deliver(batch))).toEqual(["sent", "payload_mismatch"]);
+    expect(summarizeOutcomes(await deliver(batch))).toEqual(["sent", "payload_mismatch"]);
     expect(await world.balance()).toBe(100);
   });
 });
@@ -310,7 +316,7 @@ test("the function can clone the message's body", async () => {
     client.pay(one, () => structuredClone(message.body)),
   );
   const one = invoice();
-  expect(summary([...(await deliver([one])), ...(await deliver([one]))])).toEqual([
+  expect(summarizeOutcomes([...(await deliver([one])), ...(await deliver([one]))])).toEqual([
     "sent",
     "skipped",
   ]);
@@ -379,18 +385,23 @@ test("without Todoke's table, events wait and the error names the command", asyn
   expect(await recheck()).toEqual({ error });
   await world.postgres.query("alter table away rename to todoke_receipts");
   expect([await recheck(), await recheck()]).toEqual([{}, undefined]);
-  expect(summary(await deliver([one]))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await deliver([one]))).toEqual(["sent"]);
 });
 
 test("an event that needs a later migration waits, and blocks no other", async () => {
   const early = [1, 2, 3].map(() => invoice({ note: "select later from invoices" }));
   const outcomes = await world.consumer(write)([...early, invoice()]);
-  expect(summary(outcomes)).toEqual(["unavailable", "unavailable", "unavailable", "sent"]);
+  expect(summarizeOutcomes(outcomes)).toEqual([
+    "unavailable",
+    "unavailable",
+    "unavailable",
+    "sent",
+  ]);
 });
 
 test("isolation: an event that always exhausts the server's memory blocks no other", async () => {
   const greedy = invoice({ note: "do $$ begin raise out_of_memory; end $$" });
-  expect(summary(await world.consumer(write)([greedy, invoice()]))).toEqual([
+  expect(summarizeOutcomes(await world.consumer(write)([greedy, invoice()]))).toEqual([
     "unavailable",
     "sent",
   ]);
@@ -432,7 +443,7 @@ test("one effect: four consumers get the same 60 events in different orders", as
 
 test("atomic: a function cannot commit its receipt without its rows", async () => {
   const outcomes = await world.consumer(write)([invoice({ note: "COMMIT" }), invoice()]);
-  expect(summary(outcomes)).toEqual(["definition_failed", "sent"]);
+  expect(summarizeOutcomes(outcomes)).toEqual(["definition_failed", "sent"]);
   expect([await world.balance(), await world.receipts()]).toEqual([100, 1]);
 });
 
@@ -445,7 +456,7 @@ test("a transient error is retried even if the function replaces it with its own
       throw new Error("Could not save");
     }),
   );
-  expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
 });
 
 test("an event is retried after the client's own query_timeout", async () => {
@@ -462,7 +473,7 @@ test("an event is retried after the client's own query_timeout", async () => {
       return tx.query(query);
     }),
   );
-  expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
   expect(await world.balance()).toBe(100);
 });
 
@@ -475,7 +486,7 @@ test("a nested transaction can fail without failing the event", async () => {
       await tx.execute("update balances set yen = yen + 1");
     }),
   );
-  expect(summary(await deliver([invoice()]))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await deliver([invoice()]))).toEqual(["sent"]);
   expect(await world.balance()).toBe(2);
 });
 
@@ -491,7 +502,7 @@ test("postgres.js: replaces a hanging connection from start-up, runs lists, and 
     [invoice(), invoice({ note: "undo" })],
     shortFirstTry(world.relay),
   );
-  expect(summary(outcomes)).toEqual(["sent", "definition_failed"]);
+  expect(summarizeOutcomes(outcomes)).toEqual(["sent", "definition_failed"]);
   expect(await world.balance()).toBe(2);
 });
 
@@ -500,7 +511,7 @@ test("replaces a connection that has become read-only, as after a failover", asy
   // PGlite's one session outlives the connection, so there the event can only wait.
   const outcomes = await world.consumer(write)([invoice()]);
   await client.outside("reset default_transaction_read_only");
-  expect(summary(outcomes)).toEqual([hasRealPostgres ? "sent" : "unavailable"]);
+  expect(summarizeOutcomes(outcomes)).toEqual([hasRealPostgres ? "sent" : "unavailable"]);
 });
 
 describe("a subscriber's once()", () => {
@@ -865,7 +876,10 @@ describe.runIf(hasRealPostgres)("on a real server", () => {
         if (rowCount === 0) await world.postgres.query(create).then(() => query(create));
       }),
     );
-    expect([summary(await deliver([invoice()])), await world.balance()]).toEqual([["sent"], 30]);
+    expect([summarizeOutcomes(await deliver([invoice()])), await world.balance()]).toEqual([
+      ["sent"],
+      30,
+    ]);
   });
 
   test("independent of the batch: each event has its own now(), and the full time for a lock", async () => {
@@ -889,8 +903,8 @@ describe.runIf(hasRealPostgres)("on a real server", () => {
     const [deliver, locked] = [world.consumer(write), invoice({ customer: "taro" })];
     const outcomes = await deliver([locked, invoice()], { timeLeft: () => 6_999 });
     await holder.end();
-    expect(summary(outcomes)).toEqual(["transaction_conflict", "sent"]);
-    expect(summary(await deliver([locked]))).toEqual(["sent"]);
+    expect(summarizeOutcomes(outcomes)).toEqual(["transaction_conflict", "sent"]);
+    expect(summarizeOutcomes(await deliver([locked]))).toEqual(["sent"]);
   });
 
   test("the server limits statements and idle time, for this transaction only", async () => {
@@ -924,6 +938,6 @@ describe.runIf(hasRealPostgres)("on a real server", () => {
     ]);
     await world.postgres.query(`alter role ${username} login connection limit -1;
       grant select, insert on todoke_receipts to ${username}; grant all on invoices, balances to ${username}`);
-    expect(summary(await deliver([one]))).toEqual(["sent"]);
+    expect(summarizeOutcomes(await deliver([one]))).toEqual(["sent"]);
   });
 });

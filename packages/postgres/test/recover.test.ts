@@ -18,7 +18,7 @@ import { localCredentials, localRegion } from "@todoke/local/base/clients";
 import { pass } from "@todoke/local/faults/gateway";
 import { block } from "@todoke/testing/manual";
 import { hasRealPostgres, startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { root } from "@todoke/testing/root";
 import { startWorld, type World } from "@todoke/testing/world";
 import { Pool } from "pg";
@@ -108,7 +108,9 @@ async function send(
     write: ({ id }) => (dynamoDb ? toDynamoDb(id) : toPostgres(id)),
     notify: () => ({ body: { note } }),
   });
-  const records = ids.map((id) => queueRecord({ type, data: { id } }, { messageId: randomUUID() }));
+  const records = ids.map((id) =>
+    createQueueRecord({ type, data: { id } }, { messageId: randomUUID() }),
+  );
   const registry = createRegistry([event]);
   const consumer = wireConsumer({ ...aws.host, ...table("ProcessedEvents"), registry });
   await consumer.process(records, () => 60_000);

@@ -11,7 +11,7 @@ import type { Warning } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { startRelay } from "@todoke/testing/postgres/relay";
 import { startPostgres } from "@todoke/testing/postgres/server";
-import { queueRecord, type RecordOptions } from "@todoke/testing/queue-record";
+import { createQueueRecord, type RecordOptions } from "@todoke/testing/queue-record";
 import { startWorld, type WorldOptions } from "@todoke/testing/world";
 import { z } from "zod";
 import type { PostgresWrite } from "../src/recorder.ts";
@@ -82,7 +82,7 @@ export async function startSqlWorld(options?: WorldOptions) {
       }: RecordOptions & { timeLeft?: () => number; envelope?: object } = {},
     ): Promise<Outcome[]> {
       const records = invoices.map((data) =>
-        queueRecord(
+        createQueueRecord(
           { type: "invoice.paid", data, ...envelope },
           { messageId: randomUUID(), ...options },
         ),
@@ -123,7 +123,7 @@ export function failureOf([write]: SqlTransaction) {
   return database.transact(request, (_, run) => run(writeRows).then(() => undefined));
 }
 
-export { summary } from "@todoke/testing/load-world";
+export { summarizeOutcomes } from "@todoke/testing/load-world";
 
 /** Gives the first transaction one second, and later ones the usual time. */
 export function shortFirstTry(relay: SqlWorld["relay"]) {

@@ -1,6 +1,6 @@
 // The judges, on made-up evidence. packages/todoke/test/prove.rehearsals.test.ts runs the command.
 import { homedir } from "node:os";
-import { page } from "@todoke/testing/manual";
+import { readDocsPage } from "@todoke/testing/manual";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { keys } from "./app/payload.ts";
 import { guarantees } from "./guarantees.ts";
@@ -108,7 +108,7 @@ function namesWith(result: string, evidence: Evidence | undefined): string[] {
 }
 
 test("the report has a line for each guarantee of the manual", () => {
-  const names = page("guarantees.md").match(/(?<=^\| \*\*)[^*]+/gm);
+  const names = readDocsPage("guarantees.md").match(/(?<=^\| \*\*)[^*]+/gm);
   expect(Object.keys(guarantees)).toEqual(names);
 });
 

@@ -1,6 +1,6 @@
 import { type Message, SendMessageCommand } from "@aws-sdk/client-sqs";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 
@@ -15,7 +15,7 @@ const idsOf = (messages: readonly Message[]) =>
 
 async function send(QueueUrl: string, MessageGroupId: string, ids: readonly string[]) {
   for (const id of ids) {
-    const MessageBody = JSON.stringify(order(id, { currency: "yen" }));
+    const MessageBody = JSON.stringify(buildOrder(id, { currency: "yen" }));
     await world.owner.sqs.send(
       new SendMessageCommand({ QueueUrl, MessageBody, MessageGroupId, MessageDeduplicationId: id }),
     );

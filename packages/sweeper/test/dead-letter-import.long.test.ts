@@ -1,8 +1,8 @@
 import { SubscribeCommand, UnsubscribeCommand } from "@aws-sdk/client-sns";
 import { ChangeMessageVisibilityCommand, CreateQueueCommand } from "@aws-sdk/client-sqs";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
-import { putFailures, undelivered as undeliveredFailure } from "@todoke/testing/fill";
+import { buildOrder } from "@todoke/testing/domain";
+import { putFailures, buildUndelivered as undeliveredFailure } from "@todoke/testing/fill";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 
@@ -26,7 +26,7 @@ const receive = (url: string, seconds: number) => world.receive(url, seconds);
 test("each message becomes one row, and stays in the queue while that row is open", async () => {
   const { MessageId } = await put("{}", fromOldVersion);
   await world.refuse("new", 1);
-  await put(JSON.stringify(order("moved")));
+  await put(JSON.stringify(buildOrder("moved")));
   await Promise.all([world.runImport(), world.runImport()]);
   world.time.ahead += 13 * 24 * 60 * MINUTE;
   expect(await world.runImport()).toMatchObject({ open: 3, undelivered: 0, error: undefined });
@@ -52,7 +52,7 @@ test("an idle sweeper reads the copies four times an hour, and not for each new 
   // One receive returns the copies, and one shows that there are no more.
   expect(world.gateway.counts().ReceiveMessage).toBe(4 * 2);
   // A message without a row is read by the next run.
-  await put(JSON.stringify(order("moved")));
+  await put(JSON.stringify(buildOrder("moved")));
   expect(await world.runImport()).toMatchObject({ open: 5 });
 });
 
@@ -64,7 +64,7 @@ test("a second burst is reported as new while older dead letters are open", asyn
   expect(await hasNew(0)).toBe(false);
   await world.refuse("first", 2);
   expect([await hasNew(1), await hasNew(13), await hasNew(2)]).toEqual([true, true, false]);
-  await world.put(world.messaging.events.url, JSON.stringify(order("moved")));
+  await world.put(world.messaging.events.url, JSON.stringify(buildOrder("moved")));
   await world.useUpReceives();
   expect([await hasNew(1), await hasNew(14), await hasNew(2)]).toEqual([true, true, false]);
 });
@@ -223,7 +223,7 @@ test("an undelivered notification names its subscriber, and is sent again only t
       Attributes,
     }),
   );
-  await world.process(order("U-1"));
+  await world.process(buildOrder("U-1"));
   const [undelivered] = await receive(world.messaging.undelivered.url, 0);
 
   // As on AWS, nothing in the message says that SNS has failed.

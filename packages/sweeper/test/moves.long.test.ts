@@ -9,8 +9,8 @@ import { createAlerter } from "@todoke/sweeper/alerts/alerter";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { createScheduledOverview } from "@todoke/sweeper/tasks/overview";
 import { startDeadLetterWorld } from "@todoke/testing/dead-letter-world";
-import { order } from "@todoke/testing/domain";
-import { putFailures, putRows, sentRow, undelivered } from "@todoke/testing/fill";
+import { buildOrder } from "@todoke/testing/domain";
+import { buildSentRow, buildUndelivered, putFailures, putRows } from "@todoke/testing/fill";
 import { subscribe } from "@todoke/testing/subscriber-queue";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
@@ -83,7 +83,7 @@ const UNCONFIRMED =
 async function startProblem(options?: Parameters<typeof subscribeMail>[0]) {
   const mail = await subscribeMail(options);
   const sweep = createSweeps();
-  await world.process(order(`${mail.inbox}-1`), order(`${mail.inbox}-2`));
+  await world.process(buildOrder(`${mail.inbox}-1`), buildOrder(`${mail.inbox}-2`));
   await mail.fail();
   expect(await sweep(2)).toEqual([PROBLEM]);
   return { mail, sweep };
@@ -147,7 +147,7 @@ async function startMissed() {
     await check(60, 2);
   }
   await check(0, 2);
-  await world.process(order(`${mail.inbox}-1`), order(`${mail.inbox}-2`));
+  await world.process(buildOrder(`${mail.inbox}-1`), buildOrder(`${mail.inbox}-2`));
   await lose();
   expect(await sweep(2)).toEqual([PROBLEM]);
   return { mail, sweep, check, lose, texts };
@@ -221,7 +221,7 @@ test.each([
     const message_ids = first.slice(0, count).map((one) => one.message_id);
     // These were lost in the minutes that the check has not reached yet.
     const later = [15, 10, 5].map((ago) =>
-      sentRow(`later-${ago}`, "C-1", world.clock() - ago * 60_000),
+      buildSentRow(`later-${ago}`, "C-1", world.clock() - ago * 60_000),
     );
     await putRows(world.direct, "ProcessedEvents", later);
     for (const find of [0, 1, 2]) {
@@ -241,7 +241,7 @@ test("a new message in the undelivered queue is not taken for the copy of a miss
   const { url } = world.messaging.undelivered;
   await world.put(url, "{}");
   await world.runImport();
-  await putFailures(world.owner.dynamodb, [{ ...undelivered("A-1"), reason: "missed" }]);
+  await putFailures(world.owner.dynamodb, [{ ...buildUndelivered("A-1"), reason: "missed" }]);
   await world.put(url, "{}");
   await world.runImport();
   expect(await world.list("kind=undelivered")).toHaveLength(3);
@@ -310,7 +310,7 @@ test.each([
   { queue: "undelivered", code: "undelivered" },
   { queue: "deadLetters", code: "dead_letters" },
 ] as const)("the overview has $code at each step of the import", async ({ queue, code }) => {
-  await world.put(world.messaging[queue].url, JSON.stringify(order("A-1")));
+  await world.put(world.messaging[queue].url, JSON.stringify(buildOrder("A-1")));
   expect(new Set((await watchImport()).map(String))).toEqual(new Set([code]));
 });
 
@@ -347,7 +347,7 @@ test("the copy of a dead letter that is already closed is no problem", async () 
 
 /** As SQS does after too many receives. */
 const moveOrder = (id: string) =>
-  world.put(world.messaging.deadLetters.url, JSON.stringify(order(id)));
+  world.put(world.messaging.deadLetters.url, JSON.stringify(buildOrder(id)));
 const discardDeadLetters = () => world.job("dead_letters.discard", { kind: "dead_letter" });
 
 /** For the rest of the test, SQS reports this number of messages in the dead-letter queue. */
@@ -400,12 +400,12 @@ test.each([
 ] as const)("$code shows at once in a queue that was purged", async ({ queue, kind, code }) => {
   const { url } = world.messaging[queue];
   const sweep = createSweeps();
-  await world.put(url, JSON.stringify(order("A-1")));
+  await world.put(url, JSON.stringify(buildOrder("A-1")));
   await sweep(1);
   await world.take(url);
   await world.job("dead_letters.discard", { kind });
   await sweep(3);
-  await world.put(url, JSON.stringify(order("A-2")));
+  await world.put(url, JSON.stringify(buildOrder("A-2")));
   expect(await causes()).toEqual([code]);
 });
 

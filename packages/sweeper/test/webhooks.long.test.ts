@@ -9,7 +9,13 @@ import {
   readRefusals,
   type WebhookCounts,
 } from "@todoke/sweeper/tasks/webhooks";
-import { createAlerts, factsAt, minuteAt, queueAt, waitAt } from "@todoke/testing/facts";
+import {
+  buildFacts,
+  buildMinute,
+  buildQueueFacts,
+  buildWaitRow,
+  createAlerts,
+} from "@todoke/testing/facts";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
@@ -51,7 +57,7 @@ function start() {
     skip(minutes: number) {
       now += minutes * MINUTE;
     },
-    async minutes(count: number, facts: (now: number) => Facts = factsAt): Promise<string[]> {
+    async minutes(count: number, facts: (now: number) => Facts = buildFacts): Promise<string[]> {
       const alerts = [];
       for (let run = 0; run < count; run++) {
         now += MINUTE;
@@ -240,12 +246,12 @@ test("each minute of a day with ignored types and short waits has no alert, and 
     world.request("accepted");
     const rows = waits.flatMap(({ from, minutes }, id) =>
       from <= minute && minute <= from + minutes
-        ? waitAt(now, `m${id}`, now - (minute - from) * MINUTE)
+        ? buildWaitRow(now, `m${id}`, now - (minute - from) * MINUTE)
         : [],
     );
     mostWaiting = Math.max(mostWaiting, rows.length);
-    const minutes = [minuteAt(now, { recorded: minute % 3, ignored: 40 })];
-    return { ...factsAt(now, { consumer: queueAt(now, { rows }) }), minutes };
+    const minutes = [buildMinute(now, { recorded: minute % 3, ignored: 40 })];
+    return { ...buildFacts(now, { consumer: buildQueueFacts(now, { rows }) }), minutes };
   });
   expect(mostWaiting).toBeGreaterThan(12);
   expect([alerts, world.calls]).toEqual([[], { refused: 1_440, requests: 0 }]);

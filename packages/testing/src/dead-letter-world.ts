@@ -15,7 +15,7 @@ import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { type ApiWorldOptions, startApiWorld } from "./api-world.ts";
 import { tick } from "./clock.ts";
-import { order } from "./domain.ts";
+import { buildOrder } from "./domain.ts";
 
 /** The API's test world, with the steps that tests of dead letters share. */
 export async function startDeadLetterWorld(options: ApiWorldOptions = {}) {
@@ -108,7 +108,7 @@ export async function startDeadLetterWorld(options: ApiWorldOptions = {}) {
     /** Sends orders that fail the schema, one at a time: a standard queue would reorder them. */
     async refuse(name: string, count: number) {
       for (let index = 0; index < count; index++) {
-        await world.process(order(`${name}-${index}`, { currency: "yen" }));
+        await world.process(buildOrder(`${name}-${index}`, { currency: "yen" }));
       }
     },
     /** As SQS does after too many receives. The sweeper then imports them. */

@@ -2,7 +2,7 @@ import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import type { Tables } from "@todoke/core/dynamodb/tables";
 import { Entity } from "electrodb";
 import * as z from "zod";
-import { queueRecord, type RecordOptions } from "./queue-record.ts";
+import { createQueueRecord, type RecordOptions } from "./queue-record.ts";
 
 // The tests' own domain, so that they do not depend on the repository's example.
 
@@ -76,7 +76,7 @@ const computeTotal = ({ lines, freight }: z.infer<typeof Order>) =>
   lines.reduce((sum, line) => sum + line.quantity * line.unitPrice, freight);
 
 /** An order of one line: 2 × 1,800 and 550 freight, 4,150 yen in all. */
-export const order = (orderId: string, changes: object = {}) => ({
+export const buildOrder = (orderId: string, changes: object = {}) => ({
   orderId,
   customerId: "C-42",
   currency: "JPY",
@@ -106,7 +106,7 @@ const counted = defineEvent({
   notify: ({ by }) => ({ body: { by } }),
 });
 
-export const counting = (id: string, counter: string, by: number) => ({
+export const buildCountedBody = (id: string, counter: string, by: number) => ({
   type: "counted",
   data: { id, counter, by },
 });
@@ -182,7 +182,7 @@ function buildPutParams(payload: Probe, eventId: string) {
 }
 
 /** The body of a probe's message. */
-export const probing = (data: z.input<typeof Probe>) => ({ type: "probe", data });
+export const buildProbeBody = (data: z.input<typeof Probe>) => ({ type: "probe", data });
 
 /** Another event type with the same payload. */
 const probeAgain = { ...probe, type: "probe.again" };
@@ -194,5 +194,5 @@ export const registry = createRegistry(events, { typeOf });
 let messageCount = 0;
 
 /** A message with an id of its own. */
-export const message = (body: string | object, options: RecordOptions = {}) =>
-  queueRecord(body, { messageId: `message-${++messageCount}`, ...options });
+export const buildMessage = (body: string | object, options: RecordOptions = {}) =>
+  createQueueRecord(body, { messageId: `message-${++messageCount}`, ...options });

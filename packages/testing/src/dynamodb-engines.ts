@@ -4,10 +4,11 @@ import { join } from "node:path";
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { clientConfig } from "@todoke/local/base/clients";
 
-export const clientFor = (endpoint: string) => new DynamoDBClient(clientConfig(endpoint));
+export const createDynamoDbClient = (endpoint: string) =>
+  new DynamoDBClient(clientConfig(endpoint));
 
 /** A folder of its own for each test file; `remove` it at the end. */
-export const scratchDirectory = async () => {
+export const createScratchDirectory = async () => {
   const path = await mkdtemp(join(tmpdir(), "todoke-"));
   // A system that is stopping can still write a file.
   return { path, remove: () => rm(path, { recursive: true, force: true, maxRetries: 5 }) };

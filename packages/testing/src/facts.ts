@@ -15,13 +15,13 @@ import { type KnownCauses, planAlerts, type Seen, withSent } from "@todoke/sweep
 
 const zeros = Object.fromEntries(counterNames.map((name) => [name, 0])) as c.Figures;
 
-export const minuteAt = (time: number, counts: Partial<c.Figures> = {}) => ({
+export const buildMinute = (time: number, counts: Partial<c.Figures> = {}) => ({
   at: isoTime(time - (time % 60_000)),
   ...zeros,
   ...counts,
 });
 
-export const runAt = (time: number, change: Partial<SweepRun> = {}): SweepRun => ({
+export const buildSweepRun = (time: number, change: Partial<SweepRun> = {}): SweepRun => ({
   id: "run",
   trigger: "schedule",
   status: "done",
@@ -38,7 +38,7 @@ export const runAt = (time: number, change: Partial<SweepRun> = {}): SweepRun =>
 });
 
 /** An event that has just thrown `NotYet` again. It may wait an hour. */
-export const waitAt = (now: number, id: string, since: number): RetryRow => ({
+export const buildWaitRow = (now: number, id: string, since: number): RetryRow => ({
   id,
   message_id: id,
   event_type: "order.paid",
@@ -55,7 +55,7 @@ export interface QueueState extends Partial<QueueContent> {
 }
 
 /** By default the queue is empty, and its function has just finished something. */
-export const queueAt = (
+export const buildQueueFacts = (
   now: number,
   { rows = [], ...content }: QueueState = {},
   change: Partial<QueueFacts> = {},
@@ -78,7 +78,10 @@ export const queueAt = (
 });
 
 /** A pipeline with the subscriber Mail. Apart from the given queues, it works. */
-export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(now) } = {}): Facts {
+export function buildFacts(
+  now: number,
+  { consumer = buildQueueFacts(now), mail = buildQueueFacts(now) } = {},
+): Facts {
   const none = { count: 0, capped: false };
   const subscriber = { name: "Mail", queueArn: mail.isFifo ? "mail.fifo" : "mail" };
   const subscription = {
@@ -98,11 +101,11 @@ export function factsAt(now: number, { consumer = queueAt(now), mail = queueAt(n
     consumer: { state: "running" },
     deployedAt: undefined,
     logUrl: undefined,
-    minutes: [minuteAt(now, { recorded: 1, sent_consumer: 1 })],
+    minutes: [buildMinute(now, { recorded: 1, sent_consumer: 1 })],
     minutesReadAt: now,
     backlog: { pending: none, stale: none, parked: none },
     backlogCountedAt: undefined,
-    sweeper: { flag: undefined, runs: [runAt(now)], intervalSeconds: 60 },
+    sweeper: { flag: undefined, runs: [buildSweepRun(now)], intervalSeconds: 60 },
     deadLetters: { count: 0, reasons: [] },
     queuedDeadLetters: 0,
     undelivered: { stored: 0, queued: 0 },

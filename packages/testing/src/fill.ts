@@ -17,13 +17,13 @@ import {
   toRetryRow,
 } from "@todoke/core/retrying/rows";
 import { createCounters } from "@todoke/core/telemetry/counters";
-import { order } from "./domain.ts";
+import { buildOrder } from "./domain.ts";
 
 // Fills tables for tests. It writes many rows directly, which is much faster than sending their
 // messages.
 
 /** The inbox row of a sent order. */
-export function sentRow(event_id: string, customer_id = "C-42", at = Date.now()) {
+export function buildSentRow(event_id: string, customer_id = "C-42", at = Date.now()) {
   const time = new Date(at).toISOString();
   const event_type = "order.placed";
   const body = {
@@ -52,8 +52,8 @@ export function sentRow(event_id: string, customer_id = "C-42", at = Date.now())
 }
 
 /** The inbox row of an event that was recorded without a notification. */
-export function rowWithoutNotification(event_id: string) {
-  const { notification, sent_at, sent_by, message_id, ...row } = sentRow(event_id);
+export function buildRowWithoutNotification(event_id: string) {
+  const { notification, sent_at, sent_by, message_id, ...row } = buildSentRow(event_id);
   return { ...row, event_type: "stock.counted", attempts: 0, no_notification: true };
 }
 
@@ -69,9 +69,9 @@ export async function putRows(
 }
 
 /** An order that failed its schema. */
-export function failure(eventId: string, customerId = "C-42"): FailedMessage {
+export function buildFailure(eventId: string, customerId = "C-42"): FailedMessage {
   const id = randomUUID();
-  const body = JSON.stringify(order(eventId, { customerId, currency: "yen" }));
+  const body = JSON.stringify(buildOrder(eventId, { customerId, currency: "yen" }));
   return {
     id,
     sourceMessageId: id,
@@ -87,8 +87,8 @@ export function failure(eventId: string, customerId = "C-42"): FailedMessage {
 }
 
 /** A notification that the subscriber Mailer did not get. */
-export const undelivered = (eventId: string, customerId?: string): FailedMessage => ({
-  ...failure(eventId, customerId),
+export const buildUndelivered = (eventId: string, customerId?: string): FailedMessage => ({
+  ...buildFailure(eventId, customerId),
   kind: "undelivered",
   subscriber: "Mailer",
   reason: "subscriber_failed",
@@ -105,7 +105,7 @@ export async function putFailures(dynamodb: DynamoDBClient, failures: FailedMess
 }
 
 /** What an attempt at an order writes if `load` fails. The row counts for ten minutes. */
-export function retry(
+export function buildRetry(
   event_id: string,
   changes: Partial<RetryColumns> = {},
   { reader = "consumer", at = Date.now() }: { reader?: QueueReader; at?: number } = {},

@@ -17,7 +17,7 @@ let nextOffset = randomInt(PORTS_PER_WORKER);
  * It does not ask for port 0. Once that port is closed, the system can give it to any other server
  * of the tests, and `todoke start` needs seconds before it listens.
  */
-export async function freePort(): Promise<number> {
+export async function findFreePort(): Promise<number> {
   const candidates = Array.from(
     { length: 10 },
     () => firstPort + (nextOffset++ % PORTS_PER_WORKER),

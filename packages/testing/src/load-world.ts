@@ -4,7 +4,7 @@ import { createRegistry, type EventType } from "@todoke/core/definition/event";
 import { formatWarning } from "@todoke/core/diagnostics/warnings";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { now } from "./domain.ts";
-import { queueRecord, type RecordOptions } from "./queue-record.ts";
+import { createQueueRecord, type RecordOptions } from "./queue-record.ts";
 import { startWorld, type WorldOptions } from "./world.ts";
 
 const tables = {
@@ -41,7 +41,10 @@ export async function startLoadWorld(options: WorldOptions = {}) {
     async function deliver(payloads: readonly object[], options: RecordOptions = {}) {
       slept = 0;
       const records = payloads.map((payload) =>
-        queueRecord({ type: events[0]?.type, ...payload }, { messageId: randomUUID(), ...options }),
+        createQueueRecord(
+          { type: events[0]?.type, ...payload },
+          { messageId: randomUUID(), ...options },
+        ),
       );
       const result = await processor.process(records, () => milliseconds - slept);
       return result.events.map(({ outcome }) => outcome);
@@ -65,7 +68,7 @@ export async function startLoadWorld(options: WorldOptions = {}) {
 }
 
 /** The reason of each dead letter or retry, and otherwise the outcome. */
-export const summary = (outcomes: readonly Outcome[]): string[] =>
+export const summarizeOutcomes = (outcomes: readonly Outcome[]): string[] =>
   outcomes.map((outcome) =>
     "reason" in outcome ? outcome.reason : "why" in outcome ? outcome.why : outcome.kind,
   );

@@ -3,11 +3,12 @@ import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { root } from "./root.ts";
 
-export const page = (name: string): string => readFileSync(join(root, "docs", name), "utf8");
+export const readDocsPage = (name: string): string =>
+  readFileSync(join(root, "docs", name), "utf8");
 
 /** The first code block of a page that starts with this text. */
 export function block(name: string, start: string): string {
-  const blocks = [...page(name).matchAll(/^( *)```\w+\n(.*?)^\1```/gms)].map(
+  const blocks = [...readDocsPage(name).matchAll(/^( *)```\w+\n(.*?)^\1```/gms)].map(
     // A block in a list is indented.
     ([, indent, code = ""]) => code.replace(new RegExp(`^${indent}`, "gm"), ""),
   );

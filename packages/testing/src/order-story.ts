@@ -7,8 +7,8 @@ import { type ConsumerHost, wireConsumer } from "@todoke/core/wiring/consumer";
 import { transaction } from "@todoke/postgres/pg";
 import { Pool } from "pg";
 import * as z from "zod";
-import { message, order, tables, events as usual } from "./domain.ts";
-import { putRetries, retry } from "./fill.ts";
+import { buildMessage, buildOrder, tables, events as usual } from "./domain.ts";
+import { buildRetry, putRetries } from "./fill.ts";
 import { startPostgres } from "./postgres/server.ts";
 
 const schema = z.object({ customerId: z.string(), id: z.string(), orderId: z.string() });
@@ -79,7 +79,7 @@ const createBody = (type: string, id: string) => ({
 });
 
 /** Lets a real consumer handle the story's events, on DynamoDB and on Postgres. */
-export async function tellOrderStory(host: Omit<ConsumerHost, "registry">): Promise<void> {
+export async function processOrderStory(host: Omit<ConsumerHost, "registry">): Promise<void> {
   await using cleanup = new AsyncDisposableStack();
   const postgres = await startPostgres();
   cleanup.defer(postgres.stop);
@@ -93,7 +93,7 @@ export async function tellOrderStory(host: Omit<ConsumerHost, "registry">): Prom
     tableKeys: { Orders: ["order_id"], Parcels: ["pk", "sk"] },
   });
   const bodies = [
-    { type: "order.placed", data: order("O-1001") },
+    { type: "order.placed", data: buildOrder("O-1001") },
     createBody("parcel.packed", "packed-1"),
     createBody("stock.reserved", "reserved-1"),
     createBody("cart.emptied", "emptied-1"),
@@ -106,7 +106,10 @@ export async function tellOrderStory(host: Omit<ConsumerHost, "registry">): Prom
     { type: "order.refunded", data: { customerId: "C-42", orderId: "O-1001", yen: "all" } },
     { type: "order.rated", data: { customerId: "C-42", orderId: "O-1001" } },
   ];
-  for (const body of bodies) await consumer.process([message(body)], () => 60_000);
+  for (const body of bodies) await consumer.process([buildMessage(body)], () => 60_000);
   const at = host.clock();
-  await putRetries(host.dynamodb, [retry("pay-O-1001", {}, { at }), retry("pay-7", {}, { at })]);
+  await putRetries(host.dynamodb, [
+    buildRetry("pay-O-1001", {}, { at }),
+    buildRetry("pay-7", {}, { at }),
+  ]);
 }

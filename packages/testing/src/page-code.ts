@@ -3,11 +3,11 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import type { BusinessWrite, EventType, RegistryOptions } from "@todoke/core/definition/event";
 import type { ZodType } from "zod";
-import { block, page } from "./manual.ts";
+import { block, readDocsPage } from "./manual.ts";
 
 /** The TypeScript blocks of a page that continue an earlier file: all but whole files and components. */
-export const continuations = (name: string): string =>
-  [...page(name).matchAll(/^```ts\n(?!\/\/ \S+\.ts\n|new Todoke)(.*?)^```/gms)]
+export const readContinuations = (name: string): string =>
+  [...readDocsPage(name).matchAll(/^```ts\n(?!\/\/ \S+\.ts\n|new Todoke)(.*?)^```/gms)]
     .map(([, code]) => code)
     .join("\n");
 
@@ -27,8 +27,10 @@ const EVENT_PAGES = [
 ];
 
 /** `src/events.ts` of "Getting started", with all recipes that continue it. */
-export const eventsFile = (): string =>
-  [block("getting-started.md", "// src/events.ts"), ...EVENT_PAGES.map(continuations)].join("\n");
+export const buildEventsFile = (): string =>
+  [block("getting-started.md", "// src/events.ts"), ...EVENT_PAGES.map(readContinuations)].join(
+    "\n",
+  );
 
 export type Consumer = RegistryOptions & { readonly events: readonly EventType[] };
 
@@ -45,7 +47,7 @@ interface Recipes {
 
 export async function loadRecipes(): Promise<Recipes> {
   // test-helper.test.ts runs and type-checks the code unchanged. Here it must not load links.
-  const code = eventsFile()
+  const code = buildEventsFile()
     .replaceAll('"todoke"', '"@todoke/core"')
     .replaceAll("Resource.Billing.name", '"Billing"');
   const folder = await mkdtemp(join(import.meta.dirname, ".page-"));

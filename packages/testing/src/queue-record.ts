@@ -11,11 +11,11 @@ export interface RecordOptions {
 }
 
 /** An SQS message as Lambda delivers it; an object becomes its JSON. */
-export function queueRecord(body: string | object, options: RecordOptions = {}): QueueRecord {
+export function createQueueRecord(body: string | object, options: RecordOptions = {}): QueueRecord {
   const fifo = options.groupId === undefined ? {} : { MessageGroupId: options.groupId };
   const attributes = Object.entries(options.attributes ?? {}).map(([name, value]) => [
     name,
-    typeof value === "string" ? stringAttribute(value) : value,
+    typeof value === "string" ? toStringAttribute(value) : value,
   ]);
   return {
     messageId: options.messageId ?? "message-1",
@@ -26,13 +26,13 @@ export function queueRecord(body: string | object, options: RecordOptions = {}):
   };
 }
 
-export const stringAttribute = (stringValue: string): QueueAttribute => ({
+export const toStringAttribute = (stringValue: string): QueueAttribute => ({
   stringValue,
   dataType: "String",
 });
 
 /** SNS's envelope around a text, as a subscription without raw delivery puts it into a queue. */
-export const inSns = (message: string, attributes: JsonObject = {}): string =>
+export const wrapInSnsEnvelope = (message: string, attributes: JsonObject = {}): string =>
   JSON.stringify({
     Type: "Notification",
     MessageId: "9f1c0f0e-0000-5000-8000-000000000001",

@@ -85,7 +85,7 @@ export async function startWorld(options: WorldOptions = {}) {
   await createTables(direct, { ...ownTables, ...tables });
   const time = { slept: 0 };
   const host = wirePublishing({
-    ...strictClients(gateway.endpointFor("consumer")),
+    ...createStrictClients(gateway.endpointFor("consumer")),
     topicArn: messaging.topicArn,
     queues: {
       events: messaging.events.url,
@@ -110,7 +110,7 @@ export async function startWorld(options: WorldOptions = {}) {
     gateway,
     iam,
     faults,
-    rows: rowsBehind(direct),
+    rows: createDirectRows(direct),
     messaging,
     processor,
     host,
@@ -154,7 +154,7 @@ export async function startWorld(options: WorldOptions = {}) {
  * Creates clients that refuse a call without a timeout. If such a call hung, SQS would deliver the
  * whole batch again.
  */
-export function strictClients(endpoint: string, maxAttempts?: number) {
+export function createStrictClients(endpoint: string, maxAttempts?: number) {
   const clients = createFunctionClients(endpoint, maxAttempts);
   for (const [name, client] of Object.entries(clients)) {
     const send = async (command: object, options?: { abortSignal?: AbortSignal }) => {
@@ -167,10 +167,10 @@ export function strictClients(endpoint: string, maxAttempts?: number) {
 }
 
 export type Row = Readonly<Record<string, unknown>>;
-export type Rows = ReturnType<typeof rowsBehind>;
+export type Rows = ReturnType<typeof createDirectRows>;
 
 /** Reads and writes without the gateway, so no call is counted and no fault applies. */
-export function rowsBehind(client: DynamoDBClient) {
+export function createDirectRows(client: DynamoDBClient) {
   const documents = DynamoDBDocumentClient.from(client, {
     unmarshallOptions: { wrapNumbers: Number },
   });
@@ -279,7 +279,7 @@ function toPublished({ Body = "" }: Message) {
 }
 
 /** The outcomes by event id. */
-export const kinds = (result: BatchResult): Readonly<Record<string, string>> =>
+export const toOutcomeKinds = (result: BatchResult): Readonly<Record<string, string>> =>
   Object.fromEntries(
     result.events.map(({ eventId, messageId, outcome }) => [eventId ?? messageId, outcome.kind]),
   );

@@ -33,7 +33,7 @@ import {
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { app, appFile, choosyApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { checkStage } from "../src/check/command.ts";
@@ -153,7 +153,9 @@ test("it changes no row, sends no message, runs no handler and leaves a due even
   const { dynamodb, sqs } = system.clients;
   const outage = system.faults.add({ service: "sns", fault: { kind: "unavailable" } });
   const outcome = new Promise((resolve) => system.onOutcome(resolve));
-  await sendMessages(sqs, system.messaging.events.url, [toMessage(JSON.stringify(order("O-1")))]);
+  await sendMessages(sqs, system.messaging.events.url, [
+    toMessage(JSON.stringify(buildOrder("O-1"))),
+  ]);
   expect(await outcome).toMatchObject({ outcome: "left-pending" });
   await system.consumer.pause();
   outage.remove();
@@ -411,7 +413,7 @@ describe("tables", () => {
     const { system } = whole;
     const outage = system.faults.add({ service: "sns", fault: { kind: "unavailable" } });
     const outcome = new Promise((resolve) => system.onOutcome(resolve));
-    const message = toMessage(JSON.stringify(order("O-2")));
+    const message = toMessage(JSON.stringify(buildOrder("O-2")));
     await sendMessages(system.clients.sqs, system.messaging.events.url, [message]);
     const Key = { event_id: { S: Object(await outcome).event_id } };
     outage.remove();

@@ -2,7 +2,7 @@
 import { once } from "node:events";
 import { join } from "node:path";
 import { spawnOwn } from "@todoke/local/base/own-process";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { expect, vi } from "vitest";
 
 export function todoke(app: string, words: string) {
@@ -26,7 +26,7 @@ export type Running = Awaited<ReturnType<typeof startTodoke>>;
 
 /** Resolves when it is running. */
 export async function startTodoke(app: string, words = "--fresh") {
-  const port = await freePort();
+  const port = await findFreePort();
   const { child, ended, output } = todoke(app, `start ${words} --port ${port}`);
   const prints = (pattern: RegExp) => vi.waitFor(() => expect(output()).toMatch(pattern), 100_000);
   await prints(/is running[^$]*State /);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { GetItemCommand } from "@aws-sdk/client-dynamodb";
 import { GetQueueUrlCommand, SendMessageCommand } from "@aws-sdk/client-sqs";
 import { createClients } from "@todoke/local/base/clients";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -141,7 +141,7 @@ describe("without a name", () => {
   let routePort: number;
   beforeAll(async () => {
     configure();
-    routePort = await freePort();
+    routePort = await findFreePort();
     const running = await startTodoke(app, `--fresh --crash 0.3 --route-port ${routePort}`);
     system = { ...running, ...connect(running) };
     return system.stop;

@@ -9,7 +9,7 @@ import { withStamp } from "@todoke/core/messages/stamp";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { listen } from "@todoke/local/base/server";
 import { receiptsTable } from "@todoke/postgres/receipts";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { writeInto } from "@todoke/testing/manual";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { installInto } from "./install.ts";
@@ -47,7 +47,7 @@ let output = "";
 
 /** @returns the function that stops the system */
 async function start(flags: readonly string[], variables?: NodeJS.ProcessEnv) {
-  const port = await freePort();
+  const port = await findFreePort();
   const system = todoke(["start", "Shop", "--port", String(port), ...flags], variables);
   const ended = once(system, "exit");
   output = "";

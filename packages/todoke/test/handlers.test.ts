@@ -9,7 +9,7 @@ import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
 import { block, writeInto } from "@todoke/testing/manual";
 import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
 import { shell } from "@todoke/testing/shell";
-import { type Row, rowsBehind } from "@todoke/testing/world";
+import { createDirectRows, type Row } from "@todoke/testing/world";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { checkTypes, installInto } from "./install.ts";
 
@@ -156,8 +156,8 @@ beforeAll(async () => {
     JSON.parse(await todoke(`start --once --json --input events.jsonl ${flags}`));
   summary = await start("--deliveries 3 --crash 0.3");
   const client = createClients(dynamodb.url).dynamodb;
-  rows = await rowsBehind(client).all("Billing");
-  flag = await rowsBehind(client).get("Ops", { kind: "flag", id: "no notification" });
+  rows = await createDirectRows(client).all("Billing");
+  flag = await createDirectRows(client).get("Ops", { kind: "flag", id: "no notification" });
   client.destroy();
 });
 afterAll(async () => {

@@ -7,7 +7,7 @@ import { spawnOwn } from "@todoke/local/base/own-process";
 import { readEnvironment } from "@todoke/local/base/state";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { createWorker } from "@todoke/local/lambda/lambda";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { writeInto } from "@todoke/testing/manual";
 import { INSTALL_MILLISECONDS, PNPM } from "@todoke/testing/shell";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
@@ -62,7 +62,7 @@ async function statusesOf(ask: (path: string) => Promise<unknown>) {
 
 /** Other tests may need the default ports. */
 async function freePorts(): Promise<string> {
-  return `--port ${await freePort()} --dashboard-port ${await freePort()}`;
+  return `--port ${await findFreePort()} --dashboard-port ${await findFreePort()}`;
 }
 
 describe.each(apps)("an app with $name", ({ libraries, install }) => {

@@ -5,7 +5,7 @@ import { ScanCommand } from "@aws-sdk/client-dynamodb";
 import { createClients } from "@todoke/local/base/clients";
 import { buildVersion } from "@todoke/local/build-version";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
-import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
+import { block, readDocsPage, writeExample, writeInto } from "@todoke/testing/manual";
 import { INSTALL_MILLISECONDS, PNPM, shell, TSC } from "@todoke/testing/shell";
 import { beforeAll, expect, test } from "vitest";
 import { packedFile } from "./install.ts";
@@ -46,7 +46,7 @@ export function testInstall(way: string, app: string): void {
   beforeAll(async () => {
     writeInto(app, "package.json", '{ "name": "shop", "type": "module" }');
     const [, documented = ""] =
-      new RegExp(`\`(${way}[^\`]*)\``).exec(page("getting-started.md")) ?? [];
+      new RegExp(`\`(${way}[^\`]*)\``).exec(readDocsPage("getting-started.md")) ?? [];
     const place = await (way.endsWith("URL") ? commitSources(`${app}-source`) : packedFile());
     const install = documented.replace(/^pnpm/, PNPM).replace(/URL|FILE/g, `"${place}"`);
     const libraries = block("getting-started.md", "npm install electrodb")

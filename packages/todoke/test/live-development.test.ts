@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
+import { block, readDocsPage, writeExample, writeInto } from "@todoke/testing/manual";
 import { expect, test } from "vitest";
 import { createClone } from "./clone.ts";
 import { ofType } from "./deployed.ts";
@@ -67,7 +67,7 @@ test.for(ways)("the page works in $name", async (way, { skip, onTestFinished }) 
     return read(items[0].event_id);
   }
   function edit(file: string, change: (text: string) => string) {
-    expect(page(PAGE)).toContain(`\`${file}\``);
+    expect(readDocsPage(PAGE)).toContain(`\`${file}\``);
     writeInto(app, file, change(readFileSync(join(app, file), "utf8")));
   }
 

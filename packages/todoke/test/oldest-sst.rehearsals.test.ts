@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
+import { block, readDocsPage, writeExample, writeInto } from "@todoke/testing/manual";
 import { INSTALL_MILLISECONDS } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
 import { ofType, runDeployed } from "./deployed.ts";
@@ -43,7 +43,9 @@ afterAll(() => {
 });
 
 test("the manual states that version", () => {
-  expect(page("getting-started.md")).toContain(`SST ${oldest.replace(/\.0$/, "")} or a later`);
+  expect(readDocsPage("getting-started.md")).toContain(
+    `SST ${oldest.replace(/\.0$/, "")} or a later`,
+  );
 });
 
 test("it deploys, and consumer, subscriber, sweeper and API run", async () => {

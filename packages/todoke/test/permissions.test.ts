@@ -12,7 +12,7 @@ import { createClients } from "@todoke/local/base/clients";
 import { close, listen } from "@todoke/local/base/server";
 import { createIam } from "@todoke/testing/iam/iam";
 import { account, type Resource, region } from "@todoke/testing/iam/resource";
-import { block, page, writeInto } from "@todoke/testing/manual";
+import { block, readDocsPage, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import type { Statement } from "../src/sst/statements.ts";
 import { type Deployed, find, runDeployed } from "./deployed.ts";
@@ -340,7 +340,7 @@ describe("docs/permissions.md", () => {
   /** Each action on each resource, with its condition. */
   function documented(tables: readonly string[]): string[] {
     const rows = tables.flatMap((name) => {
-      const [, text = ""] = page("permissions.md").split(`<!-- generated: ${name} -->\n\n`);
+      const [, text = ""] = readDocsPage("permissions.md").split(`<!-- generated: ${name} -->\n\n`);
       return text.split("\n\n", 1).flatMap((one) => one.split("\n").slice(2));
     });
     return rows.flatMap((row) => {

@@ -3,7 +3,7 @@
 import { cpSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { block, page, writeInto } from "@todoke/testing/manual";
+import { block, readDocsPage, writeInto } from "@todoke/testing/manual";
 import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
 import { installPackages, shell } from "@todoke/testing/shell";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
@@ -106,7 +106,7 @@ describe.each(VERSIONS)("Drizzle $name", ({ drizzle, withSst }) => {
   });
 
   test.runIf(withSst)("SST's `dev` wins over DATABASE_URL, also for a subscriber", async () => {
-    const [subscribe] = /invoices\.subscribe\([^`]+/.exec(page("postgres.md")) ?? [];
+    const [subscribe] = /invoices\.subscribe\([^`]+/.exec(readDocsPage("postgres.md")) ?? [];
     const config = code("// sst.config.ts")
       .replace("{ vpc }", `{ vpc, dev: ${JSON.stringify(address())} }`)
       .replace("const migrator", `${subscribe}; $&`);

@@ -3,7 +3,7 @@ import { randomUUID } from "node:crypto";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { devNull } from "node:os";
 import { join } from "node:path";
-import { block, page } from "@todoke/testing/manual";
+import { block, readDocsPage } from "@todoke/testing/manual";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { createClone } from "./clone.ts";
 import { ofType } from "./deployed.ts";
@@ -92,7 +92,7 @@ test("the command of the manual proves the guarantees, and removes its stage", s
   const left = [...retained, ...stored].map((name) =>
     name.replace(/^(sst-\w+-)\w+$/, "$1…").replace(String(stage), "…"),
   );
-  const listed = page("first-deploy.md").match(/(?<=`)(sst-\w+-…|\/sst\/[\w/…-]+)(?=`)/g);
+  const listed = readDocsPage("first-deploy.md").match(/(?<=`)(sst-\w+-…|\/sst\/[\w/…-]+)(?=`)/g);
   expect(new Set(left)).toEqual(new Set(listed));
 });
 

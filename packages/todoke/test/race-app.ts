@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { createClients } from "@todoke/local/base/clients";
 import { spawnOwn } from "@todoke/local/base/own-process";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { writeInto } from "@todoke/testing/manual";
 import { expect, onTestFinished, vi } from "vitest";
 import { installInto } from "./install.ts";
@@ -110,7 +110,7 @@ export async function startShop(app: string, state: string, DATABASE_URL: string
       cwd: app,
       env: { ...process.env, DATABASE_URL },
     });
-  const [port, webPort] = [await freePort(), await freePort()];
+  const [port, webPort] = [await findFreePort(), await findFreePort()];
   const system = todoke("start", `--port=${port}`, `--dashboard-port=${webPort}`);
   const ended = once(system, "exit");
   const endpoint = `http://127.0.0.1:${port}`;

@@ -5,7 +5,7 @@ import { DynamoDBClient, ScanCommand } from "@aws-sdk/client-dynamodb";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { clientConfig } from "@todoke/local/base/clients";
 import { resolveDynamoDb, startDynamoDb } from "@todoke/local/engines/dynamodb";
-import { block, page, writeInto } from "@todoke/testing/manual";
+import { block, readDocsPage, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { beforeAll, expect, test } from "vitest";
 import { installInto } from "./install.ts";
@@ -17,7 +17,8 @@ const write = (file: string, content: string) => writeInto(app, file, content);
 /** A definition of the manual. It has no `write`, so it gets one that adds to an existing row. */
 function recipe(name: string, row: string, amount: string): string {
   const [source] =
-    new RegExp(`^export const ${name} = .*?^}\\);`, "ms").exec(page("recipes/ids.md")) ?? [];
+    new RegExp(`^export const ${name} = .*?^}\\);`, "ms").exec(readDocsPage("recipes/ids.md")) ??
+    [];
   if (source === undefined) throw new Error(`docs/recipes/ids.md does not define ${name}`);
   return source.replace(
     "  notify:",
@@ -51,7 +52,7 @@ beforeAll(async () => {
     ${recipe("productChanged", "payload.title", "1")}
     export const handler = createConsumer({
       events: [saleClosed, productChanged],
-      ${/^ +typeOf: .*X-Shopify-Topic.*/m.exec(page("messages.md"))?.[0]}
+      ${/^ +typeOf: .*X-Shopify-Topic.*/m.exec(readDocsPage("messages.md"))?.[0]}
     });`,
   );
   return () => rmSync(app, { recursive: true, force: true });

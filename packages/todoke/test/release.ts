@@ -11,13 +11,13 @@ import {
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
-import { page, writeInto } from "@todoke/testing/manual";
+import { readDocsPage, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { build } from "esbuild";
 import { repository } from "./sst/deploy.ts";
 
 /** The manual's table of releases. */
-const rows = [...page("upgrading.md").matchAll(/^\| ([\d.]+) \| `([\da-f]+)` \|/gm)];
+const rows = [...readDocsPage("upgrading.md").matchAll(/^\| ([\d.]+) \| `([\da-f]+)` \|/gm)];
 
 export const releases: readonly string[] = rows.map(([, version = ""]) => version);
 

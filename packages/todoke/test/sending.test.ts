@@ -3,7 +3,7 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { close, listen } from "@todoke/local/base/server";
-import { block, page, writeExample, writeInto } from "@todoke/testing/manual";
+import { block, readDocsPage, writeExample, writeInto } from "@todoke/testing/manual";
 import { startPostgres, type TestPostgres } from "@todoke/testing/postgres/server";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { type Running, startTodoke, todoke } from "./command.ts";
@@ -73,11 +73,11 @@ beforeAll(async () => {
     "src/consumer.ts",
     `${POOL} import { invoicePaid } from "./events.ts"; ${consumer}`,
   );
-  const [mail] = /invoices\.subscribe\("Mail"[^`]+/.exec(page("subscribers.md")) ?? [];
+  const [mail] = /invoices\.subscribe\("Mail"[^`]+/.exec(readDocsPage("subscribers.md")) ?? [];
   const environment = JSON.stringify({
     RESEND_BASE_URL: `http://127.0.0.1:${await listen(mailer.server, [0])}`,
   });
-  const [secret] = /SST_SECRET_\w+=\w+/.exec(page("subscribers.md")) ?? [];
+  const [secret] = /SST_SECRET_\w+=\w+/.exec(readDocsPage("subscribers.md")) ?? [];
   const config = block("getting-started.md", "// sst.config.ts")
     .replace(
       '"src/consumer.handler"',
@@ -162,7 +162,7 @@ test("remember stores no returned error, and a second call has its own key", asy
 });
 
 test("the examples compile, and so do handlers for both names of a renamed type", async () => {
-  const [call] = /createSubscriber<[^`]+/.exec(page("changing-events.md")) ?? [];
+  const [call] = /createSubscriber<[^`]+/.exec(readDocsPage("changing-events.md")) ?? [];
   const handler = "async ({ body }, { idempotencyUuid }) => body.invoice_id + idempotencyUuid";
   writeInto(
     app,

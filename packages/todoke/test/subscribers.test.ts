@@ -11,7 +11,7 @@ import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import { type Clients, createClients } from "@todoke/local/base/clients";
 import { spawnOwn } from "@todoke/local/base/own-process";
 import { close, listen } from "@todoke/local/base/server";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { block, writeInto } from "@todoke/testing/manual";
 import { shell } from "@todoke/testing/shell";
 import { afterAll, beforeAll, expect, test } from "vitest";
@@ -114,7 +114,7 @@ beforeAll(async () => {
 });
 
 async function start(): Promise<void> {
-  const [port, dashboardPort] = [await freePort(), await freePort()];
+  const [port, dashboardPort] = [await findFreePort(), await findFreePort()];
   const flags = `--port ${port} --dashboard-port ${dashboardPort}`;
   const args = ["node_modules/todoke/cli.js", "start", ...flags.split(" ")];
   system = spawnOwn(process.execPath, args, { cwd: app });

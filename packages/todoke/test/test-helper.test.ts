@@ -6,7 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { bundleHandler } from "@todoke/local/lambda/bundle";
 import { block } from "@todoke/testing/manual";
-import { continuations, eventsFile } from "@todoke/testing/page-code";
+import { buildEventsFile, readContinuations } from "@todoke/testing/page-code";
 import { root } from "@todoke/testing/root";
 import { shell, TSC } from "@todoke/testing/shell";
 import { expect, onTestFinished, test } from "vitest";
@@ -53,9 +53,9 @@ test("a declined order stays declined after a top-up", async () => {
 
 test("the docs' definitions compile, and their tests pass silently without links", async () => {
   const { folder, node } = createApp({
-    "src/events.ts": eventsFile(),
+    "src/events.ts": buildEventsFile(),
     "src/events.test.ts":
-      block("testing.md", "// src/events.test.ts") + continuations("recipes/test-messages.md"),
+      block("testing.md", "// src/events.test.ts") + readContinuations("recipes/test-messages.md"),
     "src/statistics.ts": block("subscribers.md", "// src/statistics.ts"),
     "src/statistics.test.ts": block("testing.md", "// src/statistics.test.ts"),
     "src/charges.ts": block("recipes/charge-or-decline.md", "// src/charges.ts"),

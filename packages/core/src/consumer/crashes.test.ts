@@ -1,4 +1,4 @@
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { type Crashes, withQuarantine } from "./crashes.ts";
 
@@ -15,7 +15,7 @@ test("groups with crashes go last, one message at a time, and stop at a failure"
     restartAfterProgress: async () => undefined,
   };
   const records = ["a1", "b1", "b2", "b3", "c1", "d1"].map((messageId) =>
-    queueRecord("", {
+    createQueueRecord("", {
       messageId,
       groupId: messageId.charAt(0),
       receiveCount: messageId === "d1" ? 2 : 3,

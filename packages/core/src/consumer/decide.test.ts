@@ -1,5 +1,5 @@
 import { randomUUID } from "node:crypto";
-import { inSns } from "@todoke/testing/queue-record";
+import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
 import { type App, eventOf, resultsOf } from "../../test/receive.ts";
@@ -224,13 +224,17 @@ describe("JSON that was encoded twice", () => {
   const cloud = { ...plain, specversion: "1.0" };
   const whole = JSON.stringify(JSON.stringify(event));
 
-  test.each([plain, cloud, whole, `[${whole}]`, inSns(whole), inSns(JSON.stringify(cloud))])(
-    "is read, and equals the event that was encoded once (%#)",
-    (body) => {
-      expect(resultsOf(app, body)).toEqual(['{"n":1}']);
-      expect(eventOf(app, body).mismatch(eventOf(app, event))).toBeUndefined();
-    },
-  );
+  test.each([
+    plain,
+    cloud,
+    whole,
+    `[${whole}]`,
+    wrapInSnsEnvelope(whole),
+    wrapInSnsEnvelope(JSON.stringify(cloud)),
+  ])("is read, and equals the event that was encoded once (%#)", (body) => {
+    expect(resultsOf(app, body)).toEqual(['{"n":1}']);
+    expect(eventOf(app, body).mismatch(eventOf(app, event))).toBeUndefined();
+  });
 
   test("stays a text for a schema that accepts it", () => {
     expect(resultsOf({ schema: z.string() }, cloud)).toEqual([JSON.stringify(cloud.data)]);

@@ -1,4 +1,4 @@
-import { order, registry } from "@todoke/testing/domain";
+import { buildOrder, registry } from "@todoke/testing/domain";
 import { expect, test } from "vitest";
 import { planWrites } from "../recording/plan.ts";
 import { dryRun } from "./dry-run.ts";
@@ -17,13 +17,13 @@ const message = (body: object) => ({ body: JSON.stringify(body), messageAttribut
 const ask = (request: object) => dryRun(request as never, () => 30_000, consumer as never);
 
 test("a check tells ignored events from valid ones", async () => {
-  expect(await ask({ todokeDryRun: message([ping, order("new")]) })).toMatchObject({
+  expect(await ask({ todokeDryRun: message([ping, buildOrder("new")]) })).toMatchObject({
     events: [{ result: "ignored" }, { result: "valid", event_id: "new" }],
   });
 });
 
 test("a message is recorded if all its events are, apart from ignored ones", async () => {
-  const bodies = [[order("old"), ping], [order("old"), order("new")], ping];
+  const bodies = [[buildOrder("old"), ping], [buildOrder("old"), buildOrder("new")], ping];
   expect(await ask({ todokeAreRecorded: bodies.map(message) })).toEqual({
     recorded: [true, false, false],
   });

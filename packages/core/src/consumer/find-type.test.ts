@@ -1,4 +1,4 @@
-import { inSns } from "@todoke/testing/queue-record";
+import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { type App, eventOf, resultsOf } from "../../test/receive.ts";
 
@@ -8,7 +8,7 @@ const notify = () => ({ body: "recorded" });
 test("the attribute event_type gives an S3 record its type, also through SNS", () => {
   expect(eventOf({}, upload, { event_type: "t" }).eventType).toBe("t");
   const attributes = { event_type: { Type: "String", Value: "t" } };
-  expect(eventOf({}, inSns(upload, attributes)).eventType).toBe("t");
+  expect(eventOf({}, wrapInSnsEnvelope(upload, attributes)).eventType).toBe("t");
 });
 
 test("an S3 record whose own type is defined keeps its type and its id", () => {

@@ -1,5 +1,5 @@
 // Batches that are longer than a window. DynamoDB is a stand-in, and work is counted, not timed.
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { expect, test, vi } from "vitest";
 import {
   type Groups,
@@ -42,7 +42,7 @@ async function record(count: number, given: Given = {}) {
     const content = isUnloaded ? { kind: "unloaded", event, load } : prepared;
     let outcome: Entry["outcome"];
     return Object.defineProperty(
-      toEntry({ record: queueRecord(""), content } as never),
+      toEntry({ record: createQueueRecord(""), content } as never),
       "outcome",
       {
         get() {

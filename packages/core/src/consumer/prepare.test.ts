@@ -1,4 +1,4 @@
-import { inSns } from "@todoke/testing/queue-record";
+import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import * as z from "zod";
@@ -56,7 +56,9 @@ describe("a second event with the same id", () => {
 
   test("is a duplicate if only the delivery differs, even if that is read", () => {
     const app = reading((message) => message);
-    const again = eventOf(app, inSns(JSON.stringify(around({ id: 2 }))), { attempt: "2" });
+    const again = eventOf(app, wrapInSnsEnvelope(JSON.stringify(around({ id: 2 }))), {
+      attempt: "2",
+    });
     expect(again.mismatch(eventOf(app, around({})))).toBeUndefined();
   });
 
@@ -184,7 +186,7 @@ describe("several events in one message", () => {
     ["an array", '[{"items":[{}]},{"n":2},3]'],
     ["split()", '{"items":[{"items":[{}]},{"n":2},3]}'],
   ])("the body of each element of %s can be redriven alone", (_, text) => {
-    const body = inSns(text, { event_type: { Type: "String", Value: "t" } });
+    const body = wrapInSnsEnvelope(text, { event_type: { Type: "String", Value: "t" } });
     const expected = ['{"items":[{}]}', '{"n":2}', expect.stringContaining("not_an_object")];
     expect(resultsOf(app, body)).toEqual(expected);
     expect(receive(app, body).flatMap((one) => resultsOf(app, one.body))).toEqual(expected);

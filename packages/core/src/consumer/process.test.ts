@@ -1,6 +1,6 @@
 // The consumer's decisions, with given answers. test/consumer has the tests on real engines.
 
-import { message, order, probing, registry } from "@todoke/testing/domain";
+import { buildMessage, buildOrder, buildProbeBody, registry } from "@todoke/testing/domain";
 import type { RecordOptions } from "@todoke/testing/queue-record";
 import { expect, test, vi } from "vitest";
 import { pendingRow, without } from "../../test/sweeper/rows.ts";
@@ -59,7 +59,9 @@ async function process(bodies: object[], given: Given = {}) {
       restartAfterProgress: async (_: string, count: number) => calls.push(`finished ${count}`),
     },
   };
-  const records = bodies.map((body, index) => message(body, { ...given, messageId: `m${index}` }));
+  const records = bodies.map((body, index) =>
+    buildMessage(body, { ...given, messageId: `m${index}` }),
+  );
   const { events, failedMessageIds } = await processBatch(
     records,
     () => (calls.length < (given.callsInTime ?? Infinity) ? 30_000 : 7_000),
@@ -72,8 +74,8 @@ async function process(bodies: object[], given: Given = {}) {
   return `${calls.join(", ")}: ${outcomes.join(" ")}; retry ${failedMessageIds.join() || "none"}`;
 }
 
-const [a, b, c] = [order("a"), order("b"), order("c")];
-const invalid = (id: string) => probing({ id, breaks: "write" });
+const [a, b, c] = [buildOrder("a"), buildOrder("b"), buildOrder("c")];
+const invalid = (id: string) => buildProbeBody({ id, breaks: "write" });
 const pending = (...lacks: string[]) => ({
   kind: "duplicate",
   stored: readRow(toItem(without(pendingRow("a"), ...lacks), "T")),
@@ -155,7 +157,7 @@ test("a refusal is stored if its message is delivered again, and is then not tri
 });
 
 test.each<[string, object, Given]>([
-  ["the topic's size limit is unknown", probing({ id: "a", bodySize: 2_000 }), {}],
+  ["the topic's size limit is unknown", buildProbeBody({ id: "a", bodySize: 2_000 }), {}],
   ["its first message fails in quarantine", a, { receiveCount: 3, record: [down] }],
 ])("a group is delivered again if %s", async (_, first, given) => {
   expect(await process([first, b], { groupId, ...given })).toContain(

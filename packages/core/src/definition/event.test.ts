@@ -1,4 +1,4 @@
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
 import * as mini from "zod/mini";
@@ -6,7 +6,7 @@ import { type Message, unwrap } from "../messages/message.ts";
 import { createRegistry, defineEvent, type EventType } from "./event.ts";
 
 function messageOf(body: object): Message {
-  const unwrapped = unwrap(queueRecord(JSON.stringify(body)));
+  const unwrapped = unwrap(createQueueRecord(JSON.stringify(body)));
   const [event] = unwrapped.kind === "events" ? unwrapped.events : [];
   if (event === undefined) throw new Error("no event");
   return event.message;

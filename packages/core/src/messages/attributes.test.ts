@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { stringAttribute } from "@todoke/testing/queue-record";
+import { toStringAttribute } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { fitWithLabel, messageBytes, originalMessage, readLabel, withLabel } from "./attributes.ts";
 
@@ -10,9 +10,9 @@ const plain = (body: string) => ({ body, messageAttributes: {} });
 
 test("a copy has the reason, the error and the id of its row", () => {
   expect(withLabel(plain("{}"), label, cause).messageAttributes).toEqual({
-    reason: stringAttribute("schema_failed"),
-    detail: stringAttribute("total: is missing"),
-    letter: stringAttribute('{"source_message_id":"m-1","message_id":"m-1"}'),
+    reason: toStringAttribute("schema_failed"),
+    detail: toStringAttribute("total: is missing"),
+    letter: toStringAttribute('{"source_message_id":"m-1","message_id":"m-1"}'),
   });
 });
 
@@ -28,7 +28,7 @@ test.each([
 test("all ten attributes of a producer survive, also one that is named like ours", () => {
   const names = ["reason", "b", "c", "d", "e", "f", "g", "h", "event_type"];
   const messageAttributes = {
-    ...Object.fromEntries(names.map((name) => [name, stringAttribute(`my ${name}`)])),
+    ...Object.fromEntries(names.map((name) => [name, toStringAttribute(`my ${name}`)])),
     seal: { dataType: "Binary", binaryValue: "MTEwMA==" },
   };
   const copy = withLabel({ body: "{}", messageAttributes }, label, cause);
@@ -47,13 +47,13 @@ test("a body is compressed only if it leaves no room for the attributes", () => 
 });
 
 test("a compressed body that cannot be read is kept as it is", () => {
-  const messageAttributes = { content_encoding: stringAttribute("gzip+base64") };
+  const messageAttributes = { content_encoding: toStringAttribute("gzip+base64") };
   const bomb = { body: gzipSync("x".repeat(4 * LIMIT + 1)).toString("base64"), messageAttributes };
   expect(originalMessage(bomb)).toEqual(bomb);
 });
 
 test("a producer's own attribute `letter` names no row", () => {
-  expect(readLabel({ letter: stringAttribute("A") })).toBeUndefined();
+  expect(readLabel({ letter: toStringAttribute("A") })).toBeUndefined();
   const tooLong = JSON.stringify({ source_message_id: 1, message_id: "x".repeat(5_000) });
-  expect(readLabel({ letter: stringAttribute(tooLong) })?.message_id).toBeUndefined();
+  expect(readLabel({ letter: toStringAttribute(tooLong) })?.message_id).toBeUndefined();
 });

@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import { inSns } from "@todoke/testing/queue-record";
+import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { type App, receive, resultsOf } from "../../test/receive.ts";
 import { fitWithLabel, plainBody, readLabel } from "./attributes.ts";
@@ -8,7 +8,7 @@ const form: App = { decode: (text) => Object.fromEntries(new URLSearchParams(tex
 const zipped: App = { decode: (text, { gunzip }) => gunzip(Buffer.from(text, "base64")) };
 const zip = (content: string | Uint8Array) => gzipSync(content).toString("base64");
 
-test.each(["type=t&city=%E6%B4%A5", inSns("type=t&city=%E6%B4%A5")])(
+test.each(["type=t&city=%E6%B4%A5", wrapInSnsEnvelope("type=t&city=%E6%B4%A5")])(
   "reads a form, and keeps it for the dead letter (%#)",
   (body) => {
     expect(resultsOf(form, body)).toEqual(['{"type":"t","city":"津"}']);
@@ -24,7 +24,7 @@ test("decoded events are split, keep every digit, and are redriven without decod
   expect(resultsOf(app, `[${element}]`)).toEqual(["ok"]);
 });
 
-test.each(["null", " null\n", "true", "7", '"text"', inSns("null")])(
+test.each(["null", " null\n", "true", "7", '"text"', wrapInSnsEnvelope("null")])(
   "gets %j, which is JSON but no object or array",
   (body) => {
     expect(resultsOf({ decode: () => [] }, body)).toEqual(["ignored"]);

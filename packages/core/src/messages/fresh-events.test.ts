@@ -1,9 +1,9 @@
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { expect, test, vi } from "vitest";
 import { createFreshEventReader } from "./fresh-events.ts";
 import { unwrap } from "./message.ts";
 
-const parser = () => vi.fn(() => unwrap(queueRecord([{ n: 0 }, { n: 1 }, { n: 2 }])));
+const parser = () => vi.fn(() => unwrap(createQueueRecord([{ n: 0 }, { n: 1 }, { n: 2 }])));
 
 test("two further attempts of each event take two parses of their message", () => {
   const parse = parser();

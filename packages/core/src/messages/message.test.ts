@@ -1,4 +1,8 @@
-import { inSns, queueRecord, stringAttribute } from "@todoke/testing/queue-record";
+import {
+  createQueueRecord,
+  toStringAttribute,
+  wrapInSnsEnvelope,
+} from "@todoke/testing/queue-record";
 import { describe, expect, test } from "vitest";
 import { type QueueRecord, unwrap } from "./message.ts";
 
@@ -28,20 +32,20 @@ describe.each([
   ["SES", { Records: [{ eventSource: "aws:ses", ses: {} }] }, event("aws", "aws:ses", { ses: {} })],
   [
     "an SNS record",
-    { Records: [{ Sns: JSON.parse(inSns('{"type":"t"}')) }] },
+    { Records: [{ Sns: JSON.parse(wrapInSnsEnvelope('{"type":"t"}')) }] },
     event("sns", "t", {}),
   ],
 ])("%s", (_, body, outcome) => {
   const text = JSON.stringify(body);
 
   test("is read directly and inside SNS's envelope", () => {
-    expect(unwrap(queueRecord(text))).toMatchObject(outcome);
-    expect(unwrap(queueRecord(inSns(text)))).toMatchObject(outcome);
+    expect(unwrap(createQueueRecord(text))).toMatchObject(outcome);
+    expect(unwrap(createQueueRecord(wrapInSnsEnvelope(text)))).toMatchObject(outcome);
   });
 });
 
 const plain = (body: object, attributes: QueueRecord["messageAttributes"] = {}) =>
-  unwrap(queueRecord(JSON.stringify(body), { attributes }));
+  unwrap(createQueueRecord(JSON.stringify(body), { attributes }));
 
 test("returns the envelope with the payload", () => {
   expect(
@@ -66,13 +70,13 @@ test("returns the envelope with the payload", () => {
       { payload: "two parcels", message: { envelope: "cloudevents", id: "A-1", source: "/osaka" } },
     ],
   });
-  expect(plain({ a: 1 }, { "X-Id": stringAttribute("w-1") })).toMatchObject({
+  expect(plain({ a: 1 }, { "X-Id": toStringAttribute("w-1") })).toMatchObject({
     events: [{ payload: { a: 1 }, message: { type: undefined, attributes: { "X-Id": "w-1" } } }],
   });
 });
 
 test("the attribute event_type wins over the body's type, also through SNS", () => {
-  const stated = { event_type: stringAttribute("stated") };
+  const stated = { event_type: toStringAttribute("stated") };
   expect(plain({ type: "in body" }, stated)).toMatchObject(event("plain", "stated", {}));
   const sns = { Type: "Notification", TopicArn: "t", Message: '{"type":"in body"}' };
   const MessageAttributes = { event_type: { Type: "String", Value: "by SNS" } };
@@ -82,7 +86,7 @@ test("the attribute event_type wins over the body's type, also through SNS", () 
 test("gives each record a body of its own, with every digit", () => {
   const record = (n: string) => `{"eventSource":"shop","number":${n}}`;
   const text = `{"Records":[${record("15793596808644608")},${record("15793596808644609")}]}`;
-  const unwrapped = unwrap(queueRecord(text));
+  const unwrapped = unwrap(createQueueRecord(text));
   expect(unwrapped.kind === "events" && unwrapped.events.map((one) => one.text)).toEqual([
     `{"Records":[${record("15793596808644608")}]}`,
     `{"Records":[${record("15793596808644609")}]}`,
@@ -106,7 +110,7 @@ test.each([
     "nested",
   ],
 ])("refuses %s, and says why", (_, text, reason, detail) => {
-  expect(unwrap(queueRecord(text))).toMatchObject({
+  expect(unwrap(createQueueRecord(text))).toMatchObject({
     reason,
     detail: expect.stringContaining(detail),
   });

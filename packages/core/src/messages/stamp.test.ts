@@ -1,4 +1,4 @@
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { unwrap } from "./message.ts";
 import { parseStamp, withStamp } from "./stamp.ts";
@@ -11,9 +11,9 @@ const stamped = withStamp(body, stamp);
 test.each([stamped, stamped.replaceAll(",", ",\n  ")])(
   "the app gets the event as if it had no stamp, and its dead letter keeps the stamp",
   (text) => {
-    const [{ message, payload }] = Object(unwrap(queueRecord(body))).events;
+    const [{ message, payload }] = Object(unwrap(createQueueRecord(body))).events;
     expect(payload).toEqual({ id: 9_007_199_254_740_993n, rate: 1 + 2 ** -17 });
-    const unwrapped = Object(unwrap(queueRecord(text)));
+    const unwrapped = Object(unwrap(createQueueRecord(text)));
     expect(unwrapped).toMatchObject({ stamp, events: [{ payload, text }] });
     expect(unwrapped.events[0].message).toEqual(message);
   },
@@ -24,7 +24,7 @@ test.each([
   ["in an array", `[${stamped}]`],
   ["in another stamp", withStamp(stamped, stamp)],
 ])("a stamp %s gives no event, because nothing would check it", (_, text) => {
-  const unwrapped = unwrap(queueRecord(text));
+  const unwrapped = unwrap(createQueueRecord(text));
   expect(unwrapped.kind === "events" ? unwrapped.events : []).toEqual([]);
 });
 

@@ -1,11 +1,11 @@
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { expect, test } from "vitest";
 import { createEndOfBatch, handleInGroups } from "./batch.ts";
 import { CLAIMED_ELSEWHERE, type SubscriberOutcome } from "./subscriber.ts";
 
 /** The messages `a-1`, `a-2`, `a-3` of one group, and `b-1` of another. */
 const deliveries = ["a-1", "a-2", "a-3", "b-1"].map((messageId) => ({
-  record: queueRecord("{}", { messageId, groupId: messageId.slice(0, 1) }),
+  record: createQueueRecord("{}", { messageId, groupId: messageId.slice(0, 1) }),
   notification: undefined,
 }));
 

@@ -1,8 +1,8 @@
 import { randomBytes } from "node:crypto";
 import { gunzipSync } from "node:zlib";
-import { message, order, probing } from "@todoke/testing/domain";
+import { buildMessage, buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
 
 const world = useWorld(startWorld);
@@ -36,28 +36,33 @@ describe("an invalid event becomes a dead letter with its reason, and the others
     [
       "a payload that the schema refuses",
       "schema_failed",
-      order("bad", { freight: secret }),
+      buildOrder("bad", { freight: secret }),
       "freight: ",
     ],
-    ["no event id", "invalid_event_id", probing({ note: secret }), "returned no text"],
+    ["no event id", "invalid_event_id", buildProbeBody({ note: secret }), "returned no text"],
     [
       "an empty event id",
       "invalid_event_id",
-      probing({ id: "", note: secret }),
+      buildProbeBody({ id: "", note: secret }),
       "returned no text",
     ],
-    ["an event id over 1 KB", "invalid_event_id", probing({ id: "注".repeat(342) }), "1026 bytes"],
-    ["two lines as event id", "invalid_event_id", probing({ id: "a\nb" }), "U+000A"],
+    [
+      "an event id over 1 KB",
+      "invalid_event_id",
+      buildProbeBody({ id: "注".repeat(342) }),
+      "1026 bytes",
+    ],
+    ["two lines as event id", "invalid_event_id", buildProbeBody({ id: "a\nb" }), "U+000A"],
     [
       "a lone surrogate as event id",
       "invalid_event_id",
-      probing({ id: "\ud800" }),
+      buildProbeBody({ id: "\ud800" }),
       "lone surrogate",
     ],
     [
       "a lone surrogate in the payload",
       "invalid_text",
-      probing({ id: "p-1", note: "\udc00" }),
+      buildProbeBody({ id: "p-1", note: "\udc00" }),
       "urrogate",
     ],
     [
@@ -81,78 +86,88 @@ describe("an invalid event becomes a dead letter with its reason, and the others
     [
       "a subject of two lines",
       "notification_refused",
-      probing({ id: "p-4", subject: "a\nb" }),
+      buildProbeBody({ id: "p-4", subject: "a\nb" }),
       "subject",
     ],
-    ["an empty notification", "notification_refused", probing({ id: "p-5", bodySize: 0 }), "empty"],
+    [
+      "an empty notification",
+      "notification_refused",
+      buildProbeBody({ id: "p-5", bodySize: 0 }),
+      "empty",
+    ],
     [
       "a notification over 256 KiB",
       "notification_too_large",
-      probing({ id: "p-6", bodySize: 262_145 }),
+      buildProbeBody({ id: "p-6", bodySize: 262_145 }),
       "262144",
     ],
-    ["a row over 400 KB", "row_too_large", probing({ id: "p-7", rowSize: 409_600 }), "409600"],
+    [
+      "a row over 400 KB",
+      "row_too_large",
+      buildProbeBody({ id: "p-7", rowSize: 409_600 }),
+      "409600",
+    ],
     [
       "eventId() throws",
       "definition_failed",
-      probing({ breaks: "eventId", note: secret }),
+      buildProbeBody({ breaks: "eventId", note: secret }),
       "eventId() failed: Error: cannot do …",
     ],
     [
       "notify() throws",
       "definition_failed",
-      probing({ id: "p-8", breaks: "notify", note: secret }),
+      buildProbeBody({ id: "p-8", breaks: "notify", note: secret }),
       "notify() failed: Error: cannot do …",
     ],
     [
       "write() throws",
       "definition_failed",
-      probing({ id: "p-9", breaks: "write", note: secret }),
+      buildProbeBody({ id: "p-9", breaks: "write", note: secret }),
       "write() failed: Error: cannot do …",
     ],
     [
       "params() throws",
       "definition_failed",
-      probing({ id: "p-10", breaks: "params", note: secret }),
+      buildProbeBody({ id: "p-10", breaks: "params", note: secret }),
       "write() failed: Error: cannot do …",
     ],
     [
       "a date in a row",
       "definition_failed",
-      probing({ id: "p-11", at: "2026-05-20" }),
+      buildProbeBody({ id: "p-11", at: "2026-05-20" }),
       "Orders.at is a Date",
     ],
     [
       "an emoji in an attribute",
       "notification_refused",
-      probing({ id: "p-14", city: "東京🗼" }),
+      buildProbeBody({ id: "p-14", city: "東京🗼" }),
       '"city" holds U+1F5FC',
     ],
     [
       "a line break in an attribute, which filters would never let through",
       "notification_refused",
-      probing({ id: "p-15", city: "a\nb" }),
+      buildProbeBody({ id: "p-15", city: "a\nb" }),
       '"city" holds the control character U+000A',
     ],
     [
       "a row that is written twice",
       "definition_failed",
-      probing({ id: "p-12", twice: true }),
+      buildProbeBody({ id: "p-12", twice: true }),
       "one row twice",
     ],
     [
       "a key that only DynamoDB refuses",
       "write_refused",
-      probing({ id: "p-13", orderId: "" }),
+      buildProbeBody({ id: "p-13", orderId: "" }),
       "ValidationException",
     ],
   ])("%s: %s", async (_, reason, body, detail) => {
-    const bad = message(body);
+    const bad = buildMessage(body);
     const neighbours = [`${bad.messageId}-a`, `${bad.messageId}-b`] as const;
     const result = await world.process([
-      message(order(neighbours[0])),
+      buildMessage(buildOrder(neighbours[0])),
       bad,
-      message(order(neighbours[1])),
+      buildMessage(buildOrder(neighbours[1])),
     ]);
     expect(result.events[1]?.outcome).toEqual({
       kind: "dead-lettered",
@@ -173,7 +188,7 @@ describe("an invalid event becomes a dead letter with its reason, and the others
 
 test("an invalid event leaves one dead letter, however often its message is redelivered", async () => {
   const good = { ...malformed, s3: { object: { key: "good.csv", sequencer: "2" } } };
-  const both = message({ Records: [malformed, good] });
+  const both = buildMessage({ Records: [malformed, good] });
   world.faults.add({ service: "dynamodb", fault: { kind: "refuse" } });
   for (let delivery = 1; delivery <= 3; delivery++) {
     expect((await world.process([both])).failedMessageIds).toEqual([both.messageId]);
@@ -187,12 +202,14 @@ test("an invalid event leaves one dead letter, however often its message is rede
 
 test("a producer's own attribute named letter does no harm", async () => {
   const letter = '{"source_message_id":1,"attributes":{"x":null}}';
-  const result = await world.process([message(order("lettered"), { attributes: { letter } })]);
-  expect(kinds(result)).toEqual({ lettered: "sent" });
+  const result = await world.process([
+    buildMessage(buildOrder("lettered"), { attributes: { letter } }),
+  ]);
+  expect(toOutcomeKinds(result)).toEqual({ lettered: "sent" });
 });
 
 test("a batch of invalid events becomes dead letters, and nothing is published", async () => {
-  const bad = Array.from({ length: 12 }, (_, index) => message(`bad ${index}`));
+  const bad = Array.from({ length: 12 }, (_, index) => buildMessage(`bad ${index}`));
   const result = await world.process(bad);
   expect(result.failedMessageIds).toEqual([]);
   expect(world.asked).toEqual([]);
@@ -205,7 +222,10 @@ describe("a body of 1 MiB", () => {
   test("is dead-lettered compressed, and can be sent again as it is", async () => {
     const body = JSON.stringify({ type: "gift", filler: "x".repeat(1_048_576 - 27) });
     expect(Buffer.byteLength(body)).toBe(1_048_576);
-    const result = await world.process([message(body), message(order("large-neighbour"))]);
+    const result = await world.process([
+      buildMessage(body),
+      buildMessage(buildOrder("large-neighbour")),
+    ]);
     expect(result.failedMessageIds).toEqual([]);
     const [letter] = await world.deadLetters();
     expect(letter?.reason).toBe("unknown_type");
@@ -216,11 +236,11 @@ describe("a body of 1 MiB", () => {
   test("that cannot be compressed is a dead letter too, and its neighbour is sent", async () => {
     const body = randomBytes(786_432).toString("base64");
     const result = await world.process([
-      message(body, { messageId: "dense" }),
-      message(order("dense-neighbour")),
+      buildMessage(body, { messageId: "dense" }),
+      buildMessage(buildOrder("dense-neighbour")),
     ]);
     expect(result.failedMessageIds).toEqual([]);
-    expect(kinds(result)).toEqual({ dense: "dead-lettered", "dense-neighbour": "sent" });
+    expect(toOutcomeKinds(result)).toEqual({ dense: "dead-lettered", "dense-neighbour": "sent" });
     expect(await world.deadLetters()).toMatchObject([{ reason: "not_json" }]);
   });
 });

@@ -1,13 +1,13 @@
-import { message, order, recordedAt, ttlWhenSent } from "@todoke/testing/domain";
+import { buildMessage, buildOrder, recordedAt, ttlWhenSent } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
 
 const world = useWorld(startWorld);
 
 const ids = (count: number, prefix: string) =>
   Array.from({ length: count }, (_, index) => `${prefix}${index + 1}`);
-const ordersOf = (names: readonly string[]) => names.map((id) => message(order(id)));
+const ordersOf = (names: readonly string[]) => names.map((id) => buildMessage(buildOrder(id)));
 
 describe("a batch of ten", () => {
   test("takes three calls: one transaction, one publish, one mark", async () => {
@@ -19,7 +19,7 @@ describe("a batch of ten", () => {
       BatchExecuteStatement: 1,
     });
     expect(result.failedMessageIds).toEqual([]);
-    expect(kinds(result)).toEqual(Object.fromEntries(names.map((id) => [id, "sent"])));
+    expect(toOutcomeKinds(result)).toEqual(Object.fromEntries(names.map((id) => [id, "sent"])));
     const published = await world.published();
     expect(published.map(({ eventId }) => eventId).sort()).toEqual(names.toSorted());
     for (const { eventId, messageId } of published) {
@@ -42,15 +42,19 @@ describe("a batch of ten", () => {
     const result = await world.process(ordersOf(ids(10, "dup-")));
     const calls = Object.values(world.gateway.counts()).reduce((sum, count) => sum + count, 0);
     expect(calls).toBeLessThanOrEqual(5);
-    expect(kinds(result)).toMatchObject({ "dup-4": "sent", "dup-5": "skipped", "dup-6": "sent" });
+    expect(toOutcomeKinds(result)).toMatchObject({
+      "dup-4": "sent",
+      "dup-5": "skipped",
+      "dup-6": "sent",
+    });
     expect(await world.published()).toHaveLength(9);
   });
 
   test("reports each event's outcome in order, without payload", async () => {
     const records = [
-      message(order("told-1"), { messageId: "m-1", receiveCount: 3 }),
-      message("not JSON, but 札幌市", { messageId: "m-2" }),
-      message(order("told-2", { currency: "札幌市" }), { messageId: "m-3" }),
+      buildMessage(buildOrder("told-1"), { messageId: "m-1", receiveCount: 3 }),
+      buildMessage("not JSON, but 札幌市", { messageId: "m-2" }),
+      buildMessage(buildOrder("told-2", { currency: "札幌市" }), { messageId: "m-3" }),
     ];
     const result = await world.process(records);
     expect(result.events).toMatchObject([
@@ -74,7 +78,7 @@ describe("a duplicate", () => {
     world.gateway.resetCounts();
     const result = await world.process(ordersOf(["again-1"]));
     expect(world.gateway.counts()).toEqual({ TransactWriteItems: 1 });
-    expect(kinds(result)).toEqual({ "again-1": "skipped" });
+    expect(toOutcomeKinds(result)).toEqual({ "again-1": "skipped" });
     expect(result.failedMessageIds).toEqual([]);
     expect(await world.published()).toEqual([]);
   });
@@ -83,14 +87,16 @@ describe("a duplicate", () => {
     await world.process(ordersOf(["again-2"]));
     await world.rows.expire("again-2");
     await world.published();
-    expect(kinds(await world.process(ordersOf(["again-2"])))).toEqual({ "again-2": "skipped" });
+    expect(toOutcomeKinds(await world.process(ordersOf(["again-2"])))).toEqual({
+      "again-2": "skipped",
+    });
     expect(await world.published()).toEqual([]);
   });
 
   test("in the same batch is skipped if the first is sent", async () => {
     const result = await world.process([
-      message(order("twin"), { messageId: "first" }),
-      message(order("twin"), { messageId: "second" }),
+      buildMessage(buildOrder("twin"), { messageId: "first" }),
+      buildMessage(buildOrder("twin"), { messageId: "second" }),
     ]);
     expect(result.events.map(({ outcome }) => outcome.kind)).toEqual(["sent", "skipped"]);
     expect(result.failedMessageIds).toEqual([]);
@@ -100,8 +106,8 @@ describe("a duplicate", () => {
   test("in the same batch is redelivered if the first could not be recorded", async () => {
     world.faults.add({ operation: "TransactWriteItems", fault: { kind: "unavailable" } });
     const result = await world.process([
-      message(order("twin-2"), { messageId: "first" }),
-      message(order("twin-2"), { messageId: "second" }),
+      buildMessage(buildOrder("twin-2"), { messageId: "first" }),
+      buildMessage(buildOrder("twin-2"), { messageId: "second" }),
     ]);
     expect(result.failedMessageIds).toEqual(["first", "second"]);
   });
@@ -109,8 +115,8 @@ describe("a duplicate", () => {
   test("in the same batch is skipped if the first is recorded but pending", async () => {
     world.faults.add({ operation: "PublishBatch", fault: { kind: "unavailable" } });
     const result = await world.process([
-      message(order("twin-3"), { messageId: "first" }),
-      message(order("twin-3"), { messageId: "second" }),
+      buildMessage(buildOrder("twin-3"), { messageId: "first" }),
+      buildMessage(buildOrder("twin-3"), { messageId: "second" }),
     ]);
     expect(result.events.map(({ outcome }) => outcome.kind)).toEqual(["left-pending", "skipped"]);
     expect(result.failedMessageIds).toEqual([]);
@@ -126,8 +132,8 @@ describe("an S3 notification of several records", () => {
 
   test("publishes each of them", async () => {
     const Records = [upload("a+b.csv"), upload("%E6%B3%A8%E6%96%87.csv")];
-    const result = await world.process([message({ Records })]);
-    expect(kinds(result)).toEqual({
+    const result = await world.process([buildMessage({ Records })]);
+    expect(toOutcomeKinds(result)).toEqual({
       "a b.csv#1": "sent",
       "注文.csv#1": "sent",
     });
@@ -135,7 +141,7 @@ describe("an S3 notification of several records", () => {
 
   test("dead-letters only the invalid record, in a body that can be resent", async () => {
     const Records = [upload("good.csv"), upload("gone.csv", "ObjectRemoved:Delete")];
-    const result = await world.process([message({ Records })]);
+    const result = await world.process([buildMessage({ Records })]);
     expect(result.events.map(({ outcome }) => outcome.kind)).toEqual(["sent", "dead-lettered"]);
     expect(result.failedMessageIds).toEqual([]);
     const [letter] = await world.deadLetters();
@@ -152,13 +158,13 @@ describe("an S3 notification of several records", () => {
       match: ({ body }) => body.includes("late.csv"),
     });
     const Records = [upload("early.csv"), upload("late.csv"), upload("x", "ObjectRemoved:Delete")];
-    const body = message({ Records }, { messageId: "three" });
+    const body = buildMessage({ Records }, { messageId: "three" });
     const result = await world.process([body]);
     expect(result.failedMessageIds).toEqual(["three"]);
     fault.remove();
     const again = await world.process([body]);
     expect(again.failedMessageIds).toEqual([]);
-    expect(kinds(again)).toMatchObject({
+    expect(toOutcomeKinds(again)).toMatchObject({
       "early.csv#1": "skipped",
       "late.csv#1": "sent",
     });
@@ -167,7 +173,7 @@ describe("an S3 notification of several records", () => {
 
 test("ignores S3's test message", async () => {
   const result = await world.process([
-    message({ Service: "Amazon S3", Event: "s3:TestEvent", Bucket: "orders" }),
+    buildMessage({ Service: "Amazon S3", Event: "s3:TestEvent", Bucket: "orders" }),
   ]);
   expect(result.events.map(({ outcome }) => outcome)).toEqual([
     { kind: "ignored", why: "s3:TestEvent" },

@@ -16,9 +16,9 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { createClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { now, tables } from "@todoke/testing/domain";
-import { inSns, queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord, wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import * as z from "zod";
 
@@ -61,7 +61,7 @@ const event = (more: object = {}) => ({ type: "noted", data: { id, ...more } });
 function followUp(depth: unknown, more: object = {}, attributes: object = {}) {
   const todoke_caused_by = JSON.stringify({ event_id: "O-1", event_type: "ordered", depth });
   const options = { messageId: randomUUID(), attributes: { todoke_caused_by, ...attributes } };
-  return queueRecord(event(more), options);
+  return createQueueRecord(event(more), options);
 }
 const lastAttributes = () => world.acknowledged.all.at(-1)?.attributes ?? {};
 
@@ -105,9 +105,9 @@ const countsOf = ({ attributes, messageAttributes }: QueueRecord) => [
 ];
 
 test("a loop ends at its 17th event, and no follow-up has Lambda's count", async () => {
-  let next = queueRecord(event());
+  let next = createQueueRecord(event());
   for (let depth = 1; depth <= 16; depth++) {
-    expect(Object.values(kinds(await world.process([next])))).toEqual(["sent"]);
+    expect(Object.values(toOutcomeKinds(await world.process([next])))).toEqual(["sent"]);
     expect(lastAttributes().todoke_depth).toBe(depth === 1 ? undefined : `${depth}`);
     next = await answer();
     expect(countsOf(next)).toEqual([depth + 1, ROOT]);
@@ -128,7 +128,7 @@ test("only a handler's send removes Lambda's count", async () => {
 
 test("the dead letter names both types, and the handler's retry makes no second one", async () => {
   await world.process([followUp(17)]);
-  expect(kinds(await world.process([followUp(17)]))).toEqual({ [id]: "skipped" });
+  expect(toOutcomeKinds(await world.process([followUp(17)]))).toEqual({ [id]: "skipped" });
   expect(await world.deadLetters()).toMatchObject([
     { eventId: id, detail: expect.stringContaining("This noted was caused by ordered") },
   ]);
@@ -136,9 +136,9 @@ test("the dead letter names both types, and the handler's retry makes no second 
 });
 
 test("a 17th event that is a duplicate is skipped, also after its inbox row has expired", async () => {
-  await world.process([queueRecord(event()), followUp(17)]);
+  await world.process([createQueueRecord(event()), followUp(17)]);
   await world.rows.expire(id);
-  expect(kinds(await world.process([followUp(17)]))).toEqual({ [id]: "skipped" });
+  expect(toOutcomeKinds(await world.process([followUp(17)]))).toEqual({ [id]: "skipped" });
   expect(await world.deadLetters()).toEqual([]);
 });
 
@@ -168,9 +168,11 @@ test("the sweeper publishes the depth, and the handler does not see it", async (
 describe.each(["raw", "in SNS's envelope"])("a component on another's topic, %s", (form) => {
   function published(more: object, body: object = { event_id: "O-1", event_type: "noted", id }) {
     const attributes = { event_id: "O-1", event_type: "noted", ...more };
-    if (form === "raw") return queueRecord(body, { messageId: id, attributes });
+    if (form === "raw") return createQueueRecord(body, { messageId: id, attributes });
     const values = Object.entries(attributes).map(([name, Value]) => [name, { Value }]);
-    return queueRecord(inSns(JSON.stringify(body), Object.fromEntries(values)), { messageId: id });
+    return createQueueRecord(wrapInSnsEnvelope(JSON.stringify(body), Object.fromEntries(values)), {
+      messageId: id,
+    });
   }
 
   test.each([
@@ -231,7 +233,10 @@ describe("without room", () => {
 
   test("an operator's resend does not take the room of a first notification", async () => {
     const attributes = { event_id: id, event_type: "noted", ...numbered(7), todoke_resent: "true" };
-    expect(countsOf(await answer(sendNext, queueRecord({}, { attributes })))).toEqual([2, ROOT]);
+    expect(countsOf(await answer(sendNext, createQueueRecord({}, { attributes })))).toEqual([
+      2,
+      ROOT,
+    ]);
   });
 
   test("a follow-up with ten attributes keeps Lambda's count", async () => {

@@ -1,8 +1,8 @@
 import { type Processor, processBatch } from "@todoke/core/consumer/process";
 import { type Call, parseTransactItems } from "@todoke/local/faults/wire";
-import { message, order } from "@todoke/testing/domain";
+import { buildMessage, buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { expect, test } from "vitest";
 
 const world = useWorld(startWorld);
@@ -27,7 +27,7 @@ async function deliver(ids: readonly string[], crashing: string): Promise<number
   let kills = 0;
   for (let receiveCount = 1; left.length > 0; receiveCount++) {
     if (receiveCount > 20) throw new Error(`Still there: ${left.join(", ")}`);
-    const records = left.map((id) => message(order(id), { messageId: id, receiveCount }));
+    const records = left.map((id) => buildMessage(buildOrder(id), { messageId: id, receiveCount }));
     try {
       left = (await processBatch(records, () => 60_000, { ...world.processor, recorder }))
         .failedMessageIds;
@@ -63,21 +63,24 @@ test.each(["refuse", "unavailable", "throttle", "transaction-conflict"] as const
       // Each attempt takes five seconds.
       const timeLeft = () =>
         30_000 - 5_000 * Math.min(5, world.gateway.counts().TransactWriteItems ?? 0);
-      return world.process([message(order(kind), { messageId: kind, receiveCount })], timeLeft);
+      return world.process(
+        [buildMessage(buildOrder(kind), { messageId: kind, receiveCount })],
+        timeLeft,
+      );
     };
     // 18 receives are an hour of the queue's visibility timeout, 432 a day.
     for (const receiveCount of [1, 2, 3, 18, 432, 999]) {
-      expect(kinds(await receive(receiveCount))).toEqual({ [kind]: "given-back" });
+      expect(toOutcomeKinds(await receive(receiveCount))).toEqual({ [kind]: "given-back" });
     }
-    await world.process([message("not JSON")]);
+    await world.process([buildMessage("not JSON")]);
     world.faults.clear();
-    expect(kinds(await receive(1_000))).toEqual({ [kind]: "sent" });
+    expect(toOutcomeKinds(await receive(1_000))).toEqual({ [kind]: "sent" });
     expect(await world.deadLetters()).toMatchObject([{ reason: "not_json" }]);
   },
 );
 
 test("a redelivery without a crash is not counted as a crash", async () => {
-  await world.process([message(order("calm"), { messageId: "calm", receiveCount: 3 })]);
+  await world.process([buildMessage(buildOrder("calm"), { messageId: "calm", receiveCount: 3 })]);
   expect(await world.processor.crashes.countCrashes(["calm"], () => 60_000)).toEqual(new Map());
 });
 
@@ -98,8 +101,8 @@ test.each([
   };
   let receiveCount = 1;
   for (; receiveCount < 20; receiveCount++) {
-    const record = message(
-      ids.map((id) => order(id)),
+    const record = buildMessage(
+      ids.map((id) => buildOrder(id)),
       { messageId: name, receiveCount },
     );
     const delivery = processBatch([record], () => 60_000, { ...world.processor, recorder });

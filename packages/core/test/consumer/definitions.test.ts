@@ -2,7 +2,7 @@ import { defineEvent, unlessSuperseded } from "@todoke/core";
 import { processBatch } from "@todoke/core/consumer/process";
 import { createRegistry } from "@todoke/core/definition/event";
 import { createJsonResponse, parseTransactItems } from "@todoke/local/faults/wire";
-import { message } from "@todoke/testing/domain";
+import { buildMessage } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { expect, onTestFinished, test } from "vitest";
@@ -27,7 +27,7 @@ async function deliver(changes: Changes, ...payloads: z.input<typeof schema>[]) 
     notify: () => ({ body: "filled" }),
     ...changes,
   });
-  const records = payloads.map((data) => message({ type: "tank.filled", data }));
+  const records = payloads.map((data) => buildMessage({ type: "tank.filled", data }));
   const registry = createRegistry([definition]);
   const { events } = await processBatch(records, () => 30_000, { ...world.processor, registry });
   return events.map(({ outcome }) => outcome);

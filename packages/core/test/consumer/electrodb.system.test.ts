@@ -6,7 +6,7 @@ import {
   defineEvent,
   unlessSuperseded,
 } from "@todoke/core/definition/event";
-import { message } from "@todoke/testing/domain";
+import { buildMessage } from "@todoke/testing/domain";
 import { startWorld } from "@todoke/testing/world";
 import { Entity, type EntityConfiguration, Service } from "electrodb";
 import fc from "fast-check";
@@ -134,7 +134,7 @@ test("random writes give the same rows and refusals as plain ElectroDB", async (
       notify: () => ({}),
     });
     const processor = { ...world.processor, registry: createRegistry([event]) };
-    const result = await processBatch([message({ type: "e" })], () => 60_000, processor);
+    const result = await processBatch([buildMessage({ type: "e" })], () => 60_000, processor);
     const outcome = JSON.stringify(result.events[0]?.outcome);
     if (/business_conflict|row_missing/.test(outcome)) return "condition failed";
     if (outcome.includes("one row twice")) return "one row twice";
@@ -185,7 +185,7 @@ test("conditional puts of two rows are recorded together, or superseded together
   const world = await startWorld({ tables: { Seats: table }, registry: createRegistry([raised]) });
   onTestFinished(world.stop);
   const { events: results } = await world.process(
-    [500, 700, 600].map((yen) => message({ type: "raised", yen })),
+    [500, 700, 600].map((yen) => buildMessage({ type: "raised", yen })),
   );
   expect(results.map(({ outcome }) => outcome.kind)).toEqual(["sent", "sent", "superseded"]);
   expect(await world.rows.inbox("700")).toMatchObject({ wrote: keys.map((key) => ({ key })) });
@@ -251,7 +251,7 @@ test("a row that differs from composite() is a conflict, and only the app's own 
   const world = await startWorld({ tables: { Seats: table }, registry: createRegistry([step]) });
   onTestFinished(world.stop);
   for (const [index, [, expected]] of steps.entries()) {
-    const { events } = await world.process([message({ type: "step", index })]);
+    const { events } = await world.process([buildMessage({ type: "step", index })]);
     expect(JSON.stringify(events[0]?.outcome), `step ${index}`).toContain(
       expected.includes(" ") ? expected : `"kind":"${expected}"`,
     );

@@ -4,7 +4,7 @@ import { DynamoDBDocumentClient, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import { app } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
-import { rowsBehind } from "@todoke/testing/world";
+import { createDirectRows } from "@todoke/testing/world";
 import { expect, onTestFinished, test } from "vitest";
 import { sentRow } from "../sweeper/rows.ts";
 
@@ -21,7 +21,7 @@ test("events that are sent again after 35 and 400 days change nothing and publis
   });
   onTestFinished(stop);
   const { clients, clock, gateway, messaging } = system;
-  const rows = rowsBehind(clients.dynamodb);
+  const rows = createDirectRows(clients.dynamodb);
   const scan = async (TableName: string) =>
     (await DynamoDBDocumentClient.from(clients.dynamodb).send(new ScanCommand({ TableName })))
       .Items ?? [];

@@ -1,14 +1,15 @@
-import { message, order } from "@todoke/testing/domain";
+import { buildMessage, buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld, type World } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds, type World } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
 
 const world = useWorld(startWorld);
 
 /** The same message, delivered once more. */
 const again = (id: string, changes: object = {}) =>
-  message(order(id, changes), { messageId: id, receiveCount: 2 });
-const first = (id: string, changes: object = {}) => message(order(id, changes), { messageId: id });
+  buildMessage(buildOrder(id, changes), { messageId: id, receiveCount: 2 });
+const first = (id: string, changes: object = {}) =>
+  buildMessage(buildOrder(id, changes), { messageId: id });
 
 const redelivered = (why: string, recorded: boolean) =>
   expect.objectContaining({ kind: "given-back", why, recorded });
@@ -22,7 +23,7 @@ const outcomes = (result: Awaited<ReturnType<World["process"]>>) =>
 describe("when the dead-letter queue", () => {
   test("cannot be reached, the invalid message is redelivered", async () => {
     world.faults.add({ service: "sqs", fault: { kind: "refuse" } });
-    const bad = message("not JSON", { messageId: "bad" });
+    const bad = buildMessage("not JSON", { messageId: "bad" });
     const result = await world.process([bad, first("dlq-1")]);
     expect(outcomes(result)).toEqual([redelivered("not_dead_lettered", false), { kind: "sent" }]);
     expect(result.failedMessageIds).toEqual(["bad"]);
@@ -31,7 +32,7 @@ describe("when the dead-letter queue", () => {
   test("refuses one entry, only that message is redelivered", async () => {
     const entries = ({ message: body }: { readonly message: string }) => body === "bad 2";
     world.faults.add({ operation: "SendMessageBatch", fault: { kind: "fail-entries", entries } });
-    const bad = ["bad 1", "bad 2", "bad 3"].map((body) => message(body, { messageId: body }));
+    const bad = ["bad 1", "bad 2", "bad 3"].map((body) => buildMessage(body, { messageId: body }));
     expect((await world.process(bad)).failedMessageIds).toEqual(["bad 2"]);
     const letters = (await world.deadLetters()).map(({ body }) => body);
     expect(letters.toSorted()).toEqual(["bad 1", "bad 3"]);
@@ -52,7 +53,10 @@ describe("when SNS", () => {
 
     fault.remove();
     const second = await world.process([again("down-1"), again("down-2")]);
-    expect(kinds(second)).toEqual({ "down-1": "published-only", "down-2": "published-only" });
+    expect(toOutcomeKinds(second)).toEqual({
+      "down-1": "published-only",
+      "down-2": "published-only",
+    });
     expect(second.failedMessageIds).toEqual([]);
     const words = world.asked.filter(({ attributes }) => attributes.event_id === "down-1");
     expect(words.length).toBeGreaterThan(1);
@@ -98,7 +102,7 @@ describe("when SNS", () => {
     world.faults.add({ operation: "PublishBatch", fault: { kind: "fail-entries", entries } });
     const result = await world.process([first("entry-1"), first("entry-2"), first("entry-3")]);
     expect(result.failedMessageIds).toEqual([]);
-    expect(kinds(result)).toEqual({
+    expect(toOutcomeKinds(result)).toEqual({
       "entry-1": "sent",
       "entry-2": "left-pending",
       "entry-3": "sent",
@@ -111,7 +115,7 @@ describe("when SNS", () => {
       "entry-3",
     ]);
     world.faults.clear();
-    expect(kinds(await world.process([again("entry-2")]))).toEqual({
+    expect(toOutcomeKinds(await world.process([again("entry-2")]))).toEqual({
       "entry-2": "published-only",
     });
   });
@@ -133,7 +137,7 @@ test("if marking fails, the event stays pending and is published again", async (
   expect(outcomes(result)).toEqual([leftPending("not_marked")]);
   expect(await world.rows.inbox("unmarked-1")).toMatchObject({ status: "pending" });
   fault.remove();
-  expect(kinds(await world.process([again("unmarked-1")]))).toEqual({
+  expect(toOutcomeKinds(await world.process([again("unmarked-1")]))).toEqual({
     "unmarked-1": "published-only",
   });
   const published = await world.published();
@@ -180,7 +184,7 @@ describe("when the time is short", () => {
     operation === undefined || world.gateway.counts()[operation] ? 2_999 : 60_000;
 
   test("from the start, only retry rows are written and every message is redelivered", async () => {
-    const batch = [first("short-1"), message("not JSON", { messageId: "bad" })];
+    const batch = [first("short-1"), buildMessage("not JSON", { messageId: "bad" })];
     const result = await world.process(batch, shortAfter());
     expect(result.failedMessageIds).toEqual(["short-1", "bad"]);
     expect(outcomes(result)).toEqual([
@@ -195,14 +199,14 @@ describe("when the time is short", () => {
     expect(outcomes(result)).toEqual([leftPending("out_of_time")]);
     expect(world.gateway.counts()).toEqual({ TransactWriteItems: 1 });
     expect(await world.rows.inbox("short-2")).toMatchObject({ status: "pending" });
-    expect(kinds(await world.process([again("short-2")]))).toEqual({
+    expect(toOutcomeKinds(await world.process([again("short-2")]))).toEqual({
       "short-2": "published-only",
     });
   });
 
   test("after publishing, what SNS acknowledged is still marked", async () => {
     const result = await world.process([first("short-3")], shortAfter("PublishBatch"));
-    expect(kinds(result)).toEqual({ "short-3": "sent" });
+    expect(toOutcomeKinds(result)).toEqual({ "short-3": "sent" });
     expect(await world.published()).toHaveLength(1);
   });
 });

@@ -1,13 +1,13 @@
-import { message, order } from "@todoke/testing/domain";
+import { buildMessage, buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { expect, test } from "vitest";
 
 const world = useWorld(() => startWorld({ fifo: true }));
 
 /** An order whose message group is the start of its id: `alice-3` is in `alice`. */
 const of = (id: string, changes: object = {}) =>
-  message(order(id, changes), { messageId: id, groupId: id.split("-")[0] ?? id });
+  buildMessage(buildOrder(id, changes), { messageId: id, groupId: id.split("-")[0] ?? id });
 const batch = (...ids: string[]) => ids.map((id) => of(id));
 
 const entryOf = (id: string) => (entry: { readonly message: string }) =>
@@ -19,7 +19,7 @@ const publishedOf = async (group: string) =>
 test("publishes each group in its order", async () => {
   const ids = ["ann-1", "bob-1", "ann-2", "ann-3", "bob-2"];
   const result = await world.process(batch(...ids));
-  expect(kinds(result)).toEqual(Object.fromEntries(ids.map((id) => [id, "sent"])));
+  expect(toOutcomeKinds(result)).toEqual(Object.fromEntries(ids.map((id) => [id, "sent"])));
   const published = (await world.published()).map(({ eventId }) => eventId);
   expect(published.filter((id) => id.startsWith("ann"))).toEqual(["ann-1", "ann-2", "ann-3"]);
   expect(published.filter((id) => id.startsWith("bob"))).toEqual(["bob-1", "bob-2"]);
@@ -35,7 +35,7 @@ test("redelivers a group from its first failure on, and other groups continue", 
   });
   const result = await world.process(batch("cat-1", "cat-2", "dan-1", "cat-3", "dan-2"));
   expect(result.failedMessageIds).toEqual(["cat-2", "cat-3"]);
-  expect(kinds(result)).toEqual({
+  expect(toOutcomeKinds(result)).toEqual({
     "cat-1": "sent",
     "cat-2": "given-back",
     "dan-1": "sent",
@@ -65,7 +65,7 @@ test("records nothing after a message that could not be dead-lettered", async ()
   world.faults.add({ service: "sqs", fault: { kind: "refuse" } });
   const result = await world.process([
     of("gil-1"),
-    message("not JSON", { messageId: "gil-2", groupId: "gil" }),
+    buildMessage("not JSON", { messageId: "gil-2", groupId: "gil" }),
     of("gil-3"),
   ]);
   expect(result.failedMessageIds).toEqual(["gil-2", "gil-3"]);
@@ -74,7 +74,7 @@ test("records nothing after a message that could not be dead-lettered", async ()
 });
 
 test("continues after a dead letter", async () => {
-  const bad = message("not JSON", { messageId: "hal-2", groupId: "hal" });
+  const bad = buildMessage("not JSON", { messageId: "hal-2", groupId: "hal" });
   const result = await world.process([of("hal-1"), bad, of("hal-3")]);
   expect(result.failedMessageIds).toEqual([]);
   expect(await publishedOf("hal")).toEqual(["hal-1", "hal-3"]);
@@ -90,10 +90,10 @@ test("redelivers the events after a failed mark, and does not publish them again
     },
   });
   const result = await world.process(batch("ida-1", "ida-2"));
-  expect(kinds(result)).toEqual({ "ida-1": "given-back", "ida-2": "sent" });
+  expect(toOutcomeKinds(result)).toEqual({ "ida-1": "given-back", "ida-2": "sent" });
   expect(result.failedMessageIds).toEqual(["ida-1", "ida-2"]);
   world.faults.clear();
-  expect(kinds(await world.process(batch("ida-1", "ida-2")))).toEqual({
+  expect(toOutcomeKinds(await world.process(batch("ida-1", "ida-2")))).toEqual({
     "ida-1": "published-only",
     "ida-2": "skipped",
   });

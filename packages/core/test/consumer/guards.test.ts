@@ -7,7 +7,7 @@ import {
   unlessSuperseded,
   type WriteInput,
 } from "@todoke/core";
-import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { startLoadWorld, summarizeOutcomes } from "@todoke/testing/load-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { Entity } from "electrodb";
 import { describe, expect, expectTypeOf, test } from "vitest";
@@ -68,7 +68,7 @@ describe("guards", () => {
       // The pauses of this world count as time but take none, so conflicts need more of it.
       upTo(6).map(() => world.consumer([gift], { milliseconds: 3_600_000 })(gifts(5, season))),
     );
-    expect(Object.groupBy(summary(outcomes.flat()), String)).toMatchObject({
+    expect(Object.groupBy(summarizeOutcomes(outcomes.flat()), String)).toMatchObject({
       sent: { length: 20 },
       recorded: { length: 10 },
     });
@@ -120,7 +120,7 @@ describe("guards", () => {
       ...gifts(2, season),
       resize(5),
     ]);
-    expect(summary(outcomes)).toEqual(["recorded", "sent", "recorded", "recorded"]);
+    expect(summarizeOutcomes(outcomes)).toEqual(["recorded", "sent", "recorded", "recorded"]);
     expect(await world.row(season)).toMatchObject({ dealt: 0, size: 5 });
   });
 
@@ -150,7 +150,7 @@ describe("guards", () => {
       write: (_, context) => write(context.loaded.loaded),
     });
     const outcomes = await world.consumer([event])([{ id: randomUUID() }]);
-    return { seen, outcome: summary(outcomes)[0], text: JSON.stringify(outcomes) };
+    return { seen, outcome: summarizeOutcomes(outcomes)[0], text: JSON.stringify(outcomes) };
   }
 
   describe("an event is loaded again if its row", () => {
@@ -255,7 +255,7 @@ describe("guards", () => {
     const outcomes = await deliver([...gifts(2, busy), ...gifts(1, quiet)]).finally(stop);
     // The second is tried only if the time ends during a load of the first.
     const second = expect.stringMatching(/out_of_time|row_changed/);
-    expect(summary(outcomes)).toEqual(["row_changed", second, "sent"]);
+    expect(summarizeOutcomes(outcomes)).toEqual(["row_changed", second, "sent"]);
   });
 
   describe("a refused event that reads two rows becomes a dead letter", () => {
@@ -381,7 +381,7 @@ describe("guards", () => {
       const outcomes = await world.consumer([event])(
         ["a", 5, "b"].map((pk) => ({ id: randomUUID(), pk })),
       );
-      expect(summary(outcomes)).toEqual(["recorded", "definition_failed", "recorded"]);
+      expect(summarizeOutcomes(outcomes)).toEqual(["recorded", "definition_failed", "recorded"]);
     });
 
     test.each<[string, (get: Get) => Promise<unknown>, string, string]>([

@@ -1,6 +1,6 @@
 import type { CallListener } from "@todoke/local/faults/gateway";
 import { createJsonResponse, parseTransactItems } from "@todoke/local/faults/wire";
-import { message, order } from "@todoke/testing/domain";
+import { buildMessage, buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
@@ -12,7 +12,7 @@ test("records and publishes Lambda's largest batch: 10,000 messages, just under 
   world.gateway.onCall(table.listener);
   const filler = "x".repeat(365);
   const records = Array.from({ length: 10_000 }, (_, index) =>
-    message(order(`large-${index}`, { filler })),
+    buildMessage(buildOrder(`large-${index}`, { filler })),
   );
   const bytes = records.reduce((sum, { body }) => sum + Buffer.byteLength(body), 0);
   expect(bytes).toBeGreaterThan(5_500_000);

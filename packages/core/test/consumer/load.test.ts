@@ -1,8 +1,8 @@
 import { randomUUID } from "node:crypto";
 import { defineEvent, type LoadContext, NotYet } from "@todoke/core";
 import { dryRun } from "@todoke/core/consumer/dry-run";
-import { startLoadWorld, summary } from "@todoke/testing/load-world";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { startLoadWorld, summarizeOutcomes } from "@todoke/testing/load-world";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { describe, expect, test, vi } from "vitest";
 import * as z from "zod";
@@ -29,13 +29,17 @@ describe("a duplicate", () => {
     const load = vi.fn(() => "first");
     const deliver = world.consumer([storing(load)]);
     const one = event();
-    expect(summary(await deliver([one, one, one]))).toEqual(["sent", "skipped", "skipped"]);
-    expect(summary(await deliver([one, { ...one, mode: "other" }]))).toEqual([
+    expect(summarizeOutcomes(await deliver([one, one, one]))).toEqual([
+      "sent",
+      "skipped",
+      "skipped",
+    ]);
+    expect(summarizeOutcomes(await deliver([one, { ...one, mode: "other" }]))).toEqual([
       "skipped",
       "payload_mismatch",
     ]);
     await world.rows.expire(one.id);
-    expect(summary(await deliver([one]))).toEqual(["skipped"]);
+    expect(summarizeOutcomes(await deliver([one]))).toEqual(["skipped"]);
     expect(load).toHaveBeenCalledOnce();
   });
 
@@ -45,7 +49,7 @@ describe("a duplicate", () => {
     world.faults.add({ service: "sns", fault: { kind: "refuse" } });
     await deliver([one]);
     world.faults.clear();
-    expect(summary(await deliver([one]))).toEqual(["published-only"]);
+    expect(summarizeOutcomes(await deliver([one]))).toEqual(["published-only"]);
     expect(await world.bodies()).toMatchObject([{ loaded: (await world.row(one.id))?.loaded }]);
   });
 
@@ -59,7 +63,7 @@ describe("a duplicate", () => {
       await world.consumer([storing(() => "first")])([one]);
       return result();
     });
-    expect(summary(await world.consumer([late])([one]))).toEqual(["skipped"]);
+    expect(summarizeOutcomes(await world.consumer([late])([one]))).toEqual(["skipped"]);
     expect(await world.row(one.id)).toMatchObject({ loaded: "first" });
   });
 
@@ -77,7 +81,7 @@ describe("a duplicate", () => {
       return answer;
     });
     const deliver = world.consumer([storing(() => 1)], { dynamodb: Object({ send }) });
-    expect(summary(await deliver([one]))).toEqual(["published-only"]);
+    expect(summarizeOutcomes(await deliver([one]))).toEqual(["published-only"]);
   });
 
   test("differs if load() reads a field beside the payload that differs", async () => {
@@ -88,12 +92,12 @@ describe("a duplicate", () => {
       { ...a, shop: "A", retry: 1 },
       { ...a, shop: "B" },
     ];
-    expect(summary(await deliver(sent))).toEqual(["sent", "skipped", "payload_mismatch"]);
+    expect(summarizeOutcomes(await deliver(sent))).toEqual(["sent", "skipped", "payload_mismatch"]);
     const cloning = world.consumer([
       storing((_, { message }) => structuredClone(message.body).shop),
     ]);
     expect(
-      summary(
+      summarizeOutcomes(
         await cloning([
           { ...b, shop: "A" },
           { ...b, shop: "B" },
@@ -127,7 +131,9 @@ test("in a FIFO group, an event is loaded after the previous one, and no later o
 test("a pending row of another program gets the notification of the loaded event", async () => {
   const one = event();
   await world.rows.putInbox({ event_id: one.id, status: "pending" });
-  expect(summary(await world.consumer([storing(() => 1)])([one]))).toEqual(["published-only"]);
+  expect(summarizeOutcomes(await world.consumer([storing(() => 1)])([one]))).toEqual([
+    "published-only",
+  ]);
   expect(await world.row(one.id)).toBeUndefined();
 });
 
@@ -161,7 +167,7 @@ test.each<[string, Load, string[]]>([
   ["uses get()", ({ id }, { get }) => get("Rows", { pk: id }, z.object({})), []],
   ["reads nothing", () => 1, []],
 ])("warnings for a load() that %s", async (_, load, texts) => {
-  expect(summary(await world.consumer([storing(load)])([event()]))).toEqual(["sent"]);
+  expect(summarizeOutcomes(await world.consumer([storing(load)])([event()]))).toEqual(["sent"]);
   expect(world.warnings).toEqual(texts.map((text) => expect.stringContaining(text)));
 });
 
@@ -180,7 +186,7 @@ test("an event that runs out of time in a reload names the changed row as the ca
     }),
   ]);
   const { events } = await processor.process(
-    [queueRecord({ type: "t", ...event() })],
+    [createQueueRecord({ type: "t", ...event() })],
     () => timeLeft,
   );
   expect(events).toMatchObject([{ outcome: { why: "row_changed" } }]);
@@ -209,7 +215,7 @@ describe("a load() that fails", () => {
     const outcomes = await world.consumer([failing])([event(), event("fail"), event()], {
       groupId: "g",
     });
-    expect(summary(outcomes)).toEqual(["sent", "load_failed", "behind_a_failure"]);
+    expect(summarizeOutcomes(outcomes)).toEqual(["sent", "load_failed", "behind_a_failure"]);
   });
 
   test("by hanging is aborted after ten seconds", async () => {
@@ -237,15 +243,15 @@ describe("a load() that fails", () => {
       event(),
       event("hang"),
     ]);
-    expect(summary(outcomes)).toEqual(["sent", "out_of_time"]);
+    expect(summarizeOutcomes(outcomes)).toEqual(["sent", "out_of_time"]);
   });
 });
 
 test("a loaded notification that is too large for the topic is refused before the write", async () => {
   const one = event();
-  expect(summary(await world.consumer([storing(() => "x".repeat(300_000))])([one]))).toEqual([
-    "notification_too_large",
-  ]);
+  expect(
+    summarizeOutcomes(await world.consumer([storing(() => "x".repeat(300_000))])([one])),
+  ).toEqual(["notification_too_large"]);
   expect(await world.row(one.id)).toBeUndefined();
 });
 
@@ -276,7 +282,7 @@ describe("NotYet", () => {
 
   test("is refused if it is returned, or thrown as a class", async () => {
     expect(
-      summary(await world.consumer([storing(() => Promise.reject(NotYet))])([event()])),
+      summarizeOutcomes(await world.consumer([storing(() => Promise.reject(NotYet))])([event()])),
     ).toEqual(["definition_failed"]);
     expect(await world.consumer([storing(() => new NotYet("No user"))])([event()])).toMatchObject([
       { detail: expect.stringContaining("Throw it instead") },
@@ -315,7 +321,7 @@ describe("NotYet", () => {
     for (const [index, minutes] of [0, 5, 9, 10, 11, 17, 19].entries()) {
       world.time.now = start + minutes * 60_000;
       if (minutes === 9) arrived.add(first.id);
-      const record = queueRecord(body, {
+      const record = createQueueRecord(body, {
         groupId: "g",
         messageId: first.id,
         receiveCount: index + 1,
@@ -331,9 +337,13 @@ describe("NotYet", () => {
     const body = [event("wait"), event()].map((data) => ({ type: "t", data }));
     const results = [];
     for (const receiveCount of [1, 2, 3, 4]) {
-      const record = queueRecord(body, { groupId: "g", messageId: "fifo-wait", receiveCount });
+      const record = createQueueRecord(body, {
+        groupId: "g",
+        messageId: "fifo-wait",
+        receiveCount,
+      });
       const { events } = await processor.process([record], () => 30_000);
-      results.push(summary(events.map(({ outcome }) => outcome)));
+      results.push(summarizeOutcomes(events.map(({ outcome }) => outcome)));
     }
     expect(results[1]).toEqual(["not_yet", "behind_a_failure"]);
     expect(results[3]).toEqual(["not_yet", "sent"]);
@@ -364,7 +374,7 @@ test("a missing row gives each event of a message its own three tries", async ()
   const results = [];
   for (const receiveCount of [1, 2, 3, 4, 5]) {
     if (receiveCount === 3) failing = "none";
-    const record = queueRecord(body, { messageId: "own-tries", receiveCount });
+    const record = createQueueRecord(body, { messageId: "own-tries", receiveCount });
     results.push((await processor.process([record], () => 30_000)).failedMessageIds.length);
   }
   expect(results).toEqual([1, 1, 1, 1, 0]);

@@ -4,7 +4,7 @@ import { NumberValueImpl as NumberValue } from "@aws-sdk/util-dynamodb";
 import { defineEvent, mergeable, unlessSuperseded, type WriteInput } from "@todoke/core";
 import { createRegistry } from "@todoke/core/definition/event";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { startWorld, type World } from "@todoke/testing/world";
 import { Entity } from "electrodb";
 import fc from "fast-check";
@@ -139,7 +139,7 @@ async function play(batches: readonly (readonly Event[])[], { stored, groupId }:
   const outcomes: object[] = [];
   for (const batch of batches) {
     const records = batch.map((event, index) =>
-      queueRecord(
+      createQueueRecord(
         { type: event.reads ? "loading" : "plain", data: { ...event, run } },
         { messageId: `${run}/${outcomes.length + index}`, ...(groupId && { groupId }) },
       ),
@@ -231,7 +231,7 @@ test("a message with 200 events takes five transactions", async () => {
     data: { run, id: `e${id}` },
   }));
   calls = [];
-  await world.process([queueRecord(events)]);
+  await world.process([createQueueRecord(events)]);
   expect(transactions()).toBe(5);
   expect(await world.rows.get(TableName, { id: "array/a" })).toMatchObject({ count: 200 });
 });

@@ -1,7 +1,7 @@
 import { defineEvent } from "@todoke/core";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { now } from "@todoke/testing/domain";
-import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { startLoadWorld, summarizeOutcomes } from "@todoke/testing/load-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, expectTypeOf, test } from "vitest";
 import * as z from "zod";
@@ -34,12 +34,12 @@ test("an event without notify takes one call, is final at once, and is remembere
   for (const column of ["notification", "pending_shard", "due_at", "sent_at"])
     expect(row).not.toHaveProperty(column);
 
-  expect(summary(await deliver([{ id: "quiet" }]))).toEqual(["skipped"]);
+  expect(summarizeOutcomes(await deliver([{ id: "quiet" }]))).toEqual(["skipped"]);
   await sweep({ ...world.host, clock: () => now + 3_600_000 }, () => 50_000, {
     trigger: "operator",
   });
   await world.rows.expire("quiet");
-  expect(summary(await deliver([{ id: "quiet" }]))).toEqual(["skipped"]);
+  expect(summarizeOutcomes(await deliver([{ id: "quiet" }]))).toEqual(["skipped"]);
   expect(await world.row("quiet")).toMatchObject({ n: 1 });
   expect(world.asked).toEqual([]);
 });
@@ -56,13 +56,17 @@ test("notify decides for each event, and a later definition does not publish an 
   });
   expectTypeOf<NonNullable<typeof sometimes.body>["loud"]>().toEqualTypeOf<true>();
   const batch = [{ id: "a" }, { id: "b", loud: true }, { id: "c" }];
-  expect(summary(await world.consumer([sometimes])(batch, { groupId: "g" }))).toEqual([
+  expect(summarizeOutcomes(await world.consumer([sometimes])(batch, { groupId: "g" }))).toEqual([
     "recorded",
     "sent",
     "recorded",
   ]);
   const always = defineEvent({ ...counted, notify: () => ({}) });
-  expect(summary(await world.consumer([always])(batch))).toEqual(["skipped", "skipped", "skipped"]);
+  expect(summarizeOutcomes(await world.consumer([always])(batch))).toEqual([
+    "skipped",
+    "skipped",
+    "skipped",
+  ]);
   expect(world.asked).toHaveLength(1);
 });
 
@@ -72,7 +76,7 @@ test("a pending event is still published after notify was removed", async () => 
     { id: "p" },
   ]);
   world.faults.clear();
-  expect(summary(await world.consumer([defineEvent(counted)])([{ id: "p" }]))).toEqual([
+  expect(summarizeOutcomes(await world.consumer([defineEvent(counted)])([{ id: "p" }]))).toEqual([
     "published-only",
   ]);
   expect(await world.bodies()).toMatchObject([{ old: true }]);

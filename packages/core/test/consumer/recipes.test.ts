@@ -12,7 +12,7 @@ import {
 } from "@todoke/core/definition/event";
 import { toPlain } from "@todoke/core/dynamodb/attribute-value";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { message } from "@todoke/testing/domain";
+import { buildMessage } from "@todoke/testing/domain";
 import { type Consumer, loadRecipes } from "@todoke/testing/page-code";
 import { startWorld, type World } from "@todoke/testing/world";
 import { Entity } from "electrodb";
@@ -43,7 +43,7 @@ const linesOf = (name: string) =>
     .trimEnd()
     .split("\n");
 const input = (name: string, attributes = {}) =>
-  linesOf(name).map((line) => message(line, { attributes }));
+  linesOf(name).map((line) => buildMessage(line, { attributes }));
 
 /** Delivers one batch. @returns each event's outcome, or its dead letter's reason */
 async function deliver(consumer: Consumer, records: readonly QueueRecord[]): Promise<string[]> {
@@ -102,7 +102,7 @@ test.each([
   expect(
     await deliver(
       docs,
-      ["1", "2"].map((id) => message({ ...body, id })),
+      ["1", "2"].map((id) => buildMessage({ ...body, id })),
     ),
   ).toEqual(["sent", "skipped"]);
 });
@@ -116,7 +116,7 @@ test("CloudEvents have their source in the id, and their data may be base64 or t
     id: "1",
     data_base64: btoa('{"parcels":7}'),
   };
-  await deliver(docs, [...input("cloudevents").slice(0, 2), message(encoded)]);
+  await deliver(docs, [...input("cloudevents").slice(0, 2), buildMessage(encoded)]);
   const text = only({ type, schema: z.string(), eventId: (data) => data });
   await deliver(text, input("cloudevents").slice(2));
   expect(await published()).toMatchObject([
@@ -130,8 +130,8 @@ test("CloudEvents have their source in the id, and their data may be base64 or t
 test("Shopify's id comes from an attribute, and Square's from the body", async () => {
   const attributes = { "X-Shopify-Webhook-Id": "w-1", "X-Shopify-Topic": "products/update" };
   await deliver(docs, [
-    message({ title: "急須" }, { attributes }),
-    message({ event_id: "sq-1", type: "payment.updated", data: { id: "p" } }),
+    buildMessage({ title: "急須" }, { attributes }),
+    buildMessage({ event_id: "sq-1", type: "payment.updated", data: { id: "p" } }),
   ]);
   expect(await published()).toMatchObject([{ event_id: "sq-1" }, { event_id: "w-1" }]);
 });
@@ -203,7 +203,7 @@ test("an unregistered type from typeOf is named", async () => {
 });
 
 test("test messages are ignored, and SNS's confirmation shows its link", async () => {
-  const ping = message({ zen: "z" }, { attributes: { "X-GitHub-Event": "ping" } });
+  const ping = buildMessage({ zen: "z" }, { attributes: { "X-GitHub-Event": "ping" } });
   const records = [ping, ...input("greetings")];
   expect(await deliver(docs, records)).toEqual(["ignored", "ignored", "unknown_type"]);
   expect(await details()).toMatch(/open the link.*https:\/\/sns.example\/\?Action=Confirm.*0000$/);
@@ -244,9 +244,9 @@ test("each element of an array is an event", async () => {
 test("one invalid event of 1,001 blocks no other, and a redelivery repeats none", async () => {
   const body = [{}, ...Array.from({ length: 1_000 }, (_, n) => ({ sg_event_id: `m-${n}` }))];
   const all = (outcome: string) => ["schema_failed", ...Array(1_000).fill(outcome)];
-  expect(await deliver(mail, [message(body)])).toEqual(all("sent"));
+  expect(await deliver(mail, [buildMessage(body)])).toEqual(all("sent"));
   expect(await world.deadLetters()).toMatchObject([{ body: "[{}]" }]);
-  expect(await deliver(mail, [message(body, { receiveCount: 2 })])).toEqual(all("skipped"));
+  expect(await deliver(mail, [buildMessage(body, { receiveCount: 2 })])).toEqual(all("skipped"));
   expect(world.gateway.counts().PublishBatch).toBe(100);
 });
 
@@ -258,9 +258,9 @@ test("a message group on a standard queue is passed on to the notification", asy
     if (phase === "request" && operation === "PublishBatch") groups.push(groupOf(1), groupOf(2));
     return { kind: "pass" };
   });
-  const record = message({ sg_event_id: "grouped" });
+  const record = buildMessage({ sg_event_id: "grouped" });
   const grouped = { ...record, attributes: { ...record.attributes, MessageGroupId: "tenant-1" } };
-  expect(await deliver(mail, [grouped, message({ sg_event_id: "single" })])).toEqual([
+  expect(await deliver(mail, [grouped, buildMessage({ sg_event_id: "single" })])).toEqual([
     "sent",
     "sent",
   ]);
@@ -302,7 +302,7 @@ describe("docs/changing-events.md", () => {
       write: ({ id }) => [Total.update({ id }).add({ yen: 5 })],
       ...change,
     });
-  const paid = (id: string) => message({ type: "paid", shop: "s", data: { id, yen: 5 } });
+  const paid = (id: string) => buildMessage({ type: "paid", shop: "s", data: { id, yen: 5 } });
 
   test.each<[string, Partial<Definition>, string, string]>([
     ["add a default", { schema: base.extend({ tax: z.int().default(0) }) }, "skipped", "sent"],
@@ -321,7 +321,7 @@ describe("docs/changing-events.md", () => {
   ])("%s", async (id, change, resent, waiting) => {
     await deliver(version(), [paid(id)]);
     await deliver({ events: [] }, [paid(`${id}, dead`)]);
-    const redriven = (await world.deadLetters()).map(({ body }) => message(body));
+    const redriven = (await world.deadLetters()).map(({ body }) => buildMessage(body));
     const records = [paid(id), paid(`${id}, waiting`), ...redriven];
     expect(await deliver(version(change), records)).toEqual([resent, waiting, waiting]);
     expect(await rowsWith("id", id)).toMatchObject([{ yen: resent === "sent" ? 10 : 5 }]);
@@ -329,7 +329,7 @@ describe("docs/changing-events.md", () => {
 
   test("rename a field and the type: a pending event keeps its notification", async () => {
     const invoice = (type: string, invoiceId: string, field: string) =>
-      message({ type, data: { invoiceId, customerId: "renamed", [field]: 5 } });
+      buildMessage({ type, data: { invoiceId, customerId: "renamed", [field]: 5 } });
     const first = invoice("invoice.paid", "N-1", "yen");
     world.faults.add({ service: "sns", fault: { kind: "refuse" } });
     expect(await deliver(docs, [first])).toEqual(["left-pending"]);

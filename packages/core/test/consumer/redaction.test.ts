@@ -7,8 +7,8 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification, type SubscriberContext } from "@todoke/core/subscriber/subscriber";
 import { createJsonResponse } from "@todoke/local/faults/wire";
-import { message, tables } from "@todoke/testing/domain";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { buildMessage, tables } from "@todoke/testing/domain";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
@@ -27,7 +27,7 @@ const fail = ({ name, email }: z.infer<typeof Customer>): never => {
 async function outcomeOf(changes: object, data: object = customer) {
   const definition = { type: "e", schema: Customer, eventId: () => "e-1", notify: () => ({}) };
   const registry = createRegistry([defineEvent({ ...definition, ...changes })]);
-  const records = [message({ type: "e", data })];
+  const records = [buildMessage({ type: "e", data })];
   const { events } = await processBatch(records, () => 60_000, { ...world.processor, registry });
   return JSON.stringify(events[0]?.outcome);
 }
@@ -79,7 +79,7 @@ describe("a planted secret", () => {
 
   /** @returns the details that are logged, after it has checked all that is stored */
   async function refuse(changes: object, body: string | object, options = {}) {
-    const record = queueRecord(body, { messageId: crypto.randomUUID(), ...options });
+    const record = createQueueRecord(body, { messageId: crypto.randomUUID(), ...options });
     const registry = registryOf(changes);
     const { events } = await processBatch([record], () => 60_000, { ...world.processor, registry });
     const rows = await world.rows.all("TodokeDeadLetters");

@@ -10,8 +10,8 @@ import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { createClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { now } from "@todoke/testing/domain";
-import { startLoadWorld, summary } from "@todoke/testing/load-world";
-import { queueRecord, type RecordOptions } from "@todoke/testing/queue-record";
+import { startLoadWorld, summarizeOutcomes } from "@todoke/testing/load-world";
+import { createQueueRecord, type RecordOptions } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import * as z from "zod";
@@ -100,13 +100,13 @@ function startConsumer({
     const { events } = await consumer.process(records, () => 30_000);
     // Outcomes are logged.
     for (const { outcome } of events) expect(outcome).not.toHaveProperty("thrown");
-    return summary(events.map(({ outcome }) => outcome));
+    return summarizeOutcomes(events.map(({ outcome }) => outcome));
   };
 }
 
 const bodyOf = (id: string) => ({ type: "asked", data: { id, name: "Yamada" } });
 const message = (id: string, options: RecordOptions = {}, body: object = bodyOf(id)) => ({
-  ...queueRecord(body, { messageId: `m-${id}`, ...options }),
+  ...createQueueRecord(body, { messageId: `m-${id}`, ...options }),
   receiptHandle: `m-${id}`,
 });
 const at = (seconds: number) => new Date(now + seconds * 1_000).toISOString();
@@ -828,6 +828,8 @@ describe("GiveUp", () => {
     });
     const match = ({ parsed }: { parsed: object }) => JSON.stringify(parsed).includes('"Rows"');
     world.faults.add({ match, fault: { kind: "refuse" } });
-    expect(summary(await world.consumer([careless])([{ id: "a" }]))).toEqual(["unavailable"]);
+    expect(summarizeOutcomes(await world.consumer([careless])([{ id: "a" }]))).toEqual([
+      "unavailable",
+    ]);
   });
 });

@@ -1,7 +1,13 @@
 import { wasRecorded } from "@todoke/core/consumer/result";
 import { sweep } from "@todoke/core/sweeper/sweep";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
-import { counting, message, now, order, probing } from "@todoke/testing/domain";
+import {
+  buildCountedBody,
+  buildMessage,
+  buildOrder,
+  buildProbeBody,
+  now,
+} from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
@@ -9,7 +15,7 @@ import { expect, test } from "vitest";
 const world = useWorld(() => startWorld({ fifo: true }));
 
 const inGroup = (messageId: string, body: string | object, receiveCount = 1) =>
-  message(body, { messageId, groupId: messageId, receiveCount });
+  buildMessage(body, { messageId, groupId: messageId, receiveCount });
 const published = async () => (await world.published()).map(({ eventId }) => eventId);
 const moving = (id: string, orderId: string) => ({
   type: "moved",
@@ -22,7 +28,7 @@ test("the sweeper publishes the events of one message in their order", async () 
   await world.process([
     inGroup(
       "steps",
-      ids.map((id) => order(id)),
+      ids.map((id) => buildOrder(id)),
     ),
   ]);
   world.faults.clear();
@@ -32,7 +38,11 @@ test("the sweeper publishes the events of one message in their order", async () 
 });
 
 test("if the table refuses an event, the next one with its id is recorded in its place", async () => {
-  const body = [moving("twin", "nowhere"), counting("twin", "twins", 4), order("after-twin")];
+  const body = [
+    moving("twin", "nowhere"),
+    buildCountedBody("twin", "twins", 4),
+    buildOrder("after-twin"),
+  ];
   expect((await world.process([inGroup("twins", body)])).failedMessageIds).toEqual([]);
   expect(await published()).toEqual(["twin", "after-twin"]);
   expect(await world.deadLetters()).toMatchObject([{ reason: "row_missing" }]);
@@ -49,14 +59,14 @@ test("equal invalid elements get one dead letter each, also after a redelivery",
 test("an element with a character that SQS refuses is a dead letter that can be sent again", async () => {
   const element = String.raw`{"type":"later","note":"\uffff\ufffe"}`;
   const result = await world.process([
-    inGroup("escape", `[${element},${JSON.stringify(order("plain"))}]`),
+    inGroup("escape", `[${element},${JSON.stringify(buildOrder("plain"))}]`),
   ]);
   expect(result.failedMessageIds).toEqual([]);
   expect(await world.deadLetters()).toMatchObject([{ body: `[${element}]` }]);
 });
 
 test("a dead letter is not applied out of order when its message is redelivered", async () => {
-  const body = [moving("early", "late"), order("late")];
+  const body = [moving("early", "late"), buildOrder("late")];
   world.faults.add({ service: "sns", fault: { kind: "refuse" } });
   await world.process([inGroup("reversed", body)]);
   world.faults.clear();
@@ -69,7 +79,7 @@ test("a dead letter is not applied out of order when its message is redelivered"
 test("a message finishes even if one invocation is too short for the events that the table refuses", async () => {
   await world.rows.putOrder({ order_id: "occupied" });
   const body = Array.from({ length: 40 }, (_, index) =>
-    probing({ id: `rival-${index}`, orderId: "occupied" }),
+    buildProbeBody({ id: `rival-${index}`, orderId: "occupied" }),
   );
   // Each transaction takes one second, and each event needs two: its own, and its dead letter's.
   const timeLeft = () => 30_000 - 1_000 * (world.gateway.counts().TransactWriteItems ?? 0);
@@ -89,7 +99,9 @@ test("a message finishes even if one invocation is too short for the events that
 test("the rest of a long message is not looked up again after each refusal", async () => {
   await world.rows.putOrder({ order_id: "held" });
   const body = Array.from({ length: 300 }, (_, index) =>
-    index < 10 ? probing({ id: `long-${index}`, orderId: "held" }) : order(`long-${index}`),
+    index < 10
+      ? buildProbeBody({ id: `long-${index}`, orderId: "held" })
+      : buildOrder(`long-${index}`),
   );
   let keys = 0;
   const stop = world.gateway.onCall(({ phase, parsed }) => {

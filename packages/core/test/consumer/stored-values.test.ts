@@ -2,7 +2,7 @@ import { randomUUID } from "node:crypto";
 import { type AttributeValue, GetItemCommand, PutItemCommand } from "@aws-sdk/client-dynamodb";
 import { NumberValue } from "@aws-sdk/lib-dynamodb";
 import { defineEvent, type Get, type WriteInput } from "@todoke/core";
-import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { startLoadWorld, summarizeOutcomes } from "@todoke/testing/load-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { Entity } from "electrodb";
 import { describe, expect, test } from "vitest";
@@ -33,7 +33,9 @@ async function run<Loaded>(
     load: (_, { get }) => load(get),
     write: (_, { loaded }) => write(loaded),
   });
-  expect(summary(await world.consumer([event])([{ id: randomUUID() }]))).toEqual(["recorded"]);
+  expect(summarizeOutcomes(await world.consumer([event])([{ id: randomUUID() }]))).toEqual([
+    "recorded",
+  ]);
 }
 
 const entityOf = (entity: string, version = "1") =>

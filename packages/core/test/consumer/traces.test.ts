@@ -25,9 +25,9 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { createClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { now, tables } from "@todoke/testing/domain";
-import { inSns, queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord, wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { beforeEach, expect, onTestFinished, test } from "vitest";
 import * as z from "zod";
 
@@ -122,14 +122,16 @@ const causeOf = (eventId: string, depth?: number) =>
   JSON.stringify({ event_id: eventId, event_type: "noted", depth, sender: depth && "next" });
 
 test.each([
-  ["attributes", () => queueRecord(event(), { attributes: inject() })],
-  ["a CloudEvent", () => queueRecord({ specversion: "1.0", ...event(), ...inject() })],
-  ["the payload", () => queueRecord(event(inject()))],
+  ["attributes", () => createQueueRecord(event(), { attributes: inject() })],
+  ["a CloudEvent", () => createQueueRecord({ specversion: "1.0", ...event(), ...inject() })],
+  ["the payload", () => createQueueRecord(event(inject()))],
   [
     "SNS's envelope",
     () => {
       const values = Object.entries(inject()).map(([name, Value]) => [name, { Value }]);
-      return queueRecord(inSns(JSON.stringify(event()), Object.fromEntries(values)));
+      return createQueueRecord(
+        wrapInSnsEnvelope(JSON.stringify(event()), Object.fromEntries(values)),
+      );
     },
   ],
 ])(
@@ -163,8 +165,8 @@ test.each([
 
 test("a copy with another trace is a duplicate, and the redelivery and the sweeper publish the first trace", async () => {
   const fault = world.faults.add({ operation: "BatchExecuteStatement", fault: { kind: "refuse" } });
-  await world.process([queueRecord(event(), { attributes: inject() })]);
-  const copy = queueRecord(event(), { attributes: inject("00f067aa0ba902b7") });
+  await world.process([createQueueRecord(event(), { attributes: inject() })]);
+  const copy = createQueueRecord(event(), { attributes: inject("00f067aa0ba902b7") });
   await world.process([copy]);
   fault.remove();
   const later = wirePublishing({ ...world.host, clock: () => now + 600_000 });
@@ -179,7 +181,7 @@ test("a copy with another trace is a duplicate, and the redelivery and the sweep
   // Attributes have no order, and DynamoDB returns them in any.
   const [first, ...others] = copies.map(({ message, attributes }) => ({ message, attributes }));
   expect(others).toEqual([first, first]);
-  expect(kinds(await world.process([copy]))).toEqual({ [id]: "skipped" });
+  expect(toOutcomeKinds(await world.process([copy]))).toEqual({ [id]: "skipped" });
 });
 
 test.each([
@@ -191,13 +193,13 @@ test.each([
   ["eight leave none", numbered(8), {}],
   ["the app's own traceparent stays", { Traceparent: "own" }, {}],
 ])("%s", async (_, attributes, added) => {
-  await world.process([queueRecord(event({ attributes }), { attributes: inject() })]);
+  await world.process([createQueueRecord(event({ attributes }), { attributes: inject() })]);
   expect(lastAttributes()).toEqual({ event_id: id, event_type: "noted", ...attributes, ...added });
 });
 
 test("an invalid traceparent is dropped, and the event is sent", async () => {
   await world.process([
-    queueRecord(event(), { attributes: { ...inject(), traceparent: "00-1\n" } }),
+    createQueueRecord(event(), { attributes: { ...inject(), traceparent: "00-1\n" } }),
   ]);
   expect(lastAttributes()).toEqual({ event_id: id, event_type: "noted" });
 });

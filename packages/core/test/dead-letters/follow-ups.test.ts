@@ -9,8 +9,8 @@ import { withLabel } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { withStamp } from "@todoke/core/messages/stamp";
 import { recordedAt as at } from "@todoke/testing/domain";
-import { startLoadWorld, summary } from "@todoke/testing/load-world";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { startLoadWorld, summarizeOutcomes } from "@todoke/testing/load-world";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, describe, expect, test } from "vitest";
 import * as z from "zod";
@@ -40,7 +40,7 @@ const move = (yen: number) => ({ type: "moved", data: { id: `${yen}`, pk, yen } 
 const run = (...records: QueueRecord[]) =>
   world.consumer([moved]).processor.process(records, () => 30_000);
 const deliver = async (...records: QueueRecord[]) =>
-  summary((await run(...records)).events.map(({ outcome }) => outcome));
+  summarizeOutcomes((await run(...records)).events.map(({ outcome }) => outcome));
 const stamped = (one: QueueRecord) => ({
   ...one,
   body: withStamp(one.body, { key: randomUUID() }),
@@ -65,7 +65,7 @@ test.each([undefined, 2, "unknown"])(
   "with the depth %s, the hash is that of version 0.6",
   (depth) => {
     const todoke_caused_by = JSON.stringify({ event_id: "O-1", event_type: "ordered", depth });
-    const record = queueRecord("{}", { attributes: { todoke_caused_by } });
+    const record = createQueueRecord("{}", { attributes: { todoke_caused_by } });
     expect(computeFollowUpHash({ record, body: "{}" })).toBe(
       "81a43839e4f1776e79fabceff165599add21b08bec83770f8619432f77626a99",
     );
@@ -78,7 +78,7 @@ describe.each([
 ])("%s", (_, group) => {
   /** Each attempt of a handler has its own span. */
   const followUp = (body: object, attributes = {}) =>
-    queueRecord(body, {
+    createQueueRecord(body, {
       messageId: randomUUID(),
       ...group,
       attributes: {
@@ -265,10 +265,10 @@ test.each([
   ["recorded", "skipped"],
   ["discarded", "definition_failed"],
 ] as const)("an element whose dead letter was %s gets no new copy", async (action, outcome) => {
-  const record = queueRecord([move(-100), move(0)], { messageId: "m" });
+  const record = createQueueRecord([move(-100), move(0)], { messageId: "m" });
   await deliver(record);
   await close(String((await deadLetters())[0]?.message_id), action);
-  const finished = queueRecord([move(-100), move(5)], { messageId: "m", receiveCount: 2 });
+  const finished = createQueueRecord([move(-100), move(5)], { messageId: "m", receiveCount: 2 });
   expect(await deliver(finished)).toEqual([outcome, "recorded"]);
   expect(await world.deadLetters()).toEqual([]);
 });

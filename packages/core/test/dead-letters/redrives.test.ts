@@ -4,7 +4,7 @@ import { type DeadLetterRow, withHistory } from "@todoke/core/dead-letters/row";
 import { readMessages, updateDeadLetters } from "@todoke/core/dead-letters/table";
 import { withLabel } from "@todoke/core/messages/attributes";
 import { sha256Hex } from "@todoke/core/messages/fingerprint";
-import { recordedAt as at, message, order, probing } from "@todoke/testing/domain";
+import { recordedAt as at, buildMessage, buildOrder, buildProbeBody } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { afterEach, expect, test } from "vitest";
@@ -22,7 +22,7 @@ const change = (to: (row: DeadLetterRow) => DeadLetterRow) =>
 
 /** Stores the dead letter `m`, for which the job `j` waits. */
 async function waitFor(body: string | object) {
-  const record = message(body, { messageId: "m" });
+  const record = buildMessage(body, { messageId: "m" });
   const cause = { reason: "unknown_type", detail: "", eventId: undefined, eventType: "t" } as const;
   await world.processor.deadLetters.store([{ record, body: record.body, ...cause }], timeLeft);
   await change((row) => ({
@@ -32,7 +32,7 @@ async function waitFor(body: string | object) {
 }
 
 function redrive(body: string | object, label = {}) {
-  const record = message(body);
+  const record = buildMessage(body);
   return {
     ...record,
     ...withLabel(record, { source_message_id: "m", message_id: "m", job_id: "j", ...label }),
@@ -41,7 +41,7 @@ function redrive(body: string | object, label = {}) {
 
 test("each invalid event of a message has its own dead letter, also after a redrive", async () => {
   await world.process([
-    message([{ type: "a" }, { type: "b" }, order("valid")], { messageId: "m" }),
+    buildMessage([{ type: "a" }, { type: "b" }, buildOrder("valid")], { messageId: "m" }),
   ]);
   const bodies = await readMessages(await rows(), world.host);
   expect([...bodies.values()].map(({ body }) => body).sort()).toEqual([
@@ -61,10 +61,10 @@ test("each invalid event of a message has its own dead letter, also after a redr
 test("an element's dead letter keeps SNS's fields, under the id that version 0.5 gives it", async () => {
   const fields = { Type: "Notification", TopicArn: "arn:shop" };
   const envelope = { ...fields, MessageId: "s-1", Subject: "Sold", Timestamp: at };
-  const body = { ...envelope, Message: JSON.stringify([{ type: "a" }, order("beside")]) };
+  const body = { ...envelope, Message: JSON.stringify([{ type: "a" }, buildOrder("beside")]) };
   const own = { Message: '[{"type":"a"}]' };
   for (const receiveCount of [1, 2]) {
-    await world.process([message(body, { messageId: "m", receiveCount })]);
+    await world.process([buildMessage(body, { messageId: "m", receiveCount })]);
   }
   const stored = await readMessages(await rows(), world.host);
   expect([...stored].map(([id, one]) => [id, JSON.parse(one.body)])).toEqual([
@@ -97,7 +97,7 @@ test.each([
   [["ignored", "superseded"], "already_recorded"],
 ])("the outcomes %j resolve a dead letter as %s, once", async (kinds, action) => {
   await waitFor("?");
-  const [other, record] = [message("other"), redrive("?")];
+  const [other, record] = [buildMessage("other"), redrive("?")];
   const resultOf = ({ messageId }: typeof other, kind: string) => ({
     messageId,
     receiveCount: 1,
@@ -126,8 +126,8 @@ test.each([
 test.each(["ProcessedEvents", "TodokeDeadLetters"])(
   "a redrive stays open and is delivered again while %s fails",
   async (table) => {
-    await waitFor(order(table));
-    const records = [redrive(order(table)), message(order(`after ${table}`))];
+    await waitFor(buildOrder(table));
+    const records = [redrive(buildOrder(table)), buildMessage(buildOrder(`after ${table}`))];
     world.faults.add({
       match: ({ body }) => body.includes(`"TableName":"${table}"`),
       fault: { kind: "refuse" },
@@ -143,11 +143,14 @@ test.each(["ProcessedEvents", "TodokeDeadLetters"])(
 );
 
 test("a dead letter is resolved only by its own redrive, with its current body", async () => {
-  await waitFor(order("own"));
-  const records = [redrive(order("replaced")), redrive(order("own"), { message_id: "gone" })];
+  await waitFor(buildOrder("own"));
+  const records = [
+    redrive(buildOrder("replaced")),
+    redrive(buildOrder("own"), { message_id: "gone" }),
+  ];
   expect((await world.process(records)).failedMessageIds).toEqual([]);
   expect(await rows()).toMatchObject([{ status: "open" }]);
-  await world.process([...records, redrive(order("own"))]);
+  await world.process([...records, redrive(buildOrder("own"))]);
   expect(await rows()).toMatchObject([{ status: "resolved" }]);
 });
 
@@ -161,8 +164,8 @@ test.each(["j", "an earlier job"])(
 );
 
 test("a redrive that refers to a stored body gets that body, and no other", async () => {
-  await waitFor(order("stored"));
-  const stored_body = sha256Hex(JSON.stringify(order("stored")));
+  await waitFor(buildOrder("stored"));
+  const stored_body = sha256Hex(JSON.stringify(buildOrder("stored")));
   const note = "The body is too large for this message. See dead letter m.";
   const labels = [{ stored_body: "other" }, { stored_body, message_id: "gone" }, { stored_body }];
   const { events } = await world.process([
@@ -180,10 +183,12 @@ test("a redrive that refers to a stored body gets that body, and no other", asyn
 
 test("a refusal counts only for redeliveries of its own message, and an outage is not taken for none", async () => {
   await waitFor("?");
-  const events = [message("?", { messageId: "m" }), redrive("?"), message("?")].map((record) => ({
-    record: { ...record, attributes: { ApproximateReceiveCount: "2" } },
-    body: "?",
-  }));
+  const events = [buildMessage("?", { messageId: "m" }), redrive("?"), buildMessage("?")].map(
+    (record) => ({
+      record: { ...record, attributes: { ApproximateReceiveCount: "2" } },
+      body: "?",
+    }),
+  );
   const find = () => world.processor.deadLetters.find(events, timeLeft);
   const refusal = { reason: "unknown_type", detail: "", facts: {} };
   expect(await find()).toEqual([refusal, undefined, undefined]);
@@ -192,7 +197,7 @@ test("a refusal counts only for redeliveries of its own message, and an outage i
 });
 
 test("a redrive that has failed again is not applied when it is redelivered", async () => {
-  const body = probing({ id: "second-try", orderId: "still-taken" });
+  const body = buildProbeBody({ id: "second-try", orderId: "still-taken" });
   await world.rows.putOrder({ order_id: "still-taken" });
   await waitFor(body);
   const record = redrive(body);
@@ -206,9 +211,12 @@ test("a redrive that has failed again is not applied when it is redelivered", as
 });
 
 test("the redrive of a whole message does not apply an element that has its own dead letter", async () => {
-  const body = [probing({ id: "refused-part", orderId: "blocked" }), order("valid-part")];
+  const body = [
+    buildProbeBody({ id: "refused-part", orderId: "blocked" }),
+    buildOrder("valid-part"),
+  ];
   await world.rows.putOrder({ order_id: "blocked" });
-  await world.process([message(body, { messageId: "m" })]);
+  await world.process([buildMessage(body, { messageId: "m" })]);
   await waitFor(body);
   await world.rows.delete("Orders", { order_id: "blocked" });
   const { events } = await world.process([redrive(body)]);

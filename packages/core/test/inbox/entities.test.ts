@@ -10,7 +10,7 @@ import { findRows } from "@todoke/core/inbox/reads";
 import { shardOf, stoppedPartition } from "@todoke/core/inbox/row";
 import { claimNotification } from "@todoke/core/subscriber/claim";
 import { now, recordedAt } from "@todoke/testing/domain";
-import { startLoadWorld, summary } from "@todoke/testing/load-world";
+import { startLoadWorld, summarizeOutcomes } from "@todoke/testing/load-world";
 import { useWorld } from "@todoke/testing/use-world";
 import { assert, expect, test } from "vitest";
 import * as z from "zod";
@@ -93,7 +93,7 @@ test("the entities read every column that the batch and PartiQL write, in each s
 test("the entities read an event without a notification, and a superseded one", async () => {
   const deliver = world.consumer([defineEvent(quiet)]);
   await deliver([{ id: "First", pk: "b" }]);
-  expect(summary(await deliver([{ id: "Second", pk: "b" }]))).toEqual(["superseded"]);
+  expect(summarizeOutcomes(await deliver([{ id: "Second", pk: "b" }]))).toEqual(["superseded"]);
   await expectRow("First", { no_notification: true });
   await expectReceipt("First", { no_notification: true });
   await expectReceipt("Second", { superseded: true });

@@ -1,8 +1,15 @@
 import { createRegistry, defineEvent } from "@todoke/core/definition/event";
 import { receiptKey } from "@todoke/core/inbox/receipt";
-import { counting, events, message, order, recordedAt, typeOf } from "@todoke/testing/domain";
+import {
+  buildCountedBody,
+  buildMessage,
+  buildOrder,
+  events,
+  recordedAt,
+  typeOf,
+} from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { expect, test } from "vitest";
 import * as z from "zod";
 
@@ -23,13 +30,13 @@ const world = useWorld(() =>
   startWorld({ registry: createRegistry([...events, wide], { typeOf }) }),
 );
 
-const deliver = async (...options: Parameters<typeof message>) =>
-  (await world.process([message(...options)])).events[0]?.outcome.kind;
+const deliver = async (...options: Parameters<typeof buildMessage>) =>
+  (await world.process([buildMessage(...options)])).events[0]?.outcome.kind;
 const deliverWide = (id: string, rows: number) =>
   deliver({ type: "wide", data: { id } }, { attributes: { rows: String(rows) } });
 
 test("a receipt has no payload, no index key and no TTL", async () => {
-  await deliver(order("small"));
+  await deliver(buildOrder("small"));
   expect(await world.rows.inbox("receipt\tsmall")).toEqual({
     event_id: "receipt\tsmall",
     event_type: "order.placed",
@@ -41,30 +48,30 @@ test("a receipt has no payload, no index key and no TTL", async () => {
 
 test("no receipt is written if a business write fails", async () => {
   await world.rows.putOrder({ order_id: "taken", event_id: "another" });
-  expect(await deliver(order("taken"))).toBe("dead-lettered");
+  expect(await deliver(buildOrder("taken"))).toBe("dead-lettered");
   expect(await world.rows.inbox(receiptKey("taken"))).toBeUndefined();
 });
 
 test("no event can have the key of a receipt as its id", async () => {
-  await deliver(order(receiptKey("later")));
+  await deliver(buildOrder(receiptKey("later")));
   expect(await world.deadLetters()).toMatchObject([{ reason: "invalid_event_id" }]);
-  expect(await deliver(order("later"))).toBe("sent");
+  expect(await deliver(buildOrder("later"))).toBe("sent");
 });
 
 test("after the inbox row has expired, the receipt tells a duplicate from other content", async () => {
-  await deliver(counting("once", "counter", 5));
+  await deliver(buildCountedBody("once", "counter", 5));
   await world.rows.expire("once");
   world.gateway.resetCounts();
-  expect(await deliver(counting("once", "counter", 5))).toBe("skipped");
+  expect(await deliver(buildCountedBody("once", "counter", 5))).toBe("skipped");
   expect(world.gateway.counts()).toEqual({ TransactWriteItems: 1 });
-  await deliver(counting("once", "counter", 6));
+  await deliver(buildCountedBody("once", "counter", 6));
   expect(await world.deadLetters()).toMatchObject([{ reason: "payload_mismatch" }]);
   expect(await world.rows.order("counter")).toMatchObject({ total: 5 });
 });
 
 test("an event with neither inbox row nor receipt is skipped with a warning if its business row has its id", async () => {
   await world.rows.putOrder({ order_id: "ancient", event_id: "ancient" });
-  expect((await world.process([message(order("ancient"))])).events[0]?.outcome).toEqual({
+  expect((await world.process([buildMessage(buildOrder("ancient"))])).events[0]?.outcome).toEqual({
     kind: "skipped",
     warning: { code: "skipped_without_receipt", table: "Orders" },
   });
@@ -89,13 +96,15 @@ test("an event with 99 writes is checked against an earlier receipt", async () =
 });
 
 test("each redelivery of a message that is too long for one invocation makes progress", async () => {
-  const body = Array.from({ length: 110 }, (_, index) => counting(`long-${index}`, "long", 1));
+  const body = Array.from({ length: 110 }, (_, index) =>
+    buildCountedBody(`long-${index}`, "long", 1),
+  );
   const timeFor60 = () => ((world.gateway.counts().TransactWriteItems ?? 0) < 60 ? 60_000 : 2_000);
-  expect((await world.process([message(body)], timeFor60)).failedMessageIds).toHaveLength(1);
+  expect((await world.process([buildMessage(body)], timeFor60)).failedMessageIds).toHaveLength(1);
   world.gateway.resetCounts();
-  const second = await world.process([message(body, { receiveCount: 2 })], timeFor60);
+  const second = await world.process([buildMessage(body, { receiveCount: 2 })], timeFor60);
   expect(second.failedMessageIds).toEqual([]);
-  expect(kinds(second)).toMatchObject({ "long-59": "published-only", "long-60": "sent" });
+  expect(toOutcomeKinds(second)).toMatchObject({ "long-59": "published-only", "long-60": "sent" });
   expect(await world.rows.order("long")).toMatchObject({ total: 110 });
   expect(world.asked).toHaveLength(110);
 });

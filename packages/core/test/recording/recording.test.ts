@@ -1,20 +1,20 @@
 import type { TransactItem } from "@todoke/local/faults/wire";
 import {
-  counting,
+  buildCountedBody,
+  buildMessage,
+  buildOrder,
+  buildProbeBody,
   dueAt,
-  message,
-  order,
-  probing,
   recordedAt,
   ttlWhenSent,
 } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
-import { kinds, startWorld } from "@todoke/testing/world";
+import { startWorld, toOutcomeKinds } from "@todoke/testing/world";
 import { describe, expect, test } from "vitest";
 
 const times = <T>(count: number, value: T): T[] => Array.from({ length: count }, () => value);
 const ordersOf = (prefix: string, count: number) =>
-  Array.from({ length: count }, (_, index) => message(order(`${prefix}${index + 1}`)));
+  Array.from({ length: count }, (_, index) => buildMessage(buildOrder(`${prefix}${index + 1}`)));
 
 /** The inbox item of an event, in a transaction. */
 const inboxOf =
@@ -33,7 +33,7 @@ describe("recording", () => {
 
   test("writes the inbox row and the business row together, with every attribute", async () => {
     world.faults.add({ service: "sns", fault: { kind: "unavailable" } });
-    await world.process([message(order("NW-10248"), { messageId: "m-1" })]);
+    await world.process([buildMessage(buildOrder("NW-10248"), { messageId: "m-1" })]);
     const pending = {
       event_id: "NW-10248",
       status: "pending",
@@ -65,7 +65,7 @@ describe("recording", () => {
     expect(await world.rows.listed("pending", "07")).toContainEqual(listed);
 
     world.faults.clear();
-    await world.process([message(order("NW-10248"), { receiveCount: 2 })]);
+    await world.process([buildMessage(buildOrder("NW-10248"), { receiveCount: 2 })]);
     const { due_at, pending_shard, ...kept } = pending;
     expect(await world.rows.inbox("NW-10248")).toEqual({
       ...kept,
@@ -81,14 +81,14 @@ describe("recording", () => {
 
   test("packs 120 events of three items each into four transactions", async () => {
     const result = await world.process(ordersOf("many-", 120));
-    expect(Object.values(kinds(result))).toEqual(times(120, "sent"));
+    expect(Object.values(toOutcomeKinds(result))).toEqual(times(120, "sent"));
     expect(world.gateway.counts().TransactWriteItems).toBe(4);
   });
 
   test("after a conflict, records the unaffected events together and retries the other alone", async () => {
     conflict("conflict-2", 1);
     const result = await world.process(ordersOf("conflict-", 5));
-    expect(Object.values(kinds(result))).toEqual(times(5, "sent"));
+    expect(Object.values(toOutcomeKinds(result))).toEqual(times(5, "sent"));
     // All five, then the four unaffected ones, then one alone.
     expect(world.gateway.counts().TransactWriteItems).toBe(3);
   });
@@ -96,7 +96,7 @@ describe("recording", () => {
   test("retries a conflict while there is time, and still publishes the other events", async () => {
     const fault = conflict("endless-2");
     const result = await world.process(ordersOf("endless-", 3));
-    expect(kinds(result)).toEqual({
+    expect(toOutcomeKinds(result)).toEqual({
       "endless-1": "sent",
       "endless-2": "given-back",
       "endless-3": "sent",
@@ -114,11 +114,11 @@ describe("recording", () => {
       return { kind: "pass" };
     });
     const counts = Array.from({ length: 8 }, (_, index) =>
-      message(counting(`count-${index}`, "shared", 10 ** index)),
+      buildMessage(buildCountedBody(`count-${index}`, "shared", 10 ** index)),
     );
     const result = await world.process([...counts, ...ordersOf("beside-", 2)]);
     stop();
-    expect(Object.values(kinds(result))).toEqual(times(10, "sent"));
+    expect(Object.values(toOutcomeKinds(result))).toEqual(times(10, "sent"));
     expect(await world.rows.order("shared")).toMatchObject({ total: 11_111_111 });
     expect(conflicts).toEqual([]);
     // The first with the two orders, then one after the other.
@@ -126,30 +126,30 @@ describe("recording", () => {
   });
 
   test("finds the one event that DynamoDB refuses, and records the others", async () => {
-    const bad = message(probing({ id: "unstorable", orderId: "" }));
+    const bad = buildMessage(buildProbeBody({ id: "unstorable", orderId: "" }));
     const result = await world.process([...ordersOf("valid-", 6), bad]);
-    expect(Object.values(kinds(result))).toEqual([...times(6, "sent"), "dead-lettered"]);
+    expect(Object.values(toOutcomeKinds(result))).toEqual([...times(6, "sent"), "dead-lettered"]);
     expect(await world.rows.inbox("unstorable")).toBeUndefined();
   });
 
   test("counts a row's bytes as DynamoDB does: 400 KB fit, and one more byte is refused", async () => {
     // Names and values: order_id and event_id of 14 bytes each, and filler of 6 beside its text.
-    const probe = (id: string, rowSize: number) => message(probing({ id, rowSize }));
+    const probe = (id: string, rowSize: number) => buildMessage(buildProbeBody({ id, rowSize }));
     const result = await world.process([probe("size-1", 409_566), probe("size-2", 409_567)]);
-    expect(kinds(result)).toEqual({ "size-1": "sent", "size-2": "dead-lettered" });
+    expect(toOutcomeKinds(result)).toEqual({ "size-1": "sent", "size-2": "dead-lettered" });
     expect(result.events[1]?.outcome).toMatchObject({ reason: "row_too_large" });
   });
 
   test("an event that changes a missing row is retried twice, then dead-lettered", async () => {
     const move = (orderId: string, receiveCount: number) =>
-      message(
+      buildMessage(
         { type: "moved", data: { id: `move-${orderId}`, orderId, freight: 1 } },
         { receiveCount, messageId: orderId },
       );
     await world.process([move("nowhere", 1)]);
     const result = await world.process([move("late", 1), move("nowhere", 2)]);
-    expect(Object.values(kinds(result))).toEqual(["given-back", "given-back"]);
-    await world.process([message(order("late"))]);
+    expect(Object.values(toOutcomeKinds(result))).toEqual(["given-back", "given-back"]);
+    await world.process([buildMessage(buildOrder("late"))]);
     await world.process([move("late", 2)]);
     await world.process([move("nowhere", 3)]);
     expect(await world.rows.order("late")).toMatchObject({ freight: 1 });
@@ -165,7 +165,7 @@ describe("recording", () => {
     if (one === undefined) throw new Error("no message");
     expect((await world.process([one])).failedMessageIds).toEqual([one.messageId]);
     fault.remove();
-    expect(kinds(await world.process([one]))).toEqual({ "unheard-1": "published-only" });
+    expect(toOutcomeKinds(await world.process([one]))).toEqual({ "unheard-1": "published-only" });
     expect(await world.published()).toHaveLength(1);
   });
 });

@@ -7,7 +7,7 @@ import { createRecorder } from "@todoke/core/recording/record";
 import { withSql } from "@todoke/core/recording/sql";
 import { handleNotification } from "@todoke/core/subscriber/subscriber";
 import { createJsonResponse } from "@todoke/local/faults/wire";
-import { message } from "@todoke/testing/domain";
+import { buildMessage } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { expect, onTestFinished, test } from "vitest";
@@ -27,12 +27,16 @@ async function inConsumer(definition: object) {
   const eventId = `e-${++count}`;
   const event = defineEvent({ type: "e", schema: z.any(), eventId: () => eventId, ...definition });
   const inbox = { ...world.host, tableName: "ProcessedEvents", tableKeys };
-  const { events } = await processBatch([message({ type: "e", data: { secret } })], () => 60_000, {
-    ...world.processor,
-    registry: createRegistry([event]),
-    recorder: withSql(createRecorder(inbox), inbox),
-    tableKeys,
-  });
+  const { events } = await processBatch(
+    [buildMessage({ type: "e", data: { secret } })],
+    () => 60_000,
+    {
+      ...world.processor,
+      registry: createRegistry([event]),
+      recorder: withSql(createRecorder(inbox), inbox),
+      tableKeys,
+    },
+  );
   return events[0]?.outcome;
 }
 

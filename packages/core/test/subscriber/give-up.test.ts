@@ -1,5 +1,5 @@
 import { moveToUndelivered } from "@todoke/core/subscriber/give-up";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { expect, test } from "vitest";
@@ -11,7 +11,7 @@ test("on FIFO, each message of a group that is given up gets one copy", async ()
   const { events } = world.messaging;
   const { sqs } = world.host;
   for (const messageId of ["first", "first", "second"]) {
-    const record = queueRecord(messageId, { messageId, groupId: "customer" });
+    const record = createQueueRecord(messageId, { messageId, groupId: "customer" });
     const inQueue = { ...record, eventSourceARN: events.arn };
     expect(await moveToUndelivered(inQueue, "GiveUp", () => 10_000, sqs)).toBeUndefined();
   }

@@ -5,7 +5,7 @@ import { withSql } from "@todoke/core/recording/sql";
 import { type BatchContext, createBatchHandler } from "@todoke/core/subscriber/batch";
 import { dispatch } from "@todoke/core/subscriber/dispatch";
 import type { Carrier } from "@todoke/core/subscriber/subscriber";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { beforeEach, describe, expect, test, vi } from "vitest";
@@ -130,7 +130,7 @@ describe("a notification whose handler has not started", () => {
     return (await handle(records, { timeLeft })).failed.length;
   }
   const message = (event_id: string, event_type: string, receiveCount: number, more = {}) =>
-    queueRecord(
+    createQueueRecord(
       {},
       {
         messageId: event_id,

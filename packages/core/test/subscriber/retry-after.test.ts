@@ -9,7 +9,7 @@ import type { Handler } from "@todoke/core/subscriber/dispatch";
 import { createClients } from "@todoke/local/base/clients";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { tables } from "@todoke/testing/domain";
-import { inSns } from "@todoke/testing/queue-record";
+import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import { useWorld } from "@todoke/testing/use-world";
 import { startWorld } from "@todoke/testing/world";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -52,7 +52,10 @@ test("a real queue hides the message for the requested time, and the retry finis
     (await world.rows.all("Ops")).filter(({ kind }) => /^subscriber retry/.test(`${kind}`));
   const at = (seconds: number) => new Date(now + seconds * 1_000).toISOString();
 
-  const MessageBody = inSns("{}", { event_id: { Value: "e" }, event_type: { Value: "paid" } });
+  const MessageBody = wrapInSnsEnvelope("{}", {
+    event_id: { Value: "e" },
+    event_type: { Value: "paid" },
+  });
   await sqs.send(new SendMessageCommand({ QueueUrl, MessageBody }));
   expect((await deliver()).failed).toHaveLength(1);
   expect(onError.mock.calls).toEqual([

@@ -1,7 +1,7 @@
 import type { Clock, TimeLeft } from "@todoke/core/base/time";
 import { type Sweeper, type SweepReport, sweep } from "@todoke/core/sweeper/sweep";
 import { type Sweeping, wirePublishing } from "@todoke/core/wiring/publishing";
-import { startWorld, strictClients } from "@todoke/testing/world";
+import { createStrictClients, startWorld } from "@todoke/testing/world";
 import { sweepTime } from "./rows.ts";
 import { tablesBehind } from "./table.ts";
 
@@ -23,7 +23,7 @@ export async function startSweepWorld({ fifo = false } = {}) {
     sweeper: (caller = "sweeper", clock?: Clock): Sweeping =>
       wirePublishing({
         ...base.host,
-        ...strictClients(base.gateway.endpointFor(caller), 1),
+        ...createStrictClients(base.gateway.endpointFor(caller), 1),
         clock: clock ?? (() => world.now),
         random: () => 0,
       }),

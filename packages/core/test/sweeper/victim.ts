@@ -5,7 +5,7 @@ import { type Call, parsePublishEntries } from "@todoke/local/faults/wire";
 import { buildHandlerEnvironment } from "@todoke/local/lambda/environment";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
 import { cachedBundler } from "@todoke/testing/app/bundles";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { dueAt } from "./rows.ts";
 import type { SweepWorld } from "./sweep-world.ts";
 
@@ -15,7 +15,7 @@ import type { SweepWorld } from "./sweep-world.ts";
  * @param isRelevant the calls at which it can be killed
  */
 export async function startVictim(world: SweepWorld, isRelevant = isOfSweep) {
-  const directory = await scratchDirectory();
+  const directory = await createScratchDirectory();
   const entry = createRequire(import.meta.url).resolve("@todoke/functions/sweeper");
   const bundle =
     (await cachedBundler({ entry: { module: entry } }, directory.path)).entry?.file ?? "";

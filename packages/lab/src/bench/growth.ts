@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { pass } from "@todoke/local/faults/gateway";
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import { bundleProcesses } from "../bundles.ts";
 import { type Services, startServices } from "../services.ts";
 import { type BenchSettings, median, type ResultTable } from "./measure.ts";
@@ -125,7 +125,7 @@ async function measureCost(
   // Each event fails at most once.
   for (let receiveCount = 1; receiveCount <= events + 1; receiveCount++) {
     const options = { messageId, receiveCount, ...(workload.isFifo && { groupId: "group" }) };
-    const outcome = await worker.invoke({ Records: [queueRecord(body, options)] });
+    const outcome = await worker.invoke({ Records: [createQueueRecord(body, options)] });
     if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
     cpuMilliseconds += outcome.cpuMicroseconds / 1_000;
     if (JSON.stringify(outcome.value).includes(messageId)) continue;

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { SendMessageCommand } from "@aws-sdk/client-sqs";
 import { pass } from "@todoke/local/faults/gateway";
 import { startWeb } from "@todoke/local/web/web";
-import { putManyRetries, retry } from "@todoke/testing/fill";
+import { buildRetry, putManyRetries } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import { count, startCounted } from "./counting.ts";
 import type { BenchSettings, ResultTable } from "./measure.ts";
@@ -29,7 +29,7 @@ export async function longListCosts({
   await system.clients.sqs.send(new SendMessageCommand(delayed));
   const waits = { reason: "not_yet", waits_for: "The invoice does not exist" } as const;
   const retries = Array.from({ length: EVENTS }, (_, index) =>
-    retry(String(index), index % 2 ? waits : {}, { at: Date.now() - 15_000 - index * 17 }),
+    buildRetry(String(index), index % 2 ? waits : {}, { at: Date.now() - 15_000 - index * 17 }),
   );
   await putManyRetries(system.clients.dynamodb, retries);
 

@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { DescribeTableCommand, DescribeTimeToLiveCommand } from "@aws-sdk/client-dynamodb";
 import { GetCommand, PutCommand, ScanCommand } from "@aws-sdk/lib-dynamodb";
 import type { Tables } from "@todoke/core/dynamodb/tables";
-import { clientFor } from "@todoke/testing/dynamodb-engines";
+import { createDynamoDbClient } from "@todoke/testing/dynamodb-engines";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { resolveDynamoDb, startDynamoDb } from "../../src/engines/dynamodb.ts";
@@ -33,14 +33,14 @@ test("an engine that finds its port in use is started on another", async ({ skip
   const engine = await startDynamoDb({ ...plan, binary });
   onTestFinished(() => engine.stop());
   expect(existsSync(`${binary}.port`)).toBe(true);
-  await createTables(clientFor(engine.url), tables);
+  await createTables(createDynamoDbClient(engine.url), tables);
 });
 
 describe("tables", () => {
   const engine = useWorld(async () => startDynamoDb(await resolveDynamoDb({ engine: "dynoxide" })));
-  let client: ReturnType<typeof clientFor>;
+  let client: ReturnType<typeof createDynamoDbClient>;
   beforeAll(() => {
-    client = clientFor(engine.url);
+    client = createDynamoDbClient(engine.url);
   });
 
   test("are created as declared, and not changed by a second start", async () => {
@@ -122,7 +122,7 @@ test("an engine that is killed is started again, at the same address, with its d
     directory,
     onRestart,
   });
-  const client = clientFor(engine.url);
+  const client = createDynamoDbClient(engine.url);
   await createTables(client, tables);
   const Item = { customer: "鈴木", number: 1, total: 12_000 };
   await client.send(new PutCommand({ TableName: "Invoices", Item }));
@@ -164,7 +164,7 @@ test("a copy of DynamoDB Local that the user supplies is started with the Java i
   const plan = await resolveDynamoDb({ engine: "dynamodb-local", cacheDirectory: home });
   const engine = await startDynamoDb(plan);
   onTestFinished(() => engine.stop());
-  await createTables(clientFor(engine.url), tables);
+  await createTables(createDynamoDbClient(engine.url), tables);
   expect(readFileSync(join(home, "bin/java.jar"), "utf8").trim()).toBe(jar);
 });
 

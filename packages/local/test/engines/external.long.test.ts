@@ -5,7 +5,7 @@ import {
   SendMessageCommand,
   SQSClient,
 } from "@aws-sdk/client-sqs";
-import { clientFor } from "@todoke/testing/dynamodb-engines";
+import { createDynamoDbClient } from "@todoke/testing/dynamodb-engines";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { clientConfig } from "../../src/base/clients.ts";
@@ -48,7 +48,9 @@ test.each([
   "with a faulty %s the check says that it %s, and leaves no table",
   async (operation, text, answer) => {
     await expect(checkEngine(engineWithout(operation, answer))).rejects.toThrow(text);
-    const { TableNames } = await clientFor(aws.dynamodb.url).send(new ListTablesCommand());
+    const { TableNames } = await createDynamoDbClient(aws.dynamodb.url).send(
+      new ListTablesCommand(),
+    );
     expect(TableNames?.filter((name) => name.startsWith("todoke-check"))).toEqual([]);
   },
 );

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { stop } from "esbuild";
 import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { findProcess } from "../../src/base/own-process.ts";
@@ -16,7 +16,7 @@ import { startSweeper } from "../../src/lambda/sweeper.ts";
 
 // Handlers in real processes. Each is a module of its own, written here.
 
-const directory = await scratchDirectory();
+const directory = await createScratchDirectory();
 afterAll(directory.remove);
 
 let modules = 0;

@@ -3,7 +3,7 @@ import { createServer } from "node:http";
 import { createServer as createHttp2Server } from "node:http2";
 import { createServer as createTcpServer } from "node:net";
 import { join } from "node:path";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 import { close, listen } from "../../src/base/server.ts";
 import { createWorker, describeError } from "../../src/lambda/lambda.ts";
@@ -23,7 +23,7 @@ const silent = createTcpServer((socket) => socket.on("error", () => {}).resume()
 const host = `127.0.0.1:${await listen(server)}`;
 const http2Host = `127.0.0.1:${await listen(http2Server)}`;
 const silentHost = `127.0.0.1:${await listen(silent)}`;
-const directory = await scratchDirectory();
+const directory = await createScratchDirectory();
 afterAll(async () => {
   http2Server.close();
   silent.close();

@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
 import { readdirSync, readFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { scratchDirectory } from "@todoke/testing/dynamodb-engines";
+import { createScratchDirectory } from "@todoke/testing/dynamodb-engines";
 import { root } from "@todoke/testing/root";
 import { onTestFinished } from "vitest";
 import { spawnOwn } from "../../src/base/own-process.ts";
@@ -83,7 +83,7 @@ function processesIn(state: string): readonly string[] {
 
 /** An empty folder that is removed after the test. */
 export async function testDirectory(): Promise<string> {
-  const { path, remove } = await scratchDirectory();
+  const { path, remove } = await createScratchDirectory();
   onTestFinished(remove);
   return path;
 }

@@ -1,5 +1,5 @@
 import { startWhole } from "@todoke/testing/app/whole";
-import { order } from "@todoke/testing/domain";
+import { buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
@@ -65,7 +65,7 @@ test("the recovery demo's event stays pending, although a slow batch has a copy 
   const queue = () => messaging.inspect(messaging.events);
   await messaging.withShortPolls(consumer.pause());
   // The batch with the demo's own event also has a copy.
-  const copies = Array.from({ length: 21 }, () => toMessage(JSON.stringify(order("copied"))));
+  const copies = Array.from({ length: 21 }, () => toMessage(JSON.stringify(buildOrder("copied"))));
   await sendMessages(whole.system.clients.sqs, messaging.events.url, copies);
   const slow = faults.add({
     operation: "TransactWriteItems",

@@ -1,7 +1,7 @@
 import { createHmac } from "node:crypto";
 import { readFileSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { demoWebhook } from "@todoke/tools/domain";
 import { describe, expect, test } from "vitest";
 import { type Command, npm, start, stateDirectory } from "./command.ts";
@@ -16,7 +16,7 @@ describe("npm start leaves no process and no port behind", () => {
     ["a closed pipe", "when it is up", ({ closePipe }) => closePipe()],
   ])("after %s, %s", async (cause, when, end) => {
     const state = await stateDirectory();
-    const [port, page] = [await freePort(), await freePort()];
+    const [port, page] = [await findFreePort(), await findFreePort()];
     const flags = `--port ${port} --dashboard-port ${page}`;
     // Signals pass through npm. The pipe does not.
     const command = cause === "a closed pipe" ? start(flags, state) : npm(`start ${flags}`, state);
@@ -32,7 +32,7 @@ describe("npm start leaves no process and no port behind", () => {
 });
 
 test("npm start runs the example's API, and shows the events of its webhook", async () => {
-  const [port, page] = [await freePort(), await freePort()];
+  const [port, page] = [await findFreePort(), await findFreePort()];
   const command = npm(`start --port ${port} --dashboard-port ${page}`, await stateDirectory());
   await isUp(command);
   const [, url = "", secret = ""] = /Webhook +(\S+) .* whsec_(\S+)/.exec(command.output()) ?? [];
@@ -60,7 +60,7 @@ test("npm start runs the example's API, and shows the events of its webhook", as
 });
 
 test("a problem that needs action is printed as an alert, with its link", async () => {
-  const [port, page] = [await freePort(), await freePort()];
+  const [port, page] = [await findFreePort(), await findFreePort()];
   const command = start(`--port ${port} --dashboard-port ${page}`, await stateDirectory());
   await isUp(command);
   const post = (path: string, body: object) =>
@@ -110,8 +110,8 @@ describe("a problem that the user can fix gives one line and status 2:", () => {
 
   test("a folder or a port that is in use, and wrong flags", async () => {
     const state = await stateDirectory();
-    const port = await freePort();
-    const first = start(`--port ${port} --dashboard-port ${await freePort()}`, state);
+    const port = await findFreePort();
+    const first = start(`--port ${port} --dashboard-port ${await findFreePort()}`, state);
     await isUp(first);
     expect(await ask(start("", state))).toMatch(/ is in use by process \d+\. Stop it \(Ctrl-C/);
     expect(await ask(start(`--port ${port}`, await stateDirectory()))).toBe(
@@ -121,10 +121,10 @@ describe("a problem that the user can fix gives one line and status 2:", () => {
       "--deliveries works with --once only; add --once, or leave it out\n",
     );
     const other = await stateDirectory();
-    expect(await ask(start(`--port ${await freePort()} --dashboard-port ${port}`, other))).toBe(
+    expect(await ask(start(`--port ${await findFreePort()} --dashboard-port ${port}`, other))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --dashboard-port N\n`,
     );
-    expect(await ask(npm(`start --port ${await freePort()} --route-port ${port}`, other))).toBe(
+    expect(await ask(npm(`start --port ${await findFreePort()} --route-port ${port}`, other))).toBe(
       `Port ${port} is in use. Stop what uses it, or choose another: --route-port N\n`,
     );
     // `sweep` connects to the running system.

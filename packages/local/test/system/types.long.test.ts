@@ -1,6 +1,6 @@
 import { choosyApp } from "@todoke/testing/app/app";
 import { awsPauses, startWhole } from "@todoke/testing/app/whole";
-import { counting, order } from "@todoke/testing/domain";
+import { buildCountedBody, buildOrder } from "@todoke/testing/domain";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, test } from "vitest";
 import { sendMessages, toMessage } from "../../src/system/producer.ts";
@@ -18,7 +18,9 @@ test("a subscriber gets only its types, and is warned of a handler that they lac
     .toEqual([expect.stringMatching(/^audit moved: This type has a handler, but it is not in/)]);
 
   await system.subscribers.Audit?.pause();
-  const bodies = [order("O-1"), counting("C-1", "visits", 1)].map((one) => JSON.stringify(one));
+  const bodies = [buildOrder("O-1"), buildCountedBody("C-1", "visits", 1)].map((one) =>
+    JSON.stringify(one),
+  );
   await sendMessages(system.clients.sqs, system.messaging.events.url, bodies.map(toMessage));
   const deliveries = (id: string) => async () => (await get(`/events/${id}/deliveries`)).items;
   // The queue with which the local system counts notifications is in neither list.
@@ -50,7 +52,7 @@ test("a move of the clock does not make a retrying notification look missed", as
   async function deliver(id: string) {
     tried.length = 0;
     mail.resume();
-    const message = toMessage(JSON.stringify(order(id)));
+    const message = toMessage(JSON.stringify(buildOrder(id)));
     await sendMessages(system.clients.sqs, system.messaging.events.url, [message]);
     await expect.poll(() => tried).toEqual(expect.arrayContaining([id, "bounces"]));
     await system.messaging.withShortPolls(mail.pause());

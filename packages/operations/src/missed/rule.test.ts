@@ -1,5 +1,5 @@
 import type { MissedCheck } from "@todoke/core/ops/missed-checks";
-import { queueAt } from "@todoke/testing/facts";
+import { buildQueueFacts } from "@todoke/testing/facts";
 import { expect, test } from "vitest";
 import { createMissedCheck, judgeEvents, lookAtQueue, trackHandlers } from "./rule.ts";
 
@@ -96,7 +96,7 @@ test.each([
   [true, "stalled", undefined],
   [false, "flowing", undefined],
 ] as const)("the age of a queue with waiting messages counts: FIFO %s, %s", (isFifo, state, to) => {
-  const queue = queueAt(40 * MINUTE, { waiting: 5, noneBefore: 30 * MINUTE }, { isFifo });
+  const queue = buildQueueFacts(40 * MINUTE, { waiting: 5, noneBefore: 30 * MINUTE }, { isFifo });
   expect(lookAtQueue(createMissedCheck("Inbox", 0), queue, { state }, 40 * MINUTE).look?.to).toBe(
     to,
   );

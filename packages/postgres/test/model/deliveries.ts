@@ -6,7 +6,7 @@ import { type Stamp, withStamp } from "@todoke/core/messages/stamp";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { now } from "@todoke/testing/domain";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 import type pg from "pg";
 import { expect } from "vitest";
 import { database } from "../../src/pg.ts";
@@ -158,7 +158,7 @@ async function deliver(
       ...(group && { groupId: group }),
     };
     const body = JSON.stringify(bodies.length === 1 ? bodies[0] : bodies);
-    return queueRecord(stamp ? withStamp(body, stamp) : body, options);
+    return createQueueRecord(stamp ? withStamp(body, stamp) : body, options);
   });
 
   // Each call takes some of the time, so that a loop without an end fails the bounds below.

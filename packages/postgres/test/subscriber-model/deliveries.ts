@@ -21,7 +21,7 @@ import {
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { now } from "@todoke/testing/domain";
-import { inSns } from "@todoke/testing/queue-record";
+import { wrapInSnsEnvelope } from "@todoke/testing/queue-record";
 import type pg from "pg";
 import { expect } from "vitest";
 import { clear, type Observed as OfConsumer, observe } from "../model/deliveries.ts";
@@ -183,7 +183,10 @@ function toMessage(notification: Notification) {
     event_type: { Value: "ordered" },
     traceparent: { Value: "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01" },
   };
-  return { body: inSns(JSON.stringify(notification), attributes), messageAttributes: {} };
+  return {
+    body: wrapInSnsEnvelope(JSON.stringify(notification), attributes),
+    messageAttributes: {},
+  };
 }
 
 export function createSubscriber(

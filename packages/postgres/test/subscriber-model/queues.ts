@@ -7,7 +7,7 @@ import type {
 } from "@aws-sdk/client-sqs";
 import { toQueueAttributes } from "@todoke/core/messages/attributes";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { queueRecord } from "@todoke/testing/queue-record";
+import { createQueueRecord } from "@todoke/testing/queue-record";
 
 type Message = Pick<QueueRecord, "body" | "messageAttributes">;
 
@@ -30,7 +30,7 @@ export function createQueue(name: string, isFifo: boolean) {
       if (byDeduplicationId.has(deduplicationId)) return messageId;
       byDeduplicationId.set(deduplicationId, messageId);
       const options = { messageId, receiveCount: 0, ...(isFifo && { groupId: group }) };
-      records.push({ ...queueRecord(body, options), messageAttributes, eventSourceARN: arn });
+      records.push({ ...createQueueRecord(body, options), messageAttributes, eventSourceARN: arn });
       return messageId;
     },
     /** A standard queue returns any messages, in any order. */

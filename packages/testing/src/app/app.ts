@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import type { App } from "@todoke/local/base/app";
 import { domain } from "@todoke/tools/domain";
-import { order, tables } from "../domain.ts";
+import { buildOrder, tables } from "../domain.ts";
 
 /** The path of a file with handlers in this folder. */
 export const appFile = (name: string): string => join(import.meta.dirname, name);
@@ -14,7 +14,7 @@ export const app = {
   tables,
   demo: {
     message: (number, now) => ({
-      body: JSON.stringify(order(`DEMO-${now.toString(36)}-${number}`)),
+      body: JSON.stringify(buildOrder(`DEMO-${now.toString(36)}-${number}`)),
       group: "C-42",
     }),
     malformed: ({ body, group }) => ({ body: body.slice(0, -20), group }),

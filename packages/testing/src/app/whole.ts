@@ -4,7 +4,7 @@ import type { Pauses } from "@todoke/local/lambda/retries";
 import { startDemo } from "@todoke/local/system/producer";
 import { type SystemSettings, startSystem } from "@todoke/local/system/system";
 import { startWeb, type WebOptions } from "@todoke/local/web/web";
-import { scratchDirectory } from "../dynamodb-engines.ts";
+import { createScratchDirectory } from "../dynamodb-engines.ts";
 import { createLocalIam } from "../iam/local-iam.ts";
 import { app } from "./app.ts";
 import { cachedBundler } from "./bundles.ts";
@@ -24,7 +24,7 @@ export async function startWhole({
   ...settings
 }: Partial<Pick<WebOptions, "auth" | "page">> & Partial<SystemSettings> = {}) {
   await using cleanup = new AsyncDisposableStack();
-  const directory = await scratchDirectory();
+  const directory = await createScratchDirectory();
   cleanup.defer(directory.remove);
   const system = await startSystem({
     app,

@@ -3,7 +3,7 @@ import { chmodSync, existsSync, mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
 import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
-import { freePort } from "../free-port.ts";
+import { findFreePort } from "../free-port.ts";
 import { hasRealPostgres, startServer } from "./server.ts";
 
 const binary = [...(process.env.PATH ?? "").split(delimiter), "/usr/sbin"]
@@ -19,7 +19,7 @@ export async function startPgBouncer(target: string): Promise<EmbeddedPostgres> 
   if (binary === undefined) throw new Error("pgbouncer is not on the PATH. Install PgBouncer.");
   const directory = mkdtempSync(join(tmpdir(), "todoke-pgbouncer-"));
   chmodSync(directory, 0o755);
-  const port = await freePort();
+  const port = await findFreePort();
   const minorVersion = Number(String(execFileSync(binary, ["-V"])).split(".")[1]);
   const settings = `[databases]
 postgres = host=127.0.0.1 port=${new URL(target).port} user=postgres

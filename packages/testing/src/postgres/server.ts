@@ -9,7 +9,7 @@ import type { EmbeddedPostgres } from "@todoke/local/engines/pglite";
 import { notificationsTable } from "@todoke/postgres/notifications";
 import { receiptsTable } from "@todoke/postgres/receipts";
 import { Pool } from "pg";
-import { freePort } from "../free-port.ts";
+import { findFreePort } from "../free-port.ts";
 import { startEmptyPglite } from "./empty-pglite.ts";
 
 export interface TestPostgres extends EmbeddedPostgres {
@@ -89,7 +89,7 @@ async function startReal(folder: string): Promise<Server> {
     ["--username=postgres", "--auth=trust", "--encoding=UTF8", "--no-sync", directory],
     buildSpawnOptions(directory),
   );
-  const port = await freePort();
+  const port = await findFreePort();
   const args = ["-D", directory, "-h", "127.0.0.1", "-p", String(port), "-k", "", "-F"];
   return startServer(join(folder, "postgres"), args, {
     directory,

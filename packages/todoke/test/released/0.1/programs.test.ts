@@ -1,7 +1,7 @@
 // What version 0.1 offered. README.md lists it.
 
 import { GetQueueUrlCommand, SendMessageCommand, SQSClient } from "@aws-sdk/client-sqs";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { type CallOptions, routesIn } from "../harness/api.ts";
 import { expectStatus, summaryOf, useApp } from "../harness/app.ts";
@@ -132,7 +132,15 @@ test("every reason of a dead letter", async () => {
 });
 
 test("--deliveries, --crash, --fresh, --port", async () => {
-  const flags = ["--deliveries", "3", "--crash", "0.3", "--fresh", "--port", `${await freePort()}`];
+  const flags = [
+    "--deliveries",
+    "3",
+    "--crash",
+    "0.3",
+    "--fresh",
+    "--port",
+    `${await findFreePort()}`,
+  ];
   expect(await once("state-1", "events.jsonl", { flags })).toMatchObject({ sent: 36, ...all });
 });
 

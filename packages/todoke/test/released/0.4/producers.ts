@@ -1,7 +1,7 @@
 // The producers of this release's app: its script with `send`, and the providers of its webhooks.
 
 import { createHmac } from "node:crypto";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { expect } from "vitest";
 import { expectStatus, type RunOptions } from "../harness/app.ts";
 import type { Fields, Json } from "../harness/frozen.ts";
@@ -198,7 +198,7 @@ export const largeDelivery = {
 
 /** Runs app/src/hooks.ts with `todoke exec`. */
 export async function startHooks({ app, state }: System) {
-  const port = await freePort();
+  const port = await findFreePort();
   const address = `http://127.0.0.1:${port}`;
   const command = [process.execPath, "src/hooks.ts", `${port}`];
   const { child, ended, printed } = app.spawn(app.bin, [

@@ -1,6 +1,6 @@
 // What version 0.5 added. README.md lists it.
 
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { exec, order, quote } from "../0.4/producers.ts";
 import { expectStatus, summaryOf, useApp } from "../harness/app.ts";
@@ -50,7 +50,7 @@ test("--once: each subscriber's figures, and the functions' output", async () =>
     "--input",
     "events.jsonl",
     "--port",
-    `${await freePort()}`,
+    `${await findFreePort()}`,
   ]);
   expectStatus(0, answer);
   const Mail = { handled: 1, skipped: 1, withoutHandler: ["settings.asked"] };

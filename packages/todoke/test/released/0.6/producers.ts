@@ -1,6 +1,6 @@
 // The components of this release's app, and their events.
 
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { expect } from "vitest";
 import { type App, expectStatus } from "../harness/app.ts";
 import type { Json } from "../harness/frozen.ts";
@@ -28,7 +28,7 @@ export function createShop(app: App) {
     /** @param removed the types whose handlers Mail has lost */
     async startAll(removed: readonly string[], ...flags: string[]) {
       app.setSecret("Removed", removed.join(","));
-      routePort = await freePort();
+      routePort = await findFreePort();
       await running.start(...WITH_DATABASE, ...flags, "--route-port", `${routePort}`);
     },
   };

@@ -1,6 +1,6 @@
 // What version 0.7 added. README.md lists it.
 
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { afterAll, beforeAll, describe, expect, test } from "vitest";
 import { named, retryOf } from "../0.6/producers.ts";
 import { expectStatus, useApp } from "../harness/app.ts";
@@ -28,7 +28,7 @@ test("the package names each code of a warning", () => {
 describe("todoke start", () => {
   let routePort = 0;
   beforeAll(async () => {
-    routePort = await freePort();
+    routePort = await findFreePort();
     await club.start("--route-port", `${routePort}`);
   });
   afterAll(club.stop);

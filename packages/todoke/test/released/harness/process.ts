@@ -1,6 +1,6 @@
 // Starts and stops the process of a local system.
 import { existsSync } from "node:fs";
-import { freePort } from "@todoke/testing/free-port";
+import { findFreePort } from "@todoke/testing/free-port";
 import { copyEmptyPglite } from "@todoke/testing/postgres/empty-pglite";
 import { root } from "@todoke/testing/root";
 import type { App } from "./app.ts";
@@ -19,7 +19,7 @@ export function createProcess(app: App, state: string) {
   const hasEnded = () => running?.child.exitCode !== null || running.child.signalCode !== null;
 
   async function launch(file: string, args: readonly string[], roles: readonly string[]) {
-    [port, dashboardPort] = [await freePort(), await freePort()];
+    [port, dashboardPort] = [await findFreePort(), await findFreePort()];
     running = app.spawn(file, [
       ...args,
       "--state",
