@@ -9,7 +9,7 @@ import { startGateway } from "@todoke/local/faults/gateway";
 import { createUnavailableResponse } from "@todoke/local/faults/wire";
 import { startEventSource } from "@todoke/local/lambda/event-source";
 import { createPool, createWorker } from "@todoke/local/lambda/lambda";
-import { createIam, functionOf, type Iam } from "@todoke/testing/iam/iam";
+import { createIam, findMappedFunction, type Iam } from "@todoke/testing/iam/iam";
 import { type Resource, region } from "@todoke/testing/iam/resource";
 import type { Deployment } from "./sst/deploy.ts";
 import { startLambda } from "./sst/lambda.ts";
@@ -145,7 +145,9 @@ export async function runDeployed(
     const { id, inputs } = mapping;
     const { name, url } = ofArn(inputs.eventSourceArn).outputs;
     const queue = { name: String(name), url: String(url), arn: inputs.eventSourceArn };
-    const functionName = callerOf(functionOf(resources, mapping) ?? missing(inputs.functionName));
+    const functionName = callerOf(
+      findMappedFunction(resources, mapping) ?? missing(inputs.functionName),
+    );
     const source = startEventSource({
       sqs: clients.sqs,
       queueUrl: queue.url,

@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { functionOf } from "@todoke/testing/iam/iam";
+import { findMappedFunction } from "@todoke/testing/iam/iam";
 import { block, writeInto } from "@todoke/testing/manual";
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from "vitest";
 import { ofType } from "./deployed.ts";
@@ -248,7 +248,7 @@ test("no stub is invoked on a schedule, and those that wait have the least memor
   const functions = ofType(resources, "lambda/function:Function");
   const stubs = functions.filter(({ inputs }) => inputs.handler === "bootstrap");
   const mappings = ofType(resources, "lambda/eventSourceMapping:EventSourceMapping");
-  const relays = mappings.map((mapping) => functionOf(functions, mapping));
+  const relays = mappings.map((mapping) => findMappedFunction(functions, mapping));
   expect([...stubs, ...relays].map((one) => one?.inputs.memorySize)).toEqual(Array(6).fill(128));
   expect(mappings.map(({ inputs }) => inputs.scalingConfig.maximumConcurrency)).toEqual([2, 2, 2]);
   const [schedule] = ofType(resources, "scheduler/schedule:Schedule");

@@ -4,7 +4,7 @@ import { runSimulation } from "@cloud-copilot/iam-simulate";
 import { asObject } from "@todoke/core/base/object";
 import { type CallListener, pass } from "@todoke/local/faults/gateway";
 import { createErrorResponse, type Service } from "@todoke/local/faults/wire";
-import { keyActionsOf, type Need, neededBy } from "./needs.ts";
+import { listKmsActions, listNeededPermissions, type Need } from "./needs.ts";
 import { account, type Resource, region } from "./resource.ts";
 
 /** Decides the calls of a deployment's functions by its policies. A caller is a function's name. */
@@ -28,7 +28,7 @@ export type Described = Pick<Resource, "type" | "name" | "inputs" | "outputs">;
  * Finds the function of an event source mapping. The mapping refers to the function by its name,
  * its ARN or the ARN of a version.
  */
-export const functionOf = <Candidate extends Described>(
+export const findMappedFunction = <Candidate extends Described>(
   resources: readonly Candidate[],
   mapping: Described,
 ) =>
@@ -112,7 +112,7 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
     ];
     const via = { "kms:ViaService": `${action.replace(/:.*/, "")}.${region}.amazonaws.com` };
     for (const key of target ? listKmsKeys(target, action) : []) {
-      for (const action of keyActionsOf(need.action)) {
+      for (const action of listKmsActions(need.action)) {
         questions.push({ ...identity, action, context: via, ...toKeyResource(key) });
       }
     }
@@ -129,7 +129,7 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
   for (const mapping of filterByType("lambda/eventSourceMapping:EventSourceMapping")) {
     const { inputs } = mapping;
     const caller =
-      functionOf(resources, mapping)?.name.replace(/Function$/, "") ?? inputs.functionName;
+      findMappedFunction(resources, mapping)?.name.replace(/Function$/, "") ?? inputs.functionName;
     // https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-configure.html
     for (const action of ["sqs:ReceiveMessage", "sqs:DeleteMessage", "sqs:GetQueueAttributes"]) {
       await findDenial(caller, { action, resource: inputs.eventSourceArn });
@@ -149,7 +149,7 @@ export async function createIam(resources: readonly Described[]): Promise<Iam> {
     allows: async (caller, action, resource) => !(await findDenial(caller, { action, resource })),
     async onCall(call) {
       if (call.phase !== "request" || call.caller === "test") return pass;
-      for (const need of neededBy(call)) {
+      for (const need of listNeededPermissions(call)) {
         const denied = await findDenial(call.caller, need);
         if (denied) return { kind: "answer", answer: createDeniedResponse(call.service, denied) };
       }

@@ -16,7 +16,7 @@ export interface Need {
  * A transaction needs one permission for each item, PartiQL has its own actions, and a batch on SQS
  * or SNS needs the action of the single call.
  */
-export function neededBy(call: Call): readonly Need[] {
+export function listNeededPermissions(call: Call): readonly Need[] {
   const { service, operation, parsed } = call;
   const toArn = (resource: string) => `arn:aws:${service}:${region}:${account}:${resource}`;
   const createTableNeed = (
@@ -77,7 +77,7 @@ export function neededBy(call: Call): readonly Need[] {
  * @see https://docs.aws.amazon.com/sns/latest/dg/sns-key-management.html
  * @see https://docs.aws.amazon.com/amazondynamodb/latest/developerguide/encryption.usagenotes.html
  */
-export function keyActionsOf(action: string): readonly string[] {
+export function listKmsActions(action: string): readonly string[] {
   if (action === "sqs:SendMessage" || action === "sns:Publish") {
     return ["kms:GenerateDataKey", "kms:Decrypt"];
   }
