@@ -3,7 +3,7 @@ import { beforeAll, expect, test } from "vitest";
 import type { Benchmark, ResultTable } from "../src/bench/measure.ts";
 import { modelMissed } from "../src/bench/missed/model.ts";
 import { benchmarks, runParts } from "../src/bench/parts.ts";
-import { recovery } from "../src/bench/recovery.ts";
+import { measureRecovery } from "../src/bench/recovery.ts";
 
 // The parts run together and once, as in `npm run bench`. costs.test.ts has the part `costs`.
 let tables: ResultTable[];
@@ -11,7 +11,7 @@ beforeAll(async () => {
   const directory = await createScratchDirectory();
   const settings = { rounds: 1, batches: 1, latencyMilliseconds: 0, folder: directory.path };
   // The pattern by hand would take more than three minutes to recover.
-  const quickRecovery: Benchmark = (own) => recovery(own, ["todoke"]);
+  const quickRecovery: Benchmark = (own) => measureRecovery(own, ["todoke"]);
   const quickMissed: Benchmark = (own) => modelMissed(own, 10);
   const { costs, ...others } = benchmarks;
   const parts = Object.entries({ ...others, recovery: quickRecovery, missed: quickMissed });

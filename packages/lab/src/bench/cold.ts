@@ -8,8 +8,8 @@ import { type Services, startServices } from "../services.ts";
 import {
   type BenchSettings,
   contestants,
-  counterMessage,
-  interleaved,
+  createCounterMessage,
+  interleave,
   median,
   type ResultTable,
   timeBatch,
@@ -28,7 +28,7 @@ interface Sample extends z.infer<typeof Usage> {
 }
 
 /** Measures new processes that handle one event each. */
-export async function* coldStarts(settings: BenchSettings): AsyncIterable<ResultTable> {
+export async function* measureColdStarts(settings: BenchSettings): AsyncIterable<ResultTable> {
   const { rounds, batches, latencyMilliseconds, folder } = settings;
   const bundles = await bundleProcesses(contestants.keys(), folder);
   await using services = await startServices();
@@ -36,7 +36,7 @@ export async function* coldStarts(settings: BenchSettings): AsyncIterable<Result
   for (const [name, bundle] of bundles) await measureColdStart(services, name, bundle);
   services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   const samples: Sample[] = [];
-  for (const [name, bundle] of interleaved([...bundles], rounds * Math.ceil(batches / 4))) {
+  for (const [name, bundle] of interleave([...bundles], rounds * Math.ceil(batches / 4))) {
     samples.push(await measureColdStart(services, name, bundle));
   }
   yield {
@@ -83,7 +83,7 @@ async function measureColdStart(
   );
   await worker.start();
   const readyMilliseconds = elapsed();
-  await timeBatch(worker, [counterMessage(randomUUID())]);
+  await timeBatch(worker, [createCounterMessage(randomUUID())]);
   const answeredMilliseconds = elapsed();
   if (sentMilliseconds === undefined) throw new Error(`${contestant} did not publish its event`);
   const outcome = await worker.invoke("usage");

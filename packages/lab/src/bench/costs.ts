@@ -1,21 +1,21 @@
 import { limits } from "@todoke/core/base/limits";
 import { metrics } from "@todoke/core/telemetry/metrics";
 import { startWeb } from "@todoke/local/web/web";
-import { counterWritesPerEvent } from "./counter-writes.ts";
+import { countCounterWritesPerEvent } from "./counter-writes.ts";
 import {
+  buildCostRow,
+  buildCostTable,
   type Counted,
-  count,
-  invoked,
+  countCalls,
+  createEmptyCounts,
+  estimateLambdaUsage,
   isOnOps,
-  nothing,
-  rowOf,
   SECONDS,
-  startCounted,
-  tableOf,
+  startCountedSystem,
 } from "./counting.ts";
-import { type BenchSettings, counterMessage, type ResultTable } from "./measure.ts";
-import { notificationCosts } from "./notification-size.ts";
-import { outageCosts } from "./outage.ts";
+import { type BenchSettings, createCounterMessage, type ResultTable } from "./measure.ts";
+import { measureNotificationCosts } from "./notification-size.ts";
+import { measureOutageCosts } from "./outage.ts";
 import { POLLS } from "./polls.ts";
 import { monthlyPrices, prices } from "./prices.ts";
 
@@ -31,11 +31,11 @@ const EMPTY_RECEIVES_A_MINUTE = 15;
 export const ALARMS = 16;
 
 /** Counts calls and capacity units on the local system, and multiplies them by AWS's prices. */
-export async function* costs({
+export async function* measureCosts({
   folder,
 }: Pick<BenchSettings, "folder">): AsyncIterable<ResultTable> {
   await using cleanup = new AsyncDisposableStack();
-  const system = await startCounted("todoke", folder);
+  const system = await startCountedSystem("todoke", folder);
   cleanup.defer(system.stop);
   const page = new Promise<string>(() => {});
   const web = await startWeb({ system, demo: undefined, auth: "none", ports: [0], page });
@@ -49,45 +49,49 @@ export async function* costs({
     await system.sweeper.run();
     system.moveClock(limits.sweepIntervalSeconds);
   }
-  const sweep = await count(system, () => system.sweeper.run());
-  const idle = { ...invoked(1, SECONDS.sweep, 3), schedules: 1, sqsCalls: EMPTY_RECEIVES_A_MINUTE };
+  const sweep = await countCalls(system, () => system.sweeper.run());
+  const idle = {
+    ...estimateLambdaUsage(1, SECONDS.sweep, 3),
+    schedules: 1,
+    sqsCalls: EMPTY_RECEIVES_A_MINUTE,
+  };
 
   let events = 0;
   const consume = async (size: number) => {
-    const Records = Array.from({ length: size }, () => counterMessage(`event-${++events}`));
+    const Records = Array.from({ length: size }, () => createCounterMessage(`event-${++events}`));
     const outcome = await system.consumer.pool.invoke({ Records });
     if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
   };
   const buildPerMillionRow = (name: string, counted: Counted, size: number, seconds: number) =>
-    rowOf(name, counted, 1e6 / size, {
-      ...invoked(1, seconds, size + 1),
+    buildCostRow(name, counted, 1e6 / size, {
+      ...estimateLambdaUsage(1, seconds, size + 1),
       // The producer sends, and Lambda receives and deletes. Later the sweeper reads each receipt.
       sqsCalls: 3,
       readUnits: size,
     });
   await consume(1);
-  const single = await count(system, () => consume(1));
-  const batch = await count(system, () => consume(limits.batchSize));
+  const single = await countCalls(system, () => consume(1));
+  const batch = await countCalls(system, () => consume(limits.batchSize));
   // The case "one event, every second" starts with one event's share of the counters' writes. Each
   // of these writes takes one unit.
-  const share = await counterWritesPerEvent();
-  const steady = { ...nothing(), calls: share, writeUnits: share };
-  await count(system, () => consume(1), 1, steady, isOnOps);
-  yield tableOf("one invocation", "dollars per million events", [
+  const share = await countCounterWritesPerEvent();
+  const steady = { ...createEmptyCounts(), calls: share, writeUnits: share };
+  await countCalls(system, () => consume(1), 1, steady, isOnOps);
+  yield buildCostTable("one invocation", "dollars per million events", [
     buildPerMillionRow("ten events", batch, limits.batchSize, SECONDS.batch),
     buildPerMillionRow("one event", single, 1, SECONDS.single),
     buildPerMillionRow("one event, every second", steady, 1, SECONDS.single),
   ]);
 
-  yield await notificationCosts(folder);
+  yield await measureNotificationCosts(folder);
 
-  yield await outageCosts(folder);
+  yield await measureOutageCosts(folder);
 
   // The query of a list reads on until its page is full, so store enough events to fill a page.
   await consume(100);
   const recent = new Date(system.clock.now() + 1).toISOString();
   const measurePolls = async (name: string, polls: Readonly<Record<string, number>>) => {
-    const total = nothing();
+    const total = createEmptyCounts();
     for (const [path, times] of Object.entries(polls)) {
       const request = async () => {
         const response = await fetch(`${web.url}/api/v1${path.replace("RECENT", recent)}`);
@@ -95,14 +99,17 @@ export async function* costs({
       };
       // The first request fills the API's caches.
       await request();
-      await count(system, request, times, total);
+      await countCalls(system, request, times, total);
     }
     const requests = Object.values(polls).reduce((sum, times) => sum + times);
-    const others = { ...invoked(requests, SECONDS.request, 1), cloudFrontRequests: requests };
-    return rowOf(name, total, MINUTES_A_MONTH, others);
+    const others = {
+      ...estimateLambdaUsage(requests, SECONDS.request, 1),
+      cloudFrontRequests: requests,
+    };
+    return buildCostRow(name, total, MINUTES_A_MONTH, others);
   };
-  yield tableOf("one minute", "dollars a month", [
-    rowOf("an idle stage", sweep, MINUTES_A_MONTH, idle),
+  yield buildCostTable("one minute", "dollars a month", [
+    buildCostRow("an idle stage", sweep, MINUTES_A_MONTH, idle),
     await measurePolls("the overview, visible", POLLS.overview),
     await measurePolls("the Events page, visible", POLLS.events),
   ]);

@@ -8,7 +8,7 @@ const EVENTS = 3_600;
  * How often a process writes the dashboard's counters if it gets one event in each second of an hour.
  * That depends on the time, so the counters run on a virtual clock, and their calls are only counted.
  */
-export async function counterWritesPerEvent(): Promise<number> {
+export async function countCounterWritesPerEvent(): Promise<number> {
   let writes = 0;
   const dynamodb = new DynamoDBClient();
   dynamodb.send = async () => {

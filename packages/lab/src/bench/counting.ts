@@ -7,7 +7,7 @@ import { asRecords, type Call } from "@todoke/local/faults/wire";
 import { type System, startSystem } from "@todoke/local/system/system";
 import { tables as thingTables } from "../things.ts";
 import type { ResultTable } from "./measure.ts";
-import { dollarsOf, type Usage } from "./prices.ts";
+import { computeDollars, type Usage } from "./prices.ts";
 
 /** Lambda's time cannot be counted on this machine. These are estimates. */
 export const SECONDS = { sweep: 0.3, request: 0.1, single: 0.03, batch: 0.05 };
@@ -19,7 +19,7 @@ export type Counted = Required<
 };
 
 /** @param contestant the consumer's file in `contestants/` */
-export function startCounted(
+export function startCountedSystem(
   contestant: string,
   folder: string,
   tables: Tables = thingTables,
@@ -44,13 +44,17 @@ export function startCounted(
 }
 
 /** Lambda adds two log lines of its own to each invocation. */
-export const invoked = (invocations: number, seconds: number, logLines: number): Usage => ({
+export const estimateLambdaUsage = (
+  invocations: number,
+  seconds: number,
+  logLines: number,
+): Usage => ({
   invocations,
   lambdaSeconds: invocations * seconds,
   logLines: invocations * (logLines + 2),
 });
 
-export const nothing = (): Counted => ({
+export const createEmptyCounts = (): Counted => ({
   calls: 0,
   readUnits: 0,
   writeUnits: 0,
@@ -61,11 +65,11 @@ export const nothing = (): Counted => ({
 export const isOnOps = ({ parsed }: Call): boolean => parsed.TableName === "Ops";
 
 /** Adds the calls of `work` to `total`. The DynamoDB engine reports the units, as AWS does. */
-export async function count(
+export async function countCalls(
   { gateway }: System,
   work: () => Promise<unknown>,
   times = 1,
-  total = nothing(),
+  total = createEmptyCounts(),
   isLeftOut: (call: Call) => boolean = () => false,
 ): Promise<Counted> {
   const stop = gateway.onCall((call) => {
@@ -94,13 +98,13 @@ export async function count(
 const round = (average: number): number => Number(average.toFixed(2));
 
 /** @param others what the gateway cannot see */
-export function rowOf(name: string, counted: Counted, times: number, others: Usage) {
+export function buildCostRow(name: string, counted: Counted, times: number, others: Usage) {
   const { calls, readUnits, writeUnits } = counted;
-  const dollars = (times * (dollarsOf(counted) + dollarsOf(others))).toFixed(2);
+  const dollars = (times * (computeDollars(counted) + computeDollars(others))).toFixed(2);
   return { name, calls: round(calls), readUnits, writeUnits: round(writeUnits), dollars };
 }
 
-export const tableOf = (
+export const buildCostTable = (
   title: string,
   dollars: string,
   figures: ResultTable["figures"],

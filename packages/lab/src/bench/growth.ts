@@ -56,7 +56,7 @@ interface Cost {
 }
 
 /** Measures the consumer's CPU time and calls until SQS could delete a message. */
-export async function* growth({
+export async function* measureGrowth({
   rounds,
   batches,
   folder,

@@ -6,7 +6,7 @@ import { pass } from "@todoke/local/faults/gateway";
 import { startWeb } from "@todoke/local/web/web";
 import { buildRetry, putManyRetries } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
-import { count, startCounted } from "./counting.ts";
+import { countCalls, startCountedSystem } from "./counting.ts";
 import type { BenchSettings, ResultTable } from "./measure.ts";
 
 const EVENTS = 10_000;
@@ -18,11 +18,11 @@ const REQUESTS = {
 };
 
 /** Half of the events fail, and half wait. Each request is the first of its process. */
-export async function longListCosts({
+export async function measureLongListCosts({
   folder,
 }: Pick<BenchSettings, "folder">): Promise<ResultTable> {
   await using cleanup = new AsyncDisposableStack();
-  const system = await startCounted("todoke", join(folder, "long-list"));
+  const system = await startCountedSystem("todoke", join(folder, "long-list"));
   cleanup.defer(system.stop);
   // The overview reads no rows while the queue is empty.
   const delayed = { QueueUrl: system.messaging.events.url, MessageBody: "{}", DelaySeconds: 900 };
@@ -39,7 +39,7 @@ export async function longListCosts({
       if (call.caller === "api" || call.caller === "sweeper") rows += countRowsRead(call);
       return pass;
     });
-    const { calls, readUnits, writeUnits } = await count(system, work).finally(stop);
+    const { calls, readUnits, writeUnits } = await countCalls(system, work).finally(stop);
     return { name, calls, readUnits, writeUnits, rows };
   }
   await system.sweeper.run();

@@ -40,7 +40,7 @@ export const contestants: ReadonlyMap<string, string> = new Map([
  * The order of measurement. Contestants take turns, and each round starts with the next one, so
  * that other load on the machine affects all of them equally.
  */
-export const interleaved = <T>(entrants: readonly T[], rounds: number): readonly T[] =>
+export const interleave = <T>(entrants: readonly T[], rounds: number): readonly T[] =>
   Array.from({ length: rounds }, (_, round) => round % entrants.length).flatMap((first) => [
     ...entrants.slice(first),
     ...entrants.slice(0, first),
@@ -51,7 +51,7 @@ export const median = (values: readonly number[]): number =>
   Number((values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0).toFixed(2));
 
 /** A message whose event adds 1 to a counter. */
-export const counterMessage = (id: string, counter = id): QueueRecord => ({
+export const createCounterMessage = (id: string, counter = id): QueueRecord => ({
   messageId: `message of ${id}`,
   body: JSON.stringify({ type: "counter.raised", id, counter, by: 1 }),
   eventSourceARN: "arn:aws:sqs:ap-northeast-1:000000000000:events",

@@ -1,16 +1,16 @@
 import { randomUUID } from "node:crypto";
 
-import { count, isOnOps, nothing, startCounted } from "./counting.ts";
-import { counterMessage, type ResultTable } from "./measure.ts";
+import { countCalls, createEmptyCounts, isOnOps, startCountedSystem } from "./counting.ts";
+import { createCounterMessage, type ResultTable } from "./measure.ts";
 
 /** As long as a name that SST generates. The inbox row holds it, with the business row's key. */
 const TABLE = "shop-production-BillingTable-abcdefgh";
 const BODY_BYTES = [300, 500, 1_000, 2_000];
 
 /** Counts an event's write units by the size of its notification, with ids and names as long as on AWS. */
-export async function notificationCosts(folder: string): Promise<ResultTable> {
+export async function measureNotificationCosts(folder: string): Promise<ResultTable> {
   await using cleanup = new AsyncDisposableStack();
-  const system = await startCounted("bench-notification-todoke", folder, {
+  const system = await startCountedSystem("bench-notification-todoke", folder, {
     [TABLE]: { fields: { pk: "string" }, primaryIndex: { hashKey: "pk" } },
   });
   cleanup.defer(system.stop);
@@ -19,7 +19,7 @@ export async function notificationCosts(folder: string): Promise<ResultTable> {
   for (const bytes of BODY_BYTES) {
     const id = randomUUID();
     const record = {
-      ...counterMessage(id),
+      ...createCounterMessage(id),
       messageId: randomUUID(),
       body: JSON.stringify({ type: "invoice.paid", id, table: TABLE, body: "x".repeat(bytes) }),
       attributes: { ApproximateReceiveCount: "1", SentTimestamp: String(Date.now()) },
@@ -28,7 +28,7 @@ export async function notificationCosts(folder: string): Promise<ResultTable> {
       const outcome = await system.consumer.pool.invoke({ Records: [record] });
       if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
     };
-    const { writeUnits } = await count(system, consume, 1, nothing(), isOnOps);
+    const { writeUnits } = await countCalls(system, consume, 1, createEmptyCounts(), isOnOps);
     figures.push({ name: `${bytes} bytes`, writeUnits });
   }
   return {

@@ -8,15 +8,23 @@ import type { Call } from "@todoke/local/faults/wire";
 import { toRecord } from "@todoke/local/lambda/event-source";
 import { sendMessages, toMessage } from "@todoke/local/system/producer";
 import type { System } from "@todoke/local/system/system";
-import { count, invoked, nothing, rowOf, SECONDS, startCounted, tableOf } from "./counting.ts";
-import { counterMessage, type ResultTable } from "./measure.ts";
+import {
+  buildCostRow,
+  buildCostTable,
+  countCalls,
+  createEmptyCounts,
+  estimateLambdaUsage,
+  SECONDS,
+  startCountedSystem,
+} from "./counting.ts";
+import { createCounterMessage, type ResultTable } from "./measure.ts";
 
 const EVENTS = 10_000;
 
 /** Counts the attempts of events whose `load` keeps failing. */
-export async function outageCosts(folder: string): Promise<ResultTable> {
+export async function measureOutageCosts(folder: string): Promise<ResultTable> {
   await using cleanup = new AsyncDisposableStack();
-  const system = await startCounted("bench-outage-todoke", folder);
+  const system = await startCountedSystem("bench-outage-todoke", folder);
   cleanup.defer(system.stop);
   const { clients, messaging } = system;
   // The attempts are made here, so that each batch has the same messages.
@@ -29,17 +37,17 @@ export async function outageCosts(folder: string): Promise<ResultTable> {
   ] as const) {
     const bodies = Array.from(
       { length: size },
-      (_, index) => counterMessage(`${size}-${index}`).body,
+      (_, index) => createCounterMessage(`${size}-${index}`).body,
     );
     await sendMessages(clients.sqs, messaging.events.url, bodies.map(toMessage));
     const measurePhase = async (title: string, attempts: number) => {
-      const total = nothing();
+      const total = createEmptyCounts();
       for (let attemptIndex = 0; attemptIndex < attempts; attemptIndex += 1) {
-        await count(system, () => runAttempt(system), 1, total, isPerProcessCall);
+        await countCalls(system, () => runAttempt(system), 1, total, isPerProcessCall);
       }
       // Each attempt is also one receive.
-      const others = { ...invoked(attempts, seconds, size + 1), sqsCalls: attempts };
-      return rowOf(`${name}: ${title}`, total, EVENTS / size, others);
+      const others = { ...estimateLambdaUsage(attempts, seconds, size + 1), sqsCalls: attempts };
+      return buildCostRow(`${name}: ${title}`, total, EVENTS / size, others);
     };
     const quick = QUICK_PAUSES_SECONDS.length;
     const anHour = 3_600 / limits.visibilitySeconds;
@@ -47,7 +55,7 @@ export async function outageCosts(folder: string): Promise<ResultTable> {
     rows.push(await measurePhase(`${anHour} attempts in each hour`, anHour));
     await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: messaging.events.url }));
   }
-  return tableOf("an outage", "dollars for 10,000 events", rows);
+  return buildCostTable("an outage", "dollars for 10,000 events", rows);
 }
 
 /** Ends the pauses, and delivers all messages as one batch. */

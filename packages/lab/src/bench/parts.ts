@@ -2,34 +2,34 @@ import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { measureBusyRow } from "./busy-row/measured.ts";
 import { modelBusyRow } from "./busy-row/model.ts";
-import { coldStarts } from "./cold.ts";
-import { costs } from "./costs.ts";
-import { growth } from "./growth.ts";
-import { longListCosts } from "./long-list.ts";
+import { measureColdStarts } from "./cold.ts";
+import { measureCosts } from "./costs.ts";
+import { measureGrowth } from "./growth.ts";
+import { measureLongListCosts } from "./long-list.ts";
 import type { Benchmark, BenchSettings, ResultTable } from "./measure.ts";
 import { modelMissed } from "./missed/model.ts";
-import { postgresBatches } from "./postgres.ts";
-import { recovery } from "./recovery.ts";
-import { sendWithTx } from "./send.ts";
-import { loadBatches, warmBatches, warmSingleEvents } from "./warm.ts";
+import { measurePostgresBatches } from "./postgres.ts";
+import { measureRecovery } from "./recovery.ts";
+import { measureSendWithTx } from "./send.ts";
+import { measureLoadBatches, measureWarmBatches, measureWarmSingleEvents } from "./warm.ts";
 
 /** The parts of a whole run, in their order. */
 export const benchmarks: Readonly<Record<string, Benchmark>> = {
-  warm: warmBatches,
-  load: loadBatches,
+  warm: measureWarmBatches,
+  load: measureLoadBatches,
   async *"busy-row"(settings) {
     yield await measureBusyRow(settings);
     yield await modelBusyRow(settings);
   },
-  cold: coldStarts,
-  postgres: postgresBatches,
-  send: sendWithTx,
-  recovery,
-  growth,
+  cold: measureColdStarts,
+  postgres: measurePostgresBatches,
+  send: measureSendWithTx,
+  recovery: measureRecovery,
+  growth: measureGrowth,
   missed: modelMissed,
   async *costs(settings) {
-    yield* costs(settings);
-    yield await longListCosts(settings);
+    yield* measureCosts(settings);
+    yield await measureLongListCosts(settings);
   },
 };
 
@@ -37,8 +37,8 @@ export const benchmarks: Readonly<Record<string, Benchmark>> = {
 export const choices: Readonly<Record<string, Benchmark>> = {
   ...benchmarks,
   async *single(settings) {
-    yield* warmSingleEvents(settings);
-    yield* coldStarts(settings);
+    yield* measureWarmSingleEvents(settings);
+    yield* measureColdStarts(settings);
   },
 };
 

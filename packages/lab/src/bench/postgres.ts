@@ -7,8 +7,8 @@ import { bundleProcesses } from "../bundles.ts";
 import { startServices } from "../services.ts";
 import {
   type BenchSettings,
-  counterMessage,
-  interleaved,
+  createCounterMessage,
+  interleave,
   median,
   type ResultTable,
   timeBatch,
@@ -41,7 +41,7 @@ const TABLES = `
   insert into counters select n::text, 0 from generate_series(0, 99) n`;
 
 /** Measures events with two writes in Postgres. Every statement and AWS call gets the same delay. */
-export async function* postgresBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
+export async function* measurePostgresBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
   const { rounds, batches, latencyMilliseconds, folder } = settings;
   await using cleanup = new AsyncDisposableStack();
   const stopAtEnd = <T extends { stop(): Promise<void> | void }>(resource: T) =>
@@ -77,7 +77,7 @@ export async function* postgresBatches(settings: BenchSettings): AsyncIterable<R
 
   for (const workload of workloads) {
     const samples: { key: string; trips: number; milliseconds: number }[] = [];
-    for (const [key, workers] of interleaved([...teams], rounds)) {
+    for (const [key, workers] of interleave([...teams], rounds)) {
       awsCalls = 0;
       relay.sent.length = 0;
       const milliseconds = await runRound(workers, workload, batches);
@@ -113,7 +113,7 @@ async function runRound(
 ): Promise<number> {
   const startedAt = performance.now();
   const createMessage = () =>
-    counterMessage(randomUUID(), String(Math.floor(Math.random() * rows)));
+    createCounterMessage(randomUUID(), String(Math.floor(Math.random() * rows)));
   await Promise.all(
     workers.slice(0, consumers).map(async (worker) => {
       for (let batch = 0; batch < batches; batch++)

@@ -25,7 +25,7 @@ export const monthlyPrices = { customMetric: 0.3, alarm: 0.1, dashboard: 3 } as 
 
 export type Usage = { -readonly [Name in keyof typeof prices]?: number };
 
-export function dollarsOf(usage: Usage): number {
+export function computeDollars(usage: Usage): number {
   const amounts: Readonly<Record<string, number>> = usage;
   return Object.entries(prices).reduce(
     (sum, [name, price]) => sum + price * (amounts[name] ?? 0),

@@ -9,7 +9,7 @@ import { startServices } from "../services.ts";
 import {
   type BenchSettings,
   contestants,
-  counterMessage,
+  createCounterMessage,
   median,
   type ResultTable,
 } from "./measure.ts";
@@ -23,7 +23,7 @@ const FAULT_SECONDS = 5;
  *
  * @param names files in `contestants/`. They run at the same time, each with its own engines.
  */
-export async function* recovery(
+export async function* measureRecovery(
   { folder, latencyMilliseconds }: BenchSettings,
   names: readonly string[] = ["todoke", "published"],
 ): AsyncIterable<ResultTable> {
@@ -82,7 +82,7 @@ async function measureSecondsAfterFault(
   faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   const ids = Array.from({ length: FAULT_SECONDS }, (_, second) => `event-${second}`);
   for (const id of ids) {
-    const message = toMessage(counterMessage(id).body);
+    const message = toMessage(createCounterMessage(id).body);
     await Promise.all([sendMessages(clients.sqs, messaging.events.url, [message]), wait(1_000)]);
   }
   fault.remove();

@@ -10,7 +10,12 @@ import { startPostgres } from "@todoke/testing/postgres/server";
 import { bundleProcesses } from "../bundles.ts";
 import type { Order } from "../contestants/bench-send-producer.ts";
 import { startServices } from "../services.ts";
-import { type BenchSettings, counterMessage, type ResultTable, timeBatch } from "./measure.ts";
+import {
+  type BenchSettings,
+  createCounterMessage,
+  type ResultTable,
+  timeBatch,
+} from "./measure.ts";
 
 const WAYS: Readonly<Record<string, Omit<Order, "events">>> = {
   "commit, then send": { sends: "after the commit", end: "commit" },
@@ -19,7 +24,7 @@ const WAYS: Readonly<Record<string, Omit<Order, "events">>> = {
 };
 
 /** Counts the round trips of `send` with `tx` and of a `send` after the commit, on both sides of SQS. */
-export async function* sendWithTx({
+export async function* measureSendWithTx({
   folder,
 }: Pick<BenchSettings, "folder">): AsyncIterable<ResultTable> {
   await using cleanup = new AsyncDisposableStack();
@@ -66,7 +71,10 @@ export async function* sendWithTx({
     });
     const records = sent.calls
       .flatMap(({ parsed }) => asRecords(parsed.Entries))
-      .map(({ MessageBody }) => ({ ...counterMessage(randomUUID()), body: String(MessageBody) }));
+      .map(({ MessageBody }) => ({
+        ...createCounterMessage(randomUUID()),
+        body: String(MessageBody),
+      }));
     const received = await count(() => timeBatch(consumer, records));
     return {
       producerSql: sent.sql,

@@ -8,8 +8,8 @@ import {
   type Benchmark,
   type BenchSettings,
   contestants,
-  counterMessage,
-  interleaved,
+  createCounterMessage,
+  interleave,
   median,
   type ResultTable,
   timeBatch,
@@ -27,7 +27,7 @@ export interface Workload {
 }
 
 /** With `isRowOld`, the row of the event at this position in its batch. */
-export const oldRow = (index: number): string => `row-${index}`;
+export const toOldRowId = (index: number): string => `row-${index}`;
 
 /** Contestants that do the same work, and the batches that they get. */
 interface Contest {
@@ -74,14 +74,15 @@ const silentContest: Contest = {
 };
 
 /** Measures calls, time and CPU per event in processes that are already running. */
-export const warmBatches: Benchmark = (settings) => measure({ contestants, workloads }, settings);
+export const measureWarmBatches: Benchmark = (settings) =>
+  measure({ contestants, workloads }, settings);
 
 /** Only the table of {@link warmBatches} in which each batch has one event. */
-export const warmSingleEvents: Benchmark = (settings) =>
+export const measureWarmSingleEvents: Benchmark = (settings) =>
   measure({ contestants, workloads: [singleEvents] }, settings);
 
 /** Measures a handler that reads before it writes, and one that publishes nothing. */
-export async function* loadBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
+export async function* measureLoadBatches(settings: BenchSettings): AsyncIterable<ResultTable> {
   for (const contest of [readingContest, silentContest])
     for await (const table of measure(contest, settings)) yield withRatio(table);
 }
@@ -109,12 +110,12 @@ async function* measure(
   const services = cleanup.use(await startServices());
   const workers = new Map<string, Worker>();
   for (const [name, bundle] of bundles)
-    workers.set(name, await startWarm(services, name, bundle, batches, cleanup));
+    workers.set(name, await startWarmWorker(services, name, bundle, batches, cleanup));
   services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   for (const workload of workloads) {
     const count = Math.ceil((10 * batches) / Math.max(10, workload.batchSize));
     const samples: Sample[] = [];
-    for (const [name, worker] of interleaved([...workers], rounds)) {
+    for (const [name, worker] of interleave([...workers], rounds)) {
       samples.push(...(await runRound(services, name, worker, workload, count)));
     }
     if (workload.sharedRow)
@@ -124,7 +125,7 @@ async function* measure(
 }
 
 /** Starts a contestant's process, and warms it up. `cleanup` stops it. */
-export async function startWarm(
+export async function startWarmWorker(
   services: Services,
   name: string,
   bundle: string,
@@ -176,7 +177,7 @@ export async function runRound(
     calls = 0;
     const times = await timeBatch(
       worker,
-      ids.map((id, index) => counterMessage(id, isRowOld ? oldRow(index) : sharedRow)),
+      ids.map((id, index) => createCounterMessage(id, isRowOld ? toOldRowId(index) : sharedRow)),
     );
     samples.push({ contestant, calls, ...times });
   }

@@ -1,3 +1,3 @@
 // The entry that `bench/missed/model.ts` bundles, to run the model in a process of its own.
 
-export { play as handler } from "../bench/missed/play.ts";
+export { playMissedCheck as handler } from "../bench/missed/play.ts";

@@ -2,8 +2,15 @@
 // there are no conflicts. `model.ts` has those.
 import { bundleProcesses } from "../../bundles.ts";
 import { startServices } from "../../services.ts";
-import { type BenchSettings, interleaved, median, type ResultTable } from "../measure.ts";
-import { assertTotal, oldRow, runRound, type Sample, startWarm, type Workload } from "../warm.ts";
+import { type BenchSettings, interleave, median, type ResultTable } from "../measure.ts";
+import {
+  assertTotal,
+  runRound,
+  type Sample,
+  startWarmWorker,
+  toOldRowId,
+  type Workload,
+} from "../warm.ts";
 
 const batchSize = 10;
 
@@ -48,18 +55,18 @@ export async function measureBusyRow(settings: BenchSettings): Promise<ResultTab
     const bundle = bundles.get(benchCase.file) ?? "";
     started.push({
       one: benchCase,
-      worker: await startWarm(services, benchCase.key, bundle, batches, cleanup),
+      worker: await startWarmWorker(services, benchCase.key, bundle, batches, cleanup),
     });
   }
   services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   const samples: Sample[] = [];
-  for (const { one: benchCase, worker } of interleaved(started, rounds))
+  for (const { one: benchCase, worker } of interleave(started, rounds))
     samples.push(...(await runRound(services, benchCase.key, worker, benchCase, batches)));
 
   for (const { sharedRow } of cases)
     if (sharedRow) await assertTotal(services, sharedRow, rounds * batches * batchSize);
   for (let index = 0; index < batchSize; index++)
-    await assertTotal(services, oldRow(index), rounds * batches);
+    await assertTotal(services, toOldRowId(index), rounds * batches);
   return buildTable(samples);
 }
 

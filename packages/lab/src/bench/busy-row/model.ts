@@ -3,7 +3,7 @@
 import { type BenchSettings, median, type ResultTable } from "../measure.ts";
 import { MILLISECONDS } from "./aws.ts";
 import type { Contestant } from "./consumers.ts";
-import { type Figures, play, type Traffic } from "./play.ts";
+import { type Figures, playTraffic, type Traffic } from "./play.ts";
 
 interface Case extends Traffic {
   readonly title: string;
@@ -36,7 +36,7 @@ export async function modelBusyRow({
     for (const contestant of benchCase.contestants) {
       const runs: Figures[] = [];
       for (let seed = 1; seed <= rounds; seed++)
-        runs.push(await play(contestant, benchCase, 50 * batches, seed));
+        runs.push(await playTraffic(contestant, benchCase, 50 * batches, seed));
       const computeMedian = (figure: keyof Figures, decimals: number) =>
         Number(median(runs.map((run) => run[figure])).toFixed(decimals));
       figures.push({

@@ -5,7 +5,7 @@ import type { Random } from "@todoke/core/base/time";
 import type { QueueRecord } from "@todoke/core/messages/message";
 import { type Message, type Queue, receiptHandleOf } from "../../explore/queue.ts";
 import { seededRandom } from "../../explore/random.ts";
-import { counterMessage } from "../measure.ts";
+import { createCounterMessage } from "../measure.ts";
 import { ModelledAws } from "./aws.ts";
 import { createVirtualClock, type VirtualClock } from "./clock.ts";
 import { type Contestant, createHandler, type Handler } from "./consumers.ts";
@@ -30,7 +30,7 @@ export interface Figures {
 type Sent = ReadonlyMap<string, string>;
 
 /** @throws Error if a total is not exact, or an event is not published */
-export async function play(
+export async function playTraffic(
   contestant: Contestant,
   traffic: Traffic,
   events: number,
@@ -71,7 +71,7 @@ function sendEvents(
     if (arrivalsPerSecond) arrivesAt -= (1_000 * Math.log(1 - random())) / arrivalsPerSecond;
     const id = `event-${index}`;
     const row = random() < busyShare ? "busy" : `row of ${id}`;
-    queue.send({ body: counterMessage(id, row).body, events: [] }, Math.round(arrivesAt));
+    queue.send({ body: createCounterMessage(id, row).body, events: [] }, Math.round(arrivesAt));
     sent.set(id, row);
   }
   return sent;

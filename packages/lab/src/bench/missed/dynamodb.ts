@@ -29,7 +29,7 @@ interface HttpRequest {
   readonly body: string | Uint8Array;
 }
 
-export function cpuMilliseconds(): number {
+export function readCpuMilliseconds(): number {
   const { user, system } = process.cpuUsage();
   return (user + system) / 1_000;
 }
@@ -108,13 +108,13 @@ export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualCl
 
   async function handle(request: HttpRequest) {
     await clock.sleep(CALL_MILLISECONDS);
-    const before = cpuMilliseconds();
+    const before = readCpuMilliseconds();
     const [, operation = ""] = request.headers["x-amz-target"]?.split(".") ?? [];
     const text =
       typeof request.body === "string" ? request.body : new TextDecoder().decode(request.body);
     const body = Buffer.from(JSON.stringify(respond(operation, JSON.parse(text))));
     used.calls += 1;
-    used.ownCpuMilliseconds += cpuMilliseconds() - before;
+    used.ownCpuMilliseconds += readCpuMilliseconds() - before;
     return { response: { statusCode: 200, headers: {}, body } };
   }
   const client = new DynamoDBClient({

@@ -6,7 +6,7 @@ import { createWorker } from "@todoke/local/lambda/lambda";
 import { bundleProcesses } from "../../bundles.ts";
 import { Usage } from "../cold.ts";
 import { type BenchSettings, median, type ResultTable } from "../measure.ts";
-import { dollarsOf } from "../prices.ts";
+import { computeDollars } from "../prices.ts";
 import { CALL_MILLISECONDS } from "./dynamodb.ts";
 import type { Figures, Traffic } from "./play.ts";
 
@@ -100,7 +100,7 @@ const computeMean = ({ figures }: Played, figure: keyof Figures): number =>
 function buildCostRow(name: string, played: Played) {
   const perEvent = (figure: keyof Figures) =>
     computeMean(played, figure) / computeMean(played, "events");
-  const dollars = dollarsOf({
+  const dollars = computeDollars({
     readUnits: perEvent("readUnits"),
     writeUnits: perEvent("writeUnits"),
     lambdaSeconds: perEvent("lambdaSeconds"),

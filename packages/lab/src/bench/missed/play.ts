@@ -10,7 +10,7 @@ import type { Run } from "@todoke/operations/missed/report";
 import type { QueueFacts, SubscriptionFacts } from "@todoke/operations/retrying/queue-facts";
 import { NO_RETRIES } from "@todoke/operations/retrying/rows";
 import { createVirtualClock } from "../busy-row/clock.ts";
-import { cpuMilliseconds, createModelledDynamoDb, EVENT_TYPE } from "./dynamodb.ts";
+import { createModelledDynamoDb, EVENT_TYPE, readCpuMilliseconds } from "./dynamodb.ts";
 
 const MINUTE = 60_000;
 const SETTLE = limits.missedAfterSeconds * 1_000;
@@ -43,12 +43,12 @@ export interface Figures {
 }
 
 /** @throws Error if the check has passed an event without reading its receipts */
-export async function play(traffic: Traffic): Promise<Figures[]> {
+export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
   const clock = createVirtualClock();
   const start = clock.now();
   const { client, used, eventsBefore } = createModelledDynamoDb(traffic.eventsPerSecond, clock);
   const host = { dynamodb: client, tables: localTableNames, clock: clock.now, sleep: clock.sleep };
-  const checkCpu = () => cpuMilliseconds() - used().ownCpuMilliseconds;
+  const checkCpu = () => readCpuMilliseconds() - used().ownCpuMilliseconds;
 
   async function runAt(startedAt: number): Promise<Figures> {
     await clock.sleep(startedAt - clock.now());
