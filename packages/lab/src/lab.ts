@@ -7,7 +7,7 @@ const commands: Readonly<Record<string, readonly [summary: string, load: () => P
   {
     boundaries: [
       "kill a worker in seven cases, and deliver the same input again",
-      async () => (await import("./boundaries/command.ts")).boundariesCommand,
+      async () => (await import("./boundaries/command.ts")).runBoundariesCommand,
     ],
     matrix: [
       "kill real processes at each step, and count lost and duplicated events",

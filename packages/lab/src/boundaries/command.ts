@@ -8,9 +8,9 @@ import {
   type Backend,
   type Case,
   type CaseRecord,
-  dynamoDbBackend,
-  play,
-  sqliteBackend,
+  createSqliteBackend,
+  playCase,
+  startDynamoDbBackend,
 } from "./run.ts";
 
 const usage = `Kills a worker in seven cases, delivers the same input again, and compares the rows with the
@@ -38,7 +38,7 @@ export interface StoreRecord {
   readonly differences: readonly string[];
 }
 
-export async function boundariesCommand(args: readonly string[]): Promise<number> {
+export async function runBoundariesCommand(args: readonly string[]): Promise<number> {
   const flags = readFlags("lab -- boundaries", usage, args, {
     store: { type: "string" },
     case: { type: "string", default: "" },
@@ -74,7 +74,8 @@ export async function runCases(
     if (backend === undefined) continue;
     const caseRecords: CaseRecord[] = [];
     try {
-      for (const experiment of chosen) caseRecords.push(await play(experiment, backend, directory));
+      for (const experiment of chosen)
+        caseRecords.push(await playCase(experiment, backend, directory));
     } finally {
       await backend.stop();
     }
@@ -96,8 +97,8 @@ export async function runCases(
 const cacheDirectory = resolve(import.meta.dirname, "../../../../.todoke/engines");
 
 async function startBackend(store: StoreName, directory: string): Promise<Backend> {
-  if (store === "sqlite") return sqliteBackend(directory);
-  return dynamoDbBackend(await resolveDynamoDb({ engine: store, cacheDirectory }), directory);
+  if (store === "sqlite") return createSqliteBackend(directory);
+  return startDynamoDbBackend(await resolveDynamoDb({ engine: store, cacheDirectory }), directory);
 }
 
 function describeDifferences(
@@ -114,7 +115,7 @@ function describeDifferences(
 }
 
 /** How one count changed during a case, such as `0 → 1 → 1`. */
-export const countsInOrder = ({ counts }: CaseRecord, figure: 0 | 1 | 2): string =>
+export const formatCountChanges = ({ counts }: CaseRecord, figure: 0 | 1 | 2): string =>
   counts.map((snapshot) => snapshot[figure]).join(" → ");
 
 /** The Japanese titles are the last column, because their width depends on the terminal. */
@@ -123,7 +124,7 @@ const formatTable = (chosen: readonly Case[], records: readonly CaseRecord[]): s
     ["case", "processed", "effects", "outside", "方式と中断条件"],
     ...records.map((record, index) => [
       record.name,
-      ...([0, 1, 2] as const).map((figure) => countsInOrder(record, figure)),
+      ...([0, 1, 2] as const).map((figure) => formatCountChanges(record, figure)),
       chosen[index]?.title.ja ?? "",
     ]),
   ]);

@@ -65,7 +65,7 @@ export interface Backend {
 }
 
 /** Delivers the input, interrupts the worker as the case says, and delivers the input again. */
-export async function play(
+export async function playCase(
   experiment: Case,
   backend: Backend,
   folder: string,
@@ -135,7 +135,7 @@ function startWorker(input: WorkerInput): Worker {
 }
 
 /** The databases stay in the folder. */
-export const sqliteBackend = (folder: string): Backend => ({
+export const createSqliteBackend = (folder: string): Backend => ({
   async create(name) {
     const file = join(folder, `${name}.db`);
     const open = () => new DatabaseSync(file, { timeout: 0 });
@@ -162,7 +162,7 @@ const defineTable = (hashKey: string) =>
   ({ fields: { [hashKey]: "string" }, primaryIndex: { hashKey } }) as const;
 
 /** Starts DynamoDB with its files in the folder, behind a gateway that can inject conflicts. */
-export async function dynamoDbBackend(plan: DynamoDbPlan, folder: string): Promise<Backend> {
+export async function startDynamoDbBackend(plan: DynamoDbPlan, folder: string): Promise<Backend> {
   const directory = join(folder, "engine");
   mkdirSync(directory);
   const engine = await startDynamoDb(plan, { directory });

@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { html, raw } from "hono/html";
 import { ARTICLE, cases } from "../boundaries/cases.ts";
-import { countsInOrder, type StoreRecord } from "../boundaries/command.ts";
+import { formatCountChanges, type StoreRecord } from "../boundaries/command.ts";
 import type { Translated } from "../cli.ts";
 import type { CellResult } from "../matrix/cell.ts";
 import type { MatrixResults } from "../matrix/command.ts";
@@ -147,7 +147,7 @@ function renderBoundaries(stores: readonly StoreRecord[]): Html {
     const records = stores.flatMap((store) => store.cases.filter((record) => record.name === name));
     // Shows one value if all databases agree.
     const renderFigure = (which: 0 | 1 | 2) =>
-      html`<td class="figure">${[...new Set(records.map((record) => countsInOrder(record, which)))].join(" | ")}</td>`;
+      html`<td class="figure">${[...new Set(records.map((record) => formatCountChanges(record, which)))].join(" | ")}</td>`;
     return html`<tr><th scope="row">${name.slice(0, 1)} ${translate(title)}</th>${renderFigure(0)}${renderFigure(1)}${renderFigure(2)}<td>${translate(meaning)}</td></tr>`;
   });
   return html`<div class="scroll" tabindex="0"><table><thead><tr><th></th><th>${inBothLanguages("receipts", "処理済み行")}</th><th>${inBothLanguages("effects", "DB反映数")}</th><th>${inBothLanguages("outside", "外部行")}</th><th></th></tr></thead><tbody>${rows}</tbody></table></div>`;
