@@ -1,7 +1,14 @@
 // The command `npm run bench`.
 import type { ResultTable } from "./bench/measure.ts";
 import { benchmarks, choices, runParts } from "./bench/parts.ts";
-import { columns, enter, intoFolder, oneOf, readFlags, whole } from "./cli.ts";
+import {
+  formatColumns,
+  parseChoice,
+  parseWholeNumber,
+  readFlags,
+  runCommandAndExit,
+  runInNewFolder,
+} from "./cli.ts";
 
 const usage = `Compares the time, calls and memory that Todoke and its alternatives need for the same work.
 "costs" counts the calls of a stage, and multiplies them by the prices of AWS.
@@ -22,7 +29,7 @@ const usage = `Compares the time, calls and memory that Todoke and its alternati
   --help          print this text
 `;
 
-await enter(async (args) => {
+await runCommandAndExit(async (args) => {
   const flags = readFlags("bench --", usage, args, {
     only: { type: "string" },
     rounds: { type: "string", default: "3" },
@@ -30,11 +37,11 @@ await enter(async (args) => {
     latency: { type: "string", default: "4" },
     json: { type: "boolean", default: false },
   });
-  const only = flags.only && oneOf("--only", flags.only, Object.keys(choices));
-  const rounds = whole("--rounds", flags.rounds);
-  const batches = whole("--batches", flags.batches);
-  const latencyMilliseconds = whole("--latency", flags.latency);
-  return intoFolder(undefined, async (folder) => {
+  const only = flags.only && parseChoice("--only", flags.only, Object.keys(choices));
+  const rounds = parseWholeNumber("--rounds", flags.rounds);
+  const batches = parseWholeNumber("--batches", flags.batches);
+  const latencyMilliseconds = parseWholeNumber("--latency", flags.latency);
+  return runInNewFolder(undefined, async (folder) => {
     if (!["costs", "recovery", "send", "growth", "missed"].includes(only ?? "")) {
       process.stdout.write(
         `${latencyMilliseconds} ms added to every call. Medians of ${rounds} interleaved rounds.\n` +
@@ -48,7 +55,7 @@ await enter(async (args) => {
     for await (const table of runParts(parts, { rounds, batches, latencyMilliseconds, folder })) {
       const { title, headings, figures } = table;
       const rows = figures.map((row) => Object.values(row).map(String));
-      process.stdout.write(`\n${columns([[title, ...headings], ...rows])}`);
+      process.stdout.write(`\n${formatColumns([[title, ...headings], ...rows])}`);
       results.push({ title, figures });
     }
     if (flags.json) process.stdout.write(`${JSON.stringify(results)}\n`);

@@ -9,7 +9,7 @@ import { messageOf, UsageError } from "@todoke/local/base/usage-error";
 export type Command = (args: readonly string[]) => Promise<number>;
 
 /** Runs a command and exits with its status. Child processes end with this process. */
-export async function enter(command: Command): Promise<never> {
+export async function runCommandAndExit(command: Command): Promise<never> {
   process.exit(await command(process.argv.slice(2)).catch(reportError));
 }
 
@@ -50,7 +50,7 @@ export function readFlags<Options extends ParseArgsOptionsConfig>(
 }
 
 /** @throws UsageError if `value` is not in `values` */
-export function oneOf<Value extends string>(
+export function parseChoice<Value extends string>(
   flag: string,
   value: string,
   values: readonly Value[],
@@ -61,7 +61,7 @@ export function oneOf<Value extends string>(
 }
 
 /** @throws UsageError if `text` is not a whole number, or has more than nine digits */
-export function whole(flag: string, text: string): number {
+export function parseWholeNumber(flag: string, text: string): number {
   if (/^\d{1,9}$/.test(text)) return Number(text);
   throw new UsageError(`${flag} takes a whole number, not "${text}"`);
 }
@@ -72,7 +72,7 @@ export function whole(flag: string, text: string): number {
  *
  * @throws UsageError if the folder exists or cannot be created
  */
-export async function intoFolder(
+export async function runInNewFolder(
   requestedPath: string | undefined,
   experiment: (folder: string) => Promise<number>,
 ): Promise<number> {
@@ -110,7 +110,7 @@ function createFolder(requestedPath: string): string {
 export const print = (line: string): void => void process.stdout.write(`${line}\n`);
 
 /** Text in columns; every cell but the last is padded. */
-export function columns(rows: readonly (readonly string[])[]): string {
+export function formatColumns(rows: readonly (readonly string[])[]): string {
   const widths = (rows[0] ?? []).map((_, column) =>
     Math.max(...rows.map((row) => row[column]?.length ?? 0)),
   );

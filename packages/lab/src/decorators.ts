@@ -50,7 +50,7 @@ export const isReceipt = ({ Put }: TransactWriteItem): boolean =>
   isReceiptKey(Put?.Item?.event_id?.S ?? "");
 
 /** The value of a TTL attribute. */
-export const inDays = (days: number, { clock }: System) => ({
+export const toTtlAttribute = (days: number, { clock }: System) => ({
   N: String(Math.floor(clock() / 1_000) + daysToSeconds(days)),
 });
 
@@ -101,7 +101,7 @@ export const withSubscriberTtl = onTransaction(async (input, send, system) => {
       Key,
       UpdateExpression: "SET #ttl = :ttl",
       ExpressionAttributeNames: { "#ttl": "ttl" },
-      ExpressionAttributeValues: { ":ttl": inDays(400, system) },
+      ExpressionAttributeValues: { ":ttl": toTtlAttribute(400, system) },
     }),
   );
 });

@@ -186,7 +186,7 @@ export const events = [
  * Derives a stamp's key from a text, so that it is the same each time a history is played. The
  * stamp names the row that `send` with `tx` inserts in the producer's transaction.
  */
-export const stampOf = (text: string): string =>
+export const deriveStampKey = (text: string): string =>
   sha256Hex(text).replace(/^(.{8})(.{4})(.{4})(.{4})(.{12}).*/, "$1-$2-$3-$4-$5");
 
 /** A row in Postgres. */

@@ -34,7 +34,7 @@ export const describeViolation = ({ guarantee, text }: Violation): string =>
   `"${guarantee}" is broken: ${text}`;
 
 /** Turns each count above zero into a violation. */
-export const violationsOf = (
+export const toViolations = (
   counts: readonly (readonly [Guarantee, count: number, what: string])[],
 ): readonly Violation[] =>
   counts.flatMap(([guarantee, count, description]) =>

@@ -1,6 +1,6 @@
 // The command `npm run lab`.
 import { UsageError } from "@todoke/local/base/usage-error";
-import { type Command, enter } from "./cli.ts";
+import { type Command, runCommandAndExit } from "./cli.ts";
 
 /** Each command is loaded on demand, because the commands need different engines. */
 const commands: Readonly<Record<string, readonly [summary: string, load: () => Promise<Command>]>> =
@@ -23,7 +23,7 @@ const commands: Readonly<Record<string, readonly [summary: string, load: () => P
     ],
     soak: [
       "send thousands of events while calls fail and processes are killed",
-      async () => (await import("./soak.ts")).soakCommand,
+      async () => (await import("./soak.ts")).runSoakCommand,
     ],
     report: [
       "run boundaries and matrix, and write the results as an HTML page",
@@ -31,7 +31,7 @@ const commands: Readonly<Record<string, readonly [summary: string, load: () => P
     ],
   };
 
-await enter(async ([name, ...args]) => {
+await runCommandAndExit(async ([name, ...args]) => {
   if (name === undefined || name === "help" || name.startsWith("-")) {
     const lines = Object.entries(commands).map(
       ([command, [summary]]) => `  npm run lab -- ${command.padEnd(12)}${summary}\n`,

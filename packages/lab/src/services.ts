@@ -45,7 +45,7 @@ export async function startServices(fifo = false, visibilitySeconds = 300): Prom
   const published: string[] = [];
   gateway.onCall((call) => {
     if (call.phase === "response" && call.status === 200) {
-      published.push(...publishedBy(call, call.responseBody.toString()));
+      published.push(...listPublishedIds(call, call.responseBody.toString()));
     }
     return { kind: "pass" };
   });
@@ -78,7 +78,7 @@ export async function startServices(fifo = false, visibilitySeconds = 300): Prom
  *
  * @param responseBody if given, only the entries that it lists as successful count
  */
-export function publishedBy(call: Call, responseBody?: string): readonly string[] {
+export function listPublishedIds(call: Call, responseBody?: string): readonly string[] {
   if (call.operation === "Publish") return [String(call.parsed.Message)];
   const successful = responseBody && /<Successful>(.*?)<\/Successful>/s.exec(responseBody)?.[1];
   return parsePublishEntries(call)

@@ -9,10 +9,10 @@ import { createFaults, type Rule } from "@todoke/local/faults/faults";
 import { startEventSource } from "@todoke/local/lambda/event-source";
 import { createPool, createWorker, type Pool, type Worker } from "@todoke/local/lambda/lambda";
 import { type Bundles, bundleProcesses } from "./bundles.ts";
-import { intoFolder, readFlags, whole } from "./cli.ts";
+import { parseWholeNumber, readFlags, runInNewFolder } from "./cli.ts";
 import type { Payload } from "./domain.ts";
 import { digest, seededRandom } from "./explore/random.ts";
-import { describeViolation, type Violation, violationsOf } from "./guarantees.ts";
+import { describeViolation, toViolations, type Violation } from "./guarantees.ts";
 import { type Services, startServices } from "./services.ts";
 
 const usage = `Sends events to a standard and a FIFO queue while calls fail, services are down, processes are
@@ -27,15 +27,17 @@ killed and inbox rows expire. Then it ends the faults, waits for the queues, and
 Exit status: 0 every guarantee held, 1 one was broken, 130 after Ctrl-C.
 `;
 
-export async function soakCommand(args: readonly string[]): Promise<number> {
+export async function runSoakCommand(args: readonly string[]): Promise<number> {
   const flags = readFlags("lab -- soak", usage, args, {
     minutes: { type: "string", default: "1" },
     seed: { type: "string" },
   });
-  const seconds = Math.round(60 * (Number(flags.minutes) || whole("--minutes", flags.minutes)));
-  const seed = whole("--seed", flags.seed ?? String(Date.now() % 1_000_000));
+  const seconds = Math.round(
+    60 * (Number(flags.minutes) || parseWholeNumber("--minutes", flags.minutes)),
+  );
+  const seed = parseWholeNumber("--seed", flags.seed ?? String(Date.now() % 1_000_000));
   process.stdout.write(`Seed ${seed}\n`);
-  return intoFolder(undefined, async (folder) => {
+  return runInNewFolder(undefined, async (folder) => {
     const bundles = await bundleProcesses(["todoke-soak", "sweeper"], folder);
     const broken = await Promise.all(
       [false, true].map((fifo) =>
@@ -263,7 +265,7 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
       const unpublished = sent.filter((event) => !firstPositions.has(idOf(event)));
       const wrongTotals = [...totals].filter(([id, total]) => things.get(id) !== total);
       const validRefused = deadLetters.length - notJson;
-      return violationsOf([
+      return toViolations([
         ["isolation", messagesLeft, "messages are still in the queue"],
         [
           "isolation",

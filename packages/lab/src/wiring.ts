@@ -74,7 +74,11 @@ export type Decorators = {
 };
 
 /** Todoke's own wiring, with decorators around its components. */
-export function wire(ports: Ports, registry: Registry, decorators: Decorators): System {
+export function wireWithDecorators(
+  ports: Ports,
+  registry: Registry,
+  decorators: Decorators,
+): System {
   const components: Partial<Components> = {};
   function decorate<Real extends object>(name: string, real: Real): Real {
     // The wiring passes each component under its own name.
@@ -109,7 +113,7 @@ export function wire(ports: Ports, registry: Registry, decorators: Decorators): 
 }
 
 /** A subscriber on the system's decorated clients. @param queueUrl gets the events of `send` */
-export const subscriberOf = (system: System, queueUrl: string): Subscriber => ({
+export const createLabSubscriber = (system: System, queueUrl: string): Subscriber => ({
   ...system,
   name: "lab",
   tableName: "SubscriberInbox",

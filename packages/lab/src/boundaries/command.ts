@@ -2,7 +2,7 @@ import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { NoEngineError, resolveDynamoDb } from "@todoke/local/engines/dynamodb";
-import { columns, intoFolder, oneOf, readFlags } from "../cli.ts";
+import { formatColumns, parseChoice, readFlags, runInNewFolder } from "../cli.ts";
 import { ARTICLE, cases } from "./cases.ts";
 import {
   type Backend,
@@ -44,13 +44,14 @@ export async function runBoundariesCommand(args: readonly string[]): Promise<num
     case: { type: "string", default: "" },
     output: { type: "string" },
   });
-  const stores = flags.store === undefined ? STORES : [oneOf("--store", flags.store, ALL_STORES)];
+  const stores =
+    flags.store === undefined ? STORES : [parseChoice("--store", flags.store, ALL_STORES)];
   const chosen = cases.filter(({ name }) => name.startsWith(flags.case));
   if (chosen.length === 0) {
     const names = cases.map(({ name }) => name).join(", ");
     throw new UsageError(`There is no case "${flags.case}". Choose one of: ${names}`);
   }
-  return intoFolder(flags.output, async (folder) => {
+  return runInNewFolder(flags.output, async (folder) => {
     const records = await runCases(chosen, stores, folder);
     return records.some(({ differences }) => differences.length > 0) ? 1 : 0;
   });
@@ -120,7 +121,7 @@ export const formatCountChanges = ({ counts }: CaseRecord, figure: 0 | 1 | 2): s
 
 /** The Japanese titles are the last column, because their width depends on the terminal. */
 const formatTable = (chosen: readonly Case[], records: readonly CaseRecord[]): string =>
-  columns([
+  formatColumns([
     ["case", "processed", "effects", "outside", "方式と中断条件"],
     ...records.map((record, index) => [
       record.name,

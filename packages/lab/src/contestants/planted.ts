@@ -7,7 +7,7 @@ import type { JobBody } from "@todoke/operations/contract";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { bugs } from "../mutants/bugs.ts";
-import { type System, subscriberOf, wire } from "../wiring.ts";
+import { createLabSubscriber, type System, wireWithDecorators } from "../wiring.ts";
 import { type Batch, type BatchAnswer, type Context, idOf, oneByOne } from "./contestant.ts";
 import { startJob } from "./operator.ts";
 import { counterRaised as inDynamoDb } from "./todoke.ts";
@@ -27,7 +27,11 @@ const definitions = new Map<string | undefined, EventType>([
 const registry = createRegistry([definitions.get(process.env.PLANTED_IN) ?? inDynamoDb]);
 
 const wireSystem = (context: Context): System =>
-  wire({ ...operations, timeLeft: () => context.getRemainingTimeInMillis() }, registry, decorators);
+  wireWithDecorators(
+    { ...operations, timeLeft: () => context.getRemainingTimeInMillis() },
+    registry,
+    decorators,
+  );
 
 export async function consumer({ Records }: Batch, context: Context): Promise<BatchAnswer> {
   const { failedMessageIds } = await wireSystem(context).handler.process(Records);
@@ -36,7 +40,7 @@ export async function consumer({ Records }: Batch, context: Context): Promise<Ba
 
 export function subscriber(batch: Batch, context: Context): Promise<BatchAnswer> {
   const system = wireSystem(context);
-  const subscriberHost = subscriberOf(system, process.env.TODOKE_QUEUE_URL ?? "");
+  const subscriberHost = createLabSubscriber(system, process.env.TODOKE_QUEUE_URL ?? "");
   return oneByOne(async (record) => {
     const notification = { eventId: idOf(record), eventType: "any", subject: undefined, body: {} };
     const outcome = await handleNotification(

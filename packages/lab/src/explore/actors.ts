@@ -20,10 +20,15 @@ import { createSqlWrite } from "@todoke/postgres/write";
 import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { withoutReceipts, withSubscriberTtl } from "../decorators.ts";
-import { createLabRegistry, stampOf, thingCreated } from "../domain.ts";
+import { createLabRegistry, deriveStampKey, thingCreated } from "../domain.ts";
 import { Thing } from "../things.ts";
 import type { StampTable } from "../wiring.ts";
-import { type Decorators, type System, subscriberOf, wire } from "../wiring.ts";
+import {
+  createLabSubscriber,
+  type Decorators,
+  type System,
+  wireWithDecorators,
+} from "../wiring.ts";
 import { checkAnswer } from "./judge/audit.ts";
 import { checkBatch } from "./judge/messages.ts";
 import { labelEventId } from "./judge/subscriber.ts";
@@ -95,7 +100,11 @@ function start(
       () => world.step,
     );
     const decorators = options.version === "0.1" ? VERSION_0_1 : world.bug;
-    return body(wire(ports, adaptRegistry(process, registry), decorators), process, registry);
+    return body(
+      wireWithDecorators(ports, adaptRegistry(process, registry), decorators),
+      process,
+      registry,
+    );
   });
 }
 
@@ -123,7 +132,7 @@ export const startProducer = (
       await system.producer
         .send(
           tx,
-          stampOf(by.name),
+          deriveStampKey(by.name),
           () => toOutgoingEvents(definition, data, { group: "g1" }),
           (events) => {
             const until = system.clock() + SEND_MILLISECONDS;
@@ -186,7 +195,7 @@ export const startSubscriber = (
       };
       let kind = "nothing";
       const handle = createBatchHandler({
-        ...subscriberOf(system, system.queues.events),
+        ...createLabSubscriber(system, system.queues.events),
         on,
         log({ outcome }) {
           kind = outcome.kind;

@@ -3,9 +3,9 @@ import { availableParallelism } from "node:os";
 import { join } from "node:path";
 import { Worker } from "node:worker_threads";
 import { UsageError } from "@todoke/local/base/usage-error";
-import { print, readFlags, whole } from "../cli.ts";
+import { parseWholeNumber, print, readFlags } from "../cli.ts";
 import { describeViolation } from "../guarantees.ts";
-import { resultJson } from "../result-json.ts";
+import { toResultJson } from "../result-json.ts";
 import { isScenarioName, scenarios } from "./scenarios.ts";
 import type { Task, TaskResult } from "./search-thread.ts";
 
@@ -50,12 +50,12 @@ export async function exploreCommand(args: readonly string[]): Promise<number> {
     seconds: { type: "string", default: "3600" },
     json: { type: "boolean", default: false },
   });
-  const until = Date.now() + whole("--seconds", flags.seconds) * 1_000;
+  const until = Date.now() + parseWholeNumber("--seconds", flags.seconds) * 1_000;
   const wantsRandom = flags.histories !== undefined || flags.seed !== undefined;
   const wantsScenarios = flags.surprises !== undefined || flags.scenario !== undefined;
-  const surprises = whole("--surprises", flags.surprises ?? "1");
-  const seed = whole("--seed", flags.seed ?? String(Date.now() % 1_000_000));
-  const histories = whole("--histories", flags.histories ?? "5000");
+  const surprises = parseWholeNumber("--surprises", flags.surprises ?? "1");
+  const seed = parseWholeNumber("--seed", flags.seed ?? String(Date.now() % 1_000_000));
+  const histories = parseWholeNumber("--histories", flags.histories ?? "5000");
 
   const names = Object.keys(scenarios);
   const exhaustive = (flags.scenario ?? names).map((name): Task => {
@@ -79,7 +79,7 @@ export async function exploreCommand(args: readonly string[]): Promise<number> {
     ? "every guarantee held"
     : "every guarantee held until the time ran out";
   print(`${total} histories: ${isBroken ? "a guarantee is broken" : heldText}`);
-  if (flags.json) print(resultJson(results));
+  if (flags.json) print(toResultJson(results));
   return isBroken ? 1 : 0;
 }
 

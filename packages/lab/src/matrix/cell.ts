@@ -2,7 +2,7 @@
 // one fault.
 import { setTimeout as sleep } from "node:timers/promises";
 import { receiptKey } from "@todoke/core/inbox/receipt";
-import { describeViolation, violationsOf } from "../guarantees.ts";
+import { describeViolation, toViolations } from "../guarantees.ts";
 import type { Deployment, ProcessName } from "./deployment.ts";
 import type { Exchange } from "./exchange.ts";
 import { type Cell, type Task, tasks } from "./points.ts";
@@ -257,7 +257,7 @@ function listBrokenGuarantees({ system, point, fault }: Cell, counts: Counts): r
   // A copy that arrives during the call must start no second one.
   const calledAgain = fault === "overtaken" ? counts.calledTwice : counts.calledAfterStore;
   const events = `of ${counts.accepted} events`;
-  return violationsOf([
+  return toViolations([
     ["no loss", counts.lost, `${events} lost`],
     ["no ghosts", counts.ghosts, `${events} published before their commit`],
     ["one effect", guaranteesOneEffect ? counts.effectsTwice : 0, `${events} written twice`],

@@ -5,9 +5,9 @@ import { UsageError } from "@todoke/local/base/usage-error";
 import { hasRealPostgres } from "@todoke/testing/postgres/server";
 import pMap from "p-map";
 import { bundleProcesses } from "../bundles.ts";
-import { columns, intoFolder, print, readFlags } from "../cli.ts";
+import { formatColumns, print, readFlags, runInNewFolder } from "../cli.ts";
 import { chooseBugs } from "../mutants/choose.ts";
-import { resultJson } from "../result-json.ts";
+import { toResultJson } from "../result-json.ts";
 import { type CellResult, type Counts, NOT_REACHED, runCell } from "./cell.ts";
 import { startDeployment } from "./deployment.ts";
 import { type Cell, cells, points } from "./points.ts";
@@ -62,7 +62,7 @@ export async function matrixCommand(args: readonly string[]): Promise<number> {
   });
   const chosen = chooseCells(flags.cell ?? (flags.quick ? QUICK : ["*"]));
   const [bug] = flags.bug === undefined ? [] : chooseBugs(flags.bug);
-  return intoFolder(flags.output, async (folder) => {
+  return runInNewFolder(flags.output, async (folder) => {
     const results = await runMatrix(chosen, folder, bug?.name);
     return printMatrix(chosen, results);
   });
@@ -120,7 +120,7 @@ export async function runMatrix(
   const seconds = Math.round((performance.now() - begun) / 1_000);
   const orderedResults = chosen.flatMap((cell) => results.get(cell) ?? []);
   const matrix = { startedAt, seconds, bug, cells: orderedResults };
-  writeFileSync(join(folder, "results.json"), `${resultJson(matrix)}\n`);
+  writeFileSync(join(folder, "results.json"), `${toResultJson(matrix)}\n`);
   return matrix;
 }
 
@@ -148,7 +148,11 @@ export function printMatrix(
       .filter((point) => chosen.some((cell) => cell.point === point && group.includes(cell.system)))
       .map((point) => buildRow(point.title.en, (cell) => cell.point === point));
     print(
-      columns([["", ...group.map(({ title }) => title.en)], ...rows, buildRow("all", () => true)]),
+      formatColumns([
+        ["", ...group.map(({ title }) => title.en)],
+        ...rows,
+        buildRow("all", () => true),
+      ]),
     );
   }
   const calling = filterResults(({ system }) => system.steps.call !== undefined);

@@ -8,7 +8,7 @@ import { asRecords, type Call, parsePublishEntries } from "@todoke/local/faults/
 import { createWorker, type Worker } from "@todoke/local/lambda/lambda";
 import { startPostgres } from "@todoke/testing/postgres/server";
 import type { Bundles } from "../bundles.ts";
-import { publishedBy, type Services, startServices } from "../services.ts";
+import { listPublishedIds, type Services, startServices } from "../services.ts";
 import type { OnExchange } from "./exchange.ts";
 import type { Cell } from "./points.ts";
 import { type Sale, startShop } from "./shop.ts";
@@ -131,7 +131,7 @@ export async function startDeployment(
     },
   };
   services.gateway.onCall(async (call) => {
-    const published = call.phase === "request" ? publishedBy(call) : [];
+    const published = call.phase === "request" ? listPublishedIds(call) : [];
     const written = published.length > 0 ? await deployment.counters(published) : undefined;
     for (const id of published) if (!written?.has(id)) ghosts.add(id);
     const isRefused = call.phase === "response" && call.status >= 400;

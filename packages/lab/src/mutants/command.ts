@@ -1,9 +1,9 @@
-import { readFlags, whole } from "../cli.ts";
+import { parseWholeNumber, readFlags } from "../cli.ts";
 import { scenarios } from "../explore/scenarios.ts";
 import { play, type SearchResult, searchAll, searchRandomly } from "../explore/search.ts";
 import { prepareSimulation } from "../explore/world.ts";
 import { describeViolation } from "../guarantees.ts";
-import { resultJson } from "../result-json.ts";
+import { toResultJson } from "../result-json.ts";
 import type { Bug } from "./bug.ts";
 import { chooseBugs } from "./choose.ts";
 
@@ -25,7 +25,7 @@ export async function mutantsCommand(args: readonly string[]): Promise<number> {
     only: { type: "string", default: "" },
     json: { type: "boolean", default: false },
   });
-  const maxHistories = whole("--histories", flags.histories);
+  const maxHistories = parseWholeNumber("--histories", flags.histories);
   const chosen = chooseBugs(flags.only);
   prepareSimulation();
   const results = [];
@@ -45,7 +45,7 @@ export async function mutantsCommand(args: readonly string[]): Promise<number> {
   }
   const caught = results.filter(({ isCaught }) => isCaught).length;
   process.stdout.write(`${caught} of ${results.length} caught\n`);
-  if (flags.json) process.stdout.write(`${resultJson(results)}\n`);
+  if (flags.json) process.stdout.write(`${toResultJson(results)}\n`);
   return caught === results.length ? 0 : 1;
 }
 

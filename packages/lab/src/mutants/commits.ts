@@ -1,5 +1,5 @@
 import type { TransactionState } from "@todoke/core/consumer/result";
-import { stampOf } from "../domain.ts";
+import { deriveStampKey } from "../domain.ts";
 import { originIn } from "../explore/postgres.ts";
 import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
@@ -76,7 +76,7 @@ export const commitBugs: readonly Bug[] = [
   bug("makes the stamp from the event's id", GUARANTEE, "second attempt", {
     producer: (real) => ({
       send: (tx, _, toEvents, send) =>
-        real.send(tx, stampOf(toEvents()[0]?.eventId ?? ""), toEvents, send),
+        real.send(tx, deriveStampKey(toEvents()[0]?.eventId ?? ""), toEvents, send),
     }),
   }),
 ];

@@ -1,7 +1,7 @@
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
-import { inDays, intercept, mapItems } from "../decorators.ts";
+import { intercept, mapItems, toTtlAttribute } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
@@ -33,7 +33,7 @@ export const deadLetterBugs: readonly Bug[] = [
     "lets an open dead letter expire",
     "no loss",
     "dead letters",
-    mapPuts(({ status }, system) => status?.S === "open" && { ttl: inDays(14, system) }),
+    mapPuts(({ status }, system) => status?.S === "open" && { ttl: toTtlAttribute(14, system) }),
   ),
   bug(
     "writes a dead letter without a condition",

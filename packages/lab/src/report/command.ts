@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { UsageError } from "@todoke/local/base/usage-error";
 import { cases } from "../boundaries/cases.ts";
 import { runCases, STORES } from "../boundaries/command.ts";
-import { intoFolder, readFlags } from "../cli.ts";
+import { readFlags, runInNewFolder } from "../cli.ts";
 import { chooseCells, printMatrix, runMatrix } from "../matrix/command.ts";
 import { page } from "./page.ts";
 
@@ -28,7 +28,7 @@ export async function reportCommand(args: readonly string[]): Promise<number> {
   const { output } = flags;
   if (!output)
     throw new UsageError("The report needs --output DIR, a folder that does not exist yet");
-  return intoFolder(output, async (folder) => {
+  return runInNewFolder(output, async (folder) => {
     const createSubfolder = (name: string): string => {
       mkdirSync(join(folder, name));
       return join(folder, name);
