@@ -5,8 +5,8 @@ import {
   TransactWriteItemsCommand,
 } from "@aws-sdk/client-dynamodb";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { dynamodb, effectOf, oneByOne, publish } from "./contestant.ts";
-import { markSent, pendingRow } from "./published.ts";
+import { buildCounterUpdate, createSequentialHandler, dynamodb, publish } from "./contestant.ts";
+import { buildPendingPut, markSent } from "./published.ts";
 
 // The pattern by hand for a handler that reads first, which `bench/warm.ts` compares with Todoke's
 // `load`. It reads, writes with a condition and retries. Then it publishes, and marks the event as
@@ -14,7 +14,7 @@ import { markSent, pendingRow } from "./published.ts";
 
 const ATTEMPTS = 10;
 
-export const handler = oneByOne(async (record) => {
+export const handler = createSequentialHandler(async (record) => {
   if ((await recordOnce(record)) === "sent") return;
   await publish(record);
   await markSent(record);
@@ -22,7 +22,7 @@ export const handler = oneByOne(async (record) => {
 
 /** @returns the event's status: `pending` if its notification still has to be published */
 async function recordOnce(record: QueueRecord, attempt = 1): Promise<string | undefined> {
-  const { TableName, Key } = effectOf(record);
+  const { TableName, Key } = buildCounterUpdate(record);
   const { Item } = await dynamodb.send(
     new GetItemCommand({ TableName, Key, ConsistentRead: true }),
   );
@@ -38,7 +38,10 @@ async function recordOnce(record: QueueRecord, attempt = 1): Promise<string | un
       ...(currentTotal && { ":read": currentTotal }),
     },
   };
-  const Put = { ...pendingRow(record), ReturnValuesOnConditionCheckFailure: "ALL_OLD" as const };
+  const Put = {
+    ...buildPendingPut(record),
+    ReturnValuesOnConditionCheckFailure: "ALL_OLD" as const,
+  };
   try {
     await dynamodb.send(new TransactWriteItemsCommand({ TransactItems: [{ Put }, { Update }] }));
     return "pending";

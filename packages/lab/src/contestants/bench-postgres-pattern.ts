@@ -1,10 +1,10 @@
 // The pattern written by hand on Postgres, which `bench/postgres.ts` compares with Todoke. It
 // commits the receipt and the rows, then publishes, then marks the event as sent.
 import { pool, writeRows } from "./bench-postgres-rows.ts";
-import { idOf, oneByOne, publish } from "./contestant.ts";
+import { createSequentialHandler, parseEventId, publish } from "./contestant.ts";
 
-export const handler = oneByOne(async (record) => {
-  const key = [idOf(record)];
+export const handler = createSequentialHandler(async (record) => {
+  const key = [parseEventId(record)];
   const tx = await pool.connect();
   try {
     await tx.query("begin");

@@ -23,7 +23,7 @@ export interface Batch {
 }
 
 /** The producer's id of an event. */
-export const idOf = ({ body }: Pick<QueueRecord, "body">): string =>
+export const parseEventId = ({ body }: Pick<QueueRecord, "body">): string =>
   // The lab's producer always sends this field.
   (JSON.parse(body) as { readonly id: string }).id;
 
@@ -31,7 +31,7 @@ export const idOf = ({ body }: Pick<QueueRecord, "body">): string =>
  * Builds the update that adds 1 to a row. A repeated addition is visible afterwards; a repeated Put
  * would not be.
  */
-export const effectOf = ({ body }: Pick<QueueRecord, "body">) => ({
+export const buildCounterUpdate = ({ body }: Pick<QueueRecord, "body">) => ({
   TableName: "Things",
   // The lab's producer always sends this field.
   Key: { id: { S: (JSON.parse(body) as { readonly counter: string }).counter } },
@@ -41,11 +41,11 @@ export const effectOf = ({ body }: Pick<QueueRecord, "body">) => ({
 });
 
 export const write = async (record: QueueRecord): Promise<void> => {
-  await dynamodb.send(new UpdateItemCommand(effectOf(record)));
+  await dynamodb.send(new UpdateItemCommand(buildCounterUpdate(record)));
 };
 
 export async function publish(record: QueueRecord, client = sns): Promise<void> {
-  const id = idOf(record);
+  const id = parseEventId(record);
   const { MessageGroupId } = record.attributes;
   await client.send(
     new PublishCommand({
@@ -62,7 +62,7 @@ export async function publish(record: QueueRecord, client = sns): Promise<void> 
  *
  * @see https://docs.aws.amazon.com/lambda/latest/dg/services-sqs-errorhandling.html
  */
-export const oneByOne =
+export const createSequentialHandler =
   (processRecord: (record: QueueRecord) => Promise<void>) =>
   async ({ Records }: Batch): Promise<BatchAnswer> => {
     const failed: QueueRecord[] = [];

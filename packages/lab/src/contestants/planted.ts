@@ -8,7 +8,13 @@ import { importQueues } from "@todoke/sweeper/tasks/dead-letters/import";
 import { runJobs } from "@todoke/sweeper/tasks/jobs";
 import { bugs } from "../mutants/bugs.ts";
 import { createLabSubscriber, type System, wireWithDecorators } from "../wiring.ts";
-import { type Batch, type BatchAnswer, type Context, idOf, oneByOne } from "./contestant.ts";
+import {
+  type Batch,
+  type BatchAnswer,
+  type Context,
+  createSequentialHandler,
+  parseEventId,
+} from "./contestant.ts";
 import { startJob } from "./operator.ts";
 import { counterRaised as inDynamoDb } from "./todoke.ts";
 import { counterRaised as withLoad } from "./todoke-load.ts";
@@ -41,8 +47,13 @@ export async function consumer({ Records }: Batch, context: Context): Promise<Ba
 export function subscriber(batch: Batch, context: Context): Promise<BatchAnswer> {
   const system = wireSystem(context);
   const subscriberHost = createLabSubscriber(system, process.env.TODOKE_QUEUE_URL ?? "");
-  return oneByOne(async (record) => {
-    const notification = { eventId: idOf(record), eventType: "any", subject: undefined, body: {} };
+  return createSequentialHandler(async (record) => {
+    const notification = {
+      eventId: parseEventId(record),
+      eventType: "any",
+      subject: undefined,
+      body: {},
+    };
     const outcome = await handleNotification(
       notification,
       buyLabel,

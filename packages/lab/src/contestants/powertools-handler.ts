@@ -25,7 +25,7 @@ export const EVENT_ID = "powertools_json(body).id";
  *
  * @see https://docs.aws.amazon.com/powertools/typescript/latest/features/idempotency/#batch-integration
  */
-export function powertoolsHandler(
+export function createPowertoolsHandler(
   eventKeyJmesPath: string,
   processRecord: (record: QueueRecord) => Promise<void>,
 ): Handler {

@@ -1,8 +1,8 @@
 // A consumer with Powertools' idempotency, which the matrix and the bench compare with Todoke's.
 import { publish, write } from "./contestant.ts";
-import { EVENT_ID, powertoolsHandler } from "./powertools-handler.ts";
+import { createPowertoolsHandler, EVENT_ID } from "./powertools-handler.ts";
 
-export const handler = powertoolsHandler(EVENT_ID, async (record) => {
+export const handler = createPowertoolsHandler(EVENT_ID, async (record) => {
   await write(record);
   await publish(record);
 });

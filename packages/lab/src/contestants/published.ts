@@ -7,7 +7,14 @@ import {
 } from "@aws-sdk/client-dynamodb";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { dynamodb, effectOf, idOf, oneByOne, publish, sns } from "./contestant.ts";
+import {
+  buildCounterUpdate,
+  createSequentialHandler,
+  dynamodb,
+  parseEventId,
+  publish,
+  sns,
+} from "./contestant.ts";
 
 // The pattern written by hand, which the lab compares with Todoke. As in its article, one
 // transaction writes the event's status and the business row. Then the handler publishes, and marks
@@ -15,19 +22,19 @@ import { dynamodb, effectOf, idOf, oneByOne, publish, sns } from "./contestant.t
 // https://dev.classmethod.jp, 2026-05-20: "SQS → Lambda → DB / SNS … を成立させる冪等パターン"
 
 const TableName = "ProcessedEvents";
-const buildInboxKey = (record: QueueRecord) => ({ event_id: { S: idOf(record) } });
+const buildInboxKey = (record: QueueRecord) => ({ event_id: { S: parseEventId(record) } });
 
 /** The bench's model of a busy row passes clients of its own. */
-export const patternByHand = (clients: { dynamodb: DynamoDBClient; sns: SNSClient }) =>
-  oneByOne(async (record) => {
+export const createPatternHandler = (clients: { dynamodb: DynamoDBClient; sns: SNSClient }) =>
+  createSequentialHandler(async (record) => {
     if ((await recordOnce(record, clients.dynamodb)) === "sent") return;
     await publish(record, clients.sns);
     await markSent(record, clients.dynamodb);
   });
 
-export const handler = patternByHand({ dynamodb, sns });
+export const handler = createPatternHandler({ dynamodb, sns });
 
-export const pendingRow = (record: QueueRecord) => ({
+export const buildPendingPut = (record: QueueRecord) => ({
   TableName,
   Item: { ...buildInboxKey(record), status: { S: "pending" } },
   ConditionExpression: "attribute_not_exists(event_id)",
@@ -50,7 +57,7 @@ async function recordOnce(
   record: QueueRecord,
   client: DynamoDBClient,
 ): Promise<string | undefined> {
-  const TransactItems = [{ Put: pendingRow(record) }, { Update: effectOf(record) }];
+  const TransactItems = [{ Put: buildPendingPut(record) }, { Update: buildCounterUpdate(record) }];
   try {
     await client.send(new TransactWriteItemsCommand({ TransactItems }));
     return "pending";

@@ -1,4 +1,4 @@
 // A subscriber without deduplication, which the matrix compares with Todoke's.
-import { oneByOne, write } from "./contestant.ts";
+import { createSequentialHandler, write } from "./contestant.ts";
 
-export const handler = oneByOne(write);
+export const handler = createSequentialHandler(write);

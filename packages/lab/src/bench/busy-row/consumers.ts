@@ -8,7 +8,7 @@ import type { QueueRecord } from "@todoke/core/messages/message";
 import { wireConsumer } from "@todoke/core/wiring/consumer";
 import { wirePublisher } from "@todoke/core/wiring/publisher";
 import { defineCounter } from "../../contestants/bench-mergeable-event.ts";
-import { patternByHand } from "../../contestants/published.ts";
+import { createPatternHandler } from "../../contestants/published.ts";
 import type { Clients } from "./aws.ts";
 import type { VirtualClock } from "./clock.ts";
 
@@ -25,7 +25,7 @@ export function createHandler(
   random: Random,
 ): Handler {
   if (contestant === "by hand") {
-    const handler = patternByHand(clients);
+    const handler = createPatternHandler(clients);
     return async (Records) =>
       (await handler({ Records })).batchItemFailures.map(({ itemIdentifier }) => itemIdentifier);
   }
