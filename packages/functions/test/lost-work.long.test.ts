@@ -10,7 +10,7 @@ import { startApiWorld } from "@todoke/testing/api-world";
 import { useWorld } from "@todoke/testing/use-world";
 import type { Context } from "aws-lambda";
 import { beforeAll, beforeEach, expect, test, vi } from "vitest";
-import { seededRandom } from "../../lab/src/explore/random.ts";
+import { createSeededRandom } from "../../lab/src/explore/random.ts";
 
 const world = useWorld(startApiWorld);
 const HOUR = 3_600_000;
@@ -214,7 +214,7 @@ test("a mark closes the problem, with one audit row, and a later warning begins 
 test.each([1, 2, 3])(
   "a mark hides only what the operator saw, however late warnings are saved: seed %i",
   async (seed) => {
-    const random = seededRandom(seed);
+    const random = createSeededRandom(seed);
     const table = { dynamodb: world.direct, tableName: "Ops", clock: () => Date.now() };
     const processes = [0, 1, 2].map(() => ({
       reporter: createLostWorkReporter(table, prefix),

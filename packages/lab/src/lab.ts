@@ -15,7 +15,7 @@ const commands: Readonly<Record<string, readonly [summary: string, load: () => P
     ],
     explore: [
       "search the interleavings of consumers, sweeper and operators for a broken guarantee",
-      async () => (await import("./explore/command.ts")).exploreCommand,
+      async () => (await import("./explore/command.ts")).runExploreCommand,
     ],
     mutants: [
       "plant bugs one at a time, and check that the explorer finds each",

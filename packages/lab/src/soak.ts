@@ -11,7 +11,7 @@ import { createPool, createWorker, type Pool, type Worker } from "@todoke/local/
 import { type Bundles, bundleProcesses } from "./bundles.ts";
 import { parseWholeNumber, readFlags, runInNewFolder } from "./cli.ts";
 import type { Payload } from "./domain.ts";
-import { digest, seededRandom } from "./explore/random.ts";
+import { createSeededRandom, hashToSeed } from "./explore/random.ts";
 import { describeViolation, toViolations, type Violation } from "./guarantees.ts";
 import { type Services, startServices } from "./services.ts";
 
@@ -41,7 +41,7 @@ export async function runSoakCommand(args: readonly string[]): Promise<number> {
     const bundles = await bundleProcesses(["todoke-soak", "sweeper"], folder);
     const broken = await Promise.all(
       [false, true].map((fifo) =>
-        runSoak(fifo, seconds, seededRandom(digest(`${seed} ${fifo}`)), bundles),
+        runSoak(fifo, seconds, createSeededRandom(hashToSeed(`${seed} ${fifo}`)), bundles),
       ),
     );
     return broken.flat().length > 0 ? 1 : 0;

@@ -14,7 +14,7 @@ import type { Run } from "@todoke/operations/missed/report";
 import { buildFacts, buildQueueFacts, buildSweepRun } from "@todoke/testing/facts";
 import { buildSentRow, buildUndelivered } from "@todoke/testing/fill";
 import { expect, onTestFinished, test } from "vitest";
-import { seededRandom } from "../../lab/src/explore/random.ts";
+import { createSeededRandom } from "../../lab/src/explore/random.ts";
 import { ARN, createAws } from "./missed-aws.ts";
 import { createOracle } from "./missed-oracle.ts";
 import { createRerun } from "./missed-rerun.ts";
@@ -25,9 +25,9 @@ const FAULTS = ["crash before a call", "crash after a call", "failed call", "tim
 
 /** @returns what the check has done wrong */
 async function runHistory(seed: number, saw: (feature: string) => void): Promise<string[]> {
-  const random = seededRandom(seed);
+  const random = createSeededRandom(seed);
   // The sweeper has its own, so that a change of its calls leaves the traffic and the deploys alone.
-  const sweeperRandom = seededRandom(seed + 1_000_000);
+  const sweeperRandom = createSeededRandom(seed + 1_000_000);
   const pick = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)];
   /** True about once in so many minutes. */
   const every = (minutes: number) => random() < STEP / (minutes * MINUTE);

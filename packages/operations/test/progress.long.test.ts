@@ -3,7 +3,7 @@ import { judgeProgress, observeSample } from "@todoke/operations/health/rules/pr
 import { buildQueueLimits, buildQueueSample } from "@todoke/operations/health/rules/samples";
 import { buildQueueFacts, buildWaitRow } from "@todoke/testing/facts";
 import { describe, expect, test, vi } from "vitest";
-import { seededRandom } from "../../lab/src/explore/random.ts";
+import { createSeededRandom } from "../../lab/src/explore/random.ts";
 import { createModel, FAULTS, type Mode, type Options, RETRY, TIMEOUT } from "./pipeline-model.ts";
 
 // local/test/system/progress.long.test.ts does the same with real processes.
@@ -21,7 +21,7 @@ const WATCHERS = [
 ];
 
 function createRandomModel(seed: number, pollSeconds: number, options: Options = {}) {
-  const random = seededRandom(seed);
+  const random = createSeededRandom(seed);
   const pick = <T>(all: readonly T[]) => all[Math.floor(random() * all.length)] as T;
   const never = () => 0;
   const lateSeconds = pick([never, () => 60, () => Math.floor(random() * 61)]);

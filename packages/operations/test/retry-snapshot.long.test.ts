@@ -17,7 +17,7 @@ import { buildRetry, putManyRetries, putRetries } from "@todoke/testing/fill";
 import { countRowsRead } from "@todoke/testing/rows-read";
 import { useWorld } from "@todoke/testing/use-world";
 import { beforeEach, expect, test } from "vitest";
-import { seededRandom } from "../../lab/src/explore/random.ts";
+import { createSeededRandom } from "../../lab/src/explore/random.ts";
 
 const world = useWorld(startErasingWorld);
 let tests = 0;
@@ -257,7 +257,7 @@ test("the snapshot has no event id, text or group, and operators still get them"
 test.each([1, 2, 3, 4])(
   "the snapshot and all rows give the same overview: seed %i",
   async (seed) => {
-    const random = seededRandom(seed);
+    const random = createSeededRandom(seed);
     const pick = <T>(...all: T[]) => all[Math.floor(random() * all.length)] as T;
     const make = (index: number, at: number, reason: RetryColumns["reason"]) => {
       const message_group_id = seed % 2 ? `K-${index % 90}` : undefined;

@@ -14,7 +14,7 @@ import { buildSentRow, buildUndelivered, putFailures, putRows } from "@todoke/te
 import { subscribe } from "@todoke/testing/subscriber-queue";
 import { useWorld } from "@todoke/testing/use-world";
 import { expect, onTestFinished, test } from "vitest";
-import { seededRandom } from "../../lab/src/explore/random.ts";
+import { createSeededRandom } from "../../lab/src/explore/random.ts";
 
 const world = useWorld(startDeadLetterWorld);
 
@@ -431,7 +431,7 @@ test("the alert of a removed subscriber ends, and does not say that it is over",
 });
 
 test.each(SEEDS)("random moves of notifications, seed %i", async (seed) => {
-  const random = seededRandom(seed);
+  const random = createSeededRandom(seed);
   const { mail, sweep } = await startProblem();
   // Where the notifications are that are neither handled nor discarded.
   const truth = { resent: 0, inQueue: 0, inTable: 2 };

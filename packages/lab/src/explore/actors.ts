@@ -31,8 +31,8 @@ import {
 } from "../wiring.ts";
 import { checkAnswer } from "./judge/audit.ts";
 import { checkBatch } from "./judge/messages.ts";
-import { labelEventId } from "./judge/subscriber.ts";
-import { type Message, receiptHandleOf, type SentEvent } from "./queue.ts";
+import { toLabelEventId } from "./judge/subscriber.ts";
+import { type Message, type SentEvent, toReceiptHandle } from "./queue.ts";
 import type { Action, Process, ProcessKind, ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
 
@@ -189,7 +189,7 @@ export const startSubscriber = (
       const on: Handler = async (_, { remember, send, once }) => {
         if (world.judge.isParcel(eventId)) {
           const label = await remember(() => world.call(process, "shop", eventId));
-          await send(thingCreated, { id: labelEventId(eventId), note: String(label) });
+          await send(thingCreated, { id: toLabelEventId(eventId), note: String(label) });
         }
         await once([count]);
       };
@@ -285,7 +285,7 @@ async function act(action: Action, system: System): Promise<string> {
 
 const toRecord = (message: Message, fifo: boolean): QueueRecord => ({
   messageId: message.id,
-  receiptHandle: receiptHandleOf(message),
+  receiptHandle: toReceiptHandle(message),
   body: message.body,
   eventSourceARN: `arn:aws:sqs:ap-northeast-1:000000000000:events${fifo ? ".fifo" : ""}`,
   attributes: {

@@ -41,7 +41,7 @@ const FORMER_NAMES = new Map([
   ["a person and a sweeper", "stopped event"],
 ]);
 
-export async function exploreCommand(args: readonly string[]): Promise<number> {
+export async function runExploreCommand(args: readonly string[]): Promise<number> {
   const flags = readFlags("lab -- explore", usage, args, {
     surprises: { type: "string" },
     scenario: { type: "string", multiple: true },

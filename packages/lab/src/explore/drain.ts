@@ -7,7 +7,12 @@ import {
   startSubscriber,
   startSweeper,
 } from "./actors.ts";
-import { checkDrained, checkQuarantine, checkRedrives, withoutOpenRow } from "./judge/messages.ts";
+import {
+  checkDrained,
+  checkQuarantine,
+  checkRedrives,
+  listMessagesWithoutOpenRow,
+} from "./judge/messages.ts";
 import type { World } from "./world.ts";
 
 /** The longest backoff with its jitter and the clock skew. */
@@ -69,7 +74,7 @@ async function deliverAll(world: World): Promise<void> {
 }
 
 async function importAll(world: World): Promise<void> {
-  for (let run = 0; run < MAX_RUNS && withoutOpenRow(world.judge).length > 0; run++) {
+  for (let run = 0; run < MAX_RUNS && listMessagesWithoutOpenRow(world.judge).length > 0; run++) {
     await world.pass(3_600, "the dead-letter queue is read again");
     await startImport(world);
     await world.finish();

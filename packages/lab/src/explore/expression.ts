@@ -13,19 +13,22 @@ export interface Bindings {
 }
 
 /** Whether a condition holds for a row; also a key condition. */
-export const holds = (text: string, row: Row | undefined, bindings: Bindings): boolean =>
-  createParser(text, row, bindings).condition();
+export const evaluateCondition = (
+  text: string,
+  row: Row | undefined,
+  bindings: Bindings,
+): boolean => createParser(text, row, bindings).condition();
 
 /** The row after an update expression. */
-export const updated = (text: string, row: Row, bindings: Bindings): Row =>
+export const applyUpdate = (text: string, row: Row, bindings: Bindings): Row =>
   createParser(text, row, bindings).update();
 
 /** @returns the row after `UPDATE "t" SET a=? REMOVE b WHERE …`; undefined when WHERE does not hold */
-export function updatedByStatement(text: string, row: Row, parameters: readonly AttributeValue[]) {
+export function applyStatement(text: string, row: Row, parameters: readonly AttributeValue[]) {
   const [changes = "", where = ""] = text.replace(/^UPDATE "\w+" /, "").split(" WHERE ");
   const placeholders = changes.split("?").length - 1;
-  const matches = holds(where, row, { parameters: parameters.slice(placeholders) });
-  return matches ? updated(changes, row, { parameters }) : undefined;
+  const matches = evaluateCondition(where, row, { parameters: parameters.slice(placeholders) });
+  return matches ? applyUpdate(changes, row, { parameters }) : undefined;
 }
 
 // A quoted name or text is one token. `<>`, `<=` and `>=` must match before `<` and `>`.

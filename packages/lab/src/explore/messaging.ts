@@ -13,7 +13,7 @@ import type { Judge } from "./judge/judge.ts";
 import { checkDeletion } from "./judge/messages.ts";
 import { checkNotification } from "./judge/notifications.ts";
 import { checkSentLabel } from "./judge/subscriber.ts";
-import { created, eventOf } from "./messages.ts";
+import { buildThingCreated, toSentEvent } from "./messages.ts";
 import { type Queue, type SentEvent, toReceived } from "./queue.ts";
 import type { Process, Response, SnsRefusal } from "./state.ts";
 
@@ -135,7 +135,7 @@ function sendEvent(
 /** The subscriber sends one type of event. Its note is the label. */
 function readLabelEvent(judge: Judge, body: string): SentEvent {
   const { id, note } = JSON.parse(body).data;
-  const event = eventOf(created(id, note));
+  const event = toSentEvent(buildThingCreated(id, note));
   checkSentLabel(judge, event);
   return event;
 }

@@ -61,7 +61,7 @@ export class Statement {
   }
 }
 
-export const sqlError = (code: string, message: string): Error =>
+export const createSqlError = (code: string, message: string): Error =>
   Object.assign(new Error(message), { code, severity: "ERROR" });
 
 const OLD_MILLISECONDS = 3_600_000;
@@ -83,7 +83,7 @@ export class Postgres {
       return holder !== transaction && holder.until > now;
     };
     const lock = (row: string) => {
-      if (isLocked(row)) throw sqlError("55P03", "lock timeout");
+      if (isLocked(row)) throw createSqlError("55P03", "lock timeout");
       this.#locks.set(row, transaction);
     };
     switch (sql.verb) {
@@ -93,7 +93,7 @@ export class Postgres {
         return void transaction.receipts.push(sql.receipt);
       case "insert payment":
         if (sql.payment.account === CLOSED_ACCOUNT)
-          throw sqlError("23514", "the account is closed");
+          throw createSqlError("23514", "the account is closed");
         lock(`account ${sql.payment.account}`);
         this.#sequence += 1;
         transaction.payments.push({ number: this.#sequence, ...sql.payment });
@@ -148,7 +148,7 @@ export class Postgres {
 type CallPostgres = (statement: Statement, timeoutMilliseconds?: number) => Promise<unknown>;
 
 /** The client's side. Each statement is one call, so the scheduler can act between any two. */
-export const simulatedDatabase = (call: CallPostgres, clock: Clock): Database => ({
+export const createSimulatedDatabase = (call: CallPostgres, clock: Clock): Database => ({
   async transact({ receipt, milliseconds }, work) {
     const deadline = clock() + milliseconds;
     const transaction = createTransaction(deadline + 1_000);
@@ -197,14 +197,14 @@ export const PRODUCER_SECONDS = 60;
  */
 const STAMP_TIME = 0;
 
-export const originIn = (table: StampTable): StampOrigin => ({
+export const createStampOrigin = (table: StampTable): StampOrigin => ({
   table,
   transaction: "",
   at: isoTime(STAMP_TIME),
 });
 
 /** The statements of `send` with `tx`, and of the consumer's check. */
-export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatabase => ({
+export const createSimulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatabase => ({
   begin(table) {
     const transaction = createTransaction(clock() + PRODUCER_SECONDS * 1_000);
     let hasFailed = false;
@@ -218,7 +218,7 @@ export const simulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatab
     return {
       async insertStamp(key) {
         await send({ verb: "insert stamp", stamps: [table === "shared" ? key : `other.${key}`] });
-        return originIn(table);
+        return createStampOrigin(table);
       },
       abort: () => send({ verb: "rollback" }).catch(() => undefined),
       end: (verb) => send({ verb }).catch(() => undefined),

@@ -105,16 +105,16 @@ export class Queue {
 
   /** @returns the message, if this is its latest receipt handle */
   held(receiptHandle: string | undefined): Message | undefined {
-    return this.queued().find((message) => receiptHandleOf(message) === receiptHandle);
+    return this.queued().find((message) => toReceiptHandle(message) === receiptHandle);
   }
 }
 
-export const receiptHandleOf = ({ id, receives }: Message): string => `${id}#${receives}`;
+export const toReceiptHandle = ({ id, receives }: Message): string => `${id}#${receives}`;
 
 /** The message as ReceiveMessage returns it. */
 export const toReceived = (message: Message): Received => ({
   MessageId: message.id,
-  ReceiptHandle: receiptHandleOf(message),
+  ReceiptHandle: toReceiptHandle(message),
   Body: message.body,
   MessageAttributes: { ...message.attributes },
   Attributes: {

@@ -4,53 +4,53 @@ import type { Random } from "@todoke/core/base/time";
 import { EMPTY_KEY, type Payload } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration, startOperator } from "./actors.ts";
 import {
-  created,
-  documented,
-  drawn,
-  envelope,
-  eventOf,
+  buildCounterRaised,
+  buildDocumentAdded,
+  buildNonJsonMessage,
+  buildOrderPlaced,
+  buildParcelPacked,
+  buildPaymentReceived,
+  buildPriceQuoted,
+  buildSaleMade,
+  buildThingCreated,
+  buildThingRenamed,
+  buildThingsReplaced,
+  buildTicketDrawn,
+  buildVisitCounted,
   INVALID,
-  message,
-  messages,
-  notJson,
-  ordered,
-  packed,
-  paid,
-  quoted,
-  raised,
-  renamed,
-  replaced,
-  sold,
-  visited,
+  toMessage,
+  toMessages,
+  toRawMessage,
+  toSentEvent,
 } from "./messages.ts";
 import { CLOSED_ACCOUNT } from "./postgres.ts";
 import type { NewMessage } from "./queue.ts";
-import { digest, pick, seededRandom } from "./random.ts";
+import { createSeededRandom, hashToSeed, pick } from "./random.ts";
 import type { Action, ProcessOptions } from "./state.ts";
 import {
-  daysPass,
   deliver,
   deliverOnly,
+  endOutages,
   leasesEnd,
   notify,
-  outage,
+  passDays,
   produce,
   quickPausesEnd,
-  recovery,
   rowsBecomeDue,
   type Scenario,
   sendAgain,
+  startOutage,
+  startTogether,
   sweep,
   type Turn,
-  together,
   visibilityEnds,
 } from "./turns.ts";
 
 type Theme = "upgrade" | "simple" | "mixed" | "tickets" | "sales";
 
 /** Builds a scenario from a seed. The same seed gives the same scenario. */
-export function randomScenario(seed: number): Scenario {
-  const random = seededRandom(digest(String(seed)));
+export function createRandomScenario(seed: number): Scenario {
+  const random = createSeededRandom(hashToSeed(String(seed)));
   const fifo = random() < 0.35;
   const hasLargeIds = random() < 0.1;
   // Version 0.1 has no `load`, `notifyAfter`, `remember` or `mergeable`, so an upgrade has only
@@ -72,7 +72,7 @@ export function randomScenario(seed: number): Scenario {
   const scenario: Scenario = {
     fifo,
     messages: sent,
-    movedBySqs: random() < 0.1 ? messages(created("e8"), raised("e9")) : [],
+    movedBySqs: random() < 0.1 ? toMessages(buildThingCreated("e8"), buildCounterRaised("e9")) : [],
     refused:
       random() < 0.2 ? { e1: pick(random, "transient", "throttled", "permanent", "request") } : {},
     turns: createRandomTurns(random, { fifo, theme, hasParcel }),
@@ -86,7 +86,15 @@ export function randomScenario(seed: number): Scenario {
 /** Adds transactions at any place. Two of them are attempts with one id and different content. */
 function withProducers(random: Random, turns: readonly Turn[]): readonly Turn[] {
   const pickPayload = (id: string) =>
-    pick(random, created(id), raised(id), paid(id), drawn(id), ordered(id), sold(id, 32));
+    pick(
+      random,
+      buildThingCreated(id),
+      buildCounterRaised(id),
+      buildPaymentReceived(id),
+      buildTicketDrawn(id),
+      buildOrderPlaced(id),
+      buildSaleMade(id, 32),
+    );
   const retried = pickPayload("t1");
   const payloads = [{ ...retried, note: "a" }, { ...retried, note: "b" }, pickPayload("t2")];
   const allTurns = [...turns];
@@ -121,7 +129,7 @@ function createRandomTurns(
     if (chance < 0.2 && theme === "tickets" && !fifo)
       return [deliverOnly(1, 3, 5), deliverOnly(2, 4, 6)];
     if (chance < 0.2 && theme === "sales" && !fifo && random() < 0.5)
-      return [together(deliverOnly(1, 3, 5, 7), deliverOnly(2, 4, 6, 8))];
+      return [startTogether(deliverOnly(1, 3, 5, 7), deliverOnly(2, 4, 6, 8))];
     if (chance > 0.3 && chance < 0.6 && hasParcel) return [notify(pickOptions())];
     if (chance < 0.36)
       return [deliver(pickOptions(), ({ sequence }) => fifo || sequence !== omitted)];
@@ -142,7 +150,7 @@ function createRandomTurns(
         ),
       ];
     isUpgrading = false;
-    return [daysPass(35), sendAgain];
+    return [passDays(35), sendAgain];
   };
   const hasOutage = random() < 0.2;
   const turns = [
@@ -153,8 +161,8 @@ function createRandomTurns(
   ];
   if (!hasOutage) return turns;
   return [
-    outage(pick(random, "sns", "sns", "dynamodb", "postgres")),
-    ...turns.toSpliced(2 + pickUpTo(6), 0, recovery),
+    startOutage(pick(random, "sns", "sns", "dynamodb", "postgres")),
+    ...turns.toSpliced(2 + pickUpTo(6), 0, endOutages),
   ];
 }
 
@@ -162,7 +170,7 @@ function createRandomTurns(
 const createOperatorTurn =
   (seed: number): Turn =>
   (world) => {
-    const random = seededRandom(seed);
+    const random = createSeededRandom(seed);
     const rows = [...world.inboxRows()];
     const stopped = rows.find(([, { parked_at }]) => parked_at)?.[0];
     const [deadLetter] = world.deadLetterRows().keys();
@@ -196,25 +204,25 @@ function createRandomMessages(
   const id = `e${index}`;
   const simple = pick<Payload>(
     random,
-    created(id),
+    buildThingCreated(id),
     { type: "thing.created", id, counter: "counter" },
-    documented(id),
-    raised(id),
+    buildDocumentAdded(id),
+    buildCounterRaised(id),
     { type: "counter.raised", id, counter: "counter", by: LARGE + 1n },
-    renamed(id, pick(random, 3, 5, 6, 7, 8)),
-    replaced(id, "price"),
-    paid(id),
-    paid(id, id),
+    buildThingRenamed(id, pick(random, 3, 5, 6, 7, 8)),
+    buildThingsReplaced(id, "price"),
+    buildPaymentReceived(id),
+    buildPaymentReceived(id, id),
   );
   const ticket = pick(
     random,
-    drawn(id),
-    drawn(id),
-    drawn(id, { counter: "new", last: 2 }),
-    drawn(id, { needs: "named" }),
+    buildTicketDrawn(id),
+    buildTicketDrawn(id),
+    buildTicketDrawn(id, { counter: "new", last: 2 }),
+    buildTicketDrawn(id, { needs: "named" }),
   );
   // Amounts with different signs are not merged.
-  const sale = sold(
+  const sale = buildSaleMade(
     id,
     pick<number | bigint>(random, 2 ** index, 2 ** index, 2 ** index, LARGE + 1n, -1),
     pick(random, {}, {}, { slip: `slip ${id}` }, { counter: "new" }),
@@ -225,13 +233,16 @@ function createRandomMessages(
     simple,
     ticket,
     sale,
-    visited(id),
-    packed(id),
-    quoted(id),
-    ordered(id),
-    ordered(id, { isSilent: true }),
+    buildVisitCounted(id),
+    buildParcelPacked(id),
+    buildPriceQuoted(id),
+    buildOrderPlaced(id),
+    buildOrderPlaced(id, { isSilent: true }),
   );
-  const sales = random() < 0.8 ? sale : pick(random, raised(id), drawn(id, { last: 200 }));
+  const sales =
+    random() < 0.8
+      ? sale
+      : pick(random, buildCounterRaised(id), buildTicketDrawn(id, { last: 200 }));
   const base = { upgrade: simple, simple, mixed, tickets: ticket, sales }[theme];
   const payload = { ...base, id: hasLargeIds ? LARGE + BigInt(index) : id, note: "a" };
   // No two sales can create the same slip.
@@ -241,38 +252,45 @@ function createRandomMessages(
     ...("slip" in payload && { slip: `slip ${id}` }),
   });
   const pair = [withId(`${id}x`), withId(`${id}y`)];
-  const pairEvents = pair.map((member) => eventOf(member));
+  const pairEvents = pair.map((member) => toSentEvent(member));
   const second = pick(
     random,
-    message(payload),
-    message(payload),
-    message({ ...payload, note: "b" }),
-    message({ ...payload, note: "b" }),
-    notJson(),
-    message(created("taken"), INVALID),
-    message({ type: "thing.created", id: `${id}-`, counter: pick(random, EMPTY_KEY, "") }, INVALID),
-    message(renamed(`${id}-`, 7, "missing"), INVALID),
-    message(paid(`${id}-`, CLOSED_ACCOUNT), INVALID),
-    message({ ...payload, id: `${id}-`, note: CRASHING }, { kind: "crashing" }),
-    envelope(
+    toMessage(payload),
+    toMessage(payload),
+    toMessage({ ...payload, note: "b" }),
+    toMessage({ ...payload, note: "b" }),
+    buildNonJsonMessage(),
+    toMessage(buildThingCreated("taken"), INVALID),
+    toMessage(
+      { type: "thing.created", id: `${id}-`, counter: pick(random, EMPTY_KEY, "") },
+      INVALID,
+    ),
+    toMessage(buildThingRenamed(`${id}-`, 7, "missing"), INVALID),
+    toMessage(buildPaymentReceived(`${id}-`, CLOSED_ACCOUNT), INVALID),
+    toMessage({ ...payload, id: `${id}-`, note: CRASHING }, { kind: "crashing" }),
+    toRawMessage(
       { Records: pair.map((member) => ({ ...member, eventSource: member.type })) },
       ...pairEvents,
     ),
-    envelope([...pair, created("taken")], ...pairEvents, eventOf(created("taken"), INVALID)),
+    toRawMessage(
+      [...pair, buildThingCreated("taken")],
+      ...pairEvents,
+      toSentEvent(buildThingCreated("taken"), INVALID),
+    ),
   );
   // The first event waits for an event that comes after it.
   const needs = `${id}-needed`;
   const early = pick(
     random,
-    messages(drawn(`${id}-`, { needs }), created(needs)),
-    messages(ordered(`${id}-`, { needs }), paid(needs)),
+    toMessages(buildTicketDrawn(`${id}-`, { needs }), buildThingCreated(needs)),
+    toMessages(buildOrderPlaced(`${id}-`, { needs }), buildPaymentReceived(needs)),
   );
-  const refusedSale = message(
-    sold(`r${index}`, 64, { slip: pick(random, "taken", EMPTY_KEY) }),
+  const refusedSale = toMessage(
+    buildSaleMade(`r${index}`, 64, { slip: pick(random, "taken", EMPTY_KEY) }),
     INVALID,
   );
   const themeMessages = theme === "mixed" ? early : theme === "sales" ? [refusedSale] : undefined;
   const others = themeMessages && random() < 0.2 ? themeMessages : random() < 0.6 ? [second] : [];
   const group = pick(random, "g1", undefined, "g2");
-  return [message(payload), ...others].map((newMessage) => ({ ...newMessage, group }));
+  return [toMessage(payload), ...others].map((newMessage) => ({ ...newMessage, group }));
 }

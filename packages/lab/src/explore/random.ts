@@ -1,7 +1,7 @@
 import type { Random } from "@todoke/core/base/time";
 
 /** The same numbers for the same seed, on every machine: mulberry32. */
-export function seededRandom(seed: number): Random {
+export function createSeededRandom(seed: number): Random {
   let state = seed >>> 0;
   return () => {
     state = (state + 0x6d2b79f5) >>> 0;
@@ -12,7 +12,7 @@ export function seededRandom(seed: number): Random {
 }
 
 /** A text as a seed: FNV-1a. */
-export function digest(text: string): number {
+export function hashToSeed(text: string): number {
   let hash = 0x811c9dc5;
   for (let index = 0; index < text.length; index++) {
     hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);

@@ -4,48 +4,48 @@
 import { EMPTY_KEY } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration } from "./actors.ts";
 import {
-  created,
-  documented,
-  drawn,
-  envelope,
-  eventOf,
+  buildCounterRaised,
+  buildDocumentAdded,
+  buildNonJsonMessage,
+  buildOrderPlaced,
+  buildParcelPacked,
+  buildPaymentReceived,
+  buildPriceQuoted,
+  buildSaleMade,
+  buildThingCreated,
+  buildThingRenamed,
+  buildThingsReplaced,
+  buildTicketDrawn,
+  buildVisitCounted,
   INVALID,
-  message,
-  messages,
-  notJson,
-  ordered,
-  packed,
-  paid,
-  quoted,
-  raised,
-  renamed,
-  replaced,
-  sold,
-  visited,
+  toMessage,
+  toMessages,
+  toRawMessage,
+  toSentEvent,
 } from "./messages.ts";
 import { CLOSED_ACCOUNT } from "./postgres.ts";
 import type { NewMessage } from "./queue.ts";
 import {
-  daysPass,
   deliver,
   deliverFirst,
   deliverOnly,
+  endOutages,
   expire,
   leasesEnd,
   notify,
   operate,
-  outage,
+  passDays,
   produce,
   quickPausesEnd,
-  recovery,
   rowsBecomeDue,
   type Scenario,
   sendAgain,
+  startOutage,
+  startTogether,
+  startTwice,
   sweep,
   sweepUntilClaim,
   type Turn,
-  together,
-  twice,
   visibilityEnds,
   wait,
 } from "./turns.ts";
@@ -54,21 +54,33 @@ const repeat = (times: number, ...turns: readonly Turn[]) =>
   Array.from({ length: times }, () => turns).flat();
 
 const OLD = { version: "0.1" } as const;
-const twoEvents = messages(created("e1"), raised("e2"));
+const twoEvents = toMessages(buildThingCreated("e1"), buildCounterRaised("e2"));
 // e4 is in an earlier shard than the others, so the index does not have them in their order.
-const threeEvents = ["e1", "e4", "e2"].map((id) => created(id));
+const threeEvents = ["e1", "e4", "e2"].map((id) => buildThingCreated(id));
 const twoConsumers = [deliver(), deliver({ version: "next" }), rowsBecomeDue, sweep()];
 const sweepThenRedeliver = [deliver(), rowsBecomeDue, sweep(), visibilityEnds, deliver()];
 // Without the migration, which would add a receipt that the consumer failed to write.
 const monthsLater = [expire(35), sendAgain, deliver(), expire(400), deliver()];
-const leftToSweeper = [outage("sns"), deliver(), recovery, rowsBecomeDue];
+const leftToSweeper = [startOutage("sns"), deliver(), endOutages, rowsBecomeDue];
 const manySweeps = repeat(6, wait(800, "all leases end"), sweep());
 
 const recording = {
-  created: { messages: messages(created("e1"), created("e2")), turns: twoConsumers },
-  documents: { messages: messages(documented("e1"), documented("e2")), turns: twoConsumers },
-  "one counter": { messages: messages(raised("e1"), raised("e2")), turns: twoConsumers },
-  "one name": { messages: messages(renamed("e1", 7), renamed("e2", 6)), turns: twoConsumers },
+  created: {
+    messages: toMessages(buildThingCreated("e1"), buildThingCreated("e2")),
+    turns: twoConsumers,
+  },
+  documents: {
+    messages: toMessages(buildDocumentAdded("e1"), buildDocumentAdded("e2")),
+    turns: twoConsumers,
+  },
+  "one counter": {
+    messages: toMessages(buildCounterRaised("e1"), buildCounterRaised("e2")),
+    turns: twoConsumers,
+  },
+  "one name": {
+    messages: toMessages(buildThingRenamed("e1", 7), buildThingRenamed("e2", 6)),
+    turns: twoConsumers,
+  },
   fifo: {
     fifo: true,
     messages: twoEvents,
@@ -76,36 +88,50 @@ const recording = {
   },
   "throttled in a group": {
     fifo: true,
-    messages: messages(created("e1"), created("e2")),
+    messages: toMessages(buildThingCreated("e1"), buildThingCreated("e2")),
     turns: sweepThenRedeliver,
   },
   "refused by DynamoDB": {
     fifo: true,
     messages: [
-      message(created("e1")),
-      message({ type: "thing.created", id: "e3", counter: EMPTY_KEY }, INVALID),
-      message(created("e2")),
+      toMessage(buildThingCreated("e1")),
+      toMessage({ type: "thing.created", id: "e3", counter: EMPTY_KEY }, INVALID),
+      toMessage(buildThingCreated("e2")),
     ],
     turns: sweepThenRedeliver,
   },
   "crashing message": {
-    messages: [message(created("e1", CRASHING), { kind: "crashing" }), message(created("e2"))],
+    messages: [
+      toMessage(buildThingCreated("e1", CRASHING), { kind: "crashing" }),
+      toMessage(buildThingCreated("e2")),
+    ],
     turns: repeat(3, deliver(), visibilityEnds),
   },
   "two crashing messages": {
-    messages: ["e1", "e2"].map((id) => message(created(id, CRASHING), { kind: "crashing" })),
+    messages: ["e1", "e2"].map((id) =>
+      toMessage(buildThingCreated(id, CRASHING), { kind: "crashing" }),
+    ),
     turns: [deliver()],
   },
   "hours without DynamoDB": {
     messages: twoEvents,
-    turns: [deliver(), outage("dynamodb"), ...repeat(6, visibilityEnds, deliver()), recovery],
+    turns: [
+      deliver(),
+      startOutage("dynamodb"),
+      ...repeat(6, visibilityEnds, deliver()),
+      endOutages,
+    ],
   },
 } satisfies Record<string, Scenario>;
 
 const publishing = {
   "refused by SNS": {
     refused: { e1: "request" },
-    messages: messages(created("e1"), created("e2"), raised("e3")),
+    messages: toMessages(
+      buildThingCreated("e1"),
+      buildThingCreated("e2"),
+      buildCounterRaised("e3"),
+    ),
     turns: [deliver(), rowsBecomeDue, sweep(), leasesEnd, sweep()],
   },
   "throttled by SNS": {
@@ -113,27 +139,30 @@ const publishing = {
     messages: twoEvents,
     turns: [deliver(), ...manySweeps],
   },
-  "hours without SNS": { messages: twoEvents, turns: [outage("sns"), deliver(), ...manySweeps] },
+  "hours without SNS": {
+    messages: twoEvents,
+    turns: [startOutage("sns"), deliver(), ...manySweeps],
+  },
   "two sweepers": {
     messages: twoEvents,
-    turns: [...leftToSweeper, twice(sweep()), leasesEnd, sweep()],
+    turns: [...leftToSweeper, startTwice(sweep()), leasesEnd, sweep()],
   },
   "two sweepers on FIFO": {
     fifo: true,
     messages: twoEvents,
-    turns: [...leftToSweeper, twice(sweep()), visibilityEnds, deliver()],
+    turns: [...leftToSweeper, startTwice(sweep()), visibilityEnds, deliver()],
   },
   "one message, swept on FIFO": {
     fifo: true,
-    messages: [envelope(threeEvents, ...threeEvents.map((payload) => eventOf(payload)))],
+    messages: [toRawMessage(threeEvents, ...threeEvents.map((payload) => toSentEvent(payload)))],
     turns: [...leftToSweeper, sweep(), visibilityEnds, deliver()],
   },
   "two claims at once": {
     messages: twoEvents,
-    turns: [...leftToSweeper, twice(sweepUntilClaim)],
+    turns: [...leftToSweeper, startTwice(sweepUntilClaim)],
   },
   "two operators": {
-    messages: messages(created("e1")),
+    messages: toMessages(buildThingCreated("e1")),
     turns: [
       deliver(),
       ...repeat(2, operate({ kind: "republish", eventId: "e1", force: true, key: "k" })),
@@ -143,7 +172,7 @@ const publishing = {
   },
   "paused sweeper": {
     refused: { e1: "transient" },
-    messages: messages(created("e1")),
+    messages: toMessages(buildThingCreated("e1")),
     turns: [
       deliver(),
       operate({ kind: "pause" }),
@@ -154,18 +183,18 @@ const publishing = {
   },
   "stopped event": {
     refused: { e1: "permanent" },
-    messages: messages(created("e1")),
+    messages: toMessages(buildThingCreated("e1")),
     turns: [deliver(), rowsBecomeDue, sweep(), operate({ kind: "unpark", eventId: "e1" }), sweep()],
   },
 } satisfies Record<string, Scenario>;
 
 const deadLetters = {
   "dead letters": {
-    messages: [notJson(), message(created("taken"), INVALID)],
-    turns: [twice(deliver()), startImport, operate({ kind: "redrive" }), deliver()],
+    messages: [buildNonJsonMessage(), toMessage(buildThingCreated("taken"), INVALID)],
+    turns: [startTwice(deliver()), startImport, operate({ kind: "redrive" }), deliver()],
   },
   discarded: {
-    messages: [notJson(), message(created("taken"), INVALID)],
+    messages: [buildNonJsonMessage(), toMessage(buildThingCreated("taken"), INVALID)],
     turns: [deliver(), operate({ kind: "discard", ids: ["m1"] }), operate({ kind: "restore" })],
   },
   redriven: {
@@ -173,12 +202,12 @@ const deadLetters = {
     turns: [startImport, ...repeat(2, operate({ kind: "redrive", key: "k" })), deliver()],
   },
   "continued job": {
-    movedBySqs: messages(created("e1")),
+    movedBySqs: toMessages(buildThingCreated("e1")),
     turns: [
       startImport,
-      outage("sqs"),
+      startOutage("sqs"),
       operate({ kind: "redrive" }),
-      recovery,
+      endOutages,
       leasesEnd,
       startJobs,
     ],
@@ -197,32 +226,38 @@ const deadLetters = {
 
 const receipts = {
   "sent again": {
-    messages: messages(replaced("e1", "price"), replaced("e2", "price"), raised("e3")),
+    messages: toMessages(
+      buildThingsReplaced("e1", "price"),
+      buildThingsReplaced("e2", "price"),
+      buildCounterRaised("e3"),
+    ),
     turns: [deliver(), ...monthsLater],
   },
   "99 writes": {
-    messages: messages(replaced("e1", ...Array.from({ length: 99 }, (_, index) => `row-${index}`))),
+    messages: toMessages(
+      buildThingsReplaced("e1", ...Array.from({ length: 99 }, (_, index) => `row-${index}`)),
+    ),
     turns: [deliver(), expire(35), deliver()],
     faults: 0,
   },
   upgrade: {
-    messages: messages(replaced("e1", "price"), replaced("e2", "price")),
+    messages: toMessages(buildThingsReplaced("e1", "price"), buildThingsReplaced("e2", "price")),
     turns: [
       deliverFirst(OLD),
       wait(3_600, "the deploy starts"),
       startMigration,
       deliver(OLD),
       deliver(),
-      daysPass(35),
+      passDays(35),
       deliver(),
     ],
   },
   "expired before the upgrade": {
-    messages: messages(created("e1")),
+    messages: toMessages(buildThingCreated("e1")),
     turns: [deliver(OLD), expire(35), sendAgain, deliver()],
   },
   subscriber: {
-    messages: messages(documented("e1")),
+    messages: toMessages(buildDocumentAdded("e1")),
     turns: [
       deliver(),
       notify(),
@@ -233,34 +268,51 @@ const receipts = {
     ],
   },
   "subscriber upgrade": {
-    messages: messages(documented("e1")),
-    turns: [deliver(), notify(OLD), startMigration, daysPass(402), notify()],
+    messages: toMessages(buildDocumentAdded("e1")),
+    turns: [deliver(), notify(OLD), startMigration, passDays(402), notify()],
   },
 } satisfies Record<string, Scenario>;
 
 const postgres = {
-  postgres: { messages: messages(paid("e1"), paid("e2"), raised("e3")), turns: twoConsumers },
+  postgres: {
+    messages: toMessages(
+      buildPaymentReceived("e1"),
+      buildPaymentReceived("e2"),
+      buildCounterRaised("e3"),
+    ),
+    turns: twoConsumers,
+  },
   "postgres on FIFO": {
     fifo: true,
-    messages: messages(paid("e1"), raised("e2"), paid("e3")),
+    messages: toMessages(
+      buildPaymentReceived("e1"),
+      buildCounterRaised("e2"),
+      buildPaymentReceived("e3"),
+    ),
     turns: sweepThenRedeliver,
   },
   "refused by Postgres": {
     messages: [
-      message(paid("e1")),
-      message(paid("e2", CLOSED_ACCOUNT), INVALID),
-      message(paid("e3")),
+      toMessage(buildPaymentReceived("e1")),
+      toMessage(buildPaymentReceived("e2", CLOSED_ACCOUNT), INVALID),
+      toMessage(buildPaymentReceived("e3")),
     ],
     turns: [deliver()],
   },
   "postgres, different content": {
-    messages: messages(paid("e1", "shared", "a"), paid("e1", "shared", "b")),
+    messages: toMessages(
+      buildPaymentReceived("e1", "shared", "a"),
+      buildPaymentReceived("e1", "shared", "b"),
+    ),
     turns: [deliverFirst(), deliver({}, ({ sequence }) => sequence === 2)],
   },
-  "postgres, sent again": { messages: messages(paid("e1")), turns: [deliver(), ...monthsLater] },
+  "postgres, sent again": {
+    messages: toMessages(buildPaymentReceived("e1")),
+    turns: [deliver(), ...monthsLater],
+  },
   "hours without Postgres": {
-    messages: messages(paid("e1"), raised("e2")),
-    turns: [outage("postgres"), ...repeat(6, deliver(), visibilityEnds)],
+    messages: toMessages(buildPaymentReceived("e1"), buildCounterRaised("e2")),
+    turns: [startOutage("postgres"), ...repeat(6, deliver(), visibilityEnds)],
   },
 } satisfies Record<string, Scenario>;
 
@@ -269,64 +321,71 @@ const NEVER = { ...INVALID, explanation: "is missing" };
 const decisions = {
   // The third event finds no ticket, so it has no notification.
   "tickets in one batch": {
-    messages: messages(drawn("e1"), drawn("e2"), drawn("e3")),
+    messages: toMessages(buildTicketDrawn("e1"), buildTicketDrawn("e2"), buildTicketDrawn("e3")),
     turns: [deliver(), visibilityEnds, deliver({ version: "next" })],
   },
   "tickets in two consumers": {
-    messages: messages(drawn("e1"), drawn("e2"), drawn("e3")),
+    messages: toMessages(buildTicketDrawn("e1"), buildTicketDrawn("e2"), buildTicketDrawn("e3")),
     turns: [deliverOnly(1), deliverOnly(2, 3)],
   },
-  "one ticket twice": { messages: messages(drawn("e1"), drawn("e1")), turns: twoConsumers },
+  "one ticket twice": {
+    messages: toMessages(buildTicketDrawn("e1"), buildTicketDrawn("e1")),
+    turns: twoConsumers,
+  },
   "tickets of a missing row": {
-    messages: ["e1", "e2"].map((id) => message(drawn(id, { counter: "new" }))),
+    messages: ["e1", "e2"].map((id) => toMessage(buildTicketDrawn(id, { counter: "new" }))),
     turns: [deliverOnly(1), deliverOnly(2)],
   },
   "a row that is only read": {
-    messages: messages(drawn("e1", { needs: "named" }), renamed("e2", 7)),
+    messages: toMessages(buildTicketDrawn("e1", { needs: "named" }), buildThingRenamed("e2", 7)),
     turns: [deliverOnly(1), deliverOnly(2)],
   },
   "tickets on FIFO": {
     fifo: true,
     messages: [
-      ...messages(visited("e1"), created("e2"), drawn("e3", { needs: "e2" })),
-      { ...message(drawn("e4")), group: "g2" },
+      ...toMessages(
+        buildVisitCounted("e1"),
+        buildThingCreated("e2"),
+        buildTicketDrawn("e3", { needs: "e2" }),
+      ),
+      { ...toMessage(buildTicketDrawn("e4")), group: "g2" },
     ],
     turns: sweepThenRedeliver,
   },
   "not yet": {
     messages: [
-      message(drawn("e1", { needs: "e2" })),
-      message(created("e2")),
-      message(drawn("e3", { needs: "never" }), NEVER),
+      toMessage(buildTicketDrawn("e1", { needs: "e2" })),
+      toMessage(buildThingCreated("e2")),
+      toMessage(buildTicketDrawn("e3", { needs: "never" }), NEVER),
     ],
     turns: [deliverOnly(1, 3), deliverOnly(2)],
   },
   // The first event waits for the second, which waits behind it. A redrive then succeeds.
   "not yet on FIFO": {
     fifo: true,
-    messages: messages(drawn("e1", { needs: "e2" }), created("e2")),
+    messages: toMessages(buildTicketDrawn("e1", { needs: "e2" }), buildThingCreated("e2")),
     turns: repeat(3, deliver(), visibilityEnds),
   },
   // The retry can start while the delivery that has shortened its pause is still running.
   "quick retries": {
-    messages: messages(drawn("e1", { needs: "e2" }), created("e2")),
+    messages: toMessages(buildTicketDrawn("e1", { needs: "e2" }), buildThingCreated("e2")),
     turns: [deliverFirst(), quickPausesEnd, deliver(), quickPausesEnd, deliver()],
   },
   "quick retries on FIFO": {
     fifo: true,
-    messages: messages(created("e1"), created("e2")),
+    messages: toMessages(buildThingCreated("e1"), buildThingCreated("e2")),
     turns: [
-      outage("sns"),
+      startOutage("sns"),
       deliver(),
       quickPausesEnd,
       deliver(),
-      recovery,
+      endOutages,
       quickPausesEnd,
       deliver(),
     ],
   },
   "no notification": {
-    messages: messages(visited("e1"), created("e2")),
+    messages: toMessages(buildVisitCounted("e1"), buildThingCreated("e2")),
     turns: [
       deliver(),
       operate({ kind: "republish", eventId: "e1", force: true }),
@@ -338,31 +397,43 @@ const decisions = {
 } satisfies Record<string, Scenario>;
 
 // Each amount is another power of two, so a total shows which of them it has.
-const threeSales = messages(sold("e1", 1), sold("e2", 2, { slip: "slip" }), sold("e3", 4));
-const fourSales = messages(sold("e1", 1), sold("e2", 2), sold("e3", 4), sold("e4", 8));
+const threeSales = toMessages(
+  buildSaleMade("e1", 1),
+  buildSaleMade("e2", 2, { slip: "slip" }),
+  buildSaleMade("e3", 4),
+);
+const fourSales = toMessages(
+  buildSaleMade("e1", 1),
+  buildSaleMade("e2", 2),
+  buildSaleMade("e3", 4),
+  buildSaleMade("e4", 8),
+);
 const deliverTwice = [deliver(), visibilityEnds, deliver()];
 
 /** Two sales before this message, and two after it. */
 const placeAmongSales = (extra: NewMessage) => fourSales.toSpliced(2, 0, extra);
 const buildRefusedSale = (slip: string, explanation: string) =>
-  message(sold("e5", 16, { slip }), { ...INVALID, explanation });
+  toMessage(buildSaleMade("e5", 16, { slip }), { ...INVALID, explanation });
 
 const merging = {
   sales: { messages: threeSales, turns: twoConsumers },
   "expired sales": { messages: threeSales, turns: [deliver(), expire(35), deliver()] },
-  "sales with a copy": { messages: placeAmongSales(message(sold("e1", 1))), turns: [deliver()] },
+  "sales with a copy": {
+    messages: placeAmongSales(toMessage(buildSaleMade("e1", 1))),
+    turns: [deliver()],
+  },
   "sales with a redelivery": { messages: threeSales, turns: [deliverOnly(2), deliver()] },
   "sales with different content": {
-    messages: placeAmongSales(message(sold("e1", 16, { note: "b" }))),
+    messages: placeAmongSales(toMessage(buildSaleMade("e1", 16, { note: "b" }))),
     turns: [deliver()],
   },
   "sales with different content, recorded before": {
-    messages: placeAmongSales(message(sold("e1", 16, { note: "b" }))),
+    messages: placeAmongSales(toMessage(buildSaleMade("e1", 16, { note: "b" }))),
     turns: [deliverOnly(3), deliverOnly(1, 2, 4, 5)],
   },
   "sales in two consumers": {
     messages: fourSales,
-    turns: [together(deliverOnly(1, 2), deliverOnly(3, 4))],
+    turns: [startTogether(deliverOnly(1, 2), deliverOnly(3, 4))],
   },
   "sales on FIFO": { fifo: true, messages: threeSales, turns: sweepThenRedeliver },
   "sales in two groups": {
@@ -386,64 +457,72 @@ const merging = {
   },
   // The merged update has a condition that fails for such a total. Each sale succeeds alone.
   "sales on a large total": {
-    messages: [message(sold("e0", 10n ** 20n)), ...threeSales],
+    messages: [toMessage(buildSaleMade("e0", 10n ** 20n)), ...threeSales],
     turns: [deliver()],
   },
   "sales around an unmarked write": {
     fifo: true,
     messages: placeAmongSales(
-      message({ type: "counter.raised", id: "e5", counter: "counter", by: 16 }),
+      toMessage({ type: "counter.raised", id: "e5", counter: "counter", by: 16 }),
     ),
     turns: deliverTwice,
   },
   "sales around a ticket": {
-    messages: placeAmongSales(message(drawn("e5", { last: 200 }))),
+    messages: placeAmongSales(toMessage(buildTicketDrawn("e5", { last: 200 }))),
     turns: [deliver()],
   },
   "sales around a ticket on FIFO": {
     fifo: true,
-    messages: placeAmongSales(message(drawn("e5", { last: 200 }))),
+    messages: placeAmongSales(toMessage(buildTicketDrawn("e5", { last: 200 }))),
     turns: deliverTwice,
   },
 } satisfies Record<string, Scenario>;
 
 const results = {
   "generated number": {
-    messages: messages(ordered("e1"), ordered("e2", { isSilent: true })),
+    messages: toMessages(buildOrderPlaced("e1"), buildOrderPlaced("e2", { isSilent: true })),
     turns: twoConsumers,
   },
   "generated number on FIFO": {
     fifo: true,
-    messages: messages(ordered("e1", { isSilent: true }), ordered("e2"), drawn("e3")),
+    messages: toMessages(
+      buildOrderPlaced("e1", { isSilent: true }),
+      buildOrderPlaced("e2"),
+      buildTicketDrawn("e3"),
+    ),
     turns: sweepThenRedeliver,
   },
-  "fetched number": { messages: messages(quoted("e1")), turns: twoConsumers },
+  "fetched number": { messages: toMessages(buildPriceQuoted("e1")), turns: twoConsumers },
   "not yet in Postgres": {
-    messages: messages(ordered("e1", { needs: "e2" }), paid("e2")),
+    messages: toMessages(buildOrderPlaced("e1", { needs: "e2" }), buildPaymentReceived("e2")),
     turns: [deliver()],
   },
   // If DynamoDB does not have the first event, its row in Postgres must survive the cleanup.
   "old notifications": {
-    messages: messages(ordered("e1"), ordered("e2")),
+    messages: toMessages(buildOrderPlaced("e1"), buildOrderPlaced("e2")),
     turns: [deliverOnly(1), wait(7_200, "the notification becomes old"), deliverOnly(2)],
   },
   label: {
-    messages: messages(packed("e1")),
-    turns: [deliver(), twice(notify()), visibilityEnds, notify()],
+    messages: toMessages(buildParcelPacked("e1")),
+    turns: [deliver(), startTwice(notify()), visibilityEnds, notify()],
   },
-  "label on FIFO": { fifo: true, messages: messages(packed("e1")), turns: [deliver(), notify()] },
+  "label on FIFO": {
+    fifo: true,
+    messages: toMessages(buildParcelPacked("e1")),
+    turns: [deliver(), notify()],
+  },
   "label without SQS": {
-    messages: messages(packed("e1")),
-    turns: [deliver(), outage("sqs"), notify(), notify(), recovery, notify()],
+    messages: toMessages(buildParcelPacked("e1")),
+    turns: [deliver(), startOutage("sqs"), notify(), notify(), endOutages, notify()],
   },
 } satisfies Record<string, Scenario>;
 
 const transactions = {
-  committed: { turns: [produce(raised("e1")), deliver(), quickPausesEnd, deliver()] },
+  committed: { turns: [produce(buildCounterRaised("e1")), deliver(), quickPausesEnd, deliver()] },
   // The redrive asks Postgres about the same stamp again.
   "rolled back": {
     turns: [
-      produce(raised("e1"), "rollback"),
+      produce(buildCounterRaised("e1"), "rollback"),
       deliver(),
       operate({ kind: "restore" }),
       operate({ kind: "redrive" }),
@@ -452,31 +531,35 @@ const transactions = {
   },
   "second attempt": {
     turns: [
-      produce(paid("e1", "shared", "a"), "rollback"),
-      produce(paid("e1", "shared", "b")),
+      produce(buildPaymentReceived("e1", "shared", "a"), "rollback"),
+      produce(buildPaymentReceived("e1", "shared", "b")),
       deliver(),
     ],
   },
   "transaction without SQS": {
     turns: [
-      outage("sqs"),
-      produce(created("e1")),
-      recovery,
-      produce(created("e1", "b")),
+      startOutage("sqs"),
+      produce(buildThingCreated("e1")),
+      endOutages,
+      produce(buildThingCreated("e1", "b")),
       deliver(),
     ],
   },
   // e1 holds back its group until it is an open dead letter.
   "another table": {
     fifo: true,
-    turns: [produce(raised("e1"), "commit", "other"), produce(raised("e2")), deliver()],
+    turns: [
+      produce(buildCounterRaised("e1"), "commit", "other"),
+      produce(buildCounterRaised("e2")),
+      deliver(),
+    ],
   },
   "transactions on FIFO": {
     fifo: true,
     turns: [
-      produce(drawn("e1"), "rollback"),
-      produce(ordered("e2")),
-      produce(drawn("e3")),
+      produce(buildTicketDrawn("e1"), "rollback"),
+      produce(buildOrderPlaced("e2")),
+      produce(buildTicketDrawn("e3")),
       deliver(),
     ],
   },
@@ -489,26 +572,29 @@ const buildTwoBatchScenario = (...sent: readonly NewMessage[]): Scenario => ({
 });
 
 const buildIssueMessage = (action: string, sentAt: number) =>
-  envelope(
+  toRawMessage(
     { type: "issue.changed", action, sentAt, data: { id: "e1" } },
-    eventOf({ type: "issue.changed", id: "e1", note: action }),
+    toSentEvent({ type: "issue.changed", id: "e1", note: action }),
   );
 const buildChatMessage = (retry: number) =>
-  envelope(
+  toRawMessage(
     { type: "chat.received", id: "e1", retry },
-    eventOf({ type: "chat.received", id: "e1" }),
+    toSentEvent({ type: "chat.received", id: "e1" }),
   );
 const buildEventBridgeMessage = (id: string, detail: object | string) =>
-  envelope({ id, "detail-type": "thing.created", detail }, eventOf(created("e1")));
+  toRawMessage(
+    { id, "detail-type": "thing.created", detail },
+    toSentEvent(buildThingCreated("e1")),
+  );
 const buildRefusedMessage = (body: object, explanation: string) =>
-  envelope(body, eventOf(documented("e9"), { ...INVALID, explanation }));
+  toRawMessage(body, toSentEvent(buildDocumentAdded("e9"), { ...INVALID, explanation }));
 const buildUnwantedMessage = (body: object | string) =>
-  envelope(body, eventOf(documented("e9"), { kind: "unwanted" }));
+  toRawMessage(body, toSentEvent(buildDocumentAdded("e9"), { kind: "unwanted" }));
 const LINK = "https://sns.example/confirm";
 
 const producers = {
   "similar keys": buildTwoBatchScenario(
-    message({
+    toMessage({
       type: "seats.booked",
       id: "e1",
       seats: [
@@ -516,12 +602,15 @@ const producers = {
         { hall: "a b", seat: "c" },
       ],
     }),
-    message(replaced("e2", "tea", "cup")),
-    message(replaced("e3", "teapot", "teapot"), { ...INVALID, explanation: "one row twice" }),
+    toMessage(buildThingsReplaced("e2", "tea", "cup")),
+    toMessage(buildThingsReplaced("e3", "teapot", "teapot"), {
+      ...INVALID,
+      explanation: "one row twice",
+    }),
   ),
   "different content": buildTwoBatchScenario(
-    message(created("e1", "a")),
-    message(created("e1", "b"), { explanation: "identity" }),
+    toMessage(buildThingCreated("e1", "a")),
+    toMessage(buildThingCreated("e1", "b"), { explanation: "identity" }),
   ),
   "different outside the payload": buildTwoBatchScenario(
     buildIssueMessage("create", 1),
@@ -538,49 +627,52 @@ const producers = {
   ),
   envelopes: buildTwoBatchScenario(
     buildEventBridgeMessage("tick", '{"id":"e1"}'),
-    envelope(
+    toRawMessage(
       { specversion: "1.0", type: "thing.created", data_base64: btoa('{"id":"e2"}') },
-      eventOf(created("e2")),
+      toSentEvent(buildThingCreated("e2")),
     ),
-    envelope({ topic: "thing.created", type: "simple", id: "e3" }, eventOf(created("e3"))),
-    message({
+    toRawMessage(
+      { topic: "thing.created", type: "simple", id: "e3" },
+      toSentEvent(buildThingCreated("e3")),
+    ),
+    toMessage({
       type: "document.added",
       id: "e4",
       addedAt: "2026-05-20T00:00:00.000+0000",
       subject: "long ".repeat(30),
     }),
-    { ...message(created("e5")), group: "tenant" },
+    { ...toMessage(buildThingCreated("e5")), group: "tenant" },
   ),
   "several events": buildTwoBatchScenario(
-    envelope(
-      [raised("e1"), created("taken"), created("e2")],
-      eventOf(raised("e1")),
-      eventOf(created("taken"), INVALID),
-      eventOf(created("e2")),
+    toRawMessage(
+      [buildCounterRaised("e1"), buildThingCreated("taken"), buildThingCreated("e2")],
+      toSentEvent(buildCounterRaised("e1")),
+      toSentEvent(buildThingCreated("taken"), INVALID),
+      toSentEvent(buildThingCreated("e2")),
     ),
-    envelope(
-      { events: [raised("e3"), raised("e4")] },
-      eventOf(raised("e3")),
-      eventOf(raised("e4")),
+    toRawMessage(
+      { events: [buildCounterRaised("e3"), buildCounterRaised("e4")] },
+      toSentEvent(buildCounterRaised("e3")),
+      toSentEvent(buildCounterRaised("e4")),
     ),
   ),
   "unwanted types": buildTwoBatchScenario(
     buildUnwantedMessage({ type: "ping" }),
     buildUnwantedMessage("Successfully validated SNS topic for Amazon SES event publishing."),
     buildRefusedMessage({ Type: "SubscriptionConfirmation", SubscribeURL: LINK }, LINK),
-    buildRefusedMessage({ ...raised("e9"), type: "counter.lowered" }, "overrideType"),
+    buildRefusedMessage({ ...buildCounterRaised("e9"), type: "counter.lowered" }, "overrideType"),
     buildRefusedMessage({ kind: "installation", id: "e9" }, '"installation" is not registered'),
   ),
   // No faults: if SNS does not tell its limit, the consumer assumes the default and records the event.
   "small topic": {
     ...buildTwoBatchScenario(
-      message({ type: "document.added", id: "e1", textBytes: 3_000 }, INVALID),
+      toMessage({ type: "document.added", id: "e1", textBytes: 3_000 }, INVALID),
     ),
     topicMaxBytes: 2_048,
     faults: 0,
   },
   "large topic": {
-    ...buildTwoBatchScenario(message({ type: "document.added", id: "e1", textBytes: 300_000 })),
+    ...buildTwoBatchScenario(toMessage({ type: "document.added", id: "e1", textBytes: 300_000 })),
     topicMaxBytes: 1_048_576,
   },
 } satisfies Record<string, Scenario>;

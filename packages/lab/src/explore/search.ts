@@ -3,8 +3,8 @@
 import type { Guarantee, Violation } from "../guarantees.ts";
 import type { Decorators } from "../wiring.ts";
 import { drain } from "./drain.ts";
-import { seededRandom } from "./random.ts";
-import { randomScenario } from "./random-scenario.ts";
+import { createSeededRandom } from "./random.ts";
+import { createRandomScenario } from "./random-scenario.ts";
 import { type Option, Scheduler } from "./scheduler.ts";
 import type { Scenario } from "./turns.ts";
 import { World } from "./world.ts";
@@ -22,7 +22,7 @@ export interface History {
  *
  * @param choose overrides the history's choices if it returns a number
  */
-export async function play(
+export async function playHistory(
   { scenario, choices, bug = {} }: History,
   choose?: (options: readonly Option[]) => number | undefined,
 ): Promise<World> {
@@ -69,7 +69,7 @@ export async function searchAll(
   const visit = async (choices: readonly number[], surprisesLeft: number): Promise<boolean> => {
     if (isOver?.()) return false;
     const optionCounts: number[] = [];
-    const world = await play(
+    const world = await playHistory(
       { scenario, choices, bug },
       (options) => void optionCounts.push(options.length),
     );
@@ -99,10 +99,10 @@ export async function searchRandomly(
   let [histories, steps] = [0, 0];
   let found: Found | undefined;
   for (; histories < count && !found && !isOver?.(); histories++) {
-    const random = seededRandom(seed + histories);
+    const random = createSeededRandom(seed + histories);
     const choices: number[] = [];
-    const history = { scenario: randomScenario(seed + histories), choices, bug };
-    const world = await play(history, (options) => {
+    const history = { scenario: createRandomScenario(seed + histories), choices, bug };
+    const world = await playHistory(history, (options) => {
       choices.push(drawOption(options, random()));
       return choices.at(-1);
     });
@@ -135,12 +135,12 @@ const MAX_SHORTENING_TRIES = 1_000;
 
 /** Removes messages, turns and surprises from a history, as long as the same guarantee breaks. */
 export async function shorten(found: Found): Promise<Counterexample> {
-  let world = await play(found);
+  let world = await playHistory(found);
   let candidates = generateSmallerHistories(found);
   for (let tries = 0; tries < MAX_SHORTENING_TRIES; tries++) {
     const { value: candidate } = candidates.next();
     if (candidate === undefined) break;
-    const played = await play(candidate);
+    const played = await playHistory(candidate);
     if (played.judge.violation?.guarantee !== found.violation.guarantee || played.step > world.step)
       continue;
     world = played;

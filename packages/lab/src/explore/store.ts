@@ -19,7 +19,7 @@ import {
   UpdateItemCommand,
 } from "@aws-sdk/client-dynamodb";
 import type { Table, Tables } from "@todoke/core/dynamodb/tables";
-import { holds, type Row, updated, updatedByStatement } from "./expression.ts";
+import { applyStatement, applyUpdate, evaluateCondition, type Row } from "./expression.ts";
 
 export interface Change {
   readonly table: string;
@@ -228,7 +228,7 @@ export class Store {
       values: input.ExpressionAttributeValues,
     };
     const matches = (condition?: string) => (item: Row) =>
-      !condition || holds(condition, item, bindings);
+      !condition || evaluateCondition(condition, item, bindings);
     const { table, rows, views } = this.#stored(TableName);
     const listed = IndexName
       ? (views.get(IndexName)?.at(-1 - lag)?.items ?? [])
@@ -256,7 +256,7 @@ export class Store {
       statement.split(`${table.primaryIndex.hashKey}=?`)[0]?.split("?").length ?? 0;
     const key = toText(parameters[placeholders - 1]);
     const before = rows.get(key);
-    const after = before && updatedByStatement(statement, before, parameters);
+    const after = before && applyStatement(statement, before, parameters);
     if (after === undefined) return "ConditionalCheckFailed";
     this.set(name, key, after, now);
     onChange([{ table: name, key, before, after }]);
@@ -299,12 +299,14 @@ export class Store {
       before,
       isEmpty: Object.values(item.Update?.Key ?? {}).some(({ S }) => S === ""),
       returnsOld: write?.ReturnValuesOnConditionCheckFailure === "ALL_OLD",
-      holds: condition === undefined || holds(condition, before, { names, values }),
+      holds: condition === undefined || evaluateCondition(condition, before, { names, values }),
       // Evaluated only if the condition holds, because the update may need an existing row.
       after: (): Row | undefined => {
         if (item.Put) return own;
         if (item.ConditionCheck) return before;
-        return update === undefined ? undefined : updated(update, before ?? own, { names, values });
+        return update === undefined
+          ? undefined
+          : applyUpdate(update, before ?? own, { names, values });
       },
     };
   }

@@ -11,7 +11,7 @@ import {
   startSubscriber,
   startSweeper,
 } from "./actors.ts";
-import { eventOf } from "./messages.ts";
+import { toSentEvent } from "./messages.ts";
 import type { Message } from "./queue.ts";
 import { type Action, type InitialState, NORMAL, type ProcessOptions } from "./state.ts";
 import type { World } from "./world.ts";
@@ -50,7 +50,7 @@ export const deliverOnly = (...positions: readonly number[]): Turn =>
 export const produce =
   (payload: Payload, end: "commit" | "rollback" = "commit", table: StampTable = "shared"): Turn =>
   (world) =>
-    startProducer(world, eventOf(payload), end, table);
+    startProducer(world, toSentEvent(payload), end, table);
 
 export const sweep =
   (options: ProcessOptions = {}): Turn =>
@@ -87,14 +87,14 @@ export const notify =
  * Starts two processes at once. A race between them then takes only one surprise (one step that
  * differs from the normal order).
  */
-export const together =
+export const startTogether =
   (first: Turn, second: Turn): Turn =>
   async (world) => {
     await first(world);
     await second(world);
   };
 
-export const twice = (turn: Turn): Turn => together(turn, turn);
+export const startTwice = (turn: Turn): Turn => startTogether(turn, turn);
 
 export const wait =
   (seconds: number, why: string): Turn =>
@@ -106,14 +106,14 @@ export const leasesEnd = wait(limits.sweepLeaseSeconds * 1.25 + 1, "leases end")
 export const quickPausesEnd = wait(7, "the first quick pauses end");
 export const visibilityEnds = wait(limits.visibilitySeconds + 1, "visibility timeouts end");
 
-export const outage =
+export const startOutage =
   (service: "sns" | "sqs" | "dynamodb" | "postgres"): Turn =>
   (world) => {
     world.log("world", () => `${service} is down`);
     world.down.add(service);
   };
 
-export const recovery: Turn = (world) => {
+export const endOutages: Turn = (world) => {
   world.log("world", () => "all services are up");
   world.down.clear();
 };
@@ -127,10 +127,10 @@ export const expire =
   };
 
 /** Days pass. The sweeper function runs every minute, so one migration without faults is assumed. */
-export const daysPass =
+export const passDays =
   (days: number): Turn =>
   async (world) => {
-    await recovery(world);
+    await endOutages(world);
     await world.pass(daysToSeconds(days / 2), `${days / 2} days`);
     await startMigration(world);
     await world.finish();

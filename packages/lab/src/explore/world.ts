@@ -14,13 +14,13 @@ import { checkDeletion } from "./judge/messages.ts";
 import { checkSubscriberReceipts, sellLabel } from "./judge/subscriber.ts";
 import { callSns, callSqs } from "./messaging.ts";
 import {
+  createSimulatedAppDatabase,
+  createSimulatedDatabase,
+  createSqlError,
   PRODUCER_SECONDS,
   Statement,
-  simulatedAppDatabase,
-  simulatedDatabase,
-  sqlError,
 } from "./postgres.ts";
-import { digest, seededRandom } from "./random.ts";
+import { createSeededRandom, hashToSeed } from "./random.ts";
 import {
   type Call,
   type InitialState,
@@ -119,7 +119,7 @@ export class World extends State {
     this.log(process.name, () =>
       [description, ...Object.entries(options).map((option) => option.join(" "))].join(", "),
     );
-    const database = simulatedDatabase(
+    const database = createSimulatedDatabase(
       (...request) => this.call(process, "postgres", ...request),
       () => this.now,
     );
@@ -257,11 +257,11 @@ export class World extends State {
         await this.call(process, "sleep", Math.round(milliseconds), Math.round(milliseconds));
       },
       // One generator per process, so that its numbers do not depend on the interleaving.
-      random: seededRandom(digest(process.name)),
+      random: createSeededRandom(hashToSeed(process.name)),
       topicArn: `arn:aws:sns:ap-northeast-1:000000000000:topic${this.queue.fifo ? ".fifo" : ""}`,
       retryPolicy: { ...DEFAULT_RETRY_POLICY, isQuick: true },
       queues: { events: this.queue.url, deadLetters: this.deadLetterQueue.url },
-      database: simulatedAppDatabase(
+      database: createSimulatedAppDatabase(
         (...request) => this.call(process, "postgres", ...request),
         () => this.now,
       ),
@@ -335,7 +335,7 @@ export class World extends State {
         return sellLabel(this.judge, String(command), process, response.kind !== "lost");
       case "postgres":
         if (!(command instanceof Statement)) throw new TypeError("Postgres needs a statement");
-        if (response.kind === "partial") throw sqlError(response.code, "injected");
+        if (response.kind === "partial") throw createSqlError(response.code, "injected");
         if (command.sql.verb === "commit") checkSqlCommit(this.judge, command.transaction, process);
         checkProducerStatement(this.judge, command, process);
         return this.postgres.execute(command, this.now);

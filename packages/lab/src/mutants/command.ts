@@ -1,6 +1,6 @@
 import { parseWholeNumber, readFlags } from "../cli.ts";
 import { scenarios } from "../explore/scenarios.ts";
-import { play, type SearchResult, searchAll, searchRandomly } from "../explore/search.ts";
+import { playHistory, type SearchResult, searchAll, searchRandomly } from "../explore/search.ts";
 import { prepareSimulation } from "../explore/world.ts";
 import { describeViolation } from "../guarantees.ts";
 import { toResultJson } from "../result-json.ts";
@@ -33,7 +33,7 @@ export async function mutantsCommand(args: readonly string[]): Promise<number> {
     const { name, breaks } = bug;
     const { found, histories } = await search(bug, maxHistories);
     // If the same history also fails without the bug, the explorer has found a fault of Todoke.
-    const withoutBug = found && (await play({ ...found, bug: {} })).judge.violation;
+    const withoutBug = found && (await playHistory({ ...found, bug: {} })).judge.violation;
     const isCaught = found !== undefined && withoutBug === undefined;
     const verdict = withoutBug
       ? `FAILS WITHOUT THE BUG: ${describeViolation(withoutBug)}`

@@ -1,6 +1,6 @@
 import type { TransactionState } from "@todoke/core/consumer/result";
 import { deriveStampKey } from "../domain.ts";
-import { originIn } from "../explore/postgres.ts";
+import { createStampOrigin } from "../explore/postgres.ts";
 import type { Decorators } from "../wiring.ts";
 import { type Bug, bug } from "./bug.ts";
 
@@ -58,7 +58,7 @@ export const commitBugs: readonly Bug[] = [
     producer: (real) => ({
       send: (tx, stamp, toEvents, send) =>
         real.send(
-          { ...tx, insertStamp: async () => originIn("shared") },
+          { ...tx, insertStamp: async () => createStampOrigin("shared") },
           stamp,
           toEvents,
           async (events) => {

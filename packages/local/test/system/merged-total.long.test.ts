@@ -2,13 +2,13 @@ import { paginateScan } from "@aws-sdk/client-dynamodb";
 import { salesApp } from "@todoke/testing/app/app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test } from "vitest";
-import { seededRandom } from "../../../lab/src/explore/random.ts";
+import { createSeededRandom } from "../../../lab/src/explore/random.ts";
 import { parseFlags } from "../../src/commands/flags.ts";
 import { runOnce } from "../../src/commands/once.ts";
 import { pass } from "../../src/faults/gateway.ts";
 import { parseTransactItems } from "../../src/faults/wire.ts";
 
-const random = seededRandom(1);
+const random = createSeededRandom(1);
 const upTo = (most: number) => 1 + Math.floor(random() * most);
 
 /** `cents` is calculated with integers. The message has dollars, as a shop sends them. */

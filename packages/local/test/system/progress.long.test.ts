@@ -3,7 +3,7 @@ import type { Overview } from "@todoke/operations/contract";
 import { countQueuedMessages, useFaultyApp } from "@todoke/testing/app/faulty-app";
 import { startWhole } from "@todoke/testing/app/whole";
 import { expect, onTestFinished, test, vi } from "vitest";
-import { seededRandom } from "../../../lab/src/explore/random.ts";
+import { createSeededRandom } from "../../../lab/src/explore/random.ts";
 
 // Real processes exit, hang and fail to start. The clock skips the time for which they would do so.
 
@@ -108,7 +108,7 @@ test("after each random fault and recovery, the overview says what really happen
   }
 
   const stalled = new Set<string>();
-  const random = seededRandom(SEED);
+  const random = createSeededRandom(SEED);
   const shuffled = FAULTS.map((fault) => ({ fault, at: random() })).toSorted((a, b) => a.at - b.at);
   await compare("the start");
   for (const [part, fault] of shuffled.map((one) => one.fault)) {

@@ -3,8 +3,8 @@
 import { limits } from "@todoke/core/base/limits";
 import type { Random } from "@todoke/core/base/time";
 import type { QueueRecord } from "@todoke/core/messages/message";
-import { type Message, type Queue, receiptHandleOf } from "../../explore/queue.ts";
-import { seededRandom } from "../../explore/random.ts";
+import { type Message, type Queue, toReceiptHandle } from "../../explore/queue.ts";
+import { createSeededRandom } from "../../explore/random.ts";
 import { createCounterMessage } from "../measure.ts";
 import { ModelledAws } from "./aws.ts";
 import { createVirtualClock, type VirtualClock } from "./clock.ts";
@@ -36,7 +36,7 @@ export async function playTraffic(
   events: number,
   seed: number,
 ): Promise<Figures> {
-  const random = seededRandom(seed);
+  const random = createSeededRandom(seed);
   const clock = createVirtualClock();
   const aws = new ModelledAws(clock, random);
   const startedAt = clock.now();
@@ -108,7 +108,7 @@ async function poll(
 
 const toRecord = (message: Message): QueueRecord => ({
   messageId: message.id,
-  receiptHandle: receiptHandleOf(message),
+  receiptHandle: toReceiptHandle(message),
   body: message.body,
   eventSourceARN: "arn:aws:sqs:ap-northeast-1:000000000000:events",
   attributes: {

@@ -9,7 +9,7 @@ import { isDeadLetterRow, type Process } from "../state.ts";
 import type { Change } from "../store.ts";
 import { checkDropped } from "./commits.ts";
 import { mayLackNeeded } from "./decisions.ts";
-import { type DeadLetter, type Judge, overlap, SKEW_MILLISECONDS } from "./judge.ts";
+import { type DeadLetter, type Judge, runsOverlap, SKEW_MILLISECONDS } from "./judge.ts";
 
 /** Checks the dead letters that one write has stored, updated or closed. */
 export function checkDeadLetters(judge: Judge, changes: readonly Change[], by: Process): void {
@@ -100,7 +100,7 @@ function countPossibleCrashes(judge: Judge, messageId: string, by: Process): num
   const uncleared = counted.filter(
     (process) =>
       process.hadStorageFault ||
-      (!process.isCrashing && [...counted, by].some((other) => overlap(process, other))),
+      (!process.isCrashing && [...counted, by].some((other) => runsOverlap(process, other))),
   );
   return (
     uncleared.length +

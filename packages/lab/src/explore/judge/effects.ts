@@ -10,7 +10,7 @@ import type { Process } from "../state.ts";
 import type { Change } from "../store.ts";
 import { checkApplied } from "./commits.ts";
 import { checkCommitOrder, checkDecision } from "./decisions.ts";
-import { type Judge, notificationText } from "./judge.ts";
+import { formatNotification, type Judge } from "./judge.ts";
 
 /** Checks the events, receipts and business rows that one DynamoDB write has committed. */
 export function checkEffects(judge: Judge, changes: readonly Change[], by: Process): void {
@@ -94,7 +94,7 @@ function checkRecording(
   judge.recordings.set(key, {
     event,
     by,
-    notification: body && notificationText(body?.S, subject?.S, attributePairs),
+    notification: body && formatNotification(body?.S, subject?.S, attributePairs),
     claimedBy: new Set(),
     refusals: 0,
     isRefusedPermanently: false,

@@ -172,11 +172,11 @@ export class Judge {
   }
 }
 
-export const overlap = (process: Process, other: Process): boolean =>
+export const runsOverlap = (process: Process, other: Process): boolean =>
   process !== other && process.startedAt < other.endedAt && other.startedAt < process.endedAt;
 
 /** A notification as one text, for comparisons. */
-export const notificationText = (
+export const formatNotification = (
   body: string | undefined,
   subject: string | undefined,
   attributes: readonly (readonly (string | undefined)[])[],

@@ -87,12 +87,12 @@ export function checkDrained(judge: Judge): void {
   for (const [key, { kind, ended_at }] of state.store.rows("Ops")) {
     if (kind?.S === "job" && !ended_at) judge.violate("no loss", `${key} never ends`);
   }
-  for (const { id } of withoutOpenRow(judge))
+  for (const { id } of listMessagesWithoutOpenRow(judge))
     judge.violate("no loss", `${id} stays in the dead-letter queue without an open dead letter`);
 }
 
 /** The messages in the dead-letter queue that must still get a row, or be deleted. */
-export function withoutOpenRow({ state, deadLetters }: Judge): readonly Message[] {
+export function listMessagesWithoutOpenRow({ state, deadLetters }: Judge): readonly Message[] {
   const rows = state.deadLetterRows();
   const open = [...deadLetters].filter(([id]) => rows.get(id)?.status?.S === "open");
   return state.deadLetterQueue

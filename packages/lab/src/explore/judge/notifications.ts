@@ -1,7 +1,7 @@
 import type { PublishBatchRequestEntry } from "@aws-sdk/client-sns";
 import type { Message, SentEvent } from "../queue.ts";
 import type { Notification } from "../state.ts";
-import { type Judge, notificationText, overlap, type Recording } from "./judge.ts";
+import { formatNotification, type Judge, type Recording, runsOverlap } from "./judge.ts";
 
 /** Checks the content, the number of copies and the order of an entry that SNS has accepted. */
 export function checkNotification(
@@ -23,7 +23,7 @@ export function checkNotification(
     name,
     value.StringValue,
   ]);
-  const text = notificationText(entry.Message, entry.Subject, attributePairs);
+  const text = formatNotification(entry.Message, entry.Subject, attributePairs);
   if (text !== recording.notification) {
     judge.violate(
       "identical notifications",
@@ -59,7 +59,7 @@ const mayBeRepeated = (
   by.wasShortOfTime ||
   later.some(
     (copy) =>
-      overlap(by, copy.by) &&
+      runsOverlap(by, copy.by) &&
       ([by, copy.by].some((process) => process.kind === "consumer" && process !== recording.by) ||
         // A consumer with a second message of the event can find the row that an operator made pending.
         (copy.by.kind === "operator" && later.some((laterCopy) => laterCopy.by === by))),

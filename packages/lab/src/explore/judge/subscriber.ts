@@ -7,7 +7,7 @@ import type { Judge } from "./judge.ts";
 // simulated shop with `remember`, and passes it on with `send`.
 
 /** The id of the event that the subscriber sends for a parcel. */
-export const labelEventId = (eventId: string): string => `${eventId}-label`;
+export const toLabelEventId = (eventId: string): string => `${eventId}-label`;
 
 /**
  * Answers a call to the shop. A call may be repeated only if its result never reached the store,
@@ -50,7 +50,7 @@ export function checkSubscriberReceipts(judge: Judge, changes: readonly Change[]
     const eventId = key.replace(/^.*?\//, "");
     if (!after?.done_at || !judge.isParcel(eventId)) continue;
     // Once the receipt exists, no later delivery would send the label's event.
-    if (judge.versionsOf(labelEventId(eventId)).length === 0)
+    if (judge.versionsOf(toLabelEventId(eventId)).length === 0)
       judge.violate("no loss", `${key} has its receipt, but SQS has not accepted its event`);
     if (storedLabels.length > 0)
       judge.violate("payloads expire", `the receipt ${key} holds the label`);
