@@ -11,7 +11,7 @@ const commands: Readonly<Record<string, readonly [summary: string, load: () => P
     ],
     matrix: [
       "kill real processes at each step, and count lost and duplicated events",
-      async () => (await import("./matrix/command.ts")).matrixCommand,
+      async () => (await import("./matrix/command.ts")).runMatrixCommand,
     ],
     explore: [
       "search the interleavings of consumers, sweeper and operators for a broken guarantee",

@@ -53,7 +53,7 @@ export interface MatrixResults {
   readonly cells: readonly CellResult[];
 }
 
-export async function matrixCommand(args: readonly string[]): Promise<number> {
+export async function runMatrixCommand(args: readonly string[]): Promise<number> {
   const flags = readFlags("lab -- matrix", usage, args, {
     cell: { type: "string", multiple: true },
     quick: { type: "boolean", default: false },
