@@ -19,7 +19,7 @@ const commands: Readonly<Record<string, readonly [summary: string, load: () => P
     ],
     mutants: [
       "plant bugs one at a time, and check that the explorer finds each",
-      async () => (await import("./mutants/command.ts")).mutantsCommand,
+      async () => (await import("./mutants/command.ts")).runMutantsCommand,
     ],
     soak: [
       "send thousands of events while calls fail and processes are killed",

@@ -17,7 +17,7 @@ export interface Bug {
   readonly decorators: Decorators;
 }
 
-export const bug = (
+export const defineBug = (
   name: string,
   breaks: Guarantee,
   scenario: Bug["scenario"],

@@ -19,7 +19,7 @@ const usage = `Plants bugs in Todoke, one at a time, and checks that the explore
 Exit status: 0 every planted bug was found, 1 one was not, 2 a flag or a name is wrong.
 `;
 
-export async function mutantsCommand(args: readonly string[]): Promise<number> {
+export async function runMutantsCommand(args: readonly string[]): Promise<number> {
   const flags = readFlags("lab -- mutants", usage, args, {
     histories: { type: "string", default: "4000" },
     only: { type: "string", default: "" },

@@ -2,7 +2,7 @@ import type { TransactionState } from "@todoke/core/consumer/result";
 import { deriveStampKey } from "../domain.ts";
 import { createStampOrigin } from "../explore/postgres.ts";
 import type { Decorators } from "../wiring.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 const GUARANTEE = "sent with the commit";
 
@@ -24,23 +24,38 @@ const treatOpenAs = (wrong: TransactionState): Decorators => ({
  * transaction has inserted.
  */
 export const commitBugs: readonly Bug[] = [
-  bug("does not check the producer's commit", GUARANTEE, "rolled back", {
+  defineBug("does not check the producer's commit", GUARANTEE, "rolled back", {
     database: () => ({
       readStates: async (stamps) => new Map(stamps.map(({ key }) => [key, "committed"])),
     }),
   }),
-  bug("takes a missing stamp for a rollback", GUARANTEE, "committed", treatOpenAs("rolled_back")),
-  bug("takes an open transaction for a commit", GUARANTEE, "rolled back", treatOpenAs("committed")),
-  bug("ignores the table that a stamp names", "nothing is dropped on a guess", "another table", {
-    database: (real) => ({
-      readStates: (stamps, milliseconds) =>
-        real.readStates(
-          stamps.map(({ key }) => ({ key })),
-          milliseconds,
-        ),
-    }),
-  }),
-  bug("keeps the stamp that the consumer has inserted", GUARANTEE, "rolled back", {
+  defineBug(
+    "takes a missing stamp for a rollback",
+    GUARANTEE,
+    "committed",
+    treatOpenAs("rolled_back"),
+  ),
+  defineBug(
+    "takes an open transaction for a commit",
+    GUARANTEE,
+    "rolled back",
+    treatOpenAs("committed"),
+  ),
+  defineBug(
+    "ignores the table that a stamp names",
+    "nothing is dropped on a guess",
+    "another table",
+    {
+      database: (real) => ({
+        readStates: (stamps, milliseconds) =>
+          real.readStates(
+            stamps.map(({ key }) => ({ key })),
+            milliseconds,
+          ),
+      }),
+    },
+  ),
+  defineBug("keeps the stamp that the consumer has inserted", GUARANTEE, "rolled back", {
     database: (real) => ({
       async readStates(stamps, milliseconds) {
         const states = await real.readStates(stamps, milliseconds);
@@ -54,7 +69,7 @@ export const commitBugs: readonly Bug[] = [
       },
     }),
   }),
-  bug("sends before it inserts the stamp", GUARANTEE, "committed", {
+  defineBug("sends before it inserts the stamp", GUARANTEE, "committed", {
     producer: (real) => ({
       send: (tx, stamp, toEvents, send) =>
         real.send(
@@ -68,12 +83,17 @@ export const commitBugs: readonly Bug[] = [
         ),
     }),
   }),
-  bug("does not abort the transaction after a failed send", GUARANTEE, "transaction without SQS", {
-    producer: (real) => ({
-      send: (tx, ...rest) => real.send({ ...tx, abort: async () => undefined }, ...rest),
-    }),
-  }),
-  bug("makes the stamp from the event's id", GUARANTEE, "second attempt", {
+  defineBug(
+    "does not abort the transaction after a failed send",
+    GUARANTEE,
+    "transaction without SQS",
+    {
+      producer: (real) => ({
+        send: (tx, ...rest) => real.send({ ...tx, abort: async () => undefined }, ...rest),
+      }),
+    },
+  ),
+  defineBug("makes the stamp from the event's id", GUARANTEE, "second attempt", {
     producer: (real) => ({
       send: (tx, _, toEvents, send) =>
         real.send(tx, deriveStampKey(toEvents()[0]?.eventId ?? ""), toEvents, send),

@@ -3,7 +3,7 @@ import { limits } from "@todoke/core/base/limits";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { intercept, mapItems, toTtlAttribute } from "../decorators.ts";
 import type { Decorators, System } from "../wiring.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 const onSendMessages = intercept("sqs", SendMessageBatchCommand);
 
@@ -17,7 +17,7 @@ const mapPuts = (change: (item: Item, system: System) => Item | false): Decorato
 
 /** Planted bugs in storing and redriving dead letters, and in counting crashes. */
 export const deadLetterBugs: readonly Bug[] = [
-  bug(
+  defineBug(
     "stores a redelivered dead letter twice",
     "one effect",
     "dead letters",
@@ -29,13 +29,13 @@ export const deadLetterBugs: readonly Bug[] = [
       };
     }),
   ),
-  bug(
+  defineBug(
     "lets an open dead letter expire",
     "no loss",
     "dead letters",
     mapPuts(({ status }, system) => status?.S === "open" && { ttl: toTtlAttribute(14, system) }),
   ),
-  bug(
+  defineBug(
     "writes a dead letter without a condition",
     "no loss",
     "dead letters",
@@ -45,19 +45,19 @@ export const deadLetterBugs: readonly Bug[] = [
         : item,
     ),
   ),
-  bug(
+  defineBug(
     "resolves a dead letter before it is sent",
     "no loss",
     "redriven",
     mapPuts(({ job }) => job?.M?.outcome?.S === "moved" && { status: { S: "resolved" } }),
   ),
-  bug(
+  defineBug(
     "discards dead letters that were not selected",
     "no loss",
     "discarded",
     mapPuts(({ letters }) => letters !== undefined && { letters: { M: {} } }),
   ),
-  bug(
+  defineBug(
     "redrives a message group with one deduplication id",
     "no loss",
     "redriven on FIFO",
@@ -71,28 +71,38 @@ export const deadLetterBugs: readonly Bug[] = [
       }),
     ),
   ),
-  bug(
+  defineBug(
     "forgets an unfinished job",
     "no loss",
     "redriven",
     mapItems((item) => (item.Update?.Key?.id?.S === "jobs" ? [] : item)),
   ),
-  bug("never counts a crash", "isolation", "crashing message", {
+  defineBug("never counts a crash", "isolation", "crashing message", {
     crashes: () => ({ markInProgress: async () => {} }),
   }),
-  bug("never clears a crash count", "outages are not the event's fault", "hours without Postgres", {
-    crashes: () => ({ clear: async () => {} }),
-  }),
-  bug("clears a crash count before SQS deletes the message", "isolation", "two crashing messages", {
-    crashes: (real) => ({
-      async countCrashes(ids, timeLeft) {
-        const counts = await real.countCrashes(ids, timeLeft);
-        await real.clear(
-          ids.filter((id) => (counts.get(id) ?? 0) >= limits.maxCrashes),
-          timeLeft,
-        );
-        return counts;
-      },
-    }),
-  }),
+  defineBug(
+    "never clears a crash count",
+    "outages are not the event's fault",
+    "hours without Postgres",
+    {
+      crashes: () => ({ clear: async () => {} }),
+    },
+  ),
+  defineBug(
+    "clears a crash count before SQS deletes the message",
+    "isolation",
+    "two crashing messages",
+    {
+      crashes: (real) => ({
+        async countCrashes(ids, timeLeft) {
+          const counts = await real.countCrashes(ids, timeLeft);
+          await real.clear(
+            ids.filter((id) => (counts.get(id) ?? 0) >= limits.maxCrashes),
+            timeLeft,
+          );
+          return counts;
+        },
+      }),
+    },
+  ),
 ];

@@ -1,7 +1,7 @@
 import type { Guard } from "@todoke/core/definition/guard";
 import { mapNewRows, mapOutcomes } from "../decorators.ts";
 import type { Decorators } from "../wiring.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 const keepGuards = (isKept: (guard: Guard) => boolean): Decorators => ({
   recorder: (real) => ({
@@ -14,19 +14,19 @@ const keepGuards = (isKept: (guard: Guard) => boolean): Decorators => ({
  * condition that a row is still as `load` has read it.
  */
 export const decisionBugs: readonly Bug[] = [
-  bug(
+  defineBug(
     "commits without its guards",
     "no stale decision",
     "tickets in two consumers",
     keepGuards(() => false),
   ),
-  bug(
+  defineBug(
     "does not guard a missing row",
     "no stale decision",
     "tickets of a missing row",
     keepGuards(({ stored }) => stored !== undefined),
   ),
-  bug("guards only the rows that it writes", "no stale decision", "a row that is only read", {
+  defineBug("guards only the rows that it writes", "no stale decision", "a row that is only read", {
     recorder: (real) => ({
       plan(...args) {
         const plan = real.plan(...args);
@@ -35,12 +35,12 @@ export const decisionBugs: readonly Bug[] = [
       },
     }),
   }),
-  bug("loads an event before the earlier ones of its group", "isolation", "tickets on FIFO", {
+  defineBug("loads an event before the earlier ones of its group", "isolation", "tickets on FIFO", {
     handler: (real) => ({
       process: (records) => real.process([...records.slice(1), ...records.slice(0, 1)]),
     }),
   }),
-  bug(
+  defineBug(
     "dead-letters an event at its first NotYet",
     "valid events are accepted",
     "not yet in Postgres",
@@ -50,7 +50,7 @@ export const decisionBugs: readonly Bug[] = [
         : outcome,
     ),
   ),
-  bug(
+  defineBug(
     "leaves an event without a notification to the sweeper",
     "one direction",
     "no notification",
@@ -58,7 +58,7 @@ export const decisionBugs: readonly Bug[] = [
       no_notification ? { status: "pending", pending_shard: shard, due_at: recorded_at } : {},
     ),
   ),
-  bug("publishes an event that has no notification", "no ghosts", "no notification", {
+  defineBug("publishes an event that has no notification", "no ghosts", "no notification", {
     handler: (real, system) => ({
       async process(records) {
         const result = await real.process(records);

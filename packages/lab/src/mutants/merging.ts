@@ -2,7 +2,7 @@ import { mergeable } from "@todoke/core/definition/business-write";
 import type { Operand } from "@todoke/core/definition/mergeable";
 import type { PlannedWrite } from "@todoke/core/recording/plan";
 import { isReceipt, mapEvents, onTransaction } from "../decorators.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 function keepLastAmount(write: PlannedWrite): PlannedWrite {
   if (write.mergeable === undefined) return write;
@@ -14,13 +14,13 @@ function keepLastAmount(write: PlannedWrite): PlannedWrite {
 
 /** Planted bugs in merging the updates of one row. */
 export const mergingBugs: readonly Bug[] = [
-  bug(
+  defineBug(
     "adds only the last amount of a merged update",
     "atomic",
     "sales",
     mapEvents((event) => ({ ...event, writes: event.writes.map(keepLastAmount) })),
   ),
-  bug(
+  defineBug(
     "writes one receipt for a merged transaction",
     "atomic",
     "sales",
@@ -29,7 +29,7 @@ export const mergingBugs: readonly Bug[] = [
       return send({ TransactItems: TransactItems.filter((item) => !dropped.includes(item)) });
     }),
   ),
-  bug("merges updates that are not marked", "independent of the batch", "one counter", {
+  defineBug("merges updates that are not marked", "independent of the batch", "one counter", {
     recorder: (real) => ({
       plan: (row, writes, ...rest) =>
         real.plan(

@@ -4,7 +4,7 @@ import type { Notifications } from "@todoke/postgres/notifications";
 import type { SqlReceipt } from "@todoke/postgres/receipts";
 import type { PostgresWrite } from "@todoke/postgres/recorder";
 import type { Decorators, System } from "../wiring.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 /** Wraps the one database that the lab's events use. */
 const onDatabase = (
@@ -69,14 +69,14 @@ const skipExisting: Decorators = {
 /** Planted bugs in recording events whose business rows are in Postgres. */
 export const postgresBugs: readonly Bug[] = [
   // After a crash between the two commits, only Postgres knows the event. It must still be published.
-  bug("skips every event whose Postgres receipt exists", "no loss", "postgres", skipExisting),
-  bug(
+  defineBug("skips every event whose Postgres receipt exists", "no loss", "postgres", skipExisting),
+  defineBug(
     "writes to Postgres although the receipt exists",
     "one effect",
     "postgres",
     mapExisting(() => undefined),
   ),
-  bug(
+  defineBug(
     "commits Postgres rows without their receipts",
     "atomic",
     "postgres",
@@ -84,7 +84,7 @@ export const postgresBugs: readonly Bug[] = [
       (real) => (request, work) => real.transact({ ...request, receipt: undefined }, work),
     ),
   ),
-  bug("records in DynamoDB before Postgres commits", "atomic", "postgres", {
+  defineBug("records in DynamoDB before Postgres commits", "atomic", "postgres", {
     recorder: (real) => ({
       async commitSql(groups, timeLeft) {
         const copies = groups.map((group) => group.map((slot) => ({ ...slot })));
@@ -93,7 +93,7 @@ export const postgresBugs: readonly Bug[] = [
       },
     }),
   }),
-  bug(
+  defineBug(
     "builds the notification again instead of restoring it",
     "identical notifications",
     "generated number",
@@ -111,7 +111,7 @@ export const postgresBugs: readonly Bug[] = [
       }),
     },
   ),
-  bug(
+  defineBug(
     "takes a missing row of todoke_notifications for no notification",
     "no loss",
     "generated number",
@@ -120,7 +120,7 @@ export const postgresBugs: readonly Bug[] = [
       read: async (eventId) => (await real.read(eventId)) ?? "null",
     })),
   ),
-  bug(
+  defineBug(
     "deletes old notifications that DynamoDB does not have",
     "valid events are accepted",
     "old notifications",

@@ -1,7 +1,7 @@
 import { BatchExecuteStatementCommand, type BatchStatementRequest } from "@aws-sdk/client-dynamodb";
 import { limits } from "@todoke/core/base/limits";
 import { intercept, mapItems, mapOutcomes } from "../decorators.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 const onStatements = intercept("dynamodb", BatchExecuteStatementCommand);
 
@@ -16,13 +16,13 @@ const omitRow = (kind: string) =>
 
 /** Planted bugs in publishing: by the consumer, the sweeper or an operator. */
 export const publishingBugs: readonly Bug[] = [
-  bug(
+  defineBug(
     "marks without a condition",
     "one direction",
     "created",
     mapStatements((statement) => ({ Statement: statement.Statement?.replace(/ AND [^?]*$/, "") })),
   ),
-  bug("ignores keepForever in the consumer", "payloads expire", "documents", {
+  defineBug("ignores keepForever in the consumer", "payloads expire", "documents", {
     backlog: (real) => ({
       markSent: (marks, timeLeft) =>
         real.markSent(
@@ -31,7 +31,7 @@ export const publishingBugs: readonly Bug[] = [
         ),
     }),
   }),
-  bug("takes a refused entry for acknowledged", "sent means acknowledged", "created", {
+  defineBug("takes a refused entry for acknowledged", "sent means acknowledged", "created", {
     topic: (real) => ({
       publish: async (...args) =>
         (await real.publish(...args)).map((outcome) =>
@@ -39,7 +39,7 @@ export const publishingBugs: readonly Bug[] = [
         ),
     }),
   }),
-  bug(
+  defineBug(
     "ignores the stored notification",
     "identical notifications",
     "created",
@@ -49,16 +49,21 @@ export const publishingBugs: readonly Bug[] = [
         : outcome,
     ),
   ),
-  bug("drops the message group of a standard queue", "nothing changes silently", "envelopes", {
-    topic: (real) => ({
-      publish: (entries, timeLeft) =>
-        real.publish(
-          entries.map((entry) => ({ ...entry, groupId: undefined })),
-          timeLeft,
-        ),
-    }),
-  }),
-  bug(
+  defineBug(
+    "drops the message group of a standard queue",
+    "nothing changes silently",
+    "envelopes",
+    {
+      topic: (real) => ({
+        publish: (entries, timeLeft) =>
+          real.publish(
+            entries.map((entry) => ({ ...entry, groupId: undefined })),
+            timeLeft,
+          ),
+      }),
+    },
+  ),
+  defineBug(
     "claims without a condition on the time",
     "few duplicates",
     "two claims at once",
@@ -66,7 +71,7 @@ export const publishingBugs: readonly Bug[] = [
       Statement: `${statement.Statement} OR attribute_exists(due_at)`,
     })),
   ),
-  bug(
+  defineBug(
     "counts an outage of SNS against the rows",
     "outages are not the event's fault",
     "hours without SNS",
@@ -76,7 +81,7 @@ export const publishingBugs: readonly Bug[] = [
       }),
     },
   ),
-  bug(
+  defineBug(
     "leaves a stopped row in the sweeper's partition",
     "always findable",
     "stopped event",
@@ -86,7 +91,7 @@ export const publishingBugs: readonly Bug[] = [
       ),
     })),
   ),
-  bug("trusts a lagging index that nothing is stopped", "always findable", "refused by SNS", {
+  defineBug("trusts a lagging index that nothing is stopped", "always findable", "refused by SNS", {
     backlog: (real, system) => {
       const counts: number[] = [];
       return {
@@ -104,6 +109,11 @@ export const publishingBugs: readonly Bug[] = [
       };
     },
   }),
-  bug("leaves the audit row out of the transaction", "audit", "two operators", omitRow("audit")),
-  bug("ignores the idempotency key", "audit", "two operators", omitRow("request")),
+  defineBug(
+    "leaves the audit row out of the transaction",
+    "audit",
+    "two operators",
+    omitRow("audit"),
+  ),
+  defineBug("ignores the idempotency key", "audit", "two operators", omitRow("request")),
 ];

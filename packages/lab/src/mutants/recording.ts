@@ -7,7 +7,7 @@ import {
   withoutReceipts,
   withSubscriberTtl,
 } from "../decorators.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 const SKIPPED = { kind: "already-applied" } as const;
 const SENT_ROW = { Code: "ConditionalCheckFailed", Item: { status: { S: "sent" } } };
@@ -21,7 +21,7 @@ const roundNumbers = (json: string) => json.replace(/\d{16,}/g, (digits) => Stri
 
 /** Planted bugs in recording events and their receipts. */
 export const recordingBugs: readonly Bug[] = [
-  bug("publishes before the commit", "no ghosts", "created", {
+  defineBug("publishes before the commit", "no ghosts", "created", {
     recorder: (real, system) => ({
       async record(groups, timeLeft) {
         const entries = groups
@@ -37,7 +37,7 @@ export const recordingBugs: readonly Bug[] = [
       },
     }),
   }),
-  bug(
+  defineBug(
     "commits inbox and business rows one after the other",
     "atomic",
     "created",
@@ -46,7 +46,7 @@ export const recordingBugs: readonly Bug[] = [
       return {};
     }),
   ),
-  bug(
+  defineBug(
     "commits a contended event without its inbox row",
     "atomic",
     "one counter",
@@ -57,7 +57,7 @@ export const recordingBugs: readonly Bug[] = [
       }),
     ),
   ),
-  bug(
+  defineBug(
     "takes a conflict for a duplicate",
     "no loss",
     "one counter",
@@ -68,7 +68,7 @@ export const recordingBugs: readonly Bug[] = [
       }),
     ),
   ),
-  bug(
+  defineBug(
     "retries an invalid request instead of finding the invalid event",
     "isolation",
     "refused by DynamoDB",
@@ -76,16 +76,21 @@ export const recordingBugs: readonly Bug[] = [
       outcome.kind === "refused" ? { kind: "given-back", why: "unavailable" } : outcome,
     ),
   ),
-  bug("records an event after a failure in its message group", "isolation", "refused by DynamoDB", {
-    recorder: (real) => ({
-      record: (groups, timeLeft) =>
-        real.record(
-          groups.flat().map((slot) => [slot]),
-          timeLeft,
-        ),
-    }),
-  }),
-  bug(
+  defineBug(
+    "records an event after a failure in its message group",
+    "isolation",
+    "refused by DynamoDB",
+    {
+      recorder: (real) => ({
+        record: (groups, timeLeft) =>
+          real.record(
+            groups.flat().map((slot) => [slot]),
+            timeLeft,
+          ),
+      }),
+    },
+  ),
+  defineBug(
     "dead-letters a superseded event",
     "valid events are accepted",
     "one name",
@@ -94,37 +99,37 @@ export const recordingBugs: readonly Bug[] = [
       writes: event.writes.map((write) => ({ ...write, supersedable: false })),
     })),
   ),
-  bug(
+  defineBug(
     "takes a pending row for a sent one",
     "isolation",
     "created",
     mapOutcomes((outcome) => (outcome.kind === "duplicate" ? SKIPPED : outcome)),
   ),
-  bug(
+  defineBug(
     "gives a pending row a ttl",
     "pending never expires",
     "created",
     mapNewRows(() => ({ ttl: 1 })),
   ),
-  bug(
+  defineBug(
     "lists a pending row where no sweep looks",
     "always findable",
     "created",
     mapNewRows(() => ({ pending_shard: "lost" })),
   ),
-  bug(
+  defineBug(
     "forgets the place of an event in its message",
     "independent of the batch",
     "one message, swept on FIFO",
     mapNewRows(({ source }) => ({ source: { ...source, position: 0 } })),
   ),
-  bug(
+  defineBug(
     "writes no receipt, so an event is applied again after 35 days",
     "one effect",
     "sent again",
     withoutReceipts,
   ),
-  bug(
+  defineBug(
     "copies the notification into the receipt",
     "payloads expire",
     "created",
@@ -135,13 +140,13 @@ export const recordingBugs: readonly Bug[] = [
       return send(copy);
     }),
   ),
-  bug(
+  defineBug(
     "lets a subscriber forget an event after 400 days",
     "one effect",
     "subscriber",
     withSubscriberTtl,
   ),
-  bug("rounds numbers", "nothing changes silently", "random", {
+  defineBug("rounds numbers", "nothing changes silently", "random", {
     handler: (real) => ({
       process: (records) =>
         real.process(records.map((record) => ({ ...record, body: roundNumbers(record.body) }))),

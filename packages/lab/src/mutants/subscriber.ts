@@ -1,14 +1,14 @@
 import { UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { SendMessageBatchCommand } from "@aws-sdk/client-sqs";
 import { intercept, mapItems } from "../decorators.ts";
-import { type Bug, bug } from "./bug.ts";
+import { type Bug, defineBug } from "./bug.ts";
 
 const onUpdate = intercept("dynamodb", UpdateItemCommand);
 const onSend = intercept("sqs", SendMessageBatchCommand);
 
 /** Planted bugs in a subscriber's `remember` and `send`. */
 export const subscriberBugs: readonly Bug[] = [
-  bug(
+  defineBug(
     "erases the remembered result with a new claim",
     "one effect",
     "label",
@@ -21,7 +21,7 @@ export const subscriberBugs: readonly Bug[] = [
       }),
     ),
   ),
-  bug(
+  defineBug(
     "keeps the remembered result only in memory",
     "one effect",
     "label without SQS",
@@ -29,7 +29,7 @@ export const subscriberBugs: readonly Bug[] = [
       input.UpdateExpression?.includes("remembered =") ? {} : send(input),
     ),
   ),
-  bug(
+  defineBug(
     "goes on although the remembered result is not stored",
     "one effect",
     "label on FIFO",
@@ -39,7 +39,7 @@ export const subscriberBugs: readonly Bug[] = [
         : send(input),
     ),
   ),
-  bug(
+  defineBug(
     "leaves the remembered result in the receipt",
     "payloads expire",
     "label",
@@ -54,7 +54,7 @@ export const subscriberBugs: readonly Bug[] = [
         : other,
     ),
   ),
-  bug(
+  defineBug(
     "writes the receipt without waiting for send",
     "no loss",
     "label",
