@@ -27,7 +27,7 @@ const commands: Readonly<Record<string, readonly [summary: string, load: () => P
     ],
     report: [
       "run boundaries and matrix, and write the results as an HTML page",
-      async () => (await import("./report/command.ts")).reportCommand,
+      async () => (await import("./report/command.ts")).runReportCommand,
     ],
   };
 

@@ -5,7 +5,7 @@ import { cases } from "../boundaries/cases.ts";
 import { runCases, STORES } from "../boundaries/command.ts";
 import { readFlags, runInNewFolder } from "../cli.ts";
 import { chooseCells, printMatrix, runMatrix } from "../matrix/command.ts";
-import { page } from "./page.ts";
+import { renderReportPage } from "./page.ts";
 
 const usage = `Runs the boundary cases and the crash matrix, and writes the results as one HTML page. Takes
 several minutes.
@@ -20,7 +20,7 @@ Exit status: 0 as expected, 1 a result differs or Todoke broke a guarantee, 2 no
 130 after Ctrl-C.
 `;
 
-export async function reportCommand(args: readonly string[]): Promise<number> {
+export async function runReportCommand(args: readonly string[]): Promise<number> {
   const flags = readFlags("lab -- report", usage, args, {
     output: { type: "string" },
     quick: { type: "boolean", default: false },
@@ -41,7 +41,7 @@ export async function reportCommand(args: readonly string[]): Promise<number> {
     const chosen = chooseCells(flags.quick ? undefined : ["*"]);
     const matrix = await runMatrix(chosen, createSubfolder("matrix"));
     const status = printMatrix(chosen, matrix);
-    writeFileSync(join(folder, "report.html"), page(stores, matrix));
+    writeFileSync(join(folder, "report.html"), renderReportPage(stores, matrix));
     process.stdout.write(`Report: ${join(output, "report.html")}\n`);
     return stores.some(({ differences }) => differences.length > 0) ? 1 : status;
   });

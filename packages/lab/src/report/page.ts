@@ -41,7 +41,7 @@ const findWorstOutcome = ({ counts }: CellResult) =>
  * Renders the boundary cases and the crash matrix as one self-contained page in English and
  * Japanese. Each cell links to its timeline.
  */
-export function page(stores: readonly StoreRecord[], matrix: MatrixResults): string {
+export function renderReportPage(stores: readonly StoreRecord[], matrix: MatrixResults): string {
   const { startedAt, seconds, cells } = matrix;
   const style = raw(readFileSync(join(import.meta.dirname, "page.css"), "utf8"));
   // The default language is `?lang=` or the browser's. The button switches it.
