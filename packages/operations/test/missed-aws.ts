@@ -1,4 +1,4 @@
-// The calls of `findMissed`, answered from memory. The model makes too many for the local engines.
+// The calls of `findMissedNotifications`, answered from memory. The model makes too many for the local engines.
 import {
   type BatchGetItemInput,
   type DeleteItemInput,

@@ -1,4 +1,4 @@
-// The real `findMissed` and `judge` in random histories. TODOKE_TEST_SEED and TODOKE_TEST_RUNS try more.
+// The real `findMissedNotifications` and `judgeOverview` in random histories. TODOKE_TEST_SEED and TODOKE_TEST_RUNS try more.
 import { SNSClient } from "@aws-sdk/client-sns";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";

@@ -1,4 +1,4 @@
-// A job that runs notifications again, with the real `reopenAll`. The subscribers' model in the package
+// A job that runs notifications again, with the real `reopenReceipts`. The subscribers' model in the package
 // postgres tests the condition of its write. Here no handler calls `once` or `remember`.
 import {
   ConditionalCheckFailedException,
@@ -37,7 +37,7 @@ export function createRerun(
   }
 
   const receipts = events.map((one) => ({ eventId: one.id, eventType: one.type, key: keyOf(one) }));
-  // `reopenAll` uses nothing else of a target and a worker.
+  // `reopenReceipts` uses nothing else of a target and a worker.
   const target = Object({ name: subscriber.name, inbox: subscriber.name });
   const context = { dynamodb: { send }, tables: localTableNames, clock };
   const worker = Object({ job: { id: "job" }, context, timeLeft: () => 50_000 });

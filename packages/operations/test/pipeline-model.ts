@@ -1,4 +1,4 @@
-// A model of SQS, Lambda, CloudWatch and one function, in steps of one second. `judge`
+// A model of SQS, Lambda, CloudWatch and one function, in steps of one second. `judgeOverview`
 // and the alerts get only what AWS would tell them: counts that are up to a minute late, the
 // function's own rows and counters, and an age that is minutes late.
 import { inBatches } from "@todoke/core/base/batches";

@@ -25,7 +25,7 @@ export interface SqlReceipt {
 /** Values by name. Null for a setting that does not exist yet. */
 export type Settings = Readonly<Record<string, string | null | undefined>>;
 
-/** The result of {@link insertReceipt}. */
+/** The result of {@link buildInsertReceipt}. */
 export interface TransactionStart {
   readonly transactionId: string;
   /** The session's settings from before the transaction. */

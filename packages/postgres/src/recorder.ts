@@ -50,7 +50,7 @@ export interface PostgresWrite extends SqlWrite {
   readonly warnings: readonly Warning[] | undefined;
 }
 
-/** An event whose rows are in Postgres. Only sqlWrite() creates a write with a `database`. */
+/** An event whose rows are in Postgres. Only createSqlWrite() creates a write with a `database`. */
 type SqlEvent = PreparedEvent & { readonly sql: SqlPart & { readonly write: PostgresWrite } };
 
 const isSqlEvent = (event: PreparedEvent | undefined): event is SqlEvent =>

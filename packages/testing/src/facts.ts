@@ -1,4 +1,4 @@
-// Test inputs for `judge`, which decides the overview's problems from facts about the system.
+// Test inputs for `judgeOverview`, which decides the overview's problems from facts about the system.
 // `createAlerts` gives the alerts for such an overview.
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";

@@ -34,7 +34,7 @@ export const buildEventsFile = (): string =>
 
 export type Consumer = RegistryOptions & { readonly events: readonly EventType[] };
 
-/** What {@link eventsFile} exports. */
+/** What {@link buildEventsFile} exports. */
 interface Recipes {
   /** All definitions. */
   readonly events: readonly EventType[];

@@ -22,7 +22,7 @@ const silenceAsAnswer = {
 };
 const overtaking = {
   file: "core/src/subscriber/batch.ts",
-  right: 'if (before?.outcome.kind === "given-back")',
+  right: 'if (previous?.outcome.kind === "given-back")',
   wrong: "if (false)",
 };
 const failingTask = {

@@ -95,7 +95,7 @@ export interface DeadLetterRow {
   /** `detail` without ids and numbers. */
   readonly error?: string | undefined;
   /**
-   * The facts of `detail`. Read them with `readFacts`, because rows that 0.6 or earlier wrote have
+   * The facts of `detail`. Read them with `parseErrorFacts`, because rows that 0.6 or earlier wrote have
    * none.
    */
   readonly error_facts?: StoredFacts | undefined;

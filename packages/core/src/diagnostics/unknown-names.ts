@@ -19,9 +19,9 @@ export function findNearestName(name: string, known: readonly string[]): string 
     // Two swapped letters count as two. `delay` is also near `delaySeconds`.
     const isTypo = distance <= Math.max(shorter > 3 ? 2 : 1, shorter / 3);
     const isPart = shorter > 3 && (other.includes(typed) || typed.includes(other));
-    return isTypo || isPart ? { one: knownName, distance } : [];
+    return isTypo || isPart ? { knownName, distance } : [];
   });
-  return near.toSorted((a, b) => a.distance - b.distance)[0]?.one;
+  return near.toSorted((a, b) => a.distance - b.distance)[0]?.knownName;
 }
 
 /** The names in `options` that `known` lacks. A value that is not an object has none. */

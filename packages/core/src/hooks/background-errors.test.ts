@@ -5,10 +5,10 @@ import { expect, test } from "vitest";
 function run(code: string) {
   const script = `
     import { resultsOf } from ${JSON.stringify(new URL("../../test/receive.ts", import.meta.url))};
-    import { warningText } from ${JSON.stringify(new URL("../diagnostics/warnings.ts", import.meta.url))};
+    import { formatWarning } from ${JSON.stringify(new URL("../diagnostics/warnings.ts", import.meta.url))};
     for (const name of ["unhandledRejection", "uncaughtException"]) process.on(name, () => process.exit(128));
     const fail = () => { throw new Error("too late"); };
-    const deliver = (app) => resultsOf({ typeOf: () => "t", ...app, warn: (warning) => console.log(warningText(warning)) }, {});
+    const deliver = (app) => resultsOf({ typeOf: () => "t", ...app, warn: (warning) => console.log(formatWarning(warning)) }, {});
     ${code}`;
   return spawnSync(process.execPath, ["--input-type=module", "-e", script], {
     encoding: "utf8",

@@ -32,7 +32,7 @@ export const computeTtl = (days: number, now: number): number =>
 export const computeOpsTtl = ({ days }: OpsKind, now: number): number | undefined =>
   days === undefined ? undefined : computeTtl(days, now);
 
-/** A whole row with its key and TTL. Undefined columns are left out. @param now see {@link opsTtl} */
+/** A whole row with its key and TTL. Undefined columns are left out. @param now see {@link computeOpsTtl} */
 export const toOpsItem = <Columns extends object>(
   row: OpsRow<Columns>,
   columns: NoInfer<Columns>,
@@ -77,7 +77,7 @@ export const buildFailingQuery = ({ kind }: OpsKind, since: string, { tables }: 
   ExpressionAttributeValues: { ":kind": { S: kind }, ":since": { S: since } },
 });
 
-/** A write that fails if the row exists. @param Item from {@link opsItem} */
+/** A write that fails if the row exists. @param Item from {@link toOpsItem} */
 export const putIfNew = (TableName: string, Item: Item): TransactWriteItem => ({
   Put: { TableName, Item, ConditionExpression: "attribute_not_exists(id)" },
 });
@@ -95,7 +95,7 @@ export async function getOpsRow<Columns>(
   return Item && parseOpsItem(row, Item);
 }
 
-/** PutItem. @param Item from {@link opsItem} */
+/** PutItem. @param Item from {@link toOpsItem} */
 export const putOpsItem = (Item: Item, { dynamodb, tables }: OpsTable, options?: CallOptions) =>
   dynamodb.send(new PutItemCommand({ TableName: tables.Ops, Item }), options);
 
@@ -109,7 +109,7 @@ export async function putFlag<Columns extends object>(
   await putOpsItem({ ...toItem(columns, "Ops"), ...toOpsKey(flag) }, table, options);
 }
 
-/** UpdateItem. It creates the row, or keeps its other columns. @param now see {@link opsTtl} */
+/** UpdateItem. It creates the row, or keeps its other columns. @param now see {@link computeOpsTtl} */
 export async function updateOpsRow<Columns extends object>(
   row: OpsRow<Columns>,
   columns: NoInfer<Columns>,

@@ -65,7 +65,7 @@ test.each([
   ["also if that is behind a refusal", "b:refused a1:unloaded | a2:pg", ""],
   ["but not if it is behind a failure", "b:notYet a1:unloaded | a2:pg", "a2"],
   ["nor after a refusal of the first", "a1:pg:refused | a2", "a2"],
-])("next: %s", (_, given, expected) => {
+])("selectNext: %s", (_, given, expected) => {
   expect(
     show(selectNext(createBatchOrder(batch(given)).next(), ({ words }) => !words.includes("busy"))),
   ).toBe(expected);
@@ -76,7 +76,7 @@ test.each([
   ["the second writer of a row waits, with its group", "a:x | b:x c:y", "a | "],
   ["the rows of an event that waits are reserved", "a:x | b:x:y | c:y", "a |  | "],
   ["a copy waits", "a1:x | a2:y", "a1 | "],
-])("independent: %s", (_, given, expected) => {
+])("selectIndependent: %s", (_, given, expected) => {
   expect(show(selectIndependent(batch(given), ({ words }) => words))).toBe(expected);
 });
 
@@ -89,7 +89,7 @@ test.each([
   ],
   ["a mergeable write waits for another use", "a:x | b:x:merges", "a | "],
   ["and for an event that waits", "a:y | b:y:x:merges | c:x:merges", "a |  | "],
-])("independent: %s", (_, given, expected) => {
+])("selectIndependent: %s", (_, given, expected) => {
   const groups = selectIndependent(
     batch(given),
     ({ words }) => words.filter((word) => word !== "merges"),
@@ -104,7 +104,7 @@ test.each([
   ["a refusal stops its group, but not a copy", "a1 b | a2", { a1: "refused" }, "a1 a2"],
   ["a conflict holds its group, and all their copies", "a1 b1 | a2 | b2 | c", { a1: "" }, "a1 c"],
   ["a commit in Postgres is enough to go on", "a1 b | a2", { a1: "sql" }, "a1 b a2"],
-])("oneByOne: %s", (_, given, results: Record<string, string>, expected) => {
+])("takeOneByOne: %s", (_, given, results: Record<string, string>, expected) => {
   const taken: string[] = [];
   for (const slot of takeOneByOne(batch(given))) {
     taken.push(slot.name);

@@ -232,7 +232,7 @@ export const selectNextToPrepare = <Member extends Slot>(
  * group's event is loaded again, and may then write any row. For example, a second order takes the
  * next number, and creates the row that a third event looks for.
  *
- * @param groups a result of {@link independent}
+ * @param groups a result of {@link selectIndependent}
  * @param isContended another process is changing an event's rows. Later groups then do not wait: that
  *   event could use up all the time, and two processes have no common order anyway.
  */

@@ -49,7 +49,7 @@ export interface Recorder {
    * again with the slots that stay open, such as the second of two events that write one row. If
    * both writes are `mergeable`, those events share a transaction.
    *
-   * @param groups a result of {@link next}
+   * @param groups a result of {@link selectNext}
    */
   record(groups: Groups<PreparedSlot>, timeLeft: TimeLeft): Promise<void>;
   /** @see findDuplicates */

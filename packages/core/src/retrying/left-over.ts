@@ -17,7 +17,7 @@ export interface ExpiredRetry {
 /**
  * One page of a shard. `limit` also counts the rows that have not expired.
  *
- * @param shard one of `retryKinds`
+ * @param shard one of `listRetryKinds`
  * @param before ISO 8601
  */
 export async function listExpiredRetries(
@@ -61,11 +61,11 @@ export async function deleteExpiredRetry(
 }
 
 interface LastError extends Pick<RetryColumns, "error" | "error_facts"> {
-  /** Only in a {@link failureNote}. */
+  /** Only in a {@link toFailureNoteRow}. */
   readonly queue_arn?: string;
 }
 
-/** Where a subscriber has stored the last error of a message: its `retryRow`, or a {@link failureNote}. */
+/** Where a subscriber has stored the last error of a message: its retry row, or a failure note ({@link toFailureNoteRow}). */
 export type LastErrorRow = OpsRow<LastError>;
 
 /** Subscribers up to version 0.3 write this row in place of a retry row. */

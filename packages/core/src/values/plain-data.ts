@@ -97,7 +97,7 @@ export function findPartialLoss(value: unknown, place: string): Warning | undefi
 export const getClassName = (instance: unknown): string =>
   printable(String(Object.getPrototypeOf(instance).constructor?.name || "a class"), 50);
 
-/** Named fields follow the indexes. The keys of a proxy are not read: see {@link kindOf}. */
+/** Named fields follow the indexes. The keys of a proxy are not read: see {@link classifyValue}. */
 const hasNamedField = (array: readonly unknown[]): boolean =>
   !types.isProxy(array) && /\D/.test(Object.keys(array).at(-1) ?? "");
 

@@ -1,3 +1,4 @@
+// What a page shows in place of its data: while it loads, when it is empty, or after an error.
 import type { Role } from "@todoke/operations/contract";
 import {
   createSignal,
@@ -18,8 +19,6 @@ import { Button } from "./button.tsx";
 import { Icon } from "./icon.tsx";
 import { Id } from "./values.tsx";
 
-// This file has what a page shows in place of its data: while it loads, when it is empty, or after
-// an error.
 const drawings = {
   // A dot on its way to an open ring.
   nothing: "M58 22a20 20 0 1 1 0 28M6 36h8M20 36h8M34 36h8M42 36a3 3 0 1 0 6 0 3 3 0 0 0-6 0",

@@ -18,7 +18,7 @@ interface ComponentLink {
   readonly localMetrics?: string;
 }
 
-/** @returns the component that {@link linkedQueueUrl} chooses, if it finds one */
+/** @returns the component that {@link requireLinkedQueueUrl} chooses, if it finds one */
 export function findLinkedComponent(
   links: object,
   to: string | undefined,

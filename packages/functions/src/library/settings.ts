@@ -46,7 +46,7 @@ export const topicUse = (["shared", "supplied"] as const).find(
   (use) => use === env.TODOKE_TOPIC_USE,
 );
 
-/** Stands for the `types` of `subscribe()`. See `typesVariableOf`. */
+/** Stands for the `types` of `subscribe()`. See `formatTypesVariable`. */
 export const typesVariable = env.TODOKE_TYPES;
 
 /** How far the local sandbox has moved the clock, in milliseconds. It can change with each invocation. */

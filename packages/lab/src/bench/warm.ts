@@ -77,7 +77,7 @@ const silentContest: Contest = {
 export const measureWarmBatches: Benchmark = (settings) =>
   measure({ contestants, workloads }, settings);
 
-/** Only the table of {@link warmBatches} in which each batch has one event. */
+/** Only the table of {@link measureWarmBatches} in which each batch has one event. */
 export const measureWarmSingleEvents: Benchmark = (settings) =>
   measure({ contestants, workloads: [singleEvents] }, settings);
 

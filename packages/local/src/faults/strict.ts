@@ -24,7 +24,7 @@ export interface Request extends Pick<Call, "service" | "operation" | "parsed" |
 
 export type SendRequest = (request: Request) => Promise<AwsResponse>;
 
-/** See {@link commaClauses}. */
+/** See {@link toCommaClauses}. */
 export type PartiqlDialect = "documented" | "commas";
 
 export function withAwsStrictness(

@@ -1,5 +1,5 @@
 // What the role `viewer` may see of the API's responses. Each text in a response's schema has a
-// mark: public, payload (hidden from viewers) or error (shortened for viewers). `forRole` applies
+// mark: public, payload (hidden from viewers) or error (shortened for viewers). `filterForRole` applies
 // the marks.
 import { z } from "@hono/zod-openapi";
 import type { Role } from "./caller.ts";

@@ -114,14 +114,14 @@ export async function listDeadLetterGroups(
   cache: Cache,
   context: OperationsContext,
 ): Promise<c.DeadLetterGroupPage> {
-  const [{ all, show }, inPeriod] = await Promise.all([
+  const [{ all: allGroups, show }, inPeriod] = await Promise.all([
     readGroups(kind, cache, context),
     // The counters have no times.
     (from ?? to) ? countByGroup({ kind, status: "open", from, to }, context) : undefined,
   ]);
   const countInPeriod = ({ id, count }: c.DeadLetterGroup) =>
     inPeriod ? (inPeriod.get(id) ?? 0) : count;
-  const groups = all
+  const groups = allGroups
     .filter((group) => countInPeriod(group) > 0)
     .toSorted((a, b) => countInPeriod(b) - countInPeriod(a));
   const start = Number(cursor) || 0;
@@ -139,10 +139,12 @@ export async function listDeadLetterGroups(
 
 /** The most urgent groups: ongoing ones first, then the largest. */
 export async function readUrgentGroups(
-  { all, show, withJobs }: Groups,
+  { all: allGroups, show, withJobs }: Groups,
   limit: number,
 ): Promise<c.DeadLetterGroup[]> {
-  const urgent = all.toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing)).slice(0, limit);
+  const urgent = allGroups
+    .toSorted((a, b) => Number(b.ongoing) - Number(a.ongoing))
+    .slice(0, limit);
   return withJobs(await show(urgent));
 }
 

@@ -54,9 +54,9 @@ const START = "start";
 
 /** Reads one megabyte of one inbox. */
 export const searchSubscriberItems: SearchStep = async (find, cursor, context) => {
-  const { all, deployed } = await listInboxes(context);
+  const { all: inboxNames, deployed } = await listInboxes(context);
   const [from, after] = cursor === undefined ? ["", START] : parsePair(cursor);
-  const [table, nextTable] = all.filter((name) => name >= from);
+  const [table, nextTable] = inboxNames.filter((name) => name >= from);
   if (table === undefined) return { items: [] };
   const afterKey = table === from && after !== START ? after : undefined;
   const page = await scanContent(toInboxClient(context, table), afterKey).catch((error: unknown) =>

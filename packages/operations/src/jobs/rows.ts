@@ -18,7 +18,7 @@ export function getJobKind({ action, replay, is_rerun }: JobRow): c.Job["kind"] 
   return is_rerun ? "subscriber.rerun" : "subscriber.replay";
 }
 
-// Only `newJobWrites` and the worker write jobs, and only with the API's values.
+// Only `buildJobWrites` and the worker write jobs, and only with the API's values.
 export const toJobRow = (job: Job): JobRow => job as JobRow;
 
 /** A job's results in order. Without a limit: as many as one query returns. */

@@ -26,20 +26,20 @@ export function sumIgnored(rows: readonly CounterRow[], isRecorded: (type: strin
       .slice(MOST_IGNORED_TYPES)
       .map(([name]) => name),
   );
-  const all: Sums = new Map();
+  const countsByType: Sums = new Map();
   const byWildcard: Sums = new Map();
   for (const ignored of counts) {
     const entry = [
       unlisted.has(ignored.eventType) ? NO_TYPE : ignored.eventType,
       ignored.count,
     ] as const;
-    addTo(all, [entry]);
+    addTo(countsByType, [entry]);
     if (ignored.byWildcard) addTo(byWildcard, [entry]);
   }
-  const overLimit = all.get(NO_TYPE) ?? 0;
+  const overLimit = countsByType.get(NO_TYPE) ?? 0;
   addTo(
-    all,
+    countsByType,
     rows.map((row) => [NO_TYPE, row.ignoredWithoutType]),
   );
-  return { all, byWildcard, overLimit };
+  return { all: countsByType, byWildcard, overLimit };
 }

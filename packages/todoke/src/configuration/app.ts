@@ -130,7 +130,7 @@ async function readComponent(
   const { copyFiles } = await resolveArgs(component.sweeper.resource, ["copyFiles"], declarations);
   await checkSettings(component, declarations);
 
-  // `componentFault` has checked these types.
+  // `findComponentFault` has checked these types.
   const { retentionDays, quickRetries } = args as Pick<App, "retentionDays" | "quickRetries">;
   const { language, timeZone }: NonNullable<App["alerts"]> = alerts ?? {};
   const hasSameTopic = ({ resource }: Component) =>

@@ -90,20 +90,20 @@ export function declareTodoke(
 
   function declareFunction(
     functionName: string,
-    given: Args,
+    appArgs: Args,
     seconds: number,
     transform?: unknown,
   ): OwnFunction {
-    const changed = transformFunction(functionName, given, seconds, transform);
-    return { resource: declareOwn("Function", functionName, changed, instance), given };
+    const changed = transformFunction(functionName, appArgs, seconds, transform);
+    return { resource: declareOwn("Function", functionName, changed, instance), given: appArgs };
   }
 
   function declareSweeper(transform: unknown): Pick<Component, "sweeper" | "schedule"> {
     const functionName = `${name}SweeperHandler`;
-    const given = { handler: "" };
+    const appArgs = { handler: "" };
     const transformed = transformFunction(
       functionName,
-      given,
+      appArgs,
       limits.sweeperTimeoutSeconds,
       transform,
     );
@@ -113,7 +113,10 @@ export function declareTodoke(
     const functionArgs = { ...transformed, ...(isPlain(changed) && changed) };
     return {
       schedule,
-      sweeper: { resource: declareOwn("Function", functionName, functionArgs, instance), given },
+      sweeper: {
+        resource: declareOwn("Function", functionName, functionArgs, instance),
+        given: appArgs,
+      },
     };
   }
 

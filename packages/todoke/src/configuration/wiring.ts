@@ -64,9 +64,9 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
       warn(`${FAILS} ${formatSharedNameFault(name)}`, appResource.at);
   }
   for (const { subscribers } of components) {
-    for (const { resource, given } of subscribers.values()) {
+    for (const { resource, given: appArgs } of subscribers.values()) {
       warnOfQueueName(resource, declarations);
-      if (!given.inbox) warnOfInboxName(resource, appResources, declarations);
+      if (!appArgs.inbox) warnOfInboxName(resource, appResources, declarations);
     }
   }
 }

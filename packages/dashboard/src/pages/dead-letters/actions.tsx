@@ -1,3 +1,5 @@
+// The buttons and dialogs that start a job on dead letters or undelivered notifications: redrive,
+// resend, discard and restore.
 import type { JobBody } from "@todoke/operations/contract";
 import { createSignal, type JSX, Show } from "solid-js";
 import { Button, type ButtonProps } from "../../components/button.tsx";
@@ -7,8 +9,6 @@ import { type Rate, RateField, startJob } from "../activity/jobs.tsx";
 import { OrderWarning } from "../activity/preview-view.tsx";
 import { SendAgainDialog } from "../activity/send-again.tsx";
 
-// This file has the buttons and dialogs that start a job on dead letters or undelivered
-// notifications: redrive, resend, discard and restore.
 type Request = Extract<JobBody, { letters: unknown }>;
 
 interface Selection {

@@ -54,13 +54,13 @@ export async function measureBusyRow(settings: BenchSettings): Promise<ResultTab
   for (const benchCase of cases) {
     const bundle = bundles.get(benchCase.file) ?? "";
     started.push({
-      one: benchCase,
+      benchCase,
       worker: await startWarmWorker(services, benchCase.key, bundle, batches, cleanup),
     });
   }
   services.faults.add({ fault: { kind: "delay", milliseconds: latencyMilliseconds } });
   const samples: Sample[] = [];
-  for (const { one: benchCase, worker } of interleave(started, rounds))
+  for (const { benchCase, worker } of interleave(started, rounds))
     samples.push(...(await runRound(services, benchCase.key, worker, benchCase, batches)));
 
   for (const { sharedRow } of cases)

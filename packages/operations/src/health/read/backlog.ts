@@ -38,7 +38,7 @@ export async function readBacklog(
     fewUnsent
       ? countKeys([{ keys: fewUnsent[state], rest: [] }], context.clock())
       : countMany(state, cache, context);
-  const [{ all, due, firstIds, cachedAt }, parked] = await Promise.all([
+  const [{ all: total, due, firstIds, cachedAt }, parked] = await Promise.all([
     countState("pending"),
     countState("parked"),
   ]);
@@ -48,7 +48,7 @@ export async function readBacklog(
   const times = [cachedAt, parked.cachedAt].filter((at) => at !== undefined);
   return {
     backlog: {
-      pending: all,
+      pending: total,
       stale: due,
       oldest_at: pending[0]?.recorded_at,
       last_error: pending.find(({ last_error }) => last_error)?.last_error,
@@ -78,16 +78,20 @@ async function countMany(state: State, cache: Cache, context: OperationsContext)
   };
   const firstKeys = await countShards(FIRST_KEYS);
   if (!firstKeys.all.capped) return firstKeys;
-  const { all, due, cachedAt } = await cache(
+  const {
+    all: total,
+    due,
+    cachedAt,
+  } = await cache(
     state,
     async () => ({ ...(await countShards(MOST_KEYS[state])), cachedAt: now }),
-    ({ all }) => Math.min(all.count * MILLISECONDS_PER_KEY, LONGEST_CACHE_MILLISECONDS),
+    ({ all: total }) => Math.min(total.count * MILLISECONDS_PER_KEY, LONGEST_CACHE_MILLISECONDS),
   );
   const chooseCount = (fresh: c.Count, cached: c.Count) =>
     fresh.capped && cached.count >= fresh.count ? cached : fresh;
   return {
     ...firstKeys,
-    all: chooseCount(firstKeys.all, all),
+    all: chooseCount(firstKeys.all, total),
     due: chooseCount(firstKeys.due, due),
     cachedAt,
   };

@@ -17,7 +17,7 @@ import { findLastEventTime, summarizeRecentWork } from "./traffic.ts";
 /**
  * Turns the facts into the overview, for the page and for the alerts. The function is pure: nothing
  * in this folder makes a call, reads a clock or changes an argument. The result holds payload,
- * which `forRole` hides from viewers.
+ * which `filterForRole` hides from viewers.
  *
  * @param before the `memory` of the last result, or `{}`
  */

@@ -80,7 +80,7 @@ export function summarizeFailures(failures: readonly FailedRetry[]): Failing {
  */
 export function findEarlierAttempt(rows: readonly RetryRow[]): EarlierAttempt {
   const findRowWithFact = (name: keyof EarlierAttempt) =>
-    // `readFacts` hashes the text, and a list can have thousands of rows.
+    // `parseErrorFacts` hashes the text, and a list can have thousands of rows.
     rows.find((row) => row.error_facts?.[name] && parseErrorFacts(row, row.error)[name]);
   return toEarlierAttempt(
     (findRowWithFact("stored_refusal") ?? findRowWithFact("stored_result"))?.error_facts,
