@@ -10,7 +10,9 @@ export interface Attempt {
   readonly sockets: Set<Socket>;
   readonly gate: Gate;
   readonly warn: Warn;
-  /** The client's own transaction function has returned, so Todoke no longer owns the connection. */
+  /**
+   * The client's own transaction function has returned, so Todoke no longer owns the connection.
+   */
   hasReturned?: true;
   /** Todoke has closed the connection, because the app's function waited for a second one. */
   isBlocked?: true;

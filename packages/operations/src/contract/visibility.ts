@@ -1,6 +1,6 @@
 // What the role `viewer` may see of the API's responses. Each text in a response's schema has a
-// mark: public, payload (hidden from viewers) or error (shortened for viewers). `filterForRole` applies
-// the marks.
+// mark: public, payload (hidden from viewers) or error (shortened for viewers). `filterForRole`
+// applies the marks.
 import { z } from "@hono/zod-openapi";
 import type { Role } from "./caller.ts";
 
@@ -128,8 +128,8 @@ function copyFields(shape: z.core.$ZodShape, fields: Siblings, seesAll: boolean)
 }
 
 /**
- * If the union has a discriminator, that alone decides. Otherwise a timeline step of an old row
- * would vanish only because its time is invalid.
+ * If the union has a discriminator, that alone decides. A timeline step of an old row must not
+ * vanish only because its time is invalid.
  */
 function chooseUnionOption(union: z.core.$ZodUnionDef, value: unknown): Schema | undefined {
   if (!("discriminator" in union))

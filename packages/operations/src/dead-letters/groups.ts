@@ -1,5 +1,6 @@
-// Lists and counts the groups of open dead letters. A group has the dead letters with the same
-// event type, reason and error. Its figures come from stored counters, one in each shard.
+// Lists and counts the groups of open dead letters. A group has the rows with the same event type,
+// subscriber or sender, reason, and error. If the place that threw the error is known, it counts
+// instead of the text. A group's figures come from stored counters, one in each shard.
 import { sumCounts } from "@todoke/core/base/sum";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import { countByGroup, queryRows, readCounters } from "@todoke/core/dead-letters/queries";

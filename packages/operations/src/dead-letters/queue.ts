@@ -77,8 +77,8 @@ const shouldStay = ({ row, failure }: Copy): boolean =>
   row.last_message_id === failure.sourceMessageId;
 
 /**
- * Creates the missing rows, and deletes the copies that are no longer needed. Messages that are not
- * Todoke's stay. Two calls at once are harmless.
+ * Creates the missing rows, and deletes the copies that are no longer needed. Messages of the app
+ * or of another component stay. Two calls at once are harmless.
  *
  * @throws if SQS or DynamoDB fails. No message is deleted before its row is stored.
  */

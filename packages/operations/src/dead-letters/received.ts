@@ -44,7 +44,9 @@ export interface OwnMessage {
   readonly isCopy: boolean;
   /** SQS has moved the message here from another queue. */
   readonly isMoved: boolean;
-  /** The retry row of a notification that SQS has given up on. Remove it when the failure is stored. */
+  /**
+   * The retry row of a notification that SQS has given up on. Remove it when the failure is stored.
+   */
   readonly retryRow?: LastErrorRow | undefined;
 }
 

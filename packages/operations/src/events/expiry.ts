@@ -14,7 +14,9 @@ const DAY_MILLISECONDS = 86_400_000;
 const SAMPLE_ROWS = 100;
 /** Per shard. With up to 100 events, a shard almost never has more. */
 const FIRST_KEYS = 20;
-/** The most keys that are read of the one shard that is read further. They stand for 80,000 events. */
+/**
+ * The most keys that are read of the one shard that is read further. They stand for 80,000 events.
+ */
 const MOST_KEYS = 5_000;
 /** A sample costs about 100 read units. */
 const CACHE_MILLISECONDS = 300_000;

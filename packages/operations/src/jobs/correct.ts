@@ -1,5 +1,5 @@
-// An operator corrects the body of a dead letter: the consumer checks the new body, and a job
-// redrives it (sends it to the event queue again).
+// An operator corrects the body of a dead letter, and a job redrives it (sends it to the event
+// queue again). A separate request can first ask the consumer whether it accepts the new body.
 import { type Json, parseJson, parseStructure } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { printable, textFault } from "@todoke/core/base/text";
@@ -123,7 +123,9 @@ export async function correctDeadLetter(
 
 const MAX_DEPTH = 20;
 
-/** The paths whose values differ. The values are left out, because the history outlives the payload. */
+/**
+ * The paths whose values differ. The values are left out, because the history outlives the payload.
+ */
 function listChangedFields(
   a: Json | undefined,
   b: Json | undefined,

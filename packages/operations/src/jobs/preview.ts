@@ -119,7 +119,7 @@ const countEqual = <Entry extends object>(entries: readonly Entry[]) =>
 const listEventIds = ({ events }: EventsRequest) =>
   "event_ids" in events && events.event_ids ? [...new Set(events.event_ids)] : undefined;
 
-/** The subscribers to which the selected events can also be sent one by one. */
+/** The subscribers that can be chosen as the only recipient of the selected events. */
 async function readRecipients(
   request: EventsRequest,
   forecasts: readonly Forecast[],
@@ -382,7 +382,9 @@ function findEventName({
   return eventId && eventType && !event_id_guessed ? { eventId, eventType } : undefined;
 }
 
-/** Resent notifications do not pass the topic, so neither its filters nor its deduplication apply. */
+/**
+ * Resent notifications do not pass the topic, so neither its filters nor its deduplication apply.
+ */
 async function previewUndelivered(
   request: ResendRequest,
   position: Position,

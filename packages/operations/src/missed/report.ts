@@ -27,7 +27,9 @@ export interface Run extends OperationsContext {
   readonly timeLeft: TimeLeft;
 }
 
-/** The last 8 seconds are for the step that is running, and for saving how far the check has come. */
+/**
+ * The last 8 seconds are for the step that is running, and for saving how far the check has come.
+ */
 export const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 8_000;
 
 /** One transaction at a time. So the rows keep the order of a FIFO group, also after a crash. */

@@ -18,7 +18,7 @@ import { readRetrySnapshot } from "./snapshot.ts";
 
 /** The next run of the sweeper replaces a snapshot after this time. */
 const SWEEP_MILLISECONDS = 60_000;
-/** The time that this run needs to read and store the list. */
+/** The time that a run of the sweeper needs to read and store the list. */
 const GRACE_MILLISECONDS = 10_000;
 /** A row is written a moment after its `failing_since`, so a snapshot can lack an earlier failure. */
 const OVERLAP_MILLISECONDS = 10_000;

@@ -8,7 +8,9 @@ import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 
 export interface RetryRow extends Omit<StoredRetry, "expires_at"> {
-  /** A row from the sweeper's snapshot has no event id and no texts, and its group has another name. */
+  /**
+   * A row from the sweeper's snapshot has no event id and no texts, and its group has another name.
+   */
   readonly isFromSnapshot?: true;
 }
 

@@ -4,8 +4,8 @@ import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
 import type { CounterRow } from "./counter-rows.ts";
 
 /**
- * The most ignored types that are listed. Each row can name other types, and invented ones must not
- * hide the app's own.
+ * The limit for listed types that `isRecorded` does not know. Each row can name other types, and
+ * invented ones must not hide the app's own.
  */
 const MOST_IGNORED_TYPES = 200;
 

@@ -59,7 +59,9 @@ const TRANSIENT =
 const INACCESSIBLE_TABLE = /\b(ResourceNotFound|AccessDenied)Exception\b/;
 const SEVERITIES = ["critical", "warning", "info"];
 
-/** The current causes, the most urgent first. A cause that only follows from another is left out. */
+/**
+ * The current causes, the most urgent first. A cause that only follows from another is left out.
+ */
 export const findCauses = (situation: Situation): c.Cause[] =>
   [
     ...describeRecording(situation),

@@ -113,11 +113,13 @@ type Minute = Pick<c.Metrics["points"][number], "at" | "recorded" | `failed_${Da
 type Database = "dynamodb" | "postgres";
 
 /**
- * So many minutes with failures make a recurring fault. Two single outages touch four minutes at
- * most.
+ * So many minutes with both failures and recorded events make a recurring fault. A full outage has
+ * these only in its first and its last minute, so two outages give four at most.
  */
 const RECURRING_MINUTES = 5;
-/** A recurring fault is over after this many minutes without a failure, the current one included. */
+/**
+ * A recurring fault is over after this many minutes without a failure, the current one included.
+ */
 const CALM_MINUTES = 4;
 /** A busy pipeline has a few failed calls in every minute. */
 const RARE_ONE_IN = 100;

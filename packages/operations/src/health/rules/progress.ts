@@ -75,8 +75,8 @@ export interface PartMemory {
   readonly taken: number;
   readonly finishedAt: number;
   /**
-   * When the backlog was last empty. An age that was measured until then says nothing about this
-   * backlog.
+   * When the backlog was last empty, or until when the queue's age may be that of a wait. An age
+   * that was measured until then says nothing about this backlog.
    */
   readonly emptyAt: number;
   /** The last sample with a pause. The age of a message from before then can include that pause. */
@@ -92,7 +92,9 @@ export interface PartMemory {
   /** One or two earlier samples, about a minute apart, for the rates. */
   readonly earlier: readonly { at: number; waiting: number; finished: number }[];
   readonly pile?: Pile | undefined;
-  /** For the rate that is shown, if the caller does not know that rate. The tally decides no state. */
+  /**
+   * For the rate that is shown, if the caller does not know that rate. The tally decides no state.
+   */
   readonly tally?: Tally | undefined;
   /** For give-ups.ts: the part of `tally` that a subscriber gave up. */
   readonly givenUp?: Tally | undefined;
@@ -103,7 +105,9 @@ export interface PartMemory {
 /** A backlog that is more than the part finishes within its timeout. */
 interface Pile {
   readonly since: number;
-  /** How often the backlog has grown clearly. At the last rise, `roseAt`, it had the size `peak`. */
+  /**
+   * How often the backlog has grown clearly. At the last rise, `roseAt`, it had the size `peak`.
+   */
   readonly rises: number;
   readonly peak: number;
   readonly roseAt: number;

@@ -42,7 +42,9 @@ export function summarizeSubscriberErrors({ rows }: JudgedQueue): c.Subscriber["
   };
 }
 
-/** The names of the subscribers that `subscribe` has made, and whose subscription or queue is gone. */
+/**
+ * The names of the subscribers that `subscribe` has made, and whose subscription or queue is gone.
+ */
 export const findMissingSubscribers = ({ inboxes, subscriptions }: TopicFacts): string[] =>
   inboxes
     .filter((table) => !subscriptions.some(({ inbox }) => inbox === table))

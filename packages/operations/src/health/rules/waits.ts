@@ -8,8 +8,8 @@ import type { JudgedQueue } from "./parts.ts";
 import { findEarlierAttempt, findLastTried, selectExampleRows } from "./retries.ts";
 
 /**
- * So many late events of one function need action. A single event can wait for something that will
- * never come.
+ * So many late events of one function need action. The events behind a late one in its FIFO group
+ * count too. A single event can wait for something that will never come.
  */
 const SEVERAL = 3;
 /**
