@@ -1,6 +1,6 @@
 // A part is one table, queue or topic of the component. This file wraps the app's transform of a
-// part, as a `$transform` finds it in `args.transform`, and notices when one of the two loses its
-// effect.
+// part, as a `$transform` finds it in `args.transform`. It notices when the app's transform or the
+// `$transform` has no effect.
 import { asObject } from "@todoke/core/base/object";
 import { chainTransforms, isPlain } from "./function-args.ts";
 

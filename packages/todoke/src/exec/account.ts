@@ -62,8 +62,8 @@ export function createAccountOverrides(
 }
 
 /**
- * Each of AWS's hundreds of services has a variable `AWS_ENDPOINT_URL_…`. So only those that the
- * folder's .env files name are overridden.
+ * Each of AWS's hundreds of services has a variable `AWS_ENDPOINT_URL_…`. So apart from the four
+ * that are always overridden, only those that the folder's .env files name are.
  */
 const readEndpointVariables = (folder: string): string[] =>
   globSync([".env*", "*.env"], { cwd: folder })

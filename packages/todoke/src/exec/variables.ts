@@ -82,8 +82,8 @@ export async function prepareLocalVariables(
   const unknown = describeLateValues([{ late }]);
   if (unknown) warn(unknown);
 
-  // `links` has the Todoke components that do not run. Their links lose their type here. Otherwise
-  // `send` would ask to choose between a component that runs and one that does not.
+  // `links` includes the Todoke components that do not run. Their links lose their type here.
+  // Otherwise `send` would ask to choose between a component that runs and one that does not.
   const others = links
     .filter(({ type }) => type === COMPONENT_TYPE)
     .map(({ name }) => [

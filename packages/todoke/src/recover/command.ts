@@ -43,7 +43,8 @@ const print = (line: string) => process.stdout.write(`${line}\n`);
 
 /**
  * `todoke recover`: finds the events that Postgres or a restored inbox has lost, so that they can
- * be sent again.
+ * be sent again. Only the step `forget` changes DynamoDB: it makes them stop counting as
+ * duplicates.
  *
  * @returns the exit status: 1 if events of the list are left for this step
  */

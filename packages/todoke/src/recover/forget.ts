@@ -9,7 +9,8 @@ import { type LostEvent, toInboxKey } from "./list.ts";
 
 /**
  * For `todoke recover forget`: deletes the receipt and inbox row of an event that Postgres has
- * lost, so that the event is no duplicate when it is sent again. It can be repeated.
+ * lost, so that the event is no duplicate when it is sent again. If a subscriber has lost it, only
+ * that subscriber's receipt changes: it becomes a released claim. It can be repeated.
  *
  * Receipt and inbox row go in one transaction. Otherwise the sweeper could write the receipt again
  * from the row, or a kill could leave the event looking expired.

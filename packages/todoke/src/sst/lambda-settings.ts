@@ -1,5 +1,6 @@
-// Checks and corrects the runtime, layers and timeout of the component's Lambda functions. This
-// happens after all transforms of the app, so it does not matter which of them has set a value.
+// Corrects the runtime and timeout of the component's Lambda functions, and warns about their
+// layers. This happens after all transforms of the app, so it does not matter which of them has set
+// a value.
 import {
   chooseUsableRuntime,
   findLayerWarning,
@@ -48,9 +49,10 @@ export function limitTimeoutToVisibility(queue: sst.aws.Queue, name: string, lam
 }
 
 /**
- * Whether the deployed function already has this timeout and an event source mapping. Lambda
- * compares the function's timeout with the queue's only when a mapping is created or changed. So a
- * function whose timeout was raised later does run, and may need that time.
+ * Whether the deployed function already has this timeout and an event source mapping. Also true if
+ * the stage's state cannot be read. Lambda compares the function's timeout with the queue's only
+ * when a mapping is created or changed. So a function whose timeout was raised later does run, and
+ * may need that time.
  */
 function isDeployedWithTimeout(name: string, timeoutSeconds: number): boolean {
   const deployed = readDeployed();

@@ -1,6 +1,6 @@
-// Makes the deploy wait with a component's resources until its settings are checked. Throwing an
-// error is not enough: Pulumi still creates what the app has already declared, and the checks of
-// `subscribe` come after `new Todoke`.
+// Holds back a component's resources until its settings are checked. Throwing an error is not
+// enough: Pulumi still creates what the app has already declared, and the checks of `subscribe`
+// come after `new Todoke`.
 import { throwIfFault } from "./checks.ts";
 
 type Opts = $util.ComponentResourceOptions;

@@ -65,7 +65,10 @@ function Group(props: {
   period: Period;
   /** False if a group above has the same advice. */
   advises: boolean;
-  /** False if this is the only group, because then the list's button does the same. */
+  /**
+   * False if this is the only group, because then the list's button does the same. Also false if
+   * the group's notifications have expired, and cannot be sent.
+   */
   hasButton: boolean;
 }): JSX.Element {
   const words = () => t().deadLetters;

@@ -40,8 +40,8 @@ export const hasAffectedEvents = ({ code, reason }: Cause): boolean =>
   code === "lost_work" && reason !== "subscriber_renamed";
 
 /**
- * The list has exactly the problem's events if all their ids are stored. Otherwise it has all
- * events of the problem's time.
+ * The list has exactly the problem's events if all their ids are stored. Otherwise it has the
+ * events of the problem's type and time.
  */
 export function buildAffectedEventsPath(cause: Cause): string {
   const {
