@@ -1,6 +1,6 @@
-// Ends a loop of events. In a chain, each event causes a subscriber to send the next one. The
-// consumer refuses an event whose chain is too long. messages/depth.ts says how the depth is passed
-// on.
+// Ends a loop of events. In a chain, each event causes the next: a subscriber sends a follow-up, or
+// a component's queue receives the notification. The consumer refuses an event whose chain is too
+// long. messages/depth.ts says how the depth is passed on.
 import { limits } from "../base/limits.ts";
 import { printable } from "../base/text.ts";
 import { readLabel } from "../messages/attributes.ts";
@@ -15,8 +15,8 @@ const findPlaceInChain = ({ unwrapped, arrival }: RunInput): PlaceInChain | unde
 export const getChainDepth = (run: RunInput): Depth => findPlaceInChain(run)?.depth ?? FIRST;
 
 /**
- * The batch looks a refused event up before it stores the dead letter. A duplicate needs none,
- * because it is skipped, which ends its chain anyway.
+ * The batch looks a refused event up before it stores the dead letter. A duplicate gets no dead
+ * letter, because it is skipped, which ends its chain anyway.
  */
 export function refuseIfTooDeep(
   { eventId, type, compare }: Identified,

@@ -36,9 +36,9 @@ type Stamped = Entry & { readonly stamp: Stamp };
 const MIN_MILLISECONDS = 2_000;
 
 /**
- * Lets an event with a stamp continue only if its transaction has committed. This comes before any
- * other refusal: an invalid event that was rolled back is no problem for an operator. A batch
- * without stamps makes no call.
+ * Lets an event with a stamp continue only if its transaction has committed. Until then, a refusal
+ * by its definition does not count: an invalid event that was rolled back is no problem for an
+ * operator. A batch without stamps makes no call.
  */
 export async function confirmCommits(entries: readonly Entry[], context: Context): Promise<void> {
   const unconfirmed = await skipSeenCommits(entries.filter(needsCommit), context);

@@ -66,8 +66,9 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
       Object.values(counts).some(Boolean) &&
       (milliseconds >= SLOW_MILLISECONDS || clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS);
     if (hasFailure || isDue) savedAt = clock();
-    // Events that a wildcard ignores are saved at once. The deploy that fixes a wrong wildcard ends
-    // this process, and these counts are the only record of those events.
+    // Events that a wildcard ignores are a reason to save now. The deploy that fixes a wrong
+    // wildcard ends this process, and these counts are the only record of those events. Under load,
+    // `flushIfDue` may still wait, unless the counts are urgent.
     if (hasFailure || isDue || byWildcard.length > 0 || isAllIgnored)
       await counters.flushIfDue(timeLeft);
   };

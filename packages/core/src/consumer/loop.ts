@@ -230,7 +230,7 @@ function rowIdsOf({ decision, earlierRowIds }: Entry): readonly string[] {
   return [...decision.guards, ...writes].map(({ rowId }) => rowId);
 }
 
-/** The rows of an event whose writes can be merged with those of other events. */
+/** Those rows of an event for which its write can be merged with the writes of other events. */
 function listMergeableRowIds({ decision }: Entry): readonly string[] {
   const writes = decision?.result.kind === "prepared" ? decision.result.event.writes : [];
   return writes.flatMap(({ rowId, mergeable }) => (mergeable ? rowId : []));

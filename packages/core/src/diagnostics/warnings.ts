@@ -11,7 +11,7 @@ export type Warning = {
 }[WarningCode] & {
   /** An error whose stack gives the file and line, in place of those of the definition. */
   readonly calledAt?: Error;
-  /** Set if the code usually has an alert, but a correct app can cause this case of it. */
+  /** Set if this warning code usually has an alert, but a correct app can cause this case of it. */
   readonly isOnlyLogged?: boolean;
 };
 

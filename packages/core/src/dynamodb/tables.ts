@@ -109,10 +109,7 @@ export const ownTables = {
   },
 } as const satisfies Tables;
 
-/**
- * A subscriber's claims and receipts. Receipts that version 0.1 wrote have a `ttl`; later ones have
- * none.
- */
+/** A subscriber's claims and receipts. Only those that version 0.1 wrote have a `ttl`. */
 export const subscriberInbox = {
   fields: { event_id: "string" },
   primaryIndex: { hashKey: "event_id" },

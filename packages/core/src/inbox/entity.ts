@@ -134,7 +134,7 @@ export const SubscriberItems = new Entity({
     done_at: { type: "number" },
     remembered: { type: "string" },
     refusals: { type: "string" },
-    /** Only receipts that version 0.1 wrote have it. */
+    /** Only claims and receipts that version 0.1 wrote have it. */
     ttl: { type: "number" },
   },
   indexes: { byId },

@@ -9,9 +9,8 @@ import { allShards } from "./row.ts";
  * call, in place of a query for each shard.
  *
  * @returns `many` if it has more than `maxEntries` entries. Undefined if the caller must query:
- * DynamoDB
- *   has ended the page early, or the call has failed. An app's own role may lack the permission to
- *   scan. Any other error shows in the queries.
+ *   DynamoDB has ended the page early, or the call has failed. An app's own role may lack the
+ *   permission to scan. Any other error shows in the queries.
  */
 export async function readFewRecorded(
   { dynamodb, tableName }: NamedTable,

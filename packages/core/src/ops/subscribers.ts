@@ -48,8 +48,9 @@ export const listSubscriberReports = (table: OpsTable): Promise<Stored<ProgressC
 export const resendId = (queueArn: string): string => `${queueArn} resent`;
 
 /**
- * Saves when an operator sent the subscriber its undelivered notifications again. @param now epoch
- * milliseconds
+ * Saves when an operator sent the subscriber its undelivered notifications again.
+ *
+ * @param now epoch milliseconds
  */
 export async function saveResendTime(
   queueArn: string,

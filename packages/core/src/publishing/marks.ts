@@ -1,5 +1,5 @@
-// Marks inbox rows as sent, after SNS has acknowledged their notifications. This is the only part
-// of backlog.ts that the consumer needs. It must not import an ElectroDB entity: see ADR 3.
+// Marks inbox rows as sent, after SNS has acknowledged their notifications. The consumer needs only
+// this part of `Backlog` (backlog.ts). This file must not import an ElectroDB entity: see ADR 3.
 
 import { BatchExecuteStatementCommand, type BatchStatementRequest } from "@aws-sdk/client-dynamodb";
 import pMap from "p-map";
