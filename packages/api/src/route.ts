@@ -27,8 +27,8 @@ async function authorize(http: Context<Env>, role: c.Role): Promise<c.Role> {
 }
 
 /**
- * Checks the role before the handler runs. Then removes from the handler's result what the schema
- * marks as hidden from the caller's role.
+ * Checks the role before the handler runs. Then passes the handler's result through
+ * `filterForRole`, which also hides from viewers every text that the schema has not marked.
  */
 const guard =
   (required: c.Role | "public", responseSchema: z.ZodType): MiddlewareHandler<Env> =>
@@ -52,7 +52,7 @@ const guard =
 /**
  * Declares a route that answers with JSON or a problem. The role is checked before the request is
  * validated, and appears in the OpenAPI document as `x-role`. The handler returns everything, and
- * the caller gets only the fields that `responseSchema` marks as visible to the caller's role.
+ * the caller gets what `responseSchema` and its marks allow for the caller's role.
  */
 export function route<
   M extends Method,

@@ -132,8 +132,8 @@ export function createTasks(options: SweeperOptions) {
       },
       {
         name: "dropped events",
-        // The dead letters that this task creates are open for a moment. The import must not count
-        // them for the alarm.
+        // The dead letters that this task restores are open until their redrive. The import must
+        // not count them for the alarm.
         after: "dead letters",
         run: () => recheckDroppedEvents(operations, timeLeft),
       },

@@ -65,7 +65,10 @@ interface LastError extends Pick<RetryColumns, "error" | "error_facts"> {
   readonly queue_arn?: string;
 }
 
-/** Where a subscriber has stored the last error of a message: its retry row, or a failure note ({@link toFailureNoteRow}). */
+/**
+ * Where a subscriber has stored the last error of a message: its retry row, or a failure note
+ * ({@link toFailureNoteRow}).
+ */
 export type LastErrorRow = OpsRow<LastError>;
 
 /** Subscribers up to version 0.3 write this row in place of a retry row. */

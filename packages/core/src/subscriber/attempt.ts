@@ -171,8 +171,8 @@ export class Attempt {
 
   /** Writes the rows of a `once`, when each `send` and `remember` has ended. @param work gets the call's number */
   async write(work: (call: number) => Promise<Rows>): Promise<void> {
-    // A `once` inside `remember` waits for that `remember`, which waits for the `once`, until the
-    // timeout.
+    // A `once` inside `remember` would wait for that `remember`, which waits for the `once`, until
+    // the timeout.
     if (isInsideRemember(this)) this.#forbid({ code: "once_inside_remember" });
     // Lets the steps start that come after this `once` in the same `Promise.all`.
     await undefined;
@@ -224,8 +224,8 @@ export class Attempt {
   }
 
   /**
-   * Runs `work` with `send` blocked. A SQL function that only runs to be rolled back must not send
-   * an event that says that its rows are written.
+   * Runs `work`, and blocks each `send` without `tx`. A SQL function that only runs to be rolled
+   * back must not send an event that says that its rows are written.
    */
   async withoutSending<Value>(rollback: Error, work: () => Promise<Value>): Promise<Value> {
     this.#rollback = rollback;

@@ -4,7 +4,8 @@
 //
 // A handler may send "declined" after a failed charge, and then fail. If the customer tops up
 // before the retry, the same charge would succeed. So a refusal is stored before `send` or
-// `remember` acts. Other refusals are not stored, because a missing row may still arrive.
+// `remember` acts. It can also be stored before a fallback in Postgres: see
+// `computeRefusalsForSql`. Other refusals are not stored, because a missing row may still arrive.
 //
 // But a handler may also send "out of stock", and want another try. So a refusal is removed on the
 // evidence in `computeRefusalsAfter`, and on nothing weaker: a wrong removal charges a declined
@@ -114,9 +115,9 @@ export function computeRefusalsAfter(error: unknown, stored: Refusals, history: 
     ...findThrownAgain(error, history),
     ...findOutdatedByRace(error, history),
   ];
-  // A refusal that was stored for a fallback always stays, because the fallback may have committed.
-  // A handler may look at the stock in Postgres and wait, only because its own fallback has taken
-  // the last piece.
+  // While a fallback may have committed, no error removes a refusal that was stored for it. A
+  // handler may look at the stock in Postgres and wait, only because its own fallback has taken the
+  // last piece.
   return settleFallback(stored, history).filter(
     (refusal) => refusal.isForFallback || !includes(removed, refusal),
   );
@@ -151,10 +152,9 @@ function findThrownAgain(error: unknown, history: History): Refusals {
       ...before.slice(before.findLastIndex(isAction) + 1),
       ...after.slice(0, nextAction),
     ]);
-  // No action follows in this attempt. So only an earlier attempt has acted on the refusal, and it
-  // may have declined, for example if `cause instanceof NoFunds`. After a top-up, the cause is
-  // rebuilt without that class, and the handler throws the error only for that reason. So the
-  // refusal then stays.
+  // No action follows in this attempt, but an earlier attempt may have declined, for example if
+  // `cause instanceof NoFunds`. After a top-up, the cause is rebuilt without that class, and the
+  // handler may throw the error only for that reason. So a refusal with a rebuilt cause stays.
   return thrown.isCauseRebuilt ? [] : [thrown.refusal];
 }
 

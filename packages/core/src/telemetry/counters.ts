@@ -1,5 +1,6 @@
 // The counts behind the dashboard's charts. Each process collects them in memory, and adds them to
-// one row of Ops for each minute and hour.
+// rows of Ops. Each minute and each hour can have several rows, because latencies are stored by
+// event type.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,

@@ -54,8 +54,8 @@ export function createRollbackCounter(table: ReportTable) {
 }
 
 /**
- * Shortly after a saved commit, a rollback does not count. Commits are throttled, so a later commit
- * may not have been saved.
+ * Shortly after a saved commit, a rollback does not count. An instance saves at most one commit in
+ * `REPEAT_MILLISECONDS`, so a later commit may not have been saved.
  */
 async function saveRollbacks(
   transactions: readonly string[],

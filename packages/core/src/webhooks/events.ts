@@ -169,8 +169,8 @@ function toOutgoing(envelope: Envelope, attributes: Attributes): OutgoingEvent |
 }
 
 /**
- * The dashboard gets a dead letter's body from Lambda: escaped twice, in a response of at most 6
- * MB.
+ * The dashboard gets a dead letter's body from Lambda: escaped twice, in a response of at most
+ * 6 MB.
  */
 const MAX_SHOWN_BYTES = 5.5 * 1_024 * 1_024;
 

@@ -9,8 +9,8 @@ import { asObject } from "@todoke/core/base/object";
 export const STUB_WAIT_SECONDS = 16;
 
 /**
- * Whether a function's response is the stub's: `{ statusCode: "500", body: "sst dev is not running
- * …" }`.
+ * Whether a function's response is the stub's:
+ * `{ statusCode: "500", body: "sst dev is not running …" }`.
  */
 export function isDevStubResponse(response: unknown): boolean {
   const { batchItemFailures, statusCode, body } = asObject(response);

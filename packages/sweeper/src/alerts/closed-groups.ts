@@ -22,8 +22,8 @@ export interface ClosedGroup {
   readonly since: number;
   readonly lastAt: number;
   /**
-   * The group's reason is `missed`. `lastAt` is then the time of the latest missed notification
-   * that an alert has counted.
+   * The group's reason is `missed`. `lastAt` is then when the check found the latest missed
+   * notification that an alert has counted.
    */
   readonly isMissed?: boolean | undefined;
   /** Its rows were sent again and missed. They have kept their positions, which can be of any age. */

@@ -26,8 +26,8 @@ export interface KnownProblem {
    */
   readonly isWorse?: boolean | undefined;
   /**
-   * The latest failure of a group of dead letters, or the latest warning of lost work. With `isMissed`,
-   * the latest missed notification that an alert has counted.
+   * The latest failure of a group of dead letters, or the latest warning of lost work. With
+   * `isMissed`, when the check found the latest missed notification that an alert has counted.
    */
   readonly lastAt?: number | undefined;
   /** Of lost work: the operator's last mark. */

@@ -1,6 +1,6 @@
 // The subject is the key under which an open alert is stored: `ABOUT[ OWNER][#NAME][ VALUE]`, built
-// from the cause's row in `causeTable`. Examples are `consumer#load order.placed` and `subscriber
-// Mail#behind`. Subjects that 0.3 stored have only the part before the `#`.
+// from the cause's row in `causeTable`. Examples are `consumer#load order.placed` and
+// `subscriber Mail#behind`. Subjects that version 0.3 stored have only the part before the `#`.
 
 import type { Card } from "@todoke/i18n/format/cards";
 import { type AlertRule, type CauseRow, causeTable } from "@todoke/operations/contract/causes";

@@ -1,7 +1,7 @@
 // The sweeper's task "ignored types". It saves which event types were ever recorded, and which of
-// them a wildcard in the app's definitions now ignores, so that their events are lost. An overview
-// applies the same rule to the minutes since the last save. Two sweeps at once are harmless: each
-// saves a state that is right up to its own `read_from`.
+// them a wildcard in the consumer's `ignore` now matches. The events of those types are lost. An
+// overview applies the same rule to the minutes since the last save. Two sweeps at once are
+// harmless: each saves a state that is right up to its own `read_from`.
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";

@@ -20,8 +20,7 @@ export type OverviewReading = Awaited<ReturnType<typeof readOverview>>;
  * long list for the API.
  *
  * @param probes whether to probe a consumer that is stalled or has retrying events. An alert can
- * then name
- *   the error. And if most events only wait, nothing else shows an outage.
+ *   then name the error. And if most events only wait, nothing else shows an outage.
  * @returns a function that throws if DynamoDB does not answer
  */
 export function createScheduledOverview(

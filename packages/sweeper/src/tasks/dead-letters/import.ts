@@ -1,5 +1,6 @@
 // The sweeper's task "dead letters": imports the messages of the dead-letter queues as rows in
 // DynamoDB. The message of an open row stays in its queue, and is called the row's "copy".
+// The row of a missed notification has no message.
 import { errorText } from "@todoke/core/base/errors";
 import { sumCounts } from "@todoke/core/base/sum";
 import { isoTime, type TimeLeft } from "@todoke/core/base/time";
