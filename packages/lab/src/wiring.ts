@@ -1,5 +1,5 @@
-// Builds Todoke from its components for the explorer and the crash matrix, so that planted bugs can
-// wrap each component.
+// Wires Todoke for the explorer and the crash matrix, so that planted bugs can wrap its interfaces,
+// such as the recorder.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { SNSClient } from "@aws-sdk/client-sns";
 import type { SQSClient } from "@aws-sdk/client-sqs";

@@ -1,6 +1,6 @@
-// Lambda counts the invocations of a chain to detect loops. In the steady traffic of `npm run
-// prove`, a subscriber sends a label for each order. The traffic proves something only if that
-// count would have passed Lambda's limit, had the labels inherited it.
+// Lambda counts the invocations of a chain to detect loops. In the steady traffic of
+// `npm run prove`, a subscriber sends a label for each order. The traffic proves something only if
+// labels that inherited this count would have raised it above Lambda's limit.
 import { CONSUMER } from "./app/payload.ts";
 import { type Shipment, subscriberOf } from "./plan.ts";
 import type { Snapshot } from "./snapshot.ts";

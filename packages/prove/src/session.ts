@@ -18,8 +18,8 @@ export interface Session {
 /** AWS's SDKs also ask for new credentials this long before they expire. */
 const RENEW_MILLISECONDS = 5 * 60_000;
 /**
- * The least time between two renewals. A source can return the same credentials until they expire,
- * and must not be asked at every call.
+ * The least time between two renewals, unless the credentials have expired. A source can return the
+ * same credentials until they expire, and must not be asked at every call.
  */
 const PAUSE_MILLISECONDS = 10_000;
 

@@ -4,8 +4,8 @@ import { close, listen } from "@todoke/local/base/server";
 
 const PORTS_PER_WORKER = 1_000;
 /**
- * Each test worker has its own range within 20,000 to 31,999. For port 0, Linux chooses from 32,768
- * up, and macOS and Windows from 49,152.
+ * Up to 12 test workers each have their own range within 20,000 to 31,999. For port 0, Linux
+ * chooses from 32,768 up, and macOS and Windows from 49,152.
  */
 const firstPort = 20_000 + (Number(process.env.VITEST_POOL_ID ?? 0) % 12) * PORTS_PER_WORKER;
 /** Random, because another test run on this machine has workers with the same numbers. */

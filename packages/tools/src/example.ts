@@ -1,6 +1,6 @@
-// Finds the example's component and subscriber among those that `infra/` declares. They are
-// recognised by their handlers, because a clone may have renamed them. In the local state folder,
-// they are always called `Events` and `Subscriber`.
+// Finds the example's component and subscriber among those that `infra/` declares: by their names,
+// or by their handlers if a clone has renamed them. In the local state folder, they are always
+// called `Events` and `Subscriber`.
 import { toInboxLinkName, toLinkVariables } from "@todoke/functions/variables";
 import {
   type App,

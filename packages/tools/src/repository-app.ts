@@ -37,8 +37,8 @@ export async function readRepository(
 }
 
 /**
- * Reports work that the configuration did not await, such as a call to AWS whose promise is the
- * argument of a resource. That work can fail after the start.
+ * Reports the failure of work that the configuration did not await, such as a call to AWS whose
+ * promise is the argument of a resource. That work can fail after the start.
  */
 const warnOfLateError = (error: unknown): void =>
   print(`Warning: work that sst.config.ts has not awaited has failed: ${messageOf(error)}`);

@@ -1,5 +1,5 @@
 // Lists the experiments ("cells") of the crash matrix: each system, on each kind of queue, at each
-// point, with each fault.
+// point that it can reach, with each fault.
 import type { Translated } from "../cli.ts";
 import type { Exchange } from "./exchange.ts";
 import { type Step, type System, systems } from "./systems.ts";

@@ -252,8 +252,8 @@ function failStatements(
 }
 
 /**
- * Sends only the entries of a JSON batch that do not fail to the engine. `merge` adds the failures
- * to its response.
+ * Removes the failing entries from a JSON batch, and sends the others to the engine. `merge` adds
+ * the failures to its response.
  */
 function forwardRemainingEntries(
   call: RequestCall,

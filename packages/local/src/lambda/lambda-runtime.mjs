@@ -117,8 +117,8 @@ function refusesCallbacks() {
 /** `deadline`: when the parent will kill this process, by the machine's clock. */
 async function invoke({ requestId, event, traceHeader, deadline, aheadMilliseconds: ahead }) {
   aheadMilliseconds = ahead;
-  // With this variable, the consumer can tell a moved clock from a gap between deliveries. A move
-  // counts towards the time that an event has waited, and a gap does not.
+  // With this variable, the consumer can tell a moved clock from an unusually long gap between
+  // deliveries. A move counts towards the time that an event has waited, and such a gap does not.
   process.env.TODOKE_CLOCK_AHEAD_MS = String(ahead);
   if (traceHeader === undefined) delete process.env._X_AMZN_TRACE_ID;
   else process.env._X_AMZN_TRACE_ID = traceHeader;

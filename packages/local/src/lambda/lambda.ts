@@ -148,9 +148,9 @@ export function createWorker(options: WorkerOptions): Worker {
     ready.reject(new InitFailed(name, { errorType, errorMessage, stackTrace: [] }));
   };
   /**
-   * An invocation that failed may leave requests open. After `GiveUp`, only the log shows the
-   * failure. The log arrives through another pipe than the report, so call this one turn of the
-   * event loop later.
+   * An open request is not reported if the invocation has failed. After `GiveUp`, only the log
+   * shows the failure. The log arrives through another pipe than the report, so call this one turn
+   * of the event loop later.
    */
   const reportOpenRequest = (request: string, logged: readonly string[]) => {
     if (!logged.some(isGiveUp)) options.onOpenRequest?.(request);

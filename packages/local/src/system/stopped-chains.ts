@@ -6,7 +6,7 @@ const REPEAT_MILLISECONDS = 30_000;
 
 /**
  * Handles the messages at which Lambda's loop detection has stopped a chain of events (see
- * `chains.ts`), and tells the user.
+ * `lambda/chains.ts`), and tells the user.
  */
 export function watchStoppedChains(onProblem: (problem: string) => void) {
   const reportedAt = new Map<string, number>();

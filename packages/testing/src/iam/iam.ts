@@ -228,8 +228,8 @@ function lookUpPolicy(text: string) {
 function decide(question: Question): Promise<boolean> {
   const { policies, resourcePolicy = "", context, ...request } = question;
   const allPolicies = [...policies, resourcePolicy].map(lookUpPolicy);
-  // The cache key has only the context keys that a policy mentions. Otherwise each event id would
-  // cause a new simulation.
+  // The cache key leaves out the context keys that no policy mentions. Otherwise each event id
+  // would cause a new simulation.
   const usedContext = Object.entries(context).filter(([key]) =>
     allPolicies.some(({ lowerCase }) => lowerCase.includes(key.toLowerCase())),
   );
