@@ -27,8 +27,8 @@ export const keepCatchingErrors = <Args extends unknown[], Result>(
 ): ((...args: Args) => Result) => AsyncLocalStorage.bind(later);
 
 /**
- * Wraps `process.emit`. A listener would not be enough: Lambda's runtime has its own, which exits.
- * Errors of all other code still reach that listener.
+ * Takes these errors before any listener of the process gets them. A listener would not be enough:
+ * Lambda's runtime has its own, which exits. Errors of all other code still reach that listener.
  */
 function interceptErrors(): AsyncLocalStorage<OnError> {
   const storage = new AsyncLocalStorage<OnError>();

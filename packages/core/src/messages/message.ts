@@ -2,8 +2,10 @@
 //
 // - SNS's envelope, an array, and a body that `decode` has translated hold further bodies. Each of
 //   those goes through `unwrapText` again.
-// - `Records`, from S3 and other services, has one event in each record.
-// - Any other object is one event: from EventBridge, a CloudEvent, or plain JSON.
+// - `Records`, from S3 and other services, has one event in each record. A lone record from SNS
+//   is read as SNS's envelope.
+// - Any other object is one event: from EventBridge, a CloudEvent, or plain JSON. The test messages
+//   of S3 and SES are ignored.
 //
 // The app's `split` can then turn one event into several. An invalid body gives a refusal, and no
 // exception.
@@ -154,7 +156,7 @@ export type Unwrapped =
 
 export type Split = (payload: Json, message: Message) => Json | undefined;
 
-/** The app's `split` and `decode` get a whole message, and never an element of an array. */
+/** The app's `split` and `decode` never get an element of a top-level array, or of `split`'s result. */
 interface Readers {
   readonly split?: Split | undefined;
   readonly decode?: Decode | undefined;

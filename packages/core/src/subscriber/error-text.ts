@@ -142,7 +142,7 @@ function redactMessage(
   notification: ReceivedNotification,
   { state, claim }: Attempt,
 ): string {
-  // Todoke's own errors hold no payload, and can name an item or event ids that an operator needs.
+  // These three errors hold no payload, and can name an item or event ids that an operator needs.
   if ([ResultRefused, RefusalErased, SendFailed].some((type) => error instanceof type))
     return errorText(error);
   const { eventId, eventType, subject = null, body } = notification;

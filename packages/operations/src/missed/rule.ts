@@ -27,7 +27,7 @@ const RETURNING_HANDLER_MILLISECONDS = daysToSeconds(limits.returningHandlerDays
 const OLD_CODE_MILLISECONDS = MINUTE;
 /** After a deploy, SNS can apply the old filter for this long. */
 const OLD_FILTER_MILLISECONDS = 15 * MINUTE;
-/** The time between two looks at a queue. SQS's counts can be a minute late. */
+/** The least time between two looks at a queue. SQS's counts can be a minute late. */
 const SECOND_LOOK_MILLISECONDS = 90_000;
 /** Without new events, the inbox is still read this often. A crash can lose the counters that show them. */
 export const IDLE_READ_MILLISECONDS = 30 * MINUTE;

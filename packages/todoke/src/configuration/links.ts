@@ -88,7 +88,7 @@ export async function resolveLink(resource: Resource, declarations: Declarations
 async function readLink({ instance }: Resource, { outputs }: Declarations): Promise<unknown> {
   const { properties, include } = getLinkDefinition(instance);
   const entries: unknown[] = Array.isArray(include) ? include : [];
-  // The other entries are permissions. The local system does not enforce those, so it does not resolve them.
+  // The other entries, such as permissions, have no effect in the local system. They are not resolved.
   const environments = entries.filter(isPlain).filter(({ type }) => type === "environment");
   return outputs.resolve({ properties, included: environments.map(({ env }) => env) });
 }

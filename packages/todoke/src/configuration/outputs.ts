@@ -12,7 +12,7 @@ import { isStandIn, UNKNOWN_TEXT } from "./stand-ins.ts";
 interface UnknownFacts {
   /** How the local system can make the value when it runs. */
   readonly template?: Template | undefined;
-  /** What a function gets if there is no template. */
+  /** What a function gets if no template can be filled in. */
   readonly placeholder?: unknown;
   /** The user has already got a warning about this value. */
   readonly isReported?: boolean;

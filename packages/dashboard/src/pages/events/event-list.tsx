@@ -172,7 +172,7 @@ const withEndTime = (filter: EventFilter): EventFilter => ({
   to: filter.to ?? new Date(now()).toISOString(),
 });
 
-/** Counts the rows that polls have found or lost, and that the table shows only after a press. */
+/** Counts the rows that polls have found or lost. The table adds or removes them after a press. */
 function ChangesButton(props: {
   newCount: number;
   goneCount: number;
@@ -241,7 +241,8 @@ function Foot(props: { more: boolean; ready: boolean; onNear: () => void }): JSX
     if (props.ready && isNear) props.onNear();
   };
   // After a short page, the end may still be near, and the next page loads too. With a filter for a rare
-  // type, that could go on for very long. So it stops after some pages, until the user presses the button.
+  // type, that could go on for very long. So it stops after some pages, until the user scrolls or
+  // presses the button.
   let steps = 0;
   const load = () => {
     steps = 0;

@@ -46,7 +46,8 @@ export function createEventPages(
       return sendCountRequest(api.events.$get({ query }, withAbortSignal(signal)));
     };
     const include = isUnsent(options.filter) ? undefined : "undelivered";
-    // Without a filter, a poll requests only the events that can have changed.
+    // Without a filter, a poll requests only the events that can have changed. The whole page is
+    // still read once a minute.
     const page = await (isUnfiltered
       ? options.changes.read(cursor, load)
       : load({ cursor, include }));
