@@ -31,9 +31,10 @@ export const parseJson = (text: string): Json | undefined => parse(text, readLon
 function readLongNumber(digits: string): Json {
   if (digits.length > 100) return digits;
   if (WHOLE.test(digits)) return BigInt(digits);
-  // JavaScript and Python print 1.00000762939453125 as …312, and fitsDouble() expects …313. Both
-  // are the same double. fitsDouble() stays strict, so that a copy keeps its spelling: receipts
-  // hash that text.
+  // A decimal is a number if JavaScript prints that number with the same digits. That is wider than
+  // fitsDouble(): JavaScript and Python print 1.00000762939453125 as …312, and fitsDouble() expects
+  // …313, although both are the same double. fitsDouble() stays strict, so that `parseForCopy`
+  // keeps such a spelling: receipts hash that text.
   const value = Number(digits);
   return normalizeNumber(digits) === normalizeNumber(String(value)) ? value : digits;
 }
@@ -62,6 +63,8 @@ export interface JsonEntry {
 
 /** `JSON.stringify`, with bigints as numbers. */
 export function stringifyJson(value: unknown, inspect?: (entry: JsonEntry) => void): string {
+  // A replacer cannot write raw digits. So it writes a string with a random mark, and the mark and
+  // the quotes are removed afterwards.
   let mark: string | undefined;
   const text = JSON.stringify(
     value,
@@ -88,9 +91,10 @@ function spellNumber(value: unknown, original: unknown): string | undefined {
   // same one. If it returns a string, nothing is lost, and the app's readers expect that string.
   if (typeof original === "bigint") return String(original);
   // The reader may have version 0.7 or earlier, which reads a decimal as a string unless
-  // fitsDouble().
+  // fitsDouble(). Such a decimal is written with 17 digits, which fit.
   const text = String(value);
-  const isMisread = SUSPICIOUS.test(text) && !WHOLE.test(text) && !fitsDouble(value, text);
+  const isMisread =
+    MAY_HAVE_LONG_NUMBER.test(text) && !WHOLE.test(text) && !fitsDouble(value, text);
   return isMisread ? value.toPrecision(17) : undefined;
 }
 
@@ -101,7 +105,7 @@ export const escapeForQueue = (json: string): string =>
 const WHOLE = /^-?\d+$/;
 
 /** Only a text that matches can hold a number that a double would round. Others skip the check. */
-const SUSPICIOUS = /[\d.]{16}|\d[eE][+-]?\d{3}/;
+const MAY_HAVE_LONG_NUMBER = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 
 /** In valid JSON: a whole string, so that digits inside it are skipped, or a number. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
@@ -110,7 +114,7 @@ function parse(text: string, readExact: (digits: string) => Json): Json | undefi
   const json = text.startsWith("\u{feff}") ? text.slice(1) : text;
   try {
     const rounded: Json = JSON.parse(json);
-    if (!SUSPICIOUS.test(json)) return rounded;
+    if (!MAY_HAVE_LONG_NUMBER.test(json)) return rounded;
     // Each number that was rounded goes through the parser again, as a string with a random mark.
     const mark = randomUUID();
     const marked = json.replace(STRING_OR_NUMBER, (token) =>
