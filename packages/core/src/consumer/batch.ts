@@ -39,6 +39,7 @@ export type BatchHandler = (
 /** Call this once per process, because the reporters remember when they last wrote. */
 export function createBatchHandler(options: BatchContext): BatchHandler {
   const lostWork = createLostWorkReporter(options.ops);
+  // `warn` now also notes the warnings that mean lost work, for `lostWork.save` below.
   const context = { ...options, ...(options.warn && { warn: lostWork.beside(options.warn) }) };
   const { ops, counters, clock, warn } = context;
   const addCounts = createBatchCounter(counters, clock);
@@ -59,11 +60,13 @@ export function createBatchHandler(options: BatchContext): BatchHandler {
     const progress = computeBatchProgress(result, records);
     const hasRetries =
       result.failedMessageIds.length > 0 || records.some((record) => receiveCount(record) > 1);
-    // The counters hold the progress of an ordinary batch.
+    // The counters hold the progress of an ordinary batch. Only one with retries, or with a FIFO
+    // message whose first attempt came late, needs a report of its own.
     const isUnusual = hasRetries || isLate(progress, clock());
     const snsError = findSnsError(result);
+    // An event with a notification has another outcome than `recorded`, such as `sent`.
     const lacksNotification = result.events.some(({ outcome }) => outcome.kind === "recorded");
-    const [error] = await Promise.all([
+    const [cleanUpError] = await Promise.all([
       context.recorder.deleteOldNotifications(timeLeft),
       addCounts(result, progress.finished.length > 0, clock() - begunAt, timeLeft),
       isUnusual && reportProgress(flags.consumerProgress, progress, timeLeft),
@@ -78,7 +81,7 @@ export function createBatchHandler(options: BatchContext): BatchHandler {
         warn,
       ),
     ]);
-    if (error) warn?.({ code: "old_notifications_not_deleted", cause: error });
+    if (cleanUpError) warn?.({ code: "old_notifications_not_deleted", cause: cleanUpError });
     return result;
   };
 }
@@ -127,7 +130,7 @@ export function findSnsError({ events }: BatchResult): string | undefined {
   return undefined;
 }
 
-/** The producers' transactions that have ended. */
+/** For events that were sent with `tx`: the producers' Postgres transactions that have ended. */
 function collectEndedTransactions({ events }: BatchResult): Ended {
   const transactionsInState = (state: TransactionState) =>
     events.flatMap(({ sentIn }) => (sentIn?.state === state ? sentIn.transaction : []));

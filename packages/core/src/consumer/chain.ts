@@ -8,15 +8,19 @@ import { type Depth, FIRST, type PlaceInChain } from "../messages/depth.ts";
 import type { RefusedEvent } from "./content.ts";
 import type { Identified, RunInput } from "./definition-run.ts";
 
-/** A redrive starts the count again. Otherwise the last event of a long chain could never be recorded. */
+/**
+ * A redrive, which has a label, starts the count again. Otherwise the last event of a long chain
+ * could never be recorded.
+ */
 const findPlaceInChain = ({ unwrapped, arrival }: RunInput): PlaceInChain | undefined =>
   readLabel(arrival.record.messageAttributes) ? undefined : unwrapped.place;
 
 export const getChainDepth = (run: RunInput): Depth => findPlaceInChain(run)?.depth ?? FIRST;
 
 /**
- * The batch looks a refused event up before it stores the dead letter. A duplicate gets no dead
- * letter, because it is skipped, which ends its chain anyway.
+ * Refuses an event whose chain is too long. The refusal has `identified`, with which the consumer
+ * looks the event up before it stores the dead letter. A duplicate gets no dead letter, because it
+ * is skipped, which ends its chain anyway.
  */
 export function refuseIfTooDeep(
   { eventId, type, compare }: Identified,
@@ -31,6 +35,7 @@ export function refuseIfTooDeep(
     detail: `This ${type.type} was caused by ${printable(place.causeType, 200)}, in a chain that already has ${limits.chainEvents} events. That looks like a loop`,
     eventId,
     eventType: type.type,
+    // The arguments say that the definition has read no field yet, and may read more.
     identified: { eventId, mismatch: compare(new Map(), true).mismatch },
   };
 }

@@ -45,11 +45,13 @@ export async function confirmCommits(entries: readonly Entry[], context: Context
   if (unconfirmed.length === 0) return;
   const stamps = new Map(unconfirmed.map(({ stamp }) => [stamp.key, stamp]));
   const states = await readStates([...stamps.values()], context);
+  // Postgres could not be asked, so all these events get the retry as their outcome.
   if ("kind" in states) return settle(unconfirmed, states);
   for (const entry of unconfirmed) {
     const { key, origin } = entry.stamp;
     const state = states.get(key) ?? "open";
-    // A redrive of old rollbacks must not look like a consumer that finds no commit.
+    // `sentIn` feeds the overview, which reports a consumer that finds no commit for any event. A
+    // redrive of old rollbacks must not look like that.
     if (state === "committed" || !isRedrive(entry))
       entry.sentIn = { transaction: origin ? `${origin.table} ${origin.transaction}` : key, state };
     if (state === "committed") entry.committedStamp = key;
@@ -113,6 +115,7 @@ async function readStates(
     : states;
 }
 
+/** @returns undefined if the event may continue */
 function chooseOutcome(state: TransactionState, entry: Entry): SlotOutcome | undefined {
   switch (state) {
     case "committed":

@@ -1,4 +1,7 @@
-// What a batch adds to the dashboard's counters, and when they are saved.
+// What a batch adds to the dashboard's counters, and when they are saved. Saving is a call to
+// DynamoDB. If possible it runs in parallel with another call, because a "sequential" call makes
+// the batch slower. `createCountingPublisher` handles the published events, and
+// `createBatchCounter` the rest.
 import type { Clock, TimeLeft } from "../base/time.ts";
 import type { Sender } from "../inbox/row.ts";
 import type { Publisher } from "../publishing/publisher.ts";
@@ -8,8 +11,8 @@ import { type BatchResult, type Outcome, wasRecorded } from "./result.ts";
 
 /**
  * Counts the consumer's events when SNS has acknowledged them, and saves the counts while the rows
- * are marked. After the batch, saving would be a fourth sequential call. `countBatch` counts the
- * other outcomes.
+ * are marked. After the batch, saving would be a fourth sequential call, after recording,
+ * publishing and marking. `countBatch` counts the other outcomes.
  */
 export const createCountingPublisher = (publisher: Publisher, counters: Counters): Publisher => ({
   ...publisher,
@@ -56,6 +59,8 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
   ): Promise<void> => {
     const counts = countBatch(result);
     const ignored = selectCountedEvents(result).flatMap((event) => event.ignored ?? []);
+    // These match only a wildcard in the app's option `ignore`, so the app may ignore them by
+    // mistake.
     const byWildcard = ignored.filter((event) => event.byWildcard);
     const isUrgent = byWildcard.filter(isFirstOfType).length > 0;
     counters.add(counts, { isProgress, typed: collectTypedEvents(result), ignored, isUrgent });
@@ -80,7 +85,11 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
  */
 const URGENT_TYPES_PER_HOUR = 40;
 
-/** The first event that a wildcard ignores can be the only sign of a bad deploy. */
+/**
+ * The first event that a wildcard ignores can be the only sign of a bad deploy.
+ *
+ * @returns a function that tells whether an event is the first of its type within the hour
+ */
 function createFirstOfTypeCheck(clock: Clock) {
   const seen = new Set<string>();
   let since = 0;
@@ -108,6 +117,10 @@ const selectCountedEvents = ({ events, failedMessageIds }: BatchResult) =>
     ({ outcome, messageId }) => outcome.kind !== "ignored" || !failedMessageIds.includes(messageId),
   );
 
+/**
+ * Counts the events by the kind of their outcome. `written` counts all that this delivery has
+ * recorded, and `unrecorded` those that have failed and are retried.
+ */
 export function countOutcomes(result: BatchResult) {
   const counts: Partial<Record<Outcome["kind"] | "written" | "unrecorded", number>> = {};
   const count = (name: keyof typeof counts) => {
@@ -139,6 +152,7 @@ export function countBatch(result: BatchResult): Counts {
   const failedDatabases = result.events.map(({ outcome }) => findFailedDatabase(outcome));
   return {
     recorded: result.events.filter(({ outcome }) => isUncounted(outcome)).length,
+    // The outcome "recorded" is that of an event without a notification.
     no_notification: counts.recorded ?? 0,
     duplicates: counts.skipped ?? 0,
     superseded: counts.superseded ?? 0,

@@ -15,8 +15,9 @@ import { toOpsTable } from "../ops/table.ts";
  * Crashes are counted for messages that were received several times. A message with a crash is
  * processed alone, after all others. An ordinary batch is processed at once, with no extra call.
  *
- * A crash is counted in advance, and cleared afterwards. If only the clearing fails each time, a valid
- * event becomes the dead letter `ended_process`. Preventing that would slow down every valid event.
+ * A process that dies cannot report it. So a crash is counted before the work, and cleared
+ * afterwards. If only the clearing fails each time, a valid event becomes the dead letter
+ * `ended_process`. Preventing that would slow down every valid event.
  *
  * @param process must dead-letter its message without parsing it if `crashCount` has reached the limit
  * @returns the result of each call of `process`, and the messages that were not processed because an
@@ -38,9 +39,9 @@ export async function withQuarantine<
   const maxCrashCount = (messages: readonly QueueRecord[]) =>
     Math.max(0, ...messages.map(crashCountOf));
   const processCounted = async (messages: readonly QueueRecord[]) => {
-    // This message now becomes a dead letter, and keeps its count. A later message of the batch may
-    // crash the process before SQS deletes this one. With a cleared count, its redelivery would be
-    // parsed again, and cause all its crashes again.
+    // At the limit, the message becomes a dead letter, and keeps its count. A later message of the
+    // batch may crash the process before SQS deletes this one. With a cleared count, its redelivery
+    // would be parsed again, and cause all its crashes again.
     const crashCount = maxCrashCount(messages);
     if (crashCount >= limits.maxCrashes) return process(messages, crashCount);
     const suspects = new Map(
@@ -52,6 +53,7 @@ export async function withQuarantine<
     return result;
   };
 
+  // On a standard queue, each message is a group of its own.
   const groups = [...Map.groupBy(records, (record) => messageGroupOf(record) ?? record).values()];
   const quarantined = groups.filter((group) => maxCrashCount(group) > 0);
   const results = [
@@ -70,6 +72,7 @@ export async function withQuarantine<
   return { results, blocked };
 }
 
+/** Whether SQS has delivered the message often enough that its crashes are counted. */
 const isSuspect = (record: QueueRecord): boolean =>
   receiveCount(record) >= limits.trackCrashesFromReceive;
 

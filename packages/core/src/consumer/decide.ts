@@ -1,4 +1,10 @@
 // From a valid event to a prepared one: runs the app's load(), notify() and write(), in this order.
+// To "decide" an event is to run them, and to plan its transaction. The result is a prepared event,
+// a refusal or a retry.
+//
+// `identified` is the valid payload, with its id and its definition's functions. `run` is the state
+// of one run of them. They get the message as a proxy, which adds each field that they read to
+// `reads`. The inbox row's digest has those fields, so that a later copy can be compared with them.
 import { isDeepStrictEqual } from "node:util";
 import { parseThrownFacts, withLocation } from "../base/error-facts.ts";
 import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";
@@ -61,6 +67,7 @@ export function toUnloaded(identified: Identified, run: Run): Unloaded {
   const { eventId, type, compare } = identified;
   return {
     kind: "unloaded",
+    // For a lookup before load(): no field is read yet, and the definition may read some later.
     event: { eventId, eventType: type.type, mismatch: compare(new Map(), true).mismatch },
     load: keepCatchingErrors(async (readRow: ReadRow, timeoutMilliseconds: number) => {
       const decision = await loadAndDecide(identified, run, readRow, timeoutMilliseconds);
@@ -71,11 +78,11 @@ export function toUnloaded(identified: Identified, run: Run): Unloaded {
 
 async function loadAndDecide(
   identified: Identified,
-  earlier: Run,
+  earlierRun: Run,
   readRow: ReadRow,
   timeoutMilliseconds: number,
 ): Promise<Decision> {
-  const run: Run = { ...earlier, step: "load()" };
+  const run: Run = { ...earlierRun, step: "load()" };
   // The getter remembers each row that load() reads, as a guard. The guards become conditions of
   // the transaction.
   const getter = createGetter(readRow, createEventWarner(run), run.tableKeys);
@@ -97,6 +104,8 @@ async function loadAndDecide(
     for (const warning of findUnknownErrorOptions(cause)) createEventWarner(run)(warning);
     if (!run.watchesMessage || !failedOnProxy(cause))
       return toDecision(classifyLoadError(error, cause, run));
+    // The app's code has failed on the proxy of the message, as `structuredClone` does. Run it
+    // again with the plain message.
     const unwatched = { ...run, watchesMessage: false };
     return loadAndDecide(identified, unwatched, readRow, timeoutMilliseconds);
   }
@@ -168,20 +177,23 @@ export function decideEvent(
     const plan = createPlanner(built, identified, run);
     const readCount = reads.size;
     const hasReadMore = () => reads.size > readCount;
-    let first = plan(notification);
+    let planned = plan(notification);
     // A write may store a whole object of message.body. Its fields are read only while the write is
     // planned. By then the inbox row already has its digest, which has a hash of each field that
     // was read, and lacks these fields. So the event is planned once more.
-    if (hasReadMore()) first = plan(notification);
-    if (first.kind === "refused") return refuseEvent(first.reason, first.detail, run);
-    for (const warning of first.warnings) createEventWarner(run)(warning);
-    const parts = sqlWrite && { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain };
-    const decided: Decided = parts
-      ? withSqlPart(first.event, parts, identified, run)
-      : { kind: "prepared", event: first.event };
+    if (hasReadMore()) planned = plan(notification);
+    if (planned.kind === "refused") return refuseEvent(planned.reason, planned.detail, run);
+    for (const warning of planned.warnings) createEventWarner(run)(warning);
+    const sqlParts = sqlWrite && { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain };
+    const decided: Decided = sqlParts
+      ? withSqlPart(planned.event, sqlParts, identified, run)
+      : { kind: "prepared", event: planned.event };
     if (!built.hasAddedAttributes) return decided;
+    // The trace and the depth can take the notification over the topic's size limit. topic-limit.ts
+    // then calls `within`, which decides the event again without those that do not fit.
     return { ...decided, within: (topicBytes) => decideAgain({ topicBytes }) };
   });
+  // notify() and write() must be synchronous. Promises that they have started get a warning.
   if (hasStartedWork && content.kind === "prepared")
     createEventWarner(run)({ code: "started_work" });
   return content;
@@ -208,6 +220,7 @@ function runNotifyAndWrite(
   const { context, reads } = createEventContext(eventId, run, loaded?.reads);
   const { message, payload } = run.reading;
   const trace = parseTrace(message.attributes, message.body, payload);
+  // Todoke adds these two to the notification's attributes, as far as they fit.
   const passedOn = { trace, depth: getChainDepth(run) };
   let hasUsedLoaded = false;
   // Each function gets its own copy of `loaded`, so a change by notify() cannot reach write().
@@ -225,8 +238,10 @@ function runNotifyAndWrite(
     const eventName = { eventId, eventType: type.type };
     if (content === null) return { kind: "notified", notification: undefined };
     const appNotification = buildNotification(eventName, content, warn);
+    // Finds out why SNS would refuse the notification, before anything is written.
     const refusal = preflight(eventName, appNotification);
     if (refusal) return refuseEvent(refusal.reason, redactRefusal(refusal, run).detail, run);
+    // Adds the trace and the depth, as far as they fit within this size limit.
     const within = (topicBytes: number | undefined) =>
       withPassedOn(eventName, appNotification, passedOn, topicBytes, warn);
     const notification = within(run.topicBytes);
@@ -242,11 +257,11 @@ function runNotifyAndWrite(
 
   run.step = "write()";
   const loadedOfWrite = copyValue(loaded?.value);
-  const unused = new Set<SqlWrite>();
-  const { business, sqlWrite } = watchTransactions(unused, () =>
+  const unusedTransactions = new Set<SqlWrite>();
+  const { business, sqlWrite } = watchTransactions(unusedTransactions, () =>
     splitWrites(write(withLoaded(loadedOfWrite), warn)),
   );
-  if (unused.size > 0) warn({ code: "unused_transaction" });
+  if (unusedTransactions.size > 0) warn({ code: "unused_transaction" });
   const guards = loaded?.guards ?? [];
   checkSqlUse(sqlWrite, guards, identified, warn);
 
@@ -288,6 +303,7 @@ function createPlanner(
     const event = { eventId, notification, ...content, digest: storedDigest ?? content.digest };
     const row = createInboxRow(event, reading.message.envelope, arrival);
     const plan = recorder.plan(
+      // `wrote_more`: the event writes rows in Postgres, whose keys the inbox row cannot list.
       sqlWrite ? { ...row, wrote_more: true } : row,
       business,
       type.keepForever,

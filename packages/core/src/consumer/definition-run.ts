@@ -61,13 +61,19 @@ export type DecideAgain = (
 export interface Run extends RunInput {
   /** The function of the app that is running, in case it throws. */
   step: string;
+  /** The event's payload and envelope, in the form that the definition gets. */
   reading: Reading;
   type?: EventType;
   eventId?: string;
   compare?: Compare;
 }
 
-/** @param readsLater the definition may read more fields than `reads`, in code that has not run yet */
+/**
+ * Builds the event's fingerprint and digest, which tell a duplicate from other content with the
+ * same id.
+ *
+ * @param readsLater the definition may read more fields than `reads`, in code that has not run yet
+ */
 type Compare = (reads: FieldReads, readsLater: boolean) => Fingerprinted;
 
 /** A valid payload, with its id and with the definition's functions for it. */
@@ -88,6 +94,10 @@ export function createEventContext(
   return { context: { eventId, recordedAt: isoTime(arrival.now), message }, reads };
 }
 
+/**
+ * @param sha256 the event's fingerprint
+ * @param identity what the definition's `identity()` has returned
+ */
 export function createContentComparer(
   type: EventType,
   { unwrapped, reading }: Run,
@@ -95,6 +105,8 @@ export function createContentComparer(
   identity?: Json,
 ): Compare {
   const { type: eventType, aliases = [], hasIdentity = false } = type;
+  // An event can have three forms: as unwrapped, before its payload was decoded, and with a JSON
+  // text in `data` parsed.
   const readings = [unwrapped, unwrapped.undecoded, unwrapped.parsed].filter(
     (candidate) => candidate !== undefined,
   );
@@ -195,6 +207,8 @@ function identifyRefused(type: EventType, run: Run): IdentifiedEvent | undefined
   try {
     const eventId = run.eventId ?? toEventId(type.uncheckedId?.(payload, message));
     if (findEventIdFault(eventId) !== undefined) return undefined;
+    // The app's functions have not run to their end, so the fields that they read are unknown: no
+    // reads so far, and more may follow.
     const { mismatch } = (run.compare ?? createContentComparer(type, run, ""))(new Map(), true);
     return {
       eventId,

@@ -12,14 +12,17 @@ import type { Outcome, SentIn } from "./result.ts";
 import type { Wait } from "./waits.ts";
 
 /**
- * Adds the consumer's fields to the `Slot` of recording/order.ts. The steps of a batch fill them
- * in.
+ * Adds the consumer's fields to the `Slot` of recording/order.ts, which has `prepared`, `isSqlDone`
+ * and `outcome`. The steps of a batch fill them in.
  */
 export interface Entry extends Slot, ReceivedEvent {
   eventId: string | undefined;
   readonly eventType: string | undefined;
 
-  /** Missing before `load()`, and after a row of the last decision has changed. */
+  /**
+   * The prepared event or its failure, with the guards of the rows that `load()` has read. Missing
+   * before `load()`, and after one of those rows has changed.
+   */
   decision: Decision | undefined;
   /** The rows of the decision that was dropped last. The next one will probably use the same. */
   earlierRowIds: readonly string[];
@@ -45,12 +48,12 @@ export interface Entry extends Slot, ReceivedEvent {
 
 export function toEntry(received: ReceivedEvent): Entry {
   const { content } = received;
-  const name =
+  const eventName =
     content.kind === "ignored" ? undefined : "event" in content ? content.event : content;
   return {
     ...received,
-    eventId: name?.eventId,
-    eventType: name?.eventType,
+    eventId: eventName?.eventId,
+    eventType: eventName?.eventType,
     prepared: undefined,
     isSqlDone: false,
     outcome: toInitialOutcome(content),
@@ -76,6 +79,8 @@ function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
     case "given-back":
       return createRetry(content.why, content.error);
     case "refused":
+      // `identified`: an earlier version of the definition may have recorded the event. `invalid`
+      // says that it may still be a duplicate.
       return content.identified ? { ...toRefused(content), kind: "invalid" } : toRefused(content);
   }
 }

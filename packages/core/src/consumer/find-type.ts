@@ -14,7 +14,9 @@ import { type Run, refuseEvent } from "./definition-run.ts";
 import { ignoreByWildcard, isIgnoredOnlyByWildcard } from "./wildcard.ts";
 
 /**
- * Runs `ignore()`, `overrideType()` and `typeOf()`, and sets `run.reading`.
+ * Finds an event's type: from `overrideType()`, or else from the message, or else from `typeOf()`.
+ * It runs `ignore()` first. It also sets `run.reading`, the payload and message that the definition
+ * gets, and `run.step`, the function that an error is reported for.
  *
  * @returns the event's definition, or why it has none
  * @throws what these functions throw
@@ -84,6 +86,7 @@ function chooseStatedType(
  */
 const TYPE_NAME = /^[\p{L}\p{N}_.:/ -]{1,100}$/u;
 
+/** @param eventType the ignored event is counted under this type, if it is a text */
 const toIgnoredByApp = (why: string, eventType: unknown): EventContent =>
   typeof eventType === "string" && eventType !== ""
     ? { kind: "ignored", why, counted: { eventType, byWildcard: false } }

@@ -1,6 +1,11 @@
 // The loop that records a batch. It asks recording/order.ts which events may go on. In a large
 // batch, each turn sees only a window: the events that can go next, and those that can hold them
 // back.
+//
+// An entry (entry.ts) is the state of one event. It is open until `settle` or a step gives it an
+// outcome. Its decision is the prepared event or the failure, with the guards of the rows that
+// `load()` has read. If one of those rows changes, the decision is dropped, and the event is loaded
+// again.
 import { limits } from "../base/limits.ts";
 import { backoffMilliseconds, type TimeLeft } from "../base/time.ts";
 import { type Guard, hasRowChanged } from "../definition/guard.ts";
@@ -62,17 +67,19 @@ export async function recordAll(
   /** @returns false if no event of the window can go on */
   async function takeTurn(window: Groups<Entry>): Promise<boolean> {
     const unsettled = window.flat().filter(isOpen);
-    const open = order.next(window);
-    const prepared = selectNext(open, isPrepared);
-    const ready = selectNext(prepared, (entry) => !needsSql(entry));
-    // A long message may need several deliveries. Each needs time for the dead letters that it found.
-    const isLate = hasRefusal && timeLeft() <= RESERVE_MILLISECONDS;
-    const late = isLate ? selectNext(open, ({ isSqlDone }) => !isSqlDone) : [];
+    const eligible = order.next(window);
+    const prepared = selectNext(eligible, isPrepared);
+    const readyForDynamoDb = selectNext(prepared, (entry) => !needsSql(entry));
+    // A message with many events may need several deliveries, and each needs time to store the dead
+    // letters that it found. So after a refusal, no event starts in the reserved time. Events that
+    // Postgres has already finished still go on.
+    const mustStop = hasRefusal && timeLeft() <= RESERVE_MILLISECONDS;
+    const outOfTime = mustStop ? selectNext(eligible, ({ isSqlDone }) => !isSqlDone) : [];
 
-    if (late.length > 0) stopForTime(late);
-    else if (ready.length > 0) await recorder.record(ready, timeLeft);
+    if (outOfTime.length > 0) stopForTime(outOfTime);
+    else if (readyForDynamoDb.length > 0) await recorder.record(readyForDynamoDb, timeLeft);
     else if (prepared.length > 0) await recorder.commitSql(prepared, timeLeft);
-    else if (open.length > 0) await loadNext(open, context);
+    else if (eligible.length > 0) await loadNext(eligible, context);
     else {
       // Each group has ended, has failed, or waits behind a refusal.
       await storeDeadLetters(window);
@@ -87,19 +94,21 @@ export async function recordAll(
     for (let goesOn = true; goesOn; ) goesOn = await takeTurn(nextWindow());
   };
 
-  // The first step sees the whole batch, so that a few calls find all duplicates of a redelivery.
+  // The first turn sees the whole batch, so that a few calls find all duplicates of a redelivery.
   if (!usesLoad) await takeTurn(groups);
   else if (timeLeft() > RESERVE_MILLISECONDS) await lookUpFirst(order.next(), context);
   await takeTurns(createTurnWindow(groups, { rowIdsOf, hasLoad }));
-  // Copies that wait for another database can fill a window. The events behind them need not wait.
+  // An event waits for an earlier one that has its id and writes to another database. Such copies
+  // can fill a window, but the events behind them need not wait. So the last turns see the whole
+  // batch.
   await takeTurns(() => groups);
 
   settle(entries.filter(isOpen), createRetry("behind_a_failure"));
   // If a busy row has used up the time, the operator needs to know that cause.
-  settle(entries.filter(isLateAfterReloads), ROW_CHANGED);
+  settle(entries.filter(ranOutOfTimeAfterReloads), ROW_CHANGED);
 }
 
-const isLateAfterReloads = ({ outcome, reloads }: Entry): boolean =>
+const ranOutOfTimeAfterReloads = ({ outcome, reloads }: Entry): boolean =>
   reloads > 0 && outcome?.kind === "given-back" && outcome.why === "out_of_time";
 
 /** Retries the first event of each group. The rest of the group is then behind a failure. */
@@ -108,7 +117,7 @@ function stopForTime(groups: Groups<Entry>): void {
   settle(firsts, createRetry("out_of_time"));
 }
 
-// In a batch with load(): whose turn it is
+// The step "prepare", in a batch with load()
 
 /** Limits the calls of `load()` that run at once. */
 const GROUPS_AT_ONCE = 50;
@@ -125,23 +134,23 @@ async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void
   await lookUpUnknown(open, context);
 
   // 2. Load the events that share no known row with an earlier one.
-  const starts = selectNextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
-  await runLoads(selectIndependent(starts, rowIdsOf, listMergeableRowIds).flat(), context);
+  const candidates = selectNextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
+  await runLoads(selectIndependent(candidates, rowIdsOf, listMergeableRowIds).flat(), context);
 
   // 3. Only now are their rows known. Of two events with the same row, the second waits.
   // If both writes are mergeable, both go on, and the recorder keeps their order.
-  const decided = selectIndependent(starts, rowIdsOf, listMergeableRowIds).map((group) =>
+  const decided = selectIndependent(candidates, rowIdsOf, listMergeableRowIds).map((group) =>
     takeUntil(group, ({ decision }) => !decision),
   );
-  const isContended = starts.some((group) => group.some(({ reloads }) => reloads > 0));
-  const turn = keepBatchOrder(decided, isContended).flat();
+  const isContended = candidates.some((group) => group.some(({ reloads }) => reloads > 0));
+  const goingOn = keepBatchOrder(decided, isContended).flat();
 
   // 4. A load() may have failed because another consumer recorded a copy meanwhile. So look again.
   await lookUp(
-    turn.filter(({ decision }) => decision?.result.kind !== "prepared"),
+    goingOn.filter(({ decision }) => decision?.result.kind !== "prepared"),
     context,
   );
-  applyDecisions(turn.filter(isOpen));
+  applyDecisions(goingOn.filter(isOpen));
 }
 
 function applyDecisions(entries: readonly Entry[]): void {
@@ -162,17 +171,19 @@ async function pauseAfterConflict(
 }
 
 /**
- * A large redelivery also needs a lookup of its events without `load()`. The recorder gets only a few of
- * them at a time. If they write one row, each duplicate would take a transaction, and each delivery could
- * run out of time before it reaches the unrecorded events.
+ * Finds the duplicates among the events with `load()`, before the first turn.
+ *
+ * A large redelivery also needs a lookup of its events without `load()`. The recorder gets only a
+ * few of them at a time. If they write one row, each duplicate would take a transaction, and each
+ * delivery could run out of time before it reaches the unrecorded events.
  */
 function lookUpFirst(open: Groups<Entry>, context: LoopContext): Promise<void> {
   const entries = open.flat();
   const isLarge = entries.length > limits.transactionItems;
-  const isDoubtful = ({ content }: Entry) =>
+  const isInLargeRedelivery = ({ content }: Entry) =>
     content.kind === "prepared" && isLarge && content.event.redelivered;
   return lookUp(
-    entries.filter((entry) => hasLoad(entry) || isDoubtful(entry)),
+    entries.filter((entry) => hasLoad(entry) || isInLargeRedelivery(entry)),
     context,
   );
 }
@@ -239,6 +250,9 @@ function listMergeableRowIds({ decision }: Entry): readonly string[] {
 // After each turn: which events must be loaded again
 
 /**
+ * Sends an event back to `load()` if its transaction has found a row changed, if its refusal may
+ * come from an inconsistent read, or if this turn has written a row that it read.
+ *
  * @param entries all entries of the window that had no outcome before the turn, also those that
  * took no part in it
  */
@@ -260,7 +274,9 @@ function dropStaleDecisions(entries: readonly Entry[], order: Order<Entry>): voi
   if (merging.some(({ decision }) => decision === undefined))
     for (const entry of merging.filter(isOpen)) entry.prepared = undefined;
 
-  // The events that still wait were looked up and loaded before this turn.
+  // The events that still wait were looked up and loaded before this turn. So a copy of an event
+  // that is now settled needs a new lookup, and an event that has read a row which is now written
+  // needs a new load.
   const settled = entries.filter((entry) => !isOpen(entry));
   const settledIds = new Set(settled.map(({ eventId }) => eventId));
   const writtenRowIds = new Set(settled.flatMap(listWrittenRowIds));
@@ -291,6 +307,9 @@ function listWrittenRowIds({ outcome, prepared }: Entry): string[] {
  * the money in both, and refuse a valid event. So a refusal counts only if the load before it has
  * seen the same in the rows that both have read. A busy row never looks the same twice, so the number
  * of loads is limited too.
+ *
+ * @param guards what the refused load has read
+ * @param earlier what each earlier refused load of this event has read
  */
 function mayBeMisread(guards: readonly Guard[], earlier: Entry["refusedWith"]): boolean {
   if (guards.length < 2 || earlier.length + 1 >= limits.maxRefusedLoads) return false;

@@ -1,4 +1,5 @@
-// From an SQS message to its events: unwrap, find each one's definition, validate it and name it.
+// From an SQS message to its events: unwrap, find each one's definition, validate it and compute
+// its id.
 import { escapeForQueue, type Json, parseJson } from "../base/json.ts";
 import type { EventType } from "../definition/event.ts";
 import { findEventIdFault, toEventId } from "../definition/event-id.ts";
@@ -65,25 +66,28 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
     });
   const message = parse();
   if (message.kind !== "events") return [{ record, body: record.body, content: message }];
+  // The app's code can change an event. If it must run a second time, it gets a newly parsed one.
   const freshEvent = createFreshEventReader(parse);
   const events = message.events.map((unwrapped, position) => {
     const parseAgain = () => freshEvent(position) ?? unwrapped;
     const arrival = { record, position, now };
     const input = { ...preparing, unwrapped, arrival, watchesMessage: true, parseAgain };
     const content = prepareEvent(input);
-    // S3's test event, for example, fits no definition. It is ignored, and makes no dead letter.
+    // AWS sends messages when a subscription is set up, such as SES's test message. If no
+    // definition has given such a message an id, `setupMessage` decides whether it is ignored or
+    // refused.
     const isUnidentified = content.kind === "refused" && content.eventId === undefined;
     const setup = isUnidentified ? setupMessage(unwrapped.message) : undefined;
     const { text: body, idText: idBody } = unwrapped;
     return { record, body, idBody, position, content: setup ?? content };
   });
-  const others = message.others.map(({ text, idText, ...content }) => ({
+  const nonEvents = message.others.map(({ text, idText, ...content }) => ({
     record,
     body: text,
     idBody: idText,
     content,
   }));
-  const elements = numberElements([...events, ...others]);
+  const elements = numberElements([...events, ...nonEvents]);
   const { stamp } = message;
   if (stamp === undefined) return elements;
   // The message was sent with `tx`. Each element needs the stamp (see commits.ts) in its own body,
@@ -113,6 +117,7 @@ const withBodies = (event: ReceivedEvent, change: (body: string) => string): Rec
   idBody: event.idBody && change(event.idBody),
 });
 
+/** The app's `split`, with a warning if it returns no element for a defined type. */
 const createCheckedSplit =
   ({ registry, warn }: Preparing): Split =>
   (payload, message) => {
@@ -135,16 +140,16 @@ interface Input extends RunInput {
 function prepareEvent(input: Input): EventContent {
   const { unwrapped } = input;
   const asSent = trySteps(input);
-  if (unwrapped.parsed === undefined || !isUnread(asSent)) return asSent;
+  if (unwrapped.parsed === undefined || !isRefusedWithoutId(asSent)) return asSent;
   const parsed = trySteps({ ...input, unwrapped: { ...unwrapped, ...unwrapped.parsed } });
-  if (!isUnread(parsed) || parsed.detail === asSent.detail) return parsed;
+  if (!isRefusedWithoutId(parsed) || parsed.detail === asSent.detail) return parsed;
   const detail = `With data parsed as JSON: ${parsed.detail}. As sent: ${asSent.detail}`;
   // These are two errors, so the facts of one do not describe it.
   return { ...asSent, detail, facts: {}, identified: asSent.identified ?? parsed.identified };
 }
 
 /** The type is known, but the schema or `eventId()` failed. */
-const isUnread = (content: EventContent): content is RefusedEvent =>
+const isRefusedWithoutId = (content: EventContent): content is RefusedEvent =>
   content.kind === "refused" && content.eventType !== undefined && content.eventId === undefined;
 
 /** Takes one event through all steps. Each can refuse it, and so does an exception of the app. */
@@ -153,16 +158,19 @@ function trySteps(input: Input): EventContent {
   try {
     // 1. Find its definition.
     const type = findEventType(run);
+    // Without `read` it is no definition, but the result for an event that has none.
     if (!("read" in type)) return type;
     run.type = type;
 
-    // 2. Validate it, name it, and end its chain if that is too long.
+    // 2. Validate it, compute its id, and end its chain if that is too long.
     const identified = identify(type, run);
     if (identified.kind === "refused") return identified;
     const tooDeep = refuseIfTooDeep(identified, run);
     if (tooDeep) return tooDeep;
 
-    // 3. Build its notification and its writes. With load(), the loop does that in the event's turn.
+    // 3. Build its notification and its writes. With load(), the loop does that in the event's
+    // turn. The callback runs these steps again, for example if a SQL function must run a second
+    // time.
     if (identified.load) return toUnloaded(identified, run);
     return decideEvent(identified, run, (change) =>
       prepareEvent({ ...input, ...change, unwrapped: input.parseAgain() }),
@@ -195,6 +203,8 @@ function identify(type: EventType, run: Run): Identified | RefusedEvent {
   const identity = type.hasIdentity ? read.identity() : withoutTracing(read.identity());
   const hashed = fingerprint(identity);
   if (hashed.kind === "fault") return refuseEvent("invalid_text", hashed.detail, run);
+  // `compare` prepares the comparison with a stored event of this id, once it is known which fields
+  // were read.
   run.compare = createContentComparer(type, run, hashed.sha256, identity);
 
   if (run.warn) {

@@ -64,7 +64,8 @@ export async function processBatch(
   timeLeft: TimeLeft,
   processor: Processor,
 ): Promise<BatchResult> {
-  // Usually this is one call with all records. A message that may have crashed a process goes alone.
+  // The quarantine processes a message alone if it may have crashed an earlier process. Usually
+  // there is none, and this is one call with all records.
   const { results, blocked } = await withQuarantine(
     records,
     timeLeft,
@@ -95,18 +96,25 @@ async function processTogether(
   // inside a Postgres transaction continues only if that has committed.
   const received = records.flatMap((record) => readMessage(record, batch));
   const entries = (await checkTopicLimit(received, batch.sizeLimit)).map(toEntry);
+  // The message groups. On a standard queue, each event is a group of its own.
   const groups = [
     ...Map.groupBy(entries, (entry) => messageGroupOf(entry.record) ?? entry).values(),
   ];
   await keepEarlierRefusals(entries, batch);
+  // On FIFO, a redelivered event may be recorded although a deploy has since removed its type. This
+  // finds its id in its retry row, so that its notification is still published.
   await findUnpublished(entries, batch);
   await confirmCommits(entries, batch);
-  const copies = skipFollowUpCopies(entries);
+  // If a subscriber has sent the same follow-up twice, only one copy is tried.
+  const skippedFollowUpCopies = skipFollowUpCopies(entries);
   if (batch.crashCount > 0) await noteProgress(entries, batch);
+  // An invalid event that an earlier definition has recorded is a duplicate, and gets no dead
+  // letter.
   await lookUpInvalid(entries, batch);
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
-  // with load() are looked up and loaded: one BatchGetItem each.
+  // with load() are looked up and loaded: one BatchGetItem each. On FIFO, a refused event blocks
+  // the rest of its group until its dead letter is stored.
   await recordAll(groups, batch, (window) => storeBlockingRefusals(window, batch));
   // Some refusals are certain only now: that of an invalid copy, and that of an event whose wait is over.
   await lookUpInvalid(entries, batch);
@@ -119,7 +127,7 @@ async function processTogether(
 
   // 4. Store the remaining refused events as dead letters.
   await storeOtherRefusals(groups, batch);
-  retryUnfinishedCopies(copies);
+  retryUnfinishedCopies(skippedFollowUpCopies);
 
   // 5. Tell SQS which messages to redeliver.
   const hadTheirTurn = new Set(groups.flatMap(takeUntilFailure));
@@ -140,16 +148,17 @@ function readMessage(record: QueueRecord, batch: Batch): ReceivedEvent[] {
 
 /**
  * A message with many events runs longer, so a crash is more likely to hit it. If each delivery
- * finishes some of its events, the message is not the cause, and its count restarts. Otherwise it
- * would become a dead letter when it is half applied, and its group would go on without the rest.
+ * finishes some of its events, the message is not the cause, and its count of crashes restarts.
+ * Otherwise it would become a dead letter when it is half applied, and its group would go on
+ * without the rest.
  */
 async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<void> {
   const [first, second] = entries;
   if (first === undefined || second === undefined) return;
-  const open = entries
+  const openEvents = entries
     .filter(isOpen)
     .flatMap(({ content }) => ("event" in content ? content.event : []));
-  const outcomes = await batch.recorder.findDuplicates(open, batch.timeLeft);
+  const outcomes = await batch.recorder.findDuplicates(openEvents, batch.timeLeft);
   const recorded = outcomes.filter((outcome) => outcome && outcome.kind !== "given-back");
   const stored = entries.filter(({ outcome }) => outcome?.kind === "dead-letter");
   const finished = recorded.length + stored.length;
@@ -212,10 +221,14 @@ function toPublishedOutcome(
 
 const BEHIND: Outcome = { kind: "given-back", why: "behind_a_failure", recorded: false };
 
-/** @param hadItsTurn a refusal behind a failure of its group is not stored, so the event is tried again */
+/**
+ * @param hadItsTurn false if the event has failed, or is behind a failure of its group. A refusal
+ * is then not stored, and the event is tried again.
+ */
 function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   const { record, eventId, eventType, occurrence, wait, sentIn, content } = entry;
   const outcome = entry.published ?? toUnpublishedOutcome(entry);
+  // `counted` is set if the ignored event is counted under its type.
   const ignored = outcome.kind === "ignored" && content.kind === "ignored" && content.counted;
   const thrown = findThrownError(entry);
   const facts = entry.outcome?.kind === "given-back" && entry.outcome.facts;
@@ -253,6 +266,8 @@ function toUnpublishedOutcome({ outcome }: Entry): Outcome {
     }
     case "dead-letter": {
       const { reason, detail, isSent } = outcome;
+      // `isSent`: the copy for the dead-letter queue is sent. Until then, the message is
+      // redelivered.
       if (!isSent) return BEHIND;
       return reason === "rolled_back"
         ? { kind: "rolled-back" }

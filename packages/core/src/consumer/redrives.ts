@@ -1,3 +1,7 @@
+// A redrive sends a dead letter's message to the event queue again, with a label that names the
+// dead letter's row. A body that is too large for that message stays in the table, and the message
+// has a reference to it. This file loads such bodies before a batch, and stores the result of each
+// redrive after it.
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import { bodiesOf } from "../dead-letters/items.ts";
 import { type RedriveResult, reportRedriveResults } from "../dead-letters/resolve.ts";
@@ -77,6 +81,10 @@ function toRedriveResult(record: QueueRecord, batch: BatchResult, at: string): R
   };
 }
 
+/**
+ * What has become of the events of one redriven message. `split`: at least one is a dead letter
+ * again, or was rolled back.
+ */
 function chooseResolution(events: readonly EventResult[]): Resolution {
   const outcomes = events.map(({ outcome }) => outcome);
   if (outcomes.some(({ kind }) => kind === "dead-lettered" || kind === "rolled-back"))

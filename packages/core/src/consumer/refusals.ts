@@ -35,10 +35,14 @@ export async function keepEarlierRefusals(
     const refusals = await deadLetters.find(redelivered, timeLeft);
     for (const [index, entry] of redelivered.entries()) {
       const refusal = refusals[index];
+      // `settled`: its dead letter is resolved, or it is the copy of a follow-up that has a dead
+      // letter.
       if (refusal === "settled") entry.outcome = { kind: "already-applied" };
       else if (refusal) {
         const { committedStamp, ...cause } = refusal;
+        // The dead letter remembers whether the consumer has seen the producer's commit.
         if (committedStamp === entry.stamp?.key) entry.committedStamp = committedStamp;
+        // The dead letter is stored. `isSent` is about its copy for the dead-letter queue.
         entry.outcome = { ...cause, kind: "dead-letter", isSent: false };
       }
     }
@@ -62,6 +66,7 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   const invalid = entries.flatMap((entry) => {
     const { content, outcome } = entry;
     if (isOpen(entry)) openIds.add(entry.eventId);
+    // `identified` has the id of a refused event, if one could be found.
     if (outcome?.kind !== "invalid" || content.kind !== "refused" || !content.identified) return [];
     const event = content.identified;
     return openIds.has(event.eventId) ? [] : { entry, event, refusal: toRefused(outcome) };
@@ -71,8 +76,9 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   const outcomes = await context.recorder.findDuplicates(events, context.timeLeft);
   for (const [index, { entry, event, refusal }] of invalid.entries()) {
     const outcome = outcomes[index];
-    // If the id has other content, this is no duplicate. And another program's pending row has no
-    // notification, which an invalid event cannot supply. In both cases it keeps its own reason.
+    // The event keeps its refusal if its id is not recorded, or is recorded with other content. It
+    // also keeps it if another program has left a pending row without a notification, because an
+    // invalid event cannot supply one.
     const isPending = outcome?.kind === "duplicate" && outcome.stored.status !== "sent";
     const cannotPublish = isPending && !toPendingEvent({ ...entry, outcome }, context.now);
     if (outcome === undefined || outcome.kind === "refused" || cannotPublish) {
@@ -98,7 +104,8 @@ export async function countWaits(entries: readonly Entry[], context: Context): P
   const hasRecorded = entries.some(({ outcome }) => outcome?.kind === "recorded");
   for (const [index, { event, reason, detail, thrown }] of waiting.entries()) {
     event.wait = waits[index];
-    // This batch may have recorded the awaited event after this try, so it gets one more.
+    // This batch may have recorded the awaited event after this try. So an event whose wait has
+    // just ended gets one more try. `wasOver`: the wait had already ended at the previous delivery.
     const getsLastTry = hasRecorded && reason !== "commit_unknown" && !event.wait?.wasOver;
     event.outcome =
       event.wait?.isOver && !getsLastTry

@@ -23,7 +23,8 @@ export function buildEndOfBatch(
     const record = byId.get(event.messageId);
     if (record && outcome.kind === "given-back" && isRetrying(event, record)) {
       const { why: reason, dependency, error } = outcome;
-      // A wait is counted in its row, and would never end without one.
+      // A waiting event gets its row even without room. The row counts its waits, which would never
+      // end without it.
       if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
       const row = toConsumerRetryRow(event);
       retrying.push({
@@ -55,9 +56,10 @@ export function buildEndOfBatch(
 const ROWS_PER_FIFO_MESSAGE = 10;
 
 /**
- * The events behind a failure are counted separately. A dead letter before the failure counts as
- * such an event until its message is deleted. It must not use up the room for the row that shows
- * the cause.
+ * Counts two sorts of row separately for each message: those of events that have failed, and those
+ * of events that were not tried because of a failure. A dead letter before the failure counts as
+ * not tried until its message is deleted. It must not use up the room for the row that shows the
+ * cause.
  *
  * @returns a function that counts one more row, and says whether its message has room for it
  */
@@ -82,8 +84,12 @@ const isRetrying = ({ outcome }: EventResult, record: QueueRecord): boolean =>
   isFifo(record) || !("why" in outcome) || outcome.why !== "behind_a_failure";
 
 /**
- * One event of a long array can wait for an hour. Each delivery then skips all the others, and must
- * not delete their rows each time: the delivery that recorded one of them has done that.
+ * Whether a finished event may have a retry row that must be deleted. It has none on its first
+ * delivery.
+ *
+ * `retryId` is set if the message holds several events. One event of a long array can wait for an
+ * hour. Each delivery then skips all the others, and must not delete their rows each time: the
+ * delivery that recorded one of them has done that.
  */
 const mayHaveRow = ({ receiveCount, retryId, outcome }: EventResult): boolean =>
   receiveCount > 1 && (retryId === undefined || !["skipped", "ignored"].includes(outcome.kind));

@@ -1,6 +1,7 @@
-// What differs for an event whose write() returns a transaction(). Its function runs later, in
-// Postgres, and only then are its notification and its digest final. The digest is what a later
-// copy is compared with. It has a hash of each field of the message that the app has read.
+// What differs for an event whose write() returns a transaction(). The app's function inside that
+// transaction() runs later, in Postgres, and only then are its notification and its digest final.
+// The digest is what a later message with the same id is compared with. It has a hash of each field
+// of the message that the app has read.
 import { DefinitionFault } from "../base/errors.ts";
 import { isMarkedMergeable } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
@@ -37,14 +38,22 @@ export interface Notified {
 /** What `decideEvent` has built. */
 interface Parts {
   readonly sqlWrite: SqlWrite;
+  /** Builds the notification from the result of the app's function. */
   readonly notifyAfter: ((result: unknown) => Notified | RefusedEvent) | undefined;
+  /** Builds the event with its DynamoDB writes again. */
   plan(notification: Notification | undefined, storedDigest?: string): Prepared | Refused;
   /** Whether the app has read more fields of the message since `write()` returned. */
   hasReadMore(): boolean;
+  /** Runs `notify()` and `write()` again, on a fresh payload. */
   readonly decideAgain: DecideAgain;
 }
 
-/** @param first the event as it is planned before its function runs */
+/**
+ * Adds `sql` to an event: the methods that the Postgres recorder calls around the app's function.
+ * `SqlPart` in prepared-event.ts says when it calls each.
+ *
+ * @param first the event as it is planned before its function runs
+ */
 export function withSqlPart(
   first: PreparedEvent,
   { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain }: Parts,
@@ -57,8 +66,11 @@ export function withSqlPart(
   });
 
   /**
-   * The event is never refused only because its digest has grown: its rows may be committed
-   * already.
+   * Plans the event again if its digest has changed. If the new plan is refused, the first one
+   * stays: the event's rows may be committed already, so a digest that has grown must not refuse
+   * it.
+   *
+   * @param stored the digest that an earlier delivery has stored
    */
   function withDigest(stored?: string): Prepared {
     if (stored === undefined && !hasReadMore()) return toPrepared(first);
@@ -71,6 +83,7 @@ export function withSqlPart(
     return planned.kind === "prepared" ? toPrepared(planned.event) : planned;
   }
 
+  /** Runs between the app's function and COMMIT. Builds the final notification, and checks its size. */
   async function finish(result: unknown): Promise<SqlResult> {
     if (notifyAfter === undefined) return withDigest();
     let notified: Notified | RefusedEvent;
@@ -83,11 +96,13 @@ export function withSqlPart(
     const { notification, within } = notified;
     const planned = withNotification(notification);
     if (planned.kind === "refused") return planned;
-    const smaller = within && { within: (bytes: number) => withNotification(within(bytes)) };
-    const finished = await fitTopic({ ...planned, ...smaller }, run.sizeLimit);
+    const shrinking = within && { within: (bytes: number) => withNotification(within(bytes)) };
+    const finished = await fitTopic({ ...planned, ...shrinking }, run.sizeLimit);
     if (finished.kind !== "prepared") return finished;
-    // Without load(), write() sees only the payload. Each delivery then returns the transaction
-    // again, and finds the stored notification through it. With load(), see checkEarlierCommit.
+    // A delivery can commit in Postgres and die. The next one must then find the stored
+    // notification. Without load(), write() sees only the payload, so it returns the transaction
+    // again, and that finds the notification. With load(), it may not. So a note in Ops
+    // (`sqlCommits`) says that this event is about to commit: see checkEarlierCommit.
     if (load === undefined || run.sqlCommits === undefined) return finished;
     return run.sqlCommits.add(eventId).then(() => finished, createRetryFromError);
   }
@@ -99,6 +114,7 @@ export function withSqlPart(
     storesNotification: notifyAfter !== undefined,
     watchesMessage: run.watchesMessage,
     finish: keepCatchingErrors(finish),
+    // A stored `notification` is null if the event has none, and undefined if it was not stored.
     resume: ({ digest, notification }) =>
       notification === undefined
         ? withDigest(digest)
@@ -125,6 +141,7 @@ export function checkSqlUse(
   if (!usesSql && notifyAfter) throw new DefinitionFault(NOTIFY_AFTER_WITHOUT_SQL);
   if (usesSql && isMarkedMergeable(sqlWrite))
     warn({ code: "not_mergeable", write: "A transaction()", why: "its rows are in Postgres" });
+  // With load(), write() can return a transaction for one event of a type, and none for the next.
   if (load === undefined) return;
   if (!firstUsedSql.has(type)) firstUsedSql.set(type, usesSql);
   if (firstUsedSql.get(type) !== usesSql) warn({ code: "sometimes_sql" });
@@ -150,7 +167,9 @@ export async function checkEarlierCommit(
   { sqlCommits }: Run,
 ): Promise<Decision> {
   const toDecision = (checked: Decision["result"]) => ({ guards, result: checked });
-  // An event that uses get() cannot have a transaction. And a plain retry decides nothing yet.
+  // The note is not read in three cases. An event with guards has used get(), so it cannot have a
+  // transaction. A retry other than NotYet decides nothing yet. And an event that has its
+  // transaction again finds the earlier commit through it.
   const isRetried = result.kind === "given-back" && result.why !== "not_yet";
   if (guards.length > 0 || isRetried || (result.kind === "prepared" && result.event.sql))
     return toDecision(result);

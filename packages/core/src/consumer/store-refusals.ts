@@ -15,6 +15,7 @@ interface Context {
 
 const isUnstored = ({ outcome }: Entry): boolean => outcome?.kind === "refused";
 
+/** A dead letter is a row, and a copy in the dead-letter queue. Here the copy is still to be sent. */
 const isUnsent = (entry: Entry): boolean =>
   isUnstored(entry) || (entry.outcome?.kind === "dead-letter" && !entry.outcome.isSent);
 
@@ -25,10 +26,10 @@ const isUnsent = (entry: Entry): boolean =>
 export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
   const blocking = groups.map(takeUntilFailure).flatMap((group) => {
     if (!group.some(isUnstored)) return [];
-    const last = group.findLastIndex(
+    const lastUnfinishedIndex = group.findLastIndex(
       (entry) => isOpen(entry) || toPendingEvent(entry, context.now),
     );
-    return group.slice(0, last + 1).filter(isUnstored);
+    return group.slice(0, lastUnfinishedIndex + 1).filter(isUnstored);
   });
   return sendDeadLetters(blocking, context);
 }
@@ -76,6 +77,7 @@ function toDeadLetters(entry: Entry): DeadLetter[] {
   const refusal = refusalOf(entry);
   if (refusal === undefined) return [];
   const place = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
+  // If the schema has refused the payload, this is what `eventId()` returns for it.
   const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
   const { reason, detail, facts } = refusal;
   return [{ ...place, eventId, uncheckedId, eventType, committedStamp, reason, detail, facts }];

@@ -1,7 +1,10 @@
-// On FIFO, a message stays in the queue until its notification is published, so that it holds back its
-// group. Suppose that a deploy then removes its type. The event has no id any more, so it would become a
-// dead letter although it is recorded, and later notifications would overtake its pending one. Its retry
-// row still has the id.
+// On FIFO, the message of a recorded event stays in the queue until its notification is published,
+// so that it holds back its group. Suppose that a deploy removes the event's type meanwhile. The
+// type's definition computes the id, so on the next delivery the event has none. It would become a
+// dead letter although it is recorded, and later notifications would overtake its pending one.
+//
+// Its retry row still has the id. This file reads the id from there, and looks the event up in the
+// inbox.
 import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
 import { batchGet, type TableClient } from "../dynamodb/get-items.ts";
@@ -22,22 +25,26 @@ interface Context {
   readonly timeLeft: TimeLeft;
 }
 
-/** Turns the events that an earlier delivery of their message has recorded into duplicates. */
+/**
+ * Changes the entries that an earlier delivery of their message has recorded: each gets its id
+ * back, and the outcome `duplicate`. If a read fails, the entries are retried.
+ */
 export async function findUnpublished(entries: readonly Entry[], context: Context): Promise<void> {
-  const unnamed = entries.filter(hasLostItsId);
-  if (unnamed.length === 0) return;
-  let named: Named[];
+  const withoutId = entries.filter(hasLostItsId);
+  if (withoutId.length === 0) return;
+  let withId: EntryWithId[];
   try {
-    named = await readIds(unnamed, context);
+    withId = await readIds(withoutId, context);
   } catch (error) {
     // A retry does not fix a missing permission, and would hold the group back forever.
-    if (!isDenied(error)) settle(unnamed, createRetryFromError(error));
+    if (!isDenied(error)) settle(withoutId, createRetryFromError(error));
     return;
   }
-  // The content cannot be compared without its definition. The row's source is compared instead.
-  const events = named.map(({ eventId }) => ({ eventId, mismatch: () => undefined }));
+  // The content cannot be compared without its definition, so no mismatch is reported. Instead, the
+  // loop below checks that the inbox row came from this message, and from this position in it.
+  const events = withId.map(({ eventId }) => ({ eventId, mismatch: () => undefined }));
   const outcomes = await context.recorder.findDuplicates(events, context.timeLeft);
-  for (const [index, { entry, eventId }] of named.entries()) {
+  for (const [index, { entry, eventId }] of withId.entries()) {
     const outcome = outcomes[index];
     if (outcome?.kind === "given-back") entry.outcome = outcome;
     if (outcome?.kind !== "duplicate") continue;
@@ -54,12 +61,15 @@ const hasLostItsId = ({ record, eventId, outcome }: Entry): boolean =>
   eventId === undefined &&
   (outcome?.kind === "refused" || outcome?.kind === "ignored");
 
-interface Named {
+interface EntryWithId {
   readonly entry: Entry;
   readonly eventId: string;
 }
 
-async function readIds(entries: readonly Entry[], { ops, timeLeft }: Context): Promise<Named[]> {
+async function readIds(
+  entries: readonly Entry[],
+  { ops, timeLeft }: Context,
+): Promise<EntryWithId[]> {
   const rows = entries.map((entry) => ({ entry, row: toRetryRow("consumer", retryIdOf(entry)) }));
   const keys = rows.map(({ row }) => toOpsKey(row));
   const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);

@@ -4,6 +4,12 @@
 // SQS's receive count and the message's age cannot tell. Suppose that an order and its payment wait
 // during an outage. Afterwards both have many receives, and the payment may arrive first. It would
 // become a dead letter on its first real try. So the waits are counted in the event's retry row.
+//
+// A wait is over when its time has passed and the event has had three tries. The row's `waits`
+// counts the tries, `waiting_since` is the first of them, and `waited_at` the last. `wait_seconds`
+// has the allowed time for each reason that the event has had. A gap is a time without tries, as in
+// an outage. Its time does not count, and the tries start again, but only `limits.maxGaps` times in
+// a row.
 import { behindSeconds, daysToSeconds, limits } from "../base/limits.ts";
 import { abortBefore, isoTime, type TimeLeft } from "../base/time.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
@@ -74,8 +80,9 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
       };
       const time = { now, clockAhead: clockAhead() };
       return places.map(({ one: waitingEvent, row, oldRow }) => {
-        const [stored, old] = [read(row), read(oldRow)];
+        const [stored, ofOldVersion] = [read(row), read(oldRow)];
         const wait_seconds = stored?.wait_seconds;
+        // The event has waited for this reason before, last time or earlier.
         if (
           stored &&
           (stored.wait_reason === waitingEvent.reason ||
@@ -83,8 +90,8 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
         )
           return addWait(stored, waitingEvent, time, policy);
         // A new reason starts a new wait. After a missing row, `NotYet` still gets its whole hour.
-        const since = old && isoTime(old.since ?? now);
-        const earlier = { waits: old?.receives, waiting_since: since, waited_at: since };
+        const since = ofOldVersion && isoTime(ofOldVersion.since ?? now);
+        const earlier = { waits: ofOldVersion?.receives, waiting_since: since, waited_at: since };
         return addWait({ ...earlier, wait_seconds }, waitingEvent, time, policy);
       });
     },
@@ -98,6 +105,10 @@ function toWaitRows({ event, reason }: Waiting) {
   return { row: toRetryRow("consumer", id), oldRow: oldKind.row(id) };
 }
 
+/**
+ * What earlier deliveries have stored in the retry row. `reason` is why the last delivery was given
+ * back, which need not be the `wait_reason`.
+ */
 type Earlier = { readonly [Name in keyof RetryColumns]?: RetryColumns[Name] | undefined };
 
 /** In milliseconds. */
@@ -113,9 +124,10 @@ interface Time {
 const MIN_GAP_SECONDS = 60;
 
 /**
- * How many milliseconds `RetryAfter` has added to the last pause. This counts only if another event
- * of the message has thrown it, because the consumer was then working. If the event itself has
- * failed, the cause may be an outage.
+ * How many milliseconds `RetryAfter` has added to the last pause. Another event of the same message
+ * can throw it, and so delay this event. That is no gap, because the consumer was working. But if
+ * this event itself has failed (`reason` is not its `wait_reason`), the cause may be an outage, and
+ * the result is 0.
  */
 function computeAddedPause(earlier: Earlier, pauseSeconds: number): number {
   const { reason, wait_reason, last_at, next_at } = earlier;
@@ -158,14 +170,14 @@ function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: n
  */
 function resumeEarlierReason(
   stored: Earlier,
-  resumed: Earlier,
+  withGapRemoved: Earlier,
   longestSeconds: number,
   now: number,
 ) {
-  const { waiting_since = isoTime(now) } = resumed;
+  const { waiting_since = isoTime(now) } = withGapRemoved;
   const isGap = now - Date.parse(waiting_since) >= longestSeconds * 1_000;
   const getsNewTries = !isGap || (stored.gaps ?? 0) < limits.maxGaps;
-  const earlier: Earlier = getsNewTries ? { waiting_since } : resumed;
+  const earlier: Earlier = getsNewTries ? { waiting_since } : withGapRemoved;
   return { earlier, isGap };
 }
 
@@ -189,19 +201,21 @@ function addWait(
   const pause = pauseSeconds * 1_000;
   const wait_seconds = { ...stored.wait_seconds, [reason]: toStorableSeconds(waitSeconds) };
   const longestSeconds = Math.max(...Object.values(wait_seconds));
-  const resumed = withoutGap(stored, time, pauseSeconds);
-  const hasChanged = (stored.wait_reason ?? reason) !== reason;
-  const { earlier, isGap } = hasChanged
-    ? resumeEarlierReason(stored, resumed, longestSeconds, now)
-    : { earlier: resumed, isGap: false };
+  const withGapRemoved = withoutGap(stored, time, pauseSeconds);
+  const hasReasonChanged = (stored.wait_reason ?? reason) !== reason;
+  const { earlier, isGap } = hasReasonChanged
+    ? resumeEarlierReason(stored, withGapRemoved, longestSeconds, now)
+    : { earlier: withGapRemoved, isGap: false };
   const { waiting_since = isoTime(now), waited_at: lastAt } = earlier;
-  // A pause starts at the receive, and one delivery can reach this point sooner than another.
+  // A try is a quick retry if it comes well before the usual pause is over. The margin is needed
+  // because a pause starts at the receive, and one delivery can reach this point sooner than
+  // another.
   const isQuickRetry = isQuick && lastAt !== undefined && now - Date.parse(lastAt) < 0.75 * pause;
   const waits = (earlier.waits ?? 0) + (isQuickRetry ? 0 : 1);
   const waited_at = isQuickRetry ? lastAt : isoTime(now);
   const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
   const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
-  const hadGap = resumed !== stored || isGap;
+  const hadGap = withGapRemoved !== stored || isGap;
   const isTimeOver = waitedSeconds >= waitSeconds;
   // Only a wait that still has time forgets its gaps. Otherwise late and timely tries could alternate forever.
   const forgetsGaps = !hadGap && triesLeft === 0 && !isTimeOver;
@@ -217,7 +231,7 @@ function addWait(
     endsAt: Math.max(
       // After a change of reason, the longest time is used. Otherwise the deadline would jump at
       // each change, and the alert would start and stop repeatedly.
-      Date.parse(waiting_since) + (hasChanged ? longestSeconds : waitSeconds) * 1_000,
+      Date.parse(waiting_since) + (hasReasonChanged ? longestSeconds : waitSeconds) * 1_000,
       Date.parse(waited_at) + triesLeft * pause,
     ),
   };

@@ -17,6 +17,7 @@ export class LoadTimedOut extends LoadFailed {}
 export class OutOfTime extends Error {}
 
 interface Watch {
+  /** The `get()` of this call of `load()`. It knows which reads have started, and their guards. */
   readonly getter: Getter;
   readonly timeoutMilliseconds: number;
   readonly warn: Warn;
@@ -57,6 +58,7 @@ export async function watchLoad(
 }
 
 function createTimeoutError(milliseconds: number, getter: Getter): Error {
+  // The caller has given less than the usual time, because the invocation is about to end.
   if (milliseconds < limits.loadTimeoutMilliseconds) return new OutOfTime();
   const text = `did not finish within ${milliseconds / 1_000} s`;
   return getter.isReading()

@@ -18,7 +18,10 @@ export const isIgnoredOnlyByWildcard = (type: string, { ignore, find }: Registry
       type.startsWith(pattern.slice(0, -1)),
   );
 
-/** Warns of each defined type or alias that has one part more or less. */
+/**
+ * Builds the result for an event that a wildcard ignores. It warns of each defined type or alias
+ * that has one part more or less than the event's type.
+ */
 export function ignoreByWildcard(
   eventType: string,
   { types, find }: Registry,
