@@ -13,11 +13,12 @@ export const DeadLetterEntity = new Entity({
   model: { service: "todoke", entity: "dead_letter", version: "1" },
   attributes: {
     message_id: { type: "string", required: true },
-    /** From `timeShard`. */
+    /** The row's kind, status and shard, from `timeShard`. */
     time_shard: { type: "string", required: true },
-    /** From `groupShard`. Only an open row has it. */
+    /** The row's group and shard, from `groupShard`. Only an open row has it. */
     group_shard: { type: "string" },
     event_id: { type: "string" },
+    /** Sorts by the time of sending, then by order in the queue. */
     position: { type: "string", required: true },
     // Only the index `by_time` has the columns below.
     group: { type: "string" },

@@ -23,6 +23,7 @@ interface Copy {
   readonly body: string;
   /** Set if the message holds several events. */
   readonly occurrence?: number;
+  /** Set if it was sent with `tx`, and the consumer has seen its commit. */
   readonly committedStamp?: string | undefined;
 }
 
@@ -83,7 +84,7 @@ function computeContent(record: QueueRecord): Content | undefined {
       ([name, attribute]) => [name, attribute.stringValue ?? attribute.binaryValue ?? ""] as const,
     )
     // The stored hashes were computed without the chain's depth. With another hash, the copy of a
-    // discarded payment would be tried.
+    // follow-up whose dead letter was discarded would not be recognised, and would be tried.
     .map(([name, value]) => [name, name === CAUSED_BY_ATTRIBUTE ? withoutDepth(value) : value]);
   const hash = sha256Hex(JSON.stringify([stamped?.body ?? body, attributes]));
   return { hash, hasStamp: stamped !== undefined };

@@ -35,7 +35,10 @@ export const noteRemovedCopies = (
 ): Promise<void> =>
   updateOpsRow(flags.lastImport(kind), { ...counts, next_at: 0 }, counts.left_at, table);
 
-/** The position of the undelivered notification that was last compared with the receipts. */
+/**
+ * The sweeper also compares undelivered notifications with their subscribers' receipts. This is the
+ * position of the last one that it has compared.
+ */
 export const readHandledCursor = async (table: OpsTable): Promise<string | undefined> =>
   (await getOpsRow(flags.handledCheck, table))?.cursor;
 

@@ -21,7 +21,8 @@ import {
 } from "./row.ts";
 import { foldText, placeOfError, searchableText } from "./text.ts";
 
-// The items of dead letters, and the writes that follow from a change of a row.
+// The items of dead letters, and the writes that follow from a change of a row. A group is a set of
+// dead letters with the same kind of failure, not a FIFO message group.
 //
 //   pk              sk             holds
 //   message ID      row            the dead letter and its history
@@ -88,7 +89,8 @@ export function searchColumns(
   { event_id = "", event_id_guessed }: IdColumns,
 ): Pick<DeadLetterRow, "search_text" | "search_partial"> {
   const values = searchableText(body);
-  // Viewers search `search_id`, so an id from an unchecked body must be found here.
+  // A guessed id comes from an unchecked body, so it is payload. It must stay out of `search_id`,
+  // which viewers can search. So it is added to the text here.
   const id = event_id_guessed ? foldText(event_id) : "";
   const text = values.includes(id) ? values : `${id}\n${values}`;
   return {
@@ -123,6 +125,7 @@ export function rowWrite({ before, after }: RowChange, TableName: string): Trans
   return { Put: { TableName, Item, ...condition } };
 }
 
+/** The message as it has arrived, and an operator's correction if there is one. */
 export const bodiesOf = (row: DeadLetterRow | undefined): StoredBody[] =>
   [row?.original, row?.corrected].filter((body) => body !== undefined);
 
@@ -164,6 +167,7 @@ export interface GroupMove {
   readonly delta: 1 | -1;
 }
 
+/** A row leaves its old group if it was open, and enters its new group if it is open now. */
 export function groupMoves({ before, after }: RowChange): GroupMove[] {
   const isSameFailure = before?.group === after.group && before.failed_at === after.failed_at;
   if (isSameFailure && before.status === after.status) return [];
@@ -268,6 +272,7 @@ export function resultColumns({ job, message_id, row }: Omit<Report, "place">): 
     event_id: row?.event_id,
     event_id_guessed: row?.event_id_guessed,
     event_id_by_definition: row?.event_id_by_definition,
+    // `came_back`: the redriven dead letter has failed again.
     error: job.outcome === "came_back" ? row?.error : undefined,
   };
 }
@@ -279,6 +284,7 @@ export function jobWrites(
   TableName: string,
 ): TransactWriteItem[] {
   const reports: Report[] = [];
+  // The results that no longer count in their job's outcomes.
   const replaced: JobResult[] = [];
   const addReport = (job: JobResult, row: DeadLetterRow) => {
     const message_id = job.copy_id ?? row.message_id;
@@ -291,7 +297,8 @@ export function jobWrites(
     addReport(after.job, after);
     if (earlier?.id === after.job.id) replaced.push(earlier);
     else if (earlier?.outcome === "moved") {
-      // The consumer reports only to the latest job, so the earlier one must stop waiting.
+      // `moved`: the earlier job has sent the dead letter to the event queue, and waits for the
+      // result. The consumer reports only to the latest job, so the earlier one must stop waiting.
       replaced.push(earlier);
       addReport({ ...earlier, outcome: "conflict", other_job_id: after.job.id }, after);
     }

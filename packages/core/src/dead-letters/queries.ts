@@ -1,5 +1,9 @@
 // The queries of the API and the sweeper on the dead-letter table. Each function throws the error
 // of DynamoDB. The indexes are eventually consistent.
+//
+// A row's `position` is its sort key in the indexes by time and by group. Both are split into
+// shards, so a list takes one query for each partition. A `GroupCounter` counts the open rows of
+// one group in one shard, and so shows which partitions have any.
 
 import { QueryCommand, type QueryCommandInput } from "@aws-sdk/client-dynamodb";
 import { sumCounts } from "../base/sum.ts";
@@ -30,17 +34,17 @@ export interface DeadLetterFilter {
   readonly to?: string | undefined;
 }
 
-const COLUMNS = ["group", "reason", "event_type", "subscriber"] as const;
+const CAUSE_COLUMNS = ["group", "reason", "event_type", "subscriber"] as const;
 
 /** Compares all conditions of a filter except kind, status and times. */
-const hasCause = (listing: Listing | GroupCounter, filter: DeadLetterFilter): boolean =>
-  COLUMNS.every((name) => filter[name] === undefined || filter[name] === listing[name]);
+const matchesCause = (listing: Listing | GroupCounter, filter: DeadLetterFilter): boolean =>
+  CAUSE_COLUMNS.every((name) => filter[name] === undefined || filter[name] === listing[name]);
 
 /** Compares all conditions of a filter except kind and times, which never change. */
 export const isListed = (listing: Listing | undefined, filter: DeadLetterFilter): boolean =>
-  listing?.status === filter.status && hasCause(listing, filter);
+  listing?.status === filter.status && matchesCause(listing, filter);
 
-const messageIdOf = ({ pk }: Item): string => (pk?.S ?? "").slice("message ".length);
+const parseMessageId = ({ pk }: Item): string => (pk?.S ?? "").slice("message ".length);
 
 /**
  * Reads how many dead letters are open in each group, with one strongly consistent query. Its size
@@ -74,7 +78,7 @@ async function planQueries(
   [lowest, highest]: Range,
   table: DeadLetterTable,
 ): Promise<QueryCommandInput[]> {
-  const conditions = COLUMNS.flatMap((name) => {
+  const conditions = CAUSE_COLUMNS.flatMap((name) => {
     const value = filter[name];
     return value === undefined ? [] : { name, value };
   });
@@ -95,7 +99,7 @@ async function planQueries(
   }
   if (filter.status !== "open") return allShards.map(buildTimeQuery);
   const counters = (await readCounters(filter.kind, table)).filter((counter) =>
-    hasCause(counter, filter),
+    matchesCause(counter, filter),
   );
   return conditions.length > 0 && counters.length <= MAX_GROUP_PARTITIONS
     ? counters.map(buildGroupQuery)
@@ -108,7 +112,7 @@ export async function countMatches(
 ): Promise<number> {
   if (filter.status === "open" && filter.from === undefined && filter.to === undefined) {
     return sumCounts(
-      (await readCounters(filter.kind, table)).filter((counter) => hasCause(counter, filter)),
+      (await readCounters(filter.kind, table)).filter((counter) => matchesCause(counter, filter)),
     );
   }
   const range = toPositionRange(filter);
@@ -152,7 +156,7 @@ export async function queryRows(
 ): Promise<{ rows: DeadLetterRow[]; next_cursor: string | undefined }> {
   const [lowest, highest] = toPositionRange(filter);
   const range: Range = oldestFirst ? [cursor ?? lowest, highest] : [lowest, cursor ?? highest];
-  // DynamoDB refuses an empty range, and a key that is too long.
+  // DynamoDB refuses an empty range, and a key that is too long, which `usableId` finds.
   if (range[0] > range[1] || !range.every(usableId)) return { rows: [], next_cursor: undefined };
   const positionOf = (item: Item | undefined) => item?.position?.S ?? "";
 
@@ -181,7 +185,7 @@ export async function queryRows(
   const matches = (await Promise.all(queries.map(readPartition))).flat();
   const ascending = matches.toSorted((a, b) => (positionOf(a) < positionOf(b) ? -1 : 1));
   const page = (oldestFirst ? ascending : ascending.reverse()).slice(0, limit);
-  const rows = await readDeadLetters(page.map(messageIdOf), table);
+  const rows = await readDeadLetters(page.map(parseMessageId), table);
   return {
     // An index can be a moment behind the rows.
     rows: [...rows.values()].filter((row) => isListed(row, filter)),
@@ -220,7 +224,7 @@ async function queryNewestIds(
 ): Promise<string[]> {
   const input = { ...toInput(query, tables.TodokeDeadLetters), ScanIndexForward: false, Limit };
   const { Items = [] } = await dynamodb.send(new QueryCommand(input));
-  return Items.map(messageIdOf);
+  return Items.map(parseMessageId);
 }
 
 interface IndexSearch {
@@ -264,7 +268,7 @@ export async function findSearchCandidates(
   });
   const { Items = [], ScannedCount = 0, LastEvaluatedKey } = await dynamodb.send(command);
   return {
-    ids: Items.map(messageIdOf),
+    ids: Items.map(parseMessageId),
     scanned: ScannedCount,
     next: LastEvaluatedKey?.position?.S,
   };

@@ -41,11 +41,14 @@ export async function resolveDeadLetters(
   await updateDeadLetters([...byRow.keys()], decide, timeLeft, table);
 }
 
+/** Whether this result is about the dead letter as it is now. `hash` is that of the processed body. */
 function canResolve(
   { hash, action, job_id, event_id }: RedriveResult,
   row: DeadLetterRow,
 ): boolean {
-  // If the message failed as a whole, its new failure has already given the job that result.
+  // `moved`: the job has redriven the row, and waits for its result. `split`: events of the message
+  // have failed again, as dead letters of their own. If the message failed as a whole, its new
+  // failure has already given the job that result, so the job no longer waits.
   const isAwaited = row.job?.outcome === "moved" && row.job.id === job_id;
   if (action === "split" && !isAwaited) return false;
   if (hash === currentBody(row).hash) return true;
@@ -75,10 +78,10 @@ export async function reportRedriveResults(
     if (!isDenied(error)) throw error;
     // If a message's only event has failed again, no result is stored. The event's new copy in the
     // dead-letter queue reports that failure.
-    const final = results.filter(
+    const resultsToStore = results.filter(
       ({ action, event_count }) => action !== "split" || event_count !== 1,
     );
-    await pMap(final, save, { concurrency: limits.concurrency });
+    await pMap(resultsToStore, save, { concurrency: limits.concurrency });
   }
 }
 

@@ -61,6 +61,7 @@ export interface JobResult {
   readonly copy_id?: string | undefined;
   /** When the job took this dead letter. */
   readonly at: string;
+  /** `moved`: the job has sent it to the event queue, and waits for the consumer's result. */
   readonly outcome:
     | Resolution
     | "moved"
@@ -168,7 +169,13 @@ interface FormerListing {
 
 const MAX_FORMER_LISTINGS = 6;
 
-/** Notes a change of status or group, so that a job can tell what an operator saw earlier. */
+/**
+ * Adds to `former` if the status or the group changes, so that a job can tell what an operator saw
+ * earlier.
+ *
+ * @param before undefined for a new row
+ * @param until the time of this change
+ */
 export function withFormer(
   before: DeadLetterRow | undefined,
   after: DeadLetterRow,
@@ -188,6 +195,7 @@ export function withFormer(
         : listing,
   );
   if (listings.length <= MAX_FORMER_LISTINGS) return { ...after, former: listings };
+  // The oldest entry that stays loses its `was`, because it now also stands for the dropped ones.
   const latest = listings.slice(-MAX_FORMER_LISTINGS);
   return {
     ...after,

@@ -1,5 +1,12 @@
 // The consumer's access to dead letters: it stores them, sends their copies to the dead-letter
 // queue, and finds those of earlier deliveries.
+//
+// The same event must get the same row on each delivery. `rowOf` and `chooseSharedRow` give its id:
+// - A whole message has its SQS message id.
+// - An "element", one of several events in a message, has that id and a hash of its body.
+// - A redrive is a new message. Its label names the row that it came from, and it keeps that row.
+// - A subscriber can send a follow-up several times. These copies share the row of the first that
+// was refused, whose id is in `firstIds` (see follow-ups.ts).
 import { type ErrorFacts, parseThrownFacts } from "../base/error-facts.ts";
 import { errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
@@ -111,12 +118,15 @@ export function createDeadLetters(
   queueUrl: string,
   table: DeadLetterTable,
 ): DeadLetters {
+  /** Reads the rows that these messages were redriven from. */
   const readRedriven = (events: readonly EventInMessage[], timeLeft: TimeLeft) => {
     const ids = events.flatMap(
       ({ record }) => readLabel(record.messageAttributes)?.message_id ?? [],
     );
     return readDeadLetters(ids, table, timeLeft);
   };
+  // `decidesForCopies` keeps the follow-ups, except those that were sent with `tx` and have no
+  // commit.
   const store = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
     const redriven = await readRedriven(deadLetters, timeLeft);
     const firstIds = await saveFirstRefusedIds(
@@ -187,6 +197,8 @@ export function createDeadLetters(
           const row = rows.get(ids[index] ?? "");
           return { event, row, refusal: row && toEarlierRefusal(row, event) };
         });
+        // A follow-up is tried again although its dead letter is resolved. If it is refused, it
+        // needs a new dead letter, so it must no longer share that row.
         const triedAgain = matches.flatMap(({ event, row, refusal }) =>
           row?.status === "resolved" && refusal === undefined ? event : [],
         );
@@ -216,6 +228,7 @@ export const mayHaveDeadLetter = (event: EventInMessage): boolean =>
 const mayHaveOwnRow = (event: EventInMessage): boolean =>
   receiveCount(event.record) > 1 || findRedrivenWholeId(event) !== undefined;
 
+/** @returns undefined if the event must be tried in spite of this row */
 function toEarlierRefusal(row: DeadLetterRow, event: EventInMessage): EarlierRefusal | undefined {
   if (!belongsTo(row, event))
     return computeFollowUpHash(event) && stopsCopies(row) ? "settled" : undefined;
@@ -262,26 +275,29 @@ export function rowOf(
   const message = body === record.body ? whole : { ...whole, body };
   const hash = sha256Hex(message.body);
   const label = readLabel(record.messageAttributes);
-  const parent = redriven.get(label?.message_id ?? "");
+  const redrivenRow = redriven.get(label?.message_id ?? "");
   // The id is the same for each delivery and each redrive, so that there is exactly one row.
-  const base = parent?.message_id ?? record.messageId;
+  const baseId = redrivenRow?.message_id ?? record.messageId;
   // An operator corrects a dead letter twice, while the first correction is still in the queue. The
   // row keeps only the second. If the first then fails, its body is unknown, but it belongs to this
   // row and must not become a second dead letter.
   const mayBeReplaced =
-    label?.job_id !== undefined && parent?.history.some(({ action }) => action === "corrected");
+    label?.job_id !== undefined &&
+    redrivenRow?.history.some(({ action }) => action === "corrected");
+  // Whether the failure is that of the row's whole body, and not of one element. A "reference" is
+  // the short text that stands in SQS for a stored body that is too large.
   const isWhole =
     isReference(message.body, label) ||
-    bodiesOf(parent).some((stored) => stored.hash === hash) ||
-    (message.body === whole.body && (parent === undefined || mayBeReplaced));
-  if (isWhole && occurrence === 0) return { id: base, message };
+    bodiesOf(redrivenRow).some((stored) => stored.hash === hash) ||
+    (message.body === whole.body && (redrivenRow === undefined || mayBeReplaced));
+  if (isWhole && occurrence === 0) return { id: baseId, message };
   // An element's id is the message's id and a hash of its body. Two cases would share an id: equal
   // elements of one array, and two elements that were corrected to the same body. So their hash
   // also has the occurrence and the id of the redriven row.
-  const [root, parentSuffix] = base.split(".");
+  const [root, parentSuffix] = baseId.split(".");
   const idHash = idBody === undefined ? hash : sha256Hex(idBody);
   const suffix =
-    occurrence === 0 && !parentSuffix ? idHash : sha256Hex(`${base} ${occurrence} ${idHash}`);
+    occurrence === 0 && !parentSuffix ? idHash : sha256Hex(`${baseId} ${occurrence} ${idHash}`);
   return { id: `${root}.${suffix.slice(0, 16)}`, message };
 }
 

@@ -42,6 +42,10 @@ export interface FailedMessage {
    */
   readonly uncheckedId?: string | undefined;
   readonly eventType?: string | undefined;
+  /**
+   * Set if the event was sent with `tx`, and the consumer has seen its commit: the key of its
+   * stamp.
+   */
   readonly committedStamp?: string | undefined;
   readonly subscriber?: string | undefined;
   readonly version?: string | undefined;
@@ -51,9 +55,10 @@ export interface FailedMessage {
 }
 
 /**
- * A rollback is no fault, so its dead letter is discarded at once, and gets no copy that could raise
- * an alarm. It is still stored, because a consumer that wrongly reads a copy of the Postgres server
- * takes every event for a rollback.
+ * The producer has rolled back the transaction that sent the event. That is no fault, so its dead
+ * letter is discarded at once, and gets no copy that could raise an alarm. It is still stored,
+ * because a consumer that wrongly reads a copy of the Postgres server takes every event for a
+ * rollback.
  */
 const needsNoAction = ({ reason }: Pick<FailedMessage, "reason">): boolean =>
   reason === "rolled_back";
@@ -124,6 +129,7 @@ export const reopened = (row: DeadLetterRow, { body }: QueueMessage): DeadLetter
  */
 function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: FailedMessage): boolean {
   if (row.status !== "open") return false;
+  // `moved`: the job has redriven the row, and still waits for its result.
   if (jobId !== undefined) return row.job?.id === jobId && row.job.outcome === "moved";
   return sourceMessageId !== row.source_message_id && sourceMessageId !== row.last_message_id;
 }
@@ -160,10 +166,12 @@ function createRow(failure: FailedMessage, index: number, shard: number) {
 function addFailure(row: DeadLetterRow, failure: FailedMessage): DeadLetterRow {
   const columns = toFailureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
   const stated = findStatedId(failure);
-  // The id of a valid payload is never replaced by that of an invalid one.
+  // `event_id_guessed` marks an id from an invalid payload. It never replaces the id of a valid
+  // one.
   const keepsId = stated?.event_id_guessed && !row.event_id_guessed;
   const changed = { ...row, ...columns, ...(!keepsId && stated) };
   const after = withHistory(changed, toHistoryEntry(columns, failure));
+  // After a redrive, its job gets the result that the dead letter has failed again.
   return failure.jobId === undefined ? after : withResult(after, "came_back", columns.reason);
 }
 
@@ -185,6 +193,8 @@ function toFailureColumns(failure: FailedMessage) {
   const error = detail && normalizeError(reason, detail);
   const error_facts = toStoredFacts(failure.facts, detail);
   const facts = parseErrorFacts({ reason, error_facts }, detail);
+  // Rows with the same cause form a group. The cause is the place where the app's code threw, or
+  // else the error's text. Stored groups of crashes are hashes of the old text.
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   // The dashboard's card for a group names the sender, so all rows of a group must have the same
   // one.

@@ -90,15 +90,18 @@ export async function readMessages(
 const chooseRandomShard = ({ random }: DeadLetterTable): number =>
   Math.floor(random() * SHARD_COUNT);
 
-/** All writes of these changes, for one transaction. It fails if a row has changed meanwhile. */
+/**
+ * All writes of these changes, for one transaction: the rows, their bodies, the counters of open
+ * dead letters by group, and the results of jobs. It fails if a row has changed meanwhile.
+ */
 export async function writesOf(
   changes: readonly RowChange[],
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<TransactWriteItem[]> {
   const { TodokeDeadLetters: tableName, Ops } = table.tables;
-  const moves = changes.flatMap(groupMoves);
-  const keys = moves.map(({ row }) => counterKey(row));
+  const counterMoves = changes.flatMap(groupMoves);
+  const keys = counterMoves.map(({ row }) => counterKey(row));
   // Only `counterWrites` writes these items.
   const counters = (await readItems(keys, table, timeLeft)).map(
     (item) => toPlain(item) as unknown as GroupCounter,
@@ -106,10 +109,12 @@ export async function writesOf(
   const now = isoTime(table.clock());
   return [
     ...changes.flatMap((change) => [
+      // `withFormer` notes the row's previous status and group, so that a job can tell what an
+      // operator saw.
       rowWrite({ ...change, after: withFormer(change.before, change.after, now) }, tableName),
       ...bodyWrites(change, tableName),
     ]),
-    ...counterWrites(moves, counters, tableName),
+    ...counterWrites(counterMoves, counters, tableName),
     ...jobWrites(changes, chooseRandomShard(table), Ops),
   ];
 }
@@ -147,6 +152,7 @@ export async function updateDeadLetters(
   timeLeft: TimeLeft,
   table: DeadLetterTable,
 ): Promise<Map<string, DeadLetterRow>> {
+  /** @returns false if a transaction was cancelled, so that the rows must be read again */
   async function commit(changes: readonly RowChange[]): Promise<boolean> {
     for (const batch of inBatches(changes, TRANSACTION)) {
       const writes = await writesOf(batch, timeLeft, table);

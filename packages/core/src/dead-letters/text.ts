@@ -20,8 +20,8 @@ export function placeOfError(reason: string, facts: ErrorFacts): string | undefi
   const name = reason === "not_yet" ? "NotYet" : facts.class;
   if (!thrownReasons.includes(reason) || !name || !facts.location) return undefined;
   const thrower = facts.function ? `${facts.function} failed: ${name}` : name;
-  // Dead letters whose rows may be committed must not be discarded, so they get a group of their
-  // own.
+  // Dead letters whose rows may be committed in Postgres must not be discarded. This sentence in
+  // front gives them a group of their own.
   const warning = facts.case === "may_be_committed" ? OLD_MAY_BE_COMMITTED : "";
   return `${warning}${thrower} (at ${facts.location})`;
 }
