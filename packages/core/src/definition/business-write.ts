@@ -128,8 +128,9 @@ export function unlessSuperseded(input: WriteInput, second?: unknown): BusinessW
 export function mergeable(input: WriteInput): BusinessWrite;
 export function mergeable(input: WriteInput, second?: unknown): BusinessWrite {
   const write = toSingleWrite("mergeable", input, second);
-  // If the write is a transaction() for Postgres, the copy below runs in its place. So the original
-  // counts as used.
+  // Todoke watches for a `transaction()` for Postgres that the app builds and does not return. If
+  // this write is one, the app returns the copy below in its place. So the original is noted as
+  // used.
   noteTransactionUsed(write);
   const marked = { ...write, params: () => write.params(), [MERGEABLE]: true };
   return marked;
@@ -137,6 +138,10 @@ export function mergeable(input: WriteInput, second?: unknown): BusinessWrite {
 
 export const isMarkedMergeable = (write: BusinessWrite): boolean => MERGEABLE in write;
 
+/**
+ * @param second the app's second argument, if any. An object there is a second write, which is a
+ * mistake.
+ */
 function toSingleWrite(name: string, input: WriteInput, second: unknown): BusinessWrite {
   if (Array.isArray(input) || isJsonObject(second)) {
     throw new DefinitionFault(`${name}() takes one write. Call it for each`);
@@ -167,10 +172,10 @@ function toBusinessWrite(input: WriteInput): BusinessWrite {
   }
   if ("params" in input) return input;
   const item = "commit" in input ? input.commit() : input;
-  const [[action, params] = [], ...others] = Object.entries(item).filter(([, value]) => value);
+  const [[action, params] = [], ...otherFields] = Object.entries(item).filter(([, value]) => value);
   if (!isAction(action) || !isJsonObject(params)) throw new DefinitionFault(NOT_A_WRITE);
-  if (others.length > 0) {
-    const field = others[0]?.[0] ?? "";
+  if (otherFields.length > 0) {
+    const field = otherFields[0]?.[0] ?? "";
     throw markAsOwnError(
       new DefinitionFault(`A write has ${field} beside ${action}. It takes one field`),
       field,

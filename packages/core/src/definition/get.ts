@@ -135,7 +135,12 @@ interface Request {
 
 /** A guard that is still being built. Each `get` of the row adds to it. */
 interface OpenGuard extends Guard {
+  /**
+   * The attributes of the row's entity or schema. The guard checks that the missing ones are still
+   * missing.
+   */
   readonly declared: Set<string>;
+  /** The stored value of each attribute in which the app got a rounded number. */
   readonly rounded: Item;
 }
 
@@ -159,13 +164,13 @@ class WatchedPromise<Value> extends Promise<Value> {
 export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys): Getter {
   const reads = new Map<string, Promise<OpenGuard>>();
   const guards: Guard[] = [];
-  const faults: unknown[] = [];
+  const errorsOfGet: unknown[] = [];
   const calls: WatchedPromise<unknown>[] = [];
-  let running = 0;
+  let runningReads = 0;
   let isClosed = false;
 
   async function read({ table, key }: Request, rowId: string) {
-    running += 1;
+    runningReads += 1;
     try {
       const guard = {
         table,
@@ -178,10 +183,10 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
       guards.push(guard);
       return guard;
     } catch (error) {
-      faults.push(toReadError(error, table, key, tableKeys));
-      throw faults.at(-1);
+      errorsOfGet.push(toReadError(error, table, key, tableKeys));
+      throw errorsOfGet.at(-1);
     } finally {
-      running -= 1;
+      runningReads -= 1;
     }
   }
 
@@ -200,7 +205,7 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
           ? toTableRequest(source, key, schema, options, warn)
           : toEntityRequest(source, key, warn);
     } catch (error) {
-      faults.push(error);
+      errorsOfGet.push(error);
       throw error;
     }
     const rowId = computeRowId(request.table, request.key);
@@ -211,7 +216,7 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
     try {
       return guard.stored ? await request.convert(structuredClone(guard.stored), guard) : null;
     } catch (error) {
-      faults.push(error);
+      errorsOfGet.push(error);
       throw error;
     }
   }
@@ -225,13 +230,13 @@ export function createGetter(readRow: ReadRow, warn: Warn, tableKeys?: TableKeys
   return {
     // The overloads only add the types of the entity and of the schema.
     get: watchedGet as Get,
-    isAwaited: () => running === 0 && calls.every(({ isAwaited }) => isAwaited),
+    isAwaited: () => runningReads === 0 && calls.every(({ isAwaited }) => isAwaited),
     guards: () => guards,
-    isReading: () => running > 0,
+    isReading: () => runningReads > 0,
     async close() {
       isClosed = true;
       await Promise.allSettled(reads.values());
-      if (faults.length > 0) throw faults[0];
+      if (errorsOfGet.length > 0) throw errorsOfGet[0];
     },
   };
 }
@@ -246,8 +251,8 @@ function toEntityRequest(entity: ReadableEntity, key: unknown, warn: Warn): Requ
     convert(row, guard) {
       // parse() accepts any row with a fitting key, also one that another entity has marked as its own.
       const owner = row[entity.identifiers.entity]?.S;
-      const isOwn = owner === undefined || owner === entity.getName();
-      if (!isOwn && !entity.config.ignoreOwnership) return null;
+      const belongsToEntity = owner === undefined || owner === entity.getName();
+      if (!belongsToEntity && !entity.config.ignoreOwnership) return null;
       for (const [name, { field = name, type }] of Object.entries(entity.schema.attributes)) {
         guard.declared.add(field);
         noteRounding(field, guard, warn);
@@ -279,10 +284,14 @@ function toTableRequest(
     key: toItem(key, table),
     async convert(item, guard) {
       const row = wrapNumbers ? unmarshall(item, { wrapNumbers }) : toPlain(item);
+      // A Standard Schema cannot list its attributes. So it gets a proxy of the row, which notes
+      // the names that it reads.
       const watched = watchRow(row, guard.declared, (name) => {
         if (!wrapNumbers) noteRounding(name, guard, warn);
       });
       const result = await schema["~standard"].validate(watched.row);
+      // False if the schema has worked on a copy of the row, and its attributes cannot be found in
+      // another way.
       if (!watched.addNamesBehindCopy(schema)) {
         warn({ code: "schema_names_nothing", table });
       }
@@ -303,7 +312,10 @@ function toTableRequest(
 const USAGE =
   "get() takes an ElectroDB entity and a key, or a table's name, a key and a schema of the row";
 
-/** Call it for each attribute that the app gets as doubles. keep-digits.ts uses the note. */
+/**
+ * Call it for each attribute that the app gets as doubles. If a number was rounded, the guard keeps
+ * the stored value. keep-digits.ts uses it when the app writes the number back.
+ */
 function noteRounding(name: string, guard: OpenGuard, warn: Warn): void {
   const value = guard.stored?.[name];
   if (value === undefined || !listStoredNumbers(name, guard).some(isRounded)) return;

@@ -68,6 +68,7 @@ function toConditionCheck({ table, key, rowId }: Guard): Write {
 }
 
 function addGuard(write: Write, guard: Guard): GuardedWrite {
+  // The item has one field, such as `Put` or `Update`.
   const [[action = "", params] = []] = Object.entries(write.item);
   const taken = { ...params.ExpressionAttributeNames, ...params.ExpressionAttributeValues };
   const { tests, names, values } = buildCondition(guard, generatePlaceholders(taken));
@@ -105,6 +106,10 @@ function addGuard(write: Write, guard: Guard): GuardedWrite {
   };
 }
 
+/**
+ * The attributes that the guard checks. For a missing row, one key attribute that does not exist is
+ * enough.
+ */
 const listGuardedNames = ({ key, stored, declared }: Guard): string[] =>
   stored ? [...new Set([...Object.keys(stored), ...declared])] : Object.keys(key).slice(0, 1);
 

@@ -29,6 +29,10 @@ function checkIdentity(identity: Json | undefined): Warning | undefined {
   return what ? { code: "identity_not_compared", what } : findPartlyCompared(identity);
 }
 
+/**
+ * @returns words for the warning, such as "a Set", if the identity is empty or has a part whose
+ * content the fingerprint cannot see
+ */
 function findUncomparedKind(identity: Json | undefined): string | undefined {
   if (identity === undefined || identity === null) return String(identity);
   const values = typeof identity === "object" ? Object.values(identity) : [];
@@ -61,6 +65,7 @@ function findInIdentity<Found>(
   return found;
 }
 
+/** For each type that was tested: whether the same event has given the same id twice. */
 const stableTypes = new WeakMap<Registry, Map<EventType, boolean>>();
 
 /**

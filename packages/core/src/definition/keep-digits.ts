@@ -7,6 +7,8 @@ import { type Item, isExact, toNumber, toPlain } from "../dynamodb/attribute-val
 import type { GuardedWrite } from "./guard.ts";
 
 export function keepStoredDigits(write: GuardedWrite): GuardedWrite {
+  // The stored attributes, with all their digits, in which `get` has given the app a rounded
+  // number.
   const rounded = write.guard?.rounded ?? {};
   if (Object.keys(rounded).length === 0) return write;
   const { Put, Update } = write.item;
@@ -18,7 +20,11 @@ export function keepStoredDigits(write: GuardedWrite): GuardedWrite {
 }
 
 /**
- * @param stored the values that were read at this place. Inside a list these are all of its elements,
+ * Returns `written` with the stored digits in place of each double that was read from them. A value
+ * that the app gave with all its digits (`isExact`) stays.
+ *
+ * @param stored the values that were read at this place. Inside a list these are all of its
+ * elements,
  *   because the app may have moved them.
  * @param used each stored number is restored once. A second equal number in a list is a new one.
  */
@@ -45,14 +51,16 @@ function restore(
     return { M: Object.fromEntries(fields) };
   }
   if (written.L) {
-    const [list, other] = stored;
+    const [list, otherList] = stored;
+    // In an unchanged list, each element keeps its place. Otherwise any stored element can match.
     const isUnchanged =
-      list && !other && isDeepStrictEqual(toPlain({ list }), toPlain({ list: written }));
+      list && !otherList && isDeepStrictEqual(toPlain({ list }), toPlain({ list: written }));
     const elements = stored.flatMap(({ L = [] }) => L);
     const earlierAt = (index: number) =>
       isUnchanged ? elements.slice(index, index + 1) : elements;
     return { L: written.L.map((value, index) => restore(value, earlierAt(index), used)) };
   }
+  // What is left is a number set. It is restored only if exactly one set was read here.
   const [set, otherSet] = stored.filter(({ NS }) => NS);
   if (!written.NS || !set?.NS || otherSet) return written;
   // Several members can have become one double.

@@ -1,5 +1,6 @@
-// Reads an update that the app has wrapped in mergeable(): what it does with each of its values.
-// recording/merge.ts combines those values.
+// `mergeable()` lets the consumer combine the updates of several events to one row into one update.
+// This file checks whether such an update can be merged, and splits it into a template and its
+// values (the operands). recording/merge.ts combines the operands of several events.
 import type { AttributeValue, Update } from "@aws-sdk/client-dynamodb";
 import { toFixedPoint } from "../base/decimal.ts";
 import { limits } from "../base/limits.ts";
@@ -14,18 +15,21 @@ export interface Mergeable {
 }
 
 export interface Operand {
-  /** In the template. */
+  /** The name of the value in the template, such as `:yen_0`. */
   readonly placeholder: string;
   /** Of several events' values, the row gets their `sum`, the `first` or the `last`. */
   readonly keep: "sum" | "first" | "last";
   readonly value: AttributeValue;
 }
 
-// DynamoDB refuses a total with more than 38 digits. A merged update must not hide that the total
-// would have been refused on the way: 1e38 + 1 + 9 is valid, but 1e38 + 1 is not. So the update has
-// the condition that the stored total is within 1e19. The amounts of one transaction add up to less
-// than that. No total on the way then has more than 20 digits before the point, and 18 from an amount
-// after it. For a stored total with more decimals, see `add` in merge.ts.
+// DynamoDB refuses a total with more than 38 digits. Take a total of 1e38, and two events that add
+// 1 and 9. One by one, the first is refused. Merged, they add 10 and succeed, which would hide that
+// refusal.
+//
+// So a merged update has the condition that the stored total is within 1e19 (`BOUNDS`), and
+// `AMOUNT` limits each amount. The amounts of one transaction then add up to less than 1e19. No
+// total on the way has more than 20 digits before the point, and 18 from an amount after it. For a
+// stored total with more decimals, see `add` in merge.ts.
 export const AMOUNT = { wholeDigits: 18, decimals: 18 };
 const BOUNDS = { ":least": { N: String(-(10n ** 19n)) }, ":most": { N: String(10n ** 19n) } };
 const buildBoundsCondition = (path: string) =>
@@ -51,7 +55,10 @@ const CLAUSES: readonly { readonly form: RegExp; readonly keeps: readonly Operan
   { form: RegExp(`^SET ${PATH} = ${VALUE}$`), keeps: ["last"] },
 ];
 
-/** The condition of `patch()`. If it holds for the first event, it holds for the later ones. */
+/**
+ * The condition of ElectroDB's `patch()`. If it holds for the first event, it holds for the later
+ * ones.
+ */
 const EXISTS = /^attribute_exists \( #?\w+ \)( AND attribute_exists \( #?\w+ \))*$/;
 
 /** @returns how the write is merged, or why it cannot be, as the end of a warning */

@@ -164,8 +164,9 @@ export interface PassedOn {
 
 /**
  * Adds the trace, and then the depth in the chain of events, as far as the app's attributes leave
- * room. So they never make a notification invalid. They are stored with it, and each copy has those
- * of the delivery which recorded the event.
+ * room. The first event of a chain (`FIRST`) gets no depth. So they never make a notification
+ * invalid. They are stored with it, and each copy has those of the delivery which recorded the
+ * event.
  *
  * @param topicBytes the topic's size limit, if it has been read
  * @returns the same object if it has added nothing
@@ -191,14 +192,18 @@ export function withPassedOn(
   };
   const { attributes = {} } = notification;
   const traceFields = buildTraceAttributes(trace, attributes, countFreeAttributes(notification));
-  const traced = add(notification, traceFields, limits.notificationBytes);
+  const withTrace = add(notification, traceFields, limits.notificationBytes);
   // If all attributes are taken, there is no warning here. The subscriber can see that case, and
   // warns if it sends a follow-up.
-  if (depth === FIRST || countFreeAttributes(traced) === 0 || DEPTH_ATTRIBUTE in attributes)
-    return traced;
-  const counted = add(traced, { [DEPTH_ATTRIBUTE]: String(depth) }, limits.storedNotificationBytes);
-  if (counted === traced) warn({ code: "notification_without_depth" });
-  return counted;
+  if (depth === FIRST || countFreeAttributes(withTrace) === 0 || DEPTH_ATTRIBUTE in attributes)
+    return withTrace;
+  const withDepth = add(
+    withTrace,
+    { [DEPTH_ATTRIBUTE]: String(depth) },
+    limits.storedNotificationBytes,
+  );
+  if (withDepth === withTrace) warn({ code: "notification_without_depth" });
+  return withDepth;
 }
 
 /**

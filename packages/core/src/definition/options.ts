@@ -42,7 +42,10 @@ export interface LoadContext extends EventContext, Partial<WithAttempt> {
   readonly signal: AbortSignal;
 }
 
-/** The argument of `defineEvent`. */
+/**
+ * The argument of `defineEvent`. With `Missing = undefined`, the optional fields also accept
+ * undefined under `exactOptionalPropertyTypes`.
+ */
 export interface EventOptions<
   Schema extends StandardSchemaV1,
   Type extends string = string,

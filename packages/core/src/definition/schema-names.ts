@@ -14,8 +14,10 @@ export interface WatchedRow {
 }
 
 /**
- * A schema asks the row for each of its attributes, also for the missing ones. That fails behind a step
- * that copies the row, such as `z.preprocess` or `.pipe`: the next step asks the copy.
+ * Wraps the row in a proxy that notes which attributes are asked for. A schema asks the row for
+ * each of its attributes, also for the missing ones. That fails behind a step that copies the row,
+ * such as `z.preprocess` or `.pipe`: the next step asks the copy. The names are then taken from the
+ * schema's definition.
  *
  * @param names receives the name of each attribute that the schema asks for
  * @param onRead gets each attribute whose value is read, also later if the schema returns the row itself
@@ -25,12 +27,12 @@ export function watchRow(
   names: Set<string>,
   onRead?: (name: string) => void,
 ): WatchedRow {
-  let hasAsked = false;
+  let hasAskedBeforeCopy = false;
   let isCopied = false;
   const note = (name: string | symbol) => {
     if (typeof name !== "string" || name in Object.prototype) return;
     names.add(name);
-    hasAsked ||= !isCopied;
+    hasAskedBeforeCopy ||= !isCopied;
   };
   const proxy = new Proxy(row, {
     get(_, name) {
@@ -47,6 +49,7 @@ export function watchRow(
       return Reflect.getOwnPropertyDescriptor(row, name);
     },
     ownKeys() {
+      // Code that lists the row's keys is taken to be copying it.
       isCopied = true;
       return Reflect.ownKeys(row);
     },
@@ -57,7 +60,7 @@ export function watchRow(
       if (!isCopied) return true;
       const declared = findDeclaredNames(schema);
       for (const name of declared) names.add(name);
-      return hasAsked || declared.length > 0;
+      return hasAskedBeforeCopy || declared.length > 0;
     },
   };
 }

@@ -55,7 +55,9 @@ interface Params {
   readonly UpdateExpression?: string;
   readonly ExpressionAttributeNames?: Record<string, string>;
   readonly ExpressionAttributeValues?: Values;
+  /** Set if the app has stated the action, with an item such as `{ Put: … }`. */
   readonly [ACTION]?: Action;
+  /** Set by `unlessSuperseded()`. */
   readonly [SUPERSEDABLE]?: true;
 }
 
@@ -111,13 +113,14 @@ const COMMON_FIELD =
 function checkFields(action: Action, params: Params, warn: Warn | undefined): void {
   const table = params.TableName;
   const required: readonly string[] = REQUIRED_FIELDS[action];
-  const isItem = params[ACTION] !== undefined;
+  const isTransactItem = params[ACTION] !== undefined;
   for (const [field, value] of Object.entries(params)) {
     if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
     const unknownField: Warning = { code: "unknown_write_field", action, table, field };
     // An item such as `{ Put: … }` is refused. Released versions accept an app's own params() with
     // such a field, so those only get a warning.
-    if (isItem) throw markAsOwnError(new DefinitionFault(formatWarning(unknownField)), field);
+    if (isTransactItem)
+      throw markAsOwnError(new DefinitionFault(formatWarning(unknownField)), field);
     warn?.(unknownField);
   }
   const missing = REQUIRED_FIELDS[action].find((field) => params[field] === undefined);
@@ -128,7 +131,7 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
   if (params[SUPERSEDABLE] && params.ConditionExpression === undefined) {
     warn?.({ code: "superseded_without_condition", action, table });
   }
-  if (!isItem) return;
+  if (!isTransactItem) return;
   const marshalled: Warning = { code: "marshalled_values", action, table };
   // The app has written { S: "a" } where "a" belongs. In a key or a whole item that is always a
   // mistake, because a key is never a map. An expression's value may really be such a map.
@@ -140,6 +143,7 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
   warn?.(marshalled);
 }
 
+/** Whether all values look like DynamoDB's own format, such as `{ S: "a" }`. */
 function isMarshalled(values: Values = {}): boolean {
   const isTagged = (value: unknown) =>
     isJsonObject(value) &&
@@ -185,10 +189,13 @@ function findEntityKeyNames(business: BusinessWrite): readonly string[] | undefi
 }
 
 /**
- * `composite()` adds the same text as `where()` with `eq`, and leaves no other mark. But ElectroDB can
- * rebuild an index key only from attributes that the update sets, or that `composite()` states. So a
- * condition on any other attribute of a rebuilt key is from `composite()`. An index with a `condition`
- * needs these attributes also to remove its keys.
+ * Finds the conditions of an update that come from ElectroDB's `composite()`, and not from the
+ * app's `where()`.
+ *
+ * `composite()` adds the same text as `where()` with `eq`, and leaves no other mark. But ElectroDB
+ * can rebuild an index key only from attributes that the update sets, or that `composite()` states.
+ * So a condition on any other attribute of a rebuilt key is from `composite()`. An index with a
+ * `condition` needs these attributes also to remove its keys.
  */
 function findComposites(update: Update, business: BusinessWrite): Composite[] {
   const { ExpressionAttributeNames: names = {}, ExpressionAttributeValues: values = {} } = update;
@@ -197,8 +204,8 @@ function findComposites(update: Update, business: BusinessWrite): Composite[] {
       field: names[name],
       value: values[value],
     }));
-  const tests = parseEquations(update.ConditionExpression);
-  if (tests.length === 0) return [];
+  const conditionEquations = parseEquations(update.ConditionExpression);
+  if (conditionEquations.length === 0) return [];
   const assigned = new Set(parseEquations(update.UpdateExpression).map(({ field }) => field));
   const [, removal = ""] = /\bREMOVE ((?:#[^\s,]+,? ?)+)/.exec(update.UpdateExpression ?? "") ?? [];
   const removed = new Set(removal.split(/[, ]+/).flatMap((name) => names[name] ?? []));
@@ -213,7 +220,9 @@ function findComposites(update: Update, business: BusinessWrite): Composite[] {
     .map((name) => attributes[name]?.field ?? name)
     .map((field) => ({
       field,
-      values: tests.flatMap((test) => (test.field === field && test.value ? [test.value] : [])),
+      values: conditionEquations.flatMap((test) =>
+        test.field === field && test.value ? [test.value] : [],
+      ),
     }))
     .filter(
       ({ field, values }) => !assigned.has(field) && !removed.has(field) && values.length > 0,
