@@ -1,4 +1,12 @@
-// Finds a payload's values in an error text, also after the app or a library has changed their form.
+// Finds a payload's values in an error text, also after the app or a library has changed their
+// form. `withoutPayload` takes these steps:
+//
+// 1. `collectValues` lists the payload's values, and `listForms` adds what apps often make of them.
+// 2. Each form is "folded": reduced to a text without case, width, accents and extra spaces.
+// `toIndex` makes the folded forms searchable.
+// 3. `toView` folds the error text too, and `findRanges` finds the forms in it.
+// 4. A quoted text that is a piece of a form counts too.
+// 5. Each run of found characters becomes one `…`.
 import { OWN_CLASS } from "../base/error-facts.ts";
 import { type Json, parseJson } from "../base/json.ts";
 
@@ -15,10 +23,11 @@ import { type Json, parseJson } from "../base/json.ts";
 export function withoutPayload(text: string, payload: Json, shown: readonly string[] = []): string {
   const { values, shared } = collectValues(payload);
   const indexes = [toIndex(values.filter((value) => !shown.includes(value))), ...shared];
-  // JSON.parse quotes any piece of its input.
+  // An error of JSON.parse quotes any piece of its input, so that quote is removed first.
   const source = text
     .replace(/^(.{0,500}?, (?:\.\.\.)?)".*"(?=(\.\.\.)? is not valid JSON)/s, '$1"…"')
     .slice(0, MAX_LENGTH);
+  // One flag for each character of `source`: 1 if it is replaced.
   const hidden = new Uint8Array(source.length);
   // The text is searched both as it is and with its escapes decoded, because a JSON escape or `%41`
   // may also be part of a value.
@@ -30,13 +39,15 @@ export function withoutPayload(text: string, payload: Json, shown: readonly stri
   }
   for (const { 1: piece = "", index } of source.matchAll(/"([^"]+?)(\.\.\.)?"/g)) {
     const folded = fold(piece);
-    const isTelling = folded.length >= SHORT_LENGTH || !isAscii(folded);
-    if (isTelling && indexes.some((valueIndex) => valueIndex.hasPiece(folded))) {
+    const isDistinctive = folded.length >= SHORT_LENGTH || !isAscii(folded);
+    if (isDistinctive && indexes.some((valueIndex) => valueIndex.hasPiece(folded))) {
       hidden.fill(1, index + 1, index + 1 + piece.length);
     }
   }
-  // The cut may have left a piece of a value that is too short to be found.
+  // If the text was cut at `MAX_LENGTH`, its end may be a piece of a value that is too short to be
+  // found.
   if (source.length === MAX_LENGTH) hidden.fill(1, -200);
+  // The error's class at the start always stays.
   const [errorName = ""] =
     /^[A-Za-z]*(Error|Exception): /.exec(source) ?? OWN_CLASS.exec(source) ?? [];
   hidden.fill(0, 0, errorName.length);
@@ -213,7 +224,10 @@ function decodeEscape(unit: string): string {
   return /[nrt]/i.test(rest) ? " " : rest || "\\";
 }
 
-/** A text in its folded form. `starts` has each character's place in `source`, and then its end. */
+/**
+ * A text in its folded form. For each character of `folded`, `starts` has its index in `source`.
+ * The last element is the length of `source`.
+ */
 interface View {
   readonly source: string;
   readonly folded: string;
@@ -243,6 +257,7 @@ function* findRanges(
     if (sorted) yield rangeTo(at + measureLongestMatch(folded.slice(at), sorted));
     for (let end = at + 1; end <= Math.min(at + PREFIX_LENGTH, folded.length); end++) {
       const match = folded.slice(at, end);
+      // Undefined if no form matches. False if one matches only when it is folded.
       const isExact = short.get(match)?.has(source.slice(...rangeTo(end)));
       if (isExact !== undefined && isValue(match, folded[at - 1] ?? "", folded[end] ?? "", isExact))
         yield rangeTo(end);
@@ -278,6 +293,7 @@ function isValue(match: string, before: string, after: string, isExact: boolean)
   if (/["'\u300c]/.test(before) && /["'\u300d]/.test(after)) return true;
   if (match.length === 1 || !/[a-z\d]/.test(match)) return false;
   if (COMMON_WORDS.has(match) && !isExact) return false;
-  const joined = /^([a-z]{2}|\d{2})$/;
-  return !joined.test(before + match.at(0)) && !joined.test(match.at(-1) + after);
+  // A match that continues a word or a number on either side is only a part of that.
+  const sameWord = /^([a-z]{2}|\d{2})$/;
+  return !sameWord.test(before + match.at(0)) && !sameWord.test(match.at(-1) + after);
 }

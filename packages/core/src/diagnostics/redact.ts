@@ -19,9 +19,9 @@ import { sourceLocation } from "./source-location.ts";
  * Every text from outside passes this function before it goes into a refusal or a retry: an error
  * of the app, DynamoDB's response, a row's key. It replaces the payload's values by `…`.
  *
- * @param quoted the pieces of `text` that are from outside. The rest is Todoke's own sentence. It stays
- *   readable also if the payload has a value such as "table" or "row".
- * @param shown see {@link withoutPayload}
+ * @param quoted the pieces of `text` that are from outside. The rest is Todoke's own sentence. It
+ * stays readable also if the payload has a value such as "table" or "row".
+ * @param shown values that stay, because the log has them anyway. See {@link withoutPayload}
  */
 export function redact(
   text: string,
@@ -59,10 +59,12 @@ export function redactError(error: unknown, payload: Json, shown?: readonly stri
  *   after `write()` has returned.
  */
 export function definitionErrorText(error: unknown, payload: Json, definedAt?: Error): string {
-  const isOfCheck = error instanceof DefinitionFault || error instanceof WriteRefused;
-  const quoted = isOfCheck ? findQuotedPieces(error) : undefined;
-  const isBare = error instanceof Error && (quoted !== undefined || error instanceof NotYet);
-  const redacted = isBare
+  const isFromTodokeCheck = error instanceof DefinitionFault || error instanceof WriteRefused;
+  // Defined only if Todoke has written the message. It lists the pieces that are from outside.
+  const quoted = isFromTodokeCheck ? findQuotedPieces(error) : undefined;
+  const omitsErrorName =
+    error instanceof Error && (quoted !== undefined || error instanceof NotYet);
+  const redacted = omitsErrorName
     ? redact(String(error.message), payload, quoted)
     : redactError(error, payload);
   // Shortened here, so that a dead letter's own limit never cuts off the location.
@@ -73,9 +75,13 @@ export function definitionErrorText(error: unknown, payload: Json, definedAt?: E
 
 type Issue = StandardSchemaV1.Issue;
 
-/** Describes why a schema refuses a payload. At most 10 issues. */
+/**
+ * Describes why a schema refuses a payload. At most 10 issues. For a union, it explains the options
+ * with the fewest issues: "A and B, or C".
+ */
 export function describeIssues(issues: readonly Issue[], payload: Json): string {
-  // A recursive schema nests unions as deep as the payload, and each sentence may search the payload.
+  // A recursive schema nests unions as deep as the payload, and redacting each sentence may search
+  // the whole payload. So the number of unions that are explained is limited.
   let unionsLeft = MAX_UNIONS;
   const values = shareValues([payload]);
 
@@ -85,9 +91,9 @@ export function describeIssues(issues: readonly Issue[], payload: Json): string 
     unionsLeft -= 1;
     const nearest = options.toSorted((a, b) => a.length - b.length).slice(0, MAX_OPTIONS);
     const sentencesByOption = nearest.map((option) => {
-      const others = option.length - MAX_ISSUES_OF_OPTION;
+      const omittedCount = option.length - MAX_ISSUES_OF_OPTION;
       const sentences = option.slice(0, MAX_ISSUES_OF_OPTION).map(explain);
-      return others > 0 ? [...sentences, `${others} more`] : sentences;
+      return omittedCount > 0 ? [...sentences, `${omittedCount} more`] : sentences;
     });
     // An option that has all faults of an earlier one adds nothing.
     const distinct = sentencesByOption.filter(
@@ -102,8 +108,8 @@ export function describeIssues(issues: readonly Issue[], payload: Json): string 
   }
 
   const sentences = issues.slice(0, MAX_ISSUES).map(explain);
-  const others = issues.length - sentences.length;
-  return [...sentences, ...(others > 0 ? [`and ${others} more`] : [])].join("; ");
+  const omittedCount = issues.length - sentences.length;
+  return [...sentences, ...(omittedCount > 0 ? [`and ${omittedCount} more`] : [])].join("; ");
 }
 const MAX_ISSUES = 10;
 const MAX_UNIONS = 5;
@@ -155,8 +161,8 @@ function describeIssue(issue: Issue, payload: Json, values: Json): string {
     );
     return `${place}: expected ${withArticle(String(issue.expected))}, got ${describeKind(actual)}`;
   }
-  const isBare = issue.message === "Invalid input" && code !== "";
-  return `${place}: ${isBare ? code.replaceAll("_", " ") : redact(issue.message, values)}`;
+  const hasGenericMessage = issue.message === "Invalid input" && code !== "";
+  return `${place}: ${hasGenericMessage ? code.replaceAll("_", " ") : redact(issue.message, values)}`;
 }
 
 const withArticle = (noun: string): string => `${/^[aeio]/.test(noun) ? "an" : "a"} ${noun}`;

@@ -22,7 +22,7 @@ export function captureCallSite(callee: Call["callee"]): Error {
 /**
  * Call it before the first `await` of `callee`, while the app's call is on the stack.
  *
- * @param names the options that have no effect, if not all that `known` lacks
+ * @param names the options to warn about. By default, all that `known` lacks.
  * @returns one warning, or none
  */
 export function findUnknownOptions(
