@@ -23,7 +23,8 @@ export type Item = Record<string, AttributeValue>;
  * used: it refuses ElectroDB's sets, objects with a key `constructor` and numbers beyond 2^53, and
  * its errors do not name the attribute.
  *
- * @param place the name of the row in error messages
+ * @param place the name of the row in error messages. A nested value has a path with dots, such as
+ * `Orders.lines.0`.
  * @param warn gets each value that is stored in another form than it has
  * @throws DefinitionFault for a Date, a function, a promise, an empty set, NaN or Infinity
  * @throws WriteRefused if it is nested too deeply
@@ -89,7 +90,10 @@ export function toValue(value: unknown, place: string, warn?: Warn, depth = 0): 
   throw faultAt(place, `is ${description}, which DynamoDB does not store`);
 }
 
-/** Says what is wrong with the value at a place. */
+/**
+ * Says what is wrong with the value at a place. Before the message is logged or stored, payload is
+ * removed from the pieces that `markAsOwnError` gets.
+ */
 export const faultAt = (place: string, problem: string): DefinitionFault =>
   markAsOwnError(new DefinitionFault(`${place} ${problem}`), withoutTable(place));
 
@@ -112,6 +116,7 @@ const withoutIndexes =
         : warning,
     );
 
+/** The converted numbers and sets for which {@link isExact} is true. */
 const exactValues = new WeakSet<AttributeValue>();
 
 function markAsExact(value: AttributeValue): AttributeValue {

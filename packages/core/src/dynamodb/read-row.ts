@@ -20,6 +20,10 @@ export function createBatchedRowReader(client: RowReading, timeLeft: TimeLeft): 
     batchGet({ ...client, tableName }, keys, { abort: () => abortBefore(timeLeft, 1_000) });
   const openCalls = new Map<string, { readonly keys: Item[]; readonly items: Promise<Item[]> }>();
 
+  /**
+   * Starts to collect the keys of one table. The call is sent when no more reads can start without
+   * I/O.
+   */
   function openCall(table: string) {
     const keys: Item[] = [];
     const items = waitForMicrotasks().then(() => {
