@@ -20,7 +20,8 @@ export function claimToRepublish(
     // `message_id` stays. It gives this republish its own deduplication id, also in the sweeper.
     .remove(["ttl", "sent_at", "sent_by", "parked_at"])
     .where((columns, { eq, notExists }) => {
-      // Each publish has its own SNS message id.
+      // The column that shows a change since the read. For a sent row that is `message_id`, because
+      // each publish has its own SNS message id.
       const name = row.status === "sent" ? "message_id" : "due_at";
       const value = row[name];
       const asSeen = value === undefined ? notExists(columns[name]) : eq(columns[name], value);

@@ -74,6 +74,10 @@ export const Inbox = new Entity({
     keep: { type: "boolean" },
     ttl: { type: "number" },
     shard: { type: "string", required: true },
+    /**
+     * With `due_at`, the key of the index `pending`. A row is in that index only while it has this
+     * column.
+     */
     pending_shard: { type: "string" },
   },
   indexes: {

@@ -17,7 +17,10 @@ export interface DueTimes {
   readonly after?: string;
 }
 
-/** A stretch of one partition: a shard, or in `pending` also its `stoppedPartition`. */
+/**
+ * A stretch of one partition. That is a shard, or in `pending` also the partition of a shard's
+ * stopped rows (`stoppedPartition`).
+ */
 export type IndexRange = { readonly partition: string } & (
   | { readonly index: "timeline" | "pending"; readonly period: Period }
   /** Unlike a period, this also finds a `due_at` that is not a time. */

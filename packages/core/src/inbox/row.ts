@@ -40,6 +40,7 @@ export interface InboxRow {
   readonly recorded_at: string | undefined;
   readonly due_at: string | undefined;
   readonly sent_at: string | undefined;
+  /** When its retries were stopped. */
   readonly parked_at: string | undefined;
   /** An admin has removed the notification and all other content. */
   readonly erased_at?: string | undefined;
@@ -55,6 +56,7 @@ export interface InboxRow {
     readonly message_id: string | undefined;
     readonly group_id: string | undefined;
     readonly sequence: string | undefined;
+    /** The event's position in its FIFO message, if it is not the first. */
     readonly position?: number | undefined;
     readonly receive_count: number | undefined;
     /** When SQS received the message from the producer. */
@@ -65,6 +67,7 @@ export interface InboxRow {
   readonly wrote: readonly WrittenRow[];
   /** The event also wrote rows whose keys are not stored. */
   readonly wrote_more?: true;
+  /** The row never expires. */
   readonly keep: boolean;
   readonly ttl: number | undefined;
   readonly pending_shard: string | undefined;
@@ -109,8 +112,8 @@ export function readRow(item: Item): InboxRow {
     },
     wrote: Array.isArray(row.wrote) ? row.wrote.filter(isWrittenRow) : [],
     ...(row.wrote_more === true && { wrote_more: true }),
-    // Another program's row is not in the timeline index, so it never gets a receipt. The row must
-    // therefore never expire.
+    // A row without `shard` is another program's. It is not in the timeline index, so the migration
+    // never gives it a receipt. Unless it has a TTL already, it must therefore never expire.
     keep: row.keep === true || (row.shard === undefined && row.ttl === undefined),
     ttl: asNumber(row.ttl),
     pending_shard: asText(row.pending_shard),
