@@ -126,6 +126,7 @@ export function originalMessage(message: QueueMessage): QueueMessage {
   return { body, messageAttributes: Object.fromEntries(attributes) };
 }
 
+/** Why a message is a dead letter. Each field becomes an attribute. */
 export interface Cause {
   readonly reason: string;
   readonly detail: string;
@@ -169,29 +170,35 @@ export function fitWithLabel(
   cause?: Cause,
   maxBytes: number = limits.queueMessageBytes,
 ): QueueMessage {
-  const plain = withLabel(message, label, cause);
-  if (messageBytes(plain) <= maxBytes && !textFault(plain.body)) return plain;
-  // A decoded body can be longer than a consumer of version 0.3 decompresses.
-  const isReadable = utf8Bytes(plain.body) <= limits.queueMessageBytes;
-  if (isReadable && plain.messageAttributes[ENCODING_ATTRIBUTE] === undefined) {
+  const labelled = withLabel(message, label, cause);
+  if (messageBytes(labelled) <= maxBytes && !textFault(labelled.body)) return labelled;
+  // A body that the app's `decode` has produced can be longer than a consumer of version 0.3
+  // decompresses. Such a body is not compressed.
+  const mayCompress = utf8Bytes(labelled.body) <= limits.queueMessageBytes;
+  if (mayCompress && labelled.messageAttributes[ENCODING_ATTRIBUTE] === undefined) {
     const compressed = {
-      body: gzipSync(plain.body).toString("base64"),
+      body: gzipSync(labelled.body).toString("base64"),
       messageAttributes: {
-        ...plain.messageAttributes,
+        ...labelled.messageAttributes,
         [ENCODING_ATTRIBUTE]: toStringAttribute(GZIP_BASE64),
       },
     };
     if (messageBytes(compressed) <= maxBytes) return compressed;
   }
-  // Without a row, the body is stored nowhere else, so it cannot be replaced by a reference. SQS
-  // refuses this message, and nothing is lost.
-  if (label.store_in !== undefined) return plain;
-  const note = { body: formatReferenceBody(label), messageAttributes: {} };
-  const reference = withLabel(note, { ...label, stored_body: bodyHash }, cause);
+  // With `store_in`, the dead letter has no row yet. Its body is stored nowhere else, so it cannot
+  // be replaced by a reference. SQS refuses this message, and nothing is lost.
+  if (label.store_in !== undefined) return labelled;
+  const referenceMessage = { body: formatReferenceBody(label), messageAttributes: {} };
+  const reference = withLabel(referenceMessage, { ...label, stored_body: bodyHash }, cause);
   if (messageBytes(reference) <= maxBytes) return reference;
   // A queue may take as little as 1 KiB.
-  const short = { ...label, event_id: undefined, event_type: undefined, stored_body: bodyHash };
-  return withLabel(note, short, cause && { ...cause, detail: "" });
+  const shortLabel = {
+    ...label,
+    event_id: undefined,
+    event_type: undefined,
+    stored_body: bodyHash,
+  };
+  return withLabel(referenceMessage, shortLabel, cause && { ...cause, detail: "" });
 }
 
 /**

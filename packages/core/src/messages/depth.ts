@@ -13,9 +13,10 @@ export const DEPTH_ATTRIBUTE = "todoke_depth";
 /**
  * Which event of its chain this is, from 1.
  *
- * After a notification without room for the depth, the rest of the chain has `unknown`, and Lambda
- * counts it. If the next event started at 1, its follow-up would remove Lambda's count. A loop would
- * then lose both counts in each round.
+ * A follow-up with a known depth is sent without Lambda's own count. A notification can lack room
+ * for the depth's attribute. The rest of its chain then has `unknown`, and keeps Lambda's count. If
+ * the next event started at 1 instead, its follow-up would remove Lambda's count. A loop would then
+ * lose both counts in each round.
  */
 export type Depth = number | "unknown";
 
@@ -46,6 +47,10 @@ export const findNotificationDepth = (body: string, attributes: Texts): Depth =>
 /** The room needed for the depth's attribute, and for a subject, which raw delivery leaves out. */
 const ROOM_BYTES = 25 + 300;
 
+/**
+ * Whether the consumer could have added the depth to this notification: it has a free attribute,
+ * and is not just below a size limit.
+ */
 function hadRoom(body: string, attributes: Texts): boolean {
   const published = Object.entries(attributes).filter(([name]) => name !== RESENT_ATTRIBUTE);
   if (published.length >= MAX_ATTRIBUTES || DEPTH_ATTRIBUTE in attributes) return false;

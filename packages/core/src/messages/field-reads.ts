@@ -4,7 +4,14 @@ import { errorText } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
 import type { Message, Reading } from "./message.ts";
 
-/** The fields outside the payload that a definition has read: their values, by path. */
+/**
+ * The fields outside the payload that a definition has read: their values, by path. A path in the
+ * body has one of three forms:
+ *
+ * - `."a"."b"`: a value was read.
+ * - `."a"?"b"`: the definition has asked whether `b` exists.
+ * - `."a"*`: it has listed the keys of `a`.
+ */
 export type FieldReads = Map<string, Json | undefined>;
 
 /** These differ between deliveries of one event, so they never count. */
@@ -86,7 +93,10 @@ export function possibleReads(reading: Reading, maxDepth: number): FieldReads {
   return reads;
 }
 
-/** `structuredClone` refuses a proxy, and the proxy of a frozen object cannot return proxies. */
+/**
+ * Whether an error may come from the proxy of {@link watchReads}. `structuredClone` refuses a
+ * proxy, and the proxy of a frozen object cannot return proxies.
+ */
 export const failedOnProxy = (error: unknown): boolean =>
   /could not be cloned|' on proxy:/.test(errorText(error));
 

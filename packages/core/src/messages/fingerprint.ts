@@ -1,4 +1,10 @@
 // Hashes an event's content. The hashes show whether a later event with the same id is a duplicate.
+//
+// Two are stored. The fingerprint is the hash of what `identity()` returned, or else of the
+// payload. The digest is `TEXT ATTRIBUTES FIELD…`: short hashes of the event's text, of its message
+// attributes, and of each field outside the payload that the definition has read.
+//
+// `mismatch` compares in this order: text and attributes, the type, the fingerprint, the fields.
 import { createHash, randomUUID } from "node:crypto";
 import canonicalize from "canonicalize";
 import { isJsonObject, type Json, type JsonObject } from "../base/json.ts";
@@ -33,7 +39,9 @@ interface Content {
   readonly payloadFingerprints: readonly string[];
   /** The event's JSON, as the producer sent it. */
   readonly json: string;
+  /** The event's payload, with the message around it. */
   readonly reading: Reading;
+  /** The fields outside the payload that the definition has read. */
   readonly reads: FieldReads;
   /**
    * `reads` is incomplete. The definition has failed, or has a `load()` or a SQL function. Those
@@ -61,16 +69,21 @@ export function fingerprinted(content: Content): Fingerprinted {
       if (storedType !== eventType && !content.aliases.includes(storedType)) {
         return `An earlier event with this id has the type "${storedType}". If the type was renamed, add that name to aliases. ${TWO_EVENTS}`;
       }
+      // A row of another program has nothing to compare.
       if (stored.fingerprint === undefined) return undefined;
-      const isSame = stored.fingerprint === content.fingerprint;
-      if (hasIdentity ? isSame : storedText === text) return undefined;
-      // The first copy may be from before the definition had an identity, so the payload's
-      // fingerprints count too. But not if the stored one is of an identity: that can equal the
-      // payload, and an event whose identity has one more field would pass as a duplicate.
-      const others = hasIdentity && rest.includes(OF_IDENTITY) ? [] : content.payloadFingerprints;
-      if (!isSame && !others.includes(stored.fingerprint)) {
+      const hasSameFingerprint = stored.fingerprint === content.fingerprint;
+      if (hasIdentity ? hasSameFingerprint : storedText === text) return undefined;
+      // The first copy may have been recorded before the definition had an `identity()`, so the
+      // payload's fingerprints count too. But not if the stored fingerprint is itself of an
+      // identity. That identity can equal the whole payload, and an event whose identity has one
+      // more field would then pass as a duplicate.
+      const otherFingerprints =
+        hasIdentity && rest.includes(OF_IDENTITY) ? [] : content.payloadFingerprints;
+      if (!hasSameFingerprint && !otherFingerprints.includes(stored.fingerprint)) {
         return describeDifference(hasIdentity ? "what identity() returns" : "its payload");
       }
+      // The fingerprints agree. What is left is the fields outside the payload, which only a digest
+      // has.
       if (stored.digest === undefined) return undefined;
       if (readsLater ? hasFields(reading, storedFields) : fieldsAgree(storedFields, fields))
         return undefined;
@@ -100,7 +113,8 @@ export function withoutTracing(payload: Json): Json {
  * The fingerprints under which a definition without `identity` may have stored this event: decoded
  * or not, with or without tracing fields, and for a flat body under each name of its type.
  *
- * @param known is left out, so that an ordinary event is hashed only once
+ * @param known the payload that the caller has already hashed. It is left out, so that an ordinary
+ * event is hashed only once
  */
 export function payloadFingerprints(
   readings: readonly Reading[],

@@ -7,21 +7,23 @@ import type { Unwrapped, UnwrappedEvent } from "./message.ts";
 const KEPT_PARSES = 4;
 
 /**
- * Gives the events of a message as they were sent, after the app's code may have changed them. The
- * second attempts of all its events share one parse of the message, and so do the third ones.
+ * The app's code may change the payload object that it gets. So each further attempt of an event
+ * needs the event as it was sent, from a new parse of its message. The second attempts of all its
+ * events share one parse of the message, and so do the third ones.
  *
- * @returns a function that never gives the same object twice
+ * @returns a function that gives the event at a position of the message, and never the same object
+ * twice
  */
 export function createFreshEventReader(
   parse: () => Unwrapped,
 ): (position: number) => UnwrappedEvent | undefined {
   const parses: Unwrapped[] = [];
-  const taken = new Map<number, number>();
+  const readsByPosition = new Map<number, number>();
   return (position) => {
-    const count = taken.get(position) ?? 0;
-    taken.set(position, count + 1);
-    const message = parses[count] ?? parse();
-    if (count < KEPT_PARSES) parses[count] = message;
+    const earlierReads = readsByPosition.get(position) ?? 0;
+    readsByPosition.set(position, earlierReads + 1);
+    const message = parses[earlierReads] ?? parse();
+    if (earlierReads < KEPT_PARSES) parses[earlierReads] = message;
     return message.kind === "events" ? message.events[position] : undefined;
   };
 }
