@@ -61,7 +61,11 @@ export interface RetryColumns extends Partial<WaitColumns> {
   readonly expires_at: string;
 }
 
-/** How long an event has waited for another one. Only the consumer counts it: see consumer/waits.ts. */
+/**
+ * How long an event has waited for another one. Only the consumer counts it: see consumer/waits.ts.
+ * A "gap" is a time in which the event was not tried, as in an outage. It does not count as
+ * waiting.
+ */
 export interface WaitColumns {
   readonly wait_reason: "row_missing" | "not_yet" | "commit_unknown";
   /**
@@ -83,6 +87,7 @@ export interface WaitColumns {
   readonly clock_ahead_ms: number;
 }
 
+/** One part of the sweeper's snapshot of the retry rows. */
 export interface RetrySnapshotColumns {
   /** Epoch milliseconds. All parts of one snapshot have the same. */
   readonly read_at: number;
@@ -92,6 +97,10 @@ export interface RetrySnapshotColumns {
   readonly rows: Uint8Array;
 }
 
+/**
+ * The last failure of the consumer's publishing, or of a subscriber's message, and since when it
+ * fails.
+ */
 export interface Signal {
   readonly since: string;
   readonly failed_at: string;
@@ -216,7 +225,10 @@ export interface LastOfType {
   readonly is_rough: boolean;
 }
 
-/** A type that has been recorded, and that a wildcard has ignored. Times are epoch milliseconds. */
+/**
+ * A type that has been recorded, and that a wildcard in the consumer's `ignore` has since matched.
+ * Times are epoch milliseconds.
+ */
 export interface IgnoredType {
   readonly event_type: string;
   /** The events that the wildcard has ignored from `since` to `last_at`. */

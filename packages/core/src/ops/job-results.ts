@@ -58,7 +58,12 @@ export async function addCountedResults(
   if (kind !== "committed") throw new Error(`The job's results could not be stored: ${kind}`);
 }
 
-/** Adds results to the counts of their jobs, and takes `replaced` ones away. */
+/**
+ * The writes that add results to the counts of their jobs, and take `replaced` ones away. Results
+ * with the same job, outcome and detail share one write.
+ *
+ * @param shard an outcome's count is spread over several rows, and this chooses one
+ */
 export function outcomeWrites(
   {
     added,

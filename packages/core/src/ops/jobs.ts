@@ -25,6 +25,10 @@ import { kinds } from "./kinds.ts";
 import { computeTtl, findOpsItems, toOpsItem, toOpsKey } from "./store.ts";
 import type { GetOptions, OpsClient, OpsTable, Page, Paging } from "./table.ts";
 
+/**
+ * `list` is the index of the dead-letter list (one for each status), and `read` counts the rows
+ * read from it.
+ */
 interface SearchPosition {
   readonly list: number;
   readonly read: number;
@@ -55,7 +59,10 @@ export const JobEntity = new Entity({
     error: { type: "string" },
     /** Where the next worker continues. */
     cursor: { type: "string" },
-    /** The position of the search for dead letters that others took before this job. */
+    /**
+     * In its last step, a job searches for selected dead letters that others took before it reached
+     * them. This is how far that search has come.
+     */
     missed: { type: CustomAttributeType<SearchPosition>("any") },
     /** Until then, no other worker takes the job. */
     lease_until: { type: "string" },

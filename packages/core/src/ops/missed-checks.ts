@@ -15,11 +15,12 @@ import type { OpsTable, Stored } from "./table.ts";
  */
 export interface CheckedType {
   readonly type: string;
-  /** The first event that came before the handler. */
+  /** The time of the first event of this type that was recorded before the subscriber had a handler. */
   readonly first_at?: number | undefined;
   /**
-   * When `types` got the type, if that was before the handler was reported. 0 if a later batch had
-   * no handler.
+   * When the filter got the type, if the subscriber had not reported a handler by then. An idle
+   * subscriber reports nothing, so this stands for the time of the handler's deploy. 0 if a later
+   * batch still had no handler.
    */
   readonly listed_at?: number | undefined;
   /** The earliest time at which the handler is known to have been deployed. */
@@ -54,7 +55,10 @@ export const MissedCheckEntity = new Entity({
     all_since: { type: "number" },
     /** What was sent until this time has left the subscriber's queue. */
     clear_to: { type: "number" },
-    /** The next `clear_to`, if the queue still looks so at `due_at`. */
+    /**
+     * Two looks at the queue must agree before `clear_to` advances, because one can miss a message.
+     * This is the first look: `to` becomes the next `clear_to` if the look at `due_at` confirms it.
+     */
     look: { type: CustomAttributeType<{ readonly to: number; readonly due_at: number }>("any") },
     /** The undelivered notifications that were sent again until this time are checked. */
     resent_to: { type: "number", required: true },

@@ -25,7 +25,7 @@ export const SweeperStateEntity = new Entity({
     paused_at: { type: "string" },
     paused_reason: { type: "string" },
     paused_until: { type: "string" },
-    /** A row was stopped after the last count that found none. */
+    /** The sweeper has stopped ("parked") an inbox row since it last counted no stopped rows. */
     may_have_parked: { type: "boolean" },
     /** When `may_have_parked` was last set. */
     parked_noted_at: { type: "string" },
