@@ -29,7 +29,10 @@ export interface Marking extends TableClient {
   readonly onRetry: (error: string) => void;
 }
 
-/** Each id takes two items, and one item is left for the audit row. */
+/**
+ * Each id takes two items of a transaction: its receipt, and a check that it has no inbox row. One
+ * item is left for the audit row.
+ */
 const IDS_PER_CALL = { maxEntries: Math.floor((limits.transactionItems - 1) / 2) };
 /** About 800 write units are in flight. A new on-demand table takes 4,000 a second. */
 const CONCURRENCY = { concurrency: 4 };
@@ -88,9 +91,9 @@ async function markBatch(
 ): Promise<(readonly [string, IdState])[]> {
   let stored: ReadonlyMap<string, IdState> = new Map();
   for (let attempt = 1; ; attempt++) {
-    const openIds = ids.filter((id) => !stored.has(id));
+    const idsToMark = ids.filter((id) => !stored.has(id));
     const items = [
-      ...openIds.flatMap((id) => markApplied(marking.tableName, id, marking.at)),
+      ...idsToMark.flatMap((id) => markApplied(marking.tableName, id, marking.at)),
       ...extraWrites,
     ];
     if (items.length === 0) break;
@@ -124,7 +127,10 @@ async function readStates(
   for (const id of ids) {
     const item = items.get(receiptKey(id));
     const receipt = item && readReceipt(item);
+    // A marked receipt with this run's time comes from this run, so its id still counts as new.
     if (receipt?.marked) states.set(id, receipt.recorded_at === marking.at ? "new" : "marked");
+    // Only an inbox row that Todoke has written has a `shard`. Another program's row does not
+    // count.
     else if (receipt || items.get(id)?.shard) states.set(id, "recorded");
   }
   return states;

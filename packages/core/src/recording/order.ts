@@ -4,6 +4,9 @@
 // 2. No event overtakes an earlier one with its id, or with one of its rows.
 // 3. Two events with one id never write to two databases.
 // 4. An event with load() sees the rows of the events before it.
+//
+// Each event has a `Slot`. `createBatchOrder` gives the events that may go next. The other
+// functions narrow these down for one step, such as `load()` or a commit.
 import type { Refusal } from "../base/errors.ts";
 import type { RecordOutcome } from "./outcome.ts";
 import type { PreparedEvent } from "./prepared-event.ts";
@@ -85,7 +88,8 @@ export interface Order<Member> {
   /**
    * The open events that nothing holds back: the first ones of each group.
    *
-   * @param window a part of the batch, from window.ts. By default, all of it.
+   * @param window the part of the batch that one turn looks at, from window.ts. By default, all of
+   * it.
    */
   next(window?: Groups<Member>): Groups<Member>;
   /** All events of the batch with this id. */
@@ -141,17 +145,18 @@ export function selectNext(
 ): Groups<Slot> {
   // Plain loops: 2,000 events on one row take 2,000 turns, and each turn calls this several times.
   const result: Slot[][] = [];
-  const idsLeft = new Set<Slot["eventId"]>();
+  const waitingIds = new Set<Slot["eventId"]>();
   for (const group of groups) {
     const taken: Slot[] = [];
     let isWaiting = false;
     for (const slot of group) {
       if (holdsBack(slot)) break;
       if (!isOpen(slot)) continue;
-      isWaiting ||= idsLeft.has(slot.eventId) || !isReady(slot, taken[0] ?? slot);
+      isWaiting ||= waitingIds.has(slot.eventId) || !isReady(slot, taken[0] ?? slot);
       if (!isWaiting) taken.push(slot);
+      // No group follows the last one, so its waiting ids need not be noted.
       else if (group === groups.at(-1)) break;
-      else idsLeft.add(slot.eventId);
+      else waitingIds.add(slot.eventId);
     }
     if (taken.length > 0) result.push(taken);
   }
@@ -191,7 +196,8 @@ const mayBeCommitted = ({ prepared, outcome }: Slot): boolean =>
 /**
  * The first events of each group that can be committed at the same time: no two share an id or a row.
  *
- * @param mergeableIdsOf events may share a row if it is one of these for each of them
+ * @param mergeableIdsOf the ids of the rows that an event updates with `mergeable()`. Events may
+ * share a row if it is one of these for each of them
  * @returns one list for each group. It is empty if the group's first event must wait.
  */
 export function selectIndependent<Member extends Slot>(
@@ -246,14 +252,14 @@ export const keepBatchOrder = <Member>(
  * it, and skips the events that must now wait for that slot.
  */
 export function* takeOneByOne<Member extends Slot>(groups: Groups<Member>): Generator<Member> {
-  const idsLeft = new Set<Slot["eventId"]>();
+  const waitingIds = new Set<Slot["eventId"]>();
   for (const group of groups) {
     let isBlocked = false;
     for (const slot of group) {
-      if (!isBlocked && !idsLeft.has(slot.eventId)) yield slot;
-      const isLeft = isOpen(slot) && !slot.isSqlDone;
-      if (isLeft) idsLeft.add(slot.eventId);
-      isBlocked ||= isLeft || holdsBack(slot);
+      if (!isBlocked && !waitingIds.has(slot.eventId)) yield slot;
+      const stillWaits = isOpen(slot) && !slot.isSqlDone;
+      if (stillWaits) waitingIds.add(slot.eventId);
+      isBlocked ||= stillWaits || holdsBack(slot);
     }
   }
 }

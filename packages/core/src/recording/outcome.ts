@@ -30,7 +30,10 @@ export interface Refused extends Refusal {
    * statement.
    */
   readonly isRule?: true;
-  /** Only with `wantsFailedConditions`. They hold the app's rows, which must not reach the log. */
+  /**
+   * Only for a subscriber's `once`, which sets `wantsFailedConditions` on its event. They hold the
+   * app's rows, which must not reach the log.
+   */
   readonly failedConditions?: readonly FailedCondition[];
 }
 

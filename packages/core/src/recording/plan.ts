@@ -47,7 +47,8 @@ export interface PlanOptions {
  * Builds the transaction of one event, without a call to AWS.
  *
  * @param guards the rows that `load()` has read
- * @returns the plan, or why DynamoDB would never accept it
+ * @returns the plan, or why DynamoDB would never accept it. `Quoting` is a refusal that is not
+ * redacted yet.
  * @throws DefinitionFault for a value that DynamoDB cannot store
  */
 export function planWrites(
@@ -66,6 +67,8 @@ export function planWrites(
     .map(keepStoredDigits)
     .map((write, index) => (mergeableFlags[index] ? withMergeable(write, index, warn) : write));
   const ttl = Math.floor(Date.parse(row.recorded_at) / 1_000) + daysToSeconds(retentionDays);
+  // The inbox row stores the keys of its business rows for the API. `wrote_more` says that the key
+  // of some row is not known.
   const wrote = guardedWrites.flatMap(({ table, key, item }) =>
     key && !item.ConditionCheck ? [{ table, key }] : [],
   );
@@ -95,6 +98,7 @@ export function planWrites(
 
 function withMergeable(write: GuardedWrite, index: number, warn: Warn): PlannedWrite {
   const mergeable = parseMergeable(write);
+  // A string is the reason why the write cannot be merged.
   if (typeof mergeable !== "string") return { ...write, mergeable };
   const name = `Write number ${index + 1} (table ${write.table})`;
   warn({ code: "not_mergeable", write: name, why: mergeable });

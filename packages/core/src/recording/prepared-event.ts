@@ -1,5 +1,6 @@
 // An event as it is ready to be recorded. The consumer and subscribers build it, and record.ts and
-// the Postgres recorder commit it.
+// the Postgres recorder commit it. "The function" is the one that the app has passed to
+// `transaction()` for Postgres.
 import type { BusinessWrite } from "../definition/business-write.ts";
 import type { Notification } from "../definition/notification.ts";
 import type { Warn } from "../diagnostics/warnings.ts";
@@ -33,7 +34,9 @@ export interface PreparedEvent extends IdentifiedEvent, Pick<Plan, "writes"> {
 
   // Subscribers leave these out. They publish nothing, and their inbox row is their receipt.
   readonly digest?: string;
+  /** Whether the transaction had room for the receipt. */
   readonly receipt?: Plan["receipt"];
+  /** The inbox row never expires. */
   readonly keep?: boolean;
   /** Undefined if it has none. `notifyAfter` gives one only in the result of {@link SqlPart.finish}. */
   readonly notification?: Notification | undefined;
@@ -78,7 +81,10 @@ export interface SqlPart {
    * @returns undefined if they now fail
    */
   nextAttempt?(options?: { readonly watchesMessage: false }): PreparedEvent | undefined;
-  /** A subscriber has no next attempt. If this is true, only a redelivery may run the function again. */
+  /**
+   * Whether the function has changed its input. It is for a subscriber, which has no `nextAttempt`:
+   * if this is true, only a redelivery may run the function again.
+   */
   readonly hasChangedInput?: () => boolean;
 }
 

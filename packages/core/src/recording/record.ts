@@ -1,4 +1,14 @@
 // Commits prepared events in DynamoDB: inbox row, receipt and business rows in one transaction.
+//
+// A slot holds one event of the batch and its outcome. It is open until it is settled, which means
+// that it gets an outcome. `groups` are message groups, each in its order. `selectNext` returns the
+// open slots at the start of each group, up to one that must wait.
+//
+// One call of `record` does this:
+// 1. It reads receipts first, in the two cases that `lookUpReceipts` explains.
+// 2. It commits one merged transaction, if events have a `mergeable` write on one row.
+// 3. It packs the other events into transactions, and commits those in parallel.
+// 4. If DynamoDB cancels one, it reads each event's reason, and commits the rest again.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { type Backoff, backoffMilliseconds, type TimeLeft } from "../base/time.ts";
@@ -159,11 +169,12 @@ function packTransactions(groups: Groups<PreparedSlot>): Groups<PreparedSlot>[] 
   // A redelivered event is probably a duplicate, which cancels its whole transaction. So new events
   // get transactions of their own.
   const [fresh, redelivered] = [createPacking(), createPacking()];
-  const starts = selectIndependent(groups, rowIdsOf);
+  // For each group, its first events, as long as no two events share an id or a row.
+  const independentByGroup = selectIndependent(groups, rowIdsOf);
   for (const [index, group] of groups.entries()) {
     const packing = group.some(({ prepared }) => prepared.redelivered) ? redelivered : fresh;
     const taken: PreparedSlot[] = [];
-    for (const slot of starts[index] ?? []) {
+    for (const slot of independentByGroup[index] ?? []) {
       const { writes } = slot.prepared;
       const bytes = bytesOf(writes);
       if (packing.freeItems < writes.length || packing.freeBytes < bytes) {
@@ -230,9 +241,10 @@ async function commit(
     case "invalid": {
       if (slots.length > 1) return commitSingly(groups, context);
       // DynamoDB has checked no condition. So the event may be a duplicate, whose write has become
-      // invalid with a later deploy. A subscriber needs no lookup: its claim shows that the id is new.
-      const unclaimed = events.filter(({ receipt }) => receipt);
-      const [duplicate] = await findDuplicates(unclaimed, timeLeft, inbox);
+      // invalid with a later deploy. Only the consumer's events have `receipt`. A subscriber needs
+      // no lookup: its claim shows that the id is new.
+      const consumerEvents = events.filter(({ receipt }) => receipt);
+      const [duplicate] = await findDuplicates(consumerEvents, timeLeft, inbox);
       for (const slot of slots) {
         const { prepared } = slot;
         const appWrites = prepared.writes.filter(({ table }) => table !== inbox.tableName);
@@ -255,7 +267,7 @@ const formatTableNames = (events: readonly PreparedEvent[]): string =>
 async function handleCancellation(
   groups: Groups<PreparedSlot>,
   reasons: readonly Reason[],
-  count: number,
+  attemptCount: number,
   context: Context,
 ): Promise<void> {
   const contended = new Map<PreparedSlot, Contended>();
@@ -264,7 +276,7 @@ async function handleCancellation(
   for (const slot of groups.flat()) {
     const eventReasons = unreadReasons.splice(0, slot.prepared.writes.length);
     const verdict = verdictOf(slot.prepared, eventReasons, context.inbox.tableKeys);
-    if (verdict.kind === "contended") contended.set(slot, { ...verdict, count });
+    if (verdict.kind === "contended") contended.set(slot, { ...verdict, count: attemptCount });
     else if (verdict.kind === "newly-superseded") superseded.push(slot);
     else if (verdict.kind !== "unaffected") settle([slot], verdict);
   }
@@ -283,6 +295,7 @@ async function supersede(
   event: PreparedEvent,
   { inbox, timeLeft }: Context,
 ): Promise<RecordOutcome> {
+  // An event's first write is its inbox row.
   const row = event.writes[0]?.item.Put?.Item ?? {};
   try {
     if (await putSupersededReceipt(inbox, row, timeLeft)) return { kind: "superseded" };
@@ -315,7 +328,7 @@ async function commitSingly(
  */
 async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Promise<void> {
   const { inbox, timeLeft, alone } = context;
-  const goAlone = (slots: readonly PreparedSlot[]) => {
+  const excludeFromMerging = (slots: readonly PreparedSlot[]) => {
     for (const { prepared } of slots) alone.add(prepared);
   };
   for (let count = 1; timeLeft() >= limits.stopStartingMilliseconds; count++) {
@@ -327,7 +340,7 @@ async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Pro
     if (result.kind === "committed") return settle(slots, { kind: "recorded" });
     if (result.kind === "unavailable")
       return settle(slots, createRetry("unavailable", result.error));
-    if (result.kind !== "cancelled") return goAlone(slots);
+    if (result.kind !== "cancelled") return excludeFromMerging(slots);
 
     const reasons = new Map(writes.map(({ rowId }, index) => [rowId, result.reasons[index]]));
     let contention: Contention | undefined;
@@ -336,14 +349,14 @@ async function commitMerged(groups: Groups<PreparedSlot>, context: Context): Pro
       const verdict = verdictOf(slot.prepared, eventReasons);
       if (verdict.kind === "duplicate") settle([slot], verdict);
       else if (verdict.kind === "contended") contention = verdict;
-      else if (verdict.kind !== "unaffected") goAlone([slot]);
+      else if (verdict.kind !== "unaffected") excludeFromMerging([slot]);
     }
     if (contention === undefined) continue;
     // One by one, the events would keep the row busy for longer, so they stay merged. When time gets
     // short, each is tried once alone, because the cause may be a row that only some of them write.
     await inbox.sleep(backoffMilliseconds(BACKOFF[contention.why], count, inbox.random));
     if (timeLeft() < limits.stopStartingMilliseconds + limits.publishReserveMilliseconds)
-      return goAlone(slots);
+      return excludeFromMerging(slots);
   }
 }
 

@@ -11,7 +11,7 @@ import type { Recorder, RecorderOptions } from "./record.ts";
 
 /** The single write that `transaction()` returns. */
 export interface SqlWrite extends BusinessWrite {
-  /** Core only compares it with others. */
+  /** Identifies the transaction's database. Core only compares it with those of other writes. */
   readonly database: object;
   /** The same transaction, which throws this error after its function has succeeded. */
   readonly endingWith: (error: Error) => SqlWrite;
@@ -31,10 +31,11 @@ export interface SqlOptions extends RecorderOptions {
 export interface SqlRecorder {
   /**
    * Takes the events that need Postgres one step further: it looks them up, or runs their transactions.
-   * A slot whose rows are committed gets `isSqlDone`, and must then be recorded in DynamoDB. Call it
-   * again with the slots that still need Postgres. It never throws.
+   * A slot holds one event of the batch. A slot whose rows are committed gets `isSqlDone`, and must
+   * then be recorded in DynamoDB. Call it again with the slots that still need Postgres. It never
+   * throws.
    *
-   * @param groups a result of `next`
+   * @param groups the events whose turn it is, by message group, from `next` in order.ts
    */
   commitSql(groups: Groups<PreparedSlot>, timeLeft: TimeLeft): Promise<void>;
   /**

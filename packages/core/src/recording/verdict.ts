@@ -33,7 +33,9 @@ export type Verdict =
  * What a cancelled transaction means for one of its events. The inbox row and the receipt are read
  * first, because the business writes of a duplicate often fail too.
  *
- * @param reasons one for each write of the event
+ * @param reasons one for each write of the event: first its inbox row, then its receipt if that is
+ * `included`, and then the business writes. A subscriber's event has no `receipt`, because its
+ * inbox item is the receipt.
  */
 export function verdictOf(
   event: PlannedEvent,
@@ -112,8 +114,9 @@ function checkGuards({ writes }: PlannedEvent, reasons: readonly Reason[]): Verd
     const reason = guard && reasons[index];
     if (reason?.kind === "contended") unchecked = reason;
     if (guard === undefined || reason?.kind !== "condition-failed") continue;
-    // A joined write has one condition: the app's own AND the guard. DynamoDB does not say which
-    // half failed, so the row that it returns is compared with the one that load() has read.
+    // A guard `isJoined` if its write also has a condition of the app. The two are then one
+    // condition. DynamoDB does not say which half failed, so the row that it returns is compared
+    // with the one that load() has read.
     if (!guard.isJoined || hasRowChanged(guard, reason.item)) return ROW_CHANGED;
   }
   return unchecked;
@@ -159,9 +162,11 @@ function classifyFailedConditions(
 
   const missing = failed.find(({ stored }) => stored === undefined);
   if (missing) {
-    const detail = `The row of ${missing.write.table} that this event would ${verbOf(missing.write)} does not exist`;
+    const detail = `The row of ${missing.write.table} that this event would ${chooseVerb(missing.write)} does not exist`;
     return refuseWrite(event, missing.write, "row_missing", detail);
   }
+  // A write is `supersedable` if it is wrapped in `unlessSuperseded`. If only such writes have
+  // failed, the event is superseded.
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
   if (conflict === undefined) {
     return (
@@ -170,7 +175,7 @@ function classifyFailedConditions(
   }
   const detail = conflict.item.Put
     ? `The row of ${conflict.table} that this event would write already exists, and its create(), where() or ConditionExpression forbids replacing it`
-    : `The row of ${conflict.table} that this event would ${verbOf(conflict)} does not match its where() or ConditionExpression`;
+    : `The row of ${conflict.table} that this event would ${chooseVerb(conflict)} does not match its where() or ConditionExpression`;
   return refuseWrite(event, conflict, "business_conflict", detail);
 }
 
@@ -181,7 +186,8 @@ function refuseWrite(
   reason: Refused["reason"],
   detail: string,
 ): Refused {
-  // A subscriber's handler gets this text as `WriteRefused.message`, and may parse it.
+  // Without `receipt`, the event is a subscriber's. Its handler gets this text as
+  // `WriteRefused.message`, and may parse it, so nothing is added.
   if (receipt === undefined) return { kind: "refused", reason, detail };
   // Without the inbox row, the receipt, and the checks of rows that load() has only read.
   const appWrites = writes
@@ -193,8 +199,9 @@ function refuseWrite(
 }
 
 /**
- * DynamoDB does not say which part of a condition has failed. If the part from `composite()` has, the
- * event may be the newest one, and must not be skipped.
+ * ElectroDB's `composite()` adds conditions of its own to a write, and DynamoDB does not say which
+ * part of a condition has failed. If the part from `composite()` has, the event may be the newest
+ * one, and must not be skipped as superseded.
  */
 function findCompositeConflict(
   event: PlannedEvent,
@@ -216,4 +223,4 @@ function findCompositeConflict(
 const isSameValue = (a: Item[string], b: Item[string]): boolean =>
   a.N === undefined ? isDeepStrictEqual(a, b) : Number(a.N) === Number(b.N);
 
-const verbOf = ({ item }: Write): string => (item.ConditionCheck ? "check" : "change");
+const chooseVerb = ({ item }: Write): string => (item.ConditionCheck ? "check" : "change");

@@ -2,6 +2,8 @@
 // a turn must not look at all events. A turn gets a window: the events that can go next, and those
 // that can hold one of them back. The rules of order.ts then choose the same events as from the
 // whole batch.
+//
+// A slot is one event of the batch. It is open until it has an outcome.
 import { limits } from "../base/limits.ts";
 import { type Groups, hasFailed, holdsBack, isOpen, type Slot } from "./order.ts";
 
@@ -33,7 +35,10 @@ export function createTurnWindow<Member extends Slot>(
 
 // A standard queue: the first events of each row
 
-/** The events that share a row or an id, in the order of the batch. */
+/**
+ * The events that share one row or one id, in the order of the batch. An event stands in one line
+ * for its id, and in one for each of its rows.
+ */
 interface Line<Member> {
   readonly places: Place<Member>[];
   /** How many of `places` have entered the window. */
@@ -42,6 +47,7 @@ interface Line<Member> {
   open: number;
 }
 
+/** An event, its position in the batch, and the lines that it stands in. */
 interface Place<Member> {
   readonly slot: Member;
   readonly position: number;
@@ -80,6 +86,8 @@ function createWindowOfSingles<Member extends Slot>(
     place.lines.every((line) => line.places[line.entered] === place && line.open < WINDOW_EVENTS);
   const changedLines = new Set(lines.values());
   let placesInWindow: Place<Member>[] = [];
+  // Each turn removes the events that have got an outcome. Their lines then have room for the next
+  // ones.
   return () => {
     for (const place of placesInWindow.filter(({ slot }) => !isOpen(slot))) {
       for (const line of place.lines) {
@@ -106,6 +114,7 @@ function createWindowOfSingles<Member extends Slot>(
 
 // A FIFO queue: the first events of each message group. A batch has at most ten groups.
 
+/** The unfinished part of one message group. */
 interface Rest<Member> {
   readonly group: readonly Member[];
   /** The events before this index are finished. */
@@ -121,8 +130,11 @@ function createWindowOfGroups<Member extends Slot>(
   rows: Rows<Member>,
 ): () => Groups<Member> {
   const { rowIdsOf, hasLoad } = rows;
+  // The groups are visited from last to first. This collects what the groups after the current one
+  // use.
   const later = { ids: new Set<Slot["eventId"]>(), rowIds: new Set<string>(), hasLoad: false };
   const sharesId = (slot: Member) => later.ids.has(slot.eventId);
+  // The rows of an event with `load()` are not known yet, so it may use any row.
   const sharesRow = (slot: Member) =>
     later.hasLoad || rowIdsOf(slot).some((rowId) => later.rowIds.has(rowId));
   const rests: Rest<Member>[] = [];
@@ -143,13 +155,17 @@ function createWindowOfGroups<Member extends Slot>(
     });
 }
 
+/** An event that has failed, or whose dead letter is not stored yet, still holds its group back. */
 const isFinished = (slot: Slot | undefined): boolean =>
   slot !== undefined && !isOpen(slot) && !holdsBack(slot);
 
 /**
- * A window is longer than usual if an event further back can hold back a later group: by its id, or
- * by its row while `selectIndependent` still reserves rows. The reserving ends at the first
- * `load()` or repeated row.
+ * Finds the index after the last event of a group's window. Usually the window has `WINDOW_EVENTS`
+ * open events, and it ends early at an event that has failed.
+ *
+ * It is longer if an event further back can hold back a later group, by its id or by its row. By
+ * its row, it can do so while `selectIndependent` in order.ts still reserves the group's rows
+ * against later groups. That ends at the group's first `load()` or repeated row.
  */
 function findWindowEnd<Member extends Slot>(
   { group, start, lastSharedId, lastSharedRow }: Rest<Member>,
