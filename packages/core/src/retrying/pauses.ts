@@ -60,14 +60,16 @@ export async function setPauses(
   pausing: Pausing,
 ): Promise<Pauses> {
   const { sqs, clock, random } = pausing;
-  const callTime = () => Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
+  const callTimeLeft = () => Math.min(timeLeft() - RESERVE_MILLISECONDS, TIMEOUT_MILLISECONDS);
   const queueArn = requests[0]?.record.eventSourceARN;
-  const queue =
-    queueArn !== undefined && callTime() > 0
-      ? await readQueueSettings(queueArn, sqs, () => abortBefore(callTime, 0))
+  // The queue's settings are read only if an event has thrown `RetryAfter`. Without them, no
+  // requested pause is set.
+  const queueSettings =
+    queueArn !== undefined && callTimeLeft() > 0
+      ? await readQueueSettings(queueArn, sqs, () => abortBefore(callTimeLeft, 0))
       : undefined;
-  const policy = withSettings(pausing.retryPolicy, queue);
-  const unchangedAt = receivedAt + policy.pauseSeconds * 1_000;
+  const policy = withSettings(pausing.retryPolicy, queueSettings);
+  const defaultReturnAt = receivedAt + policy.pauseSeconds * 1_000;
 
   /** @returns undefined if the group keeps the queue's visibility timeout */
   function choosePauseSeconds(group: readonly QueueRecord[]): number | undefined {
@@ -76,12 +78,14 @@ export async function setPauses(
       policy,
       random,
     );
-    if (queue === undefined) return quickSeconds;
+    if (queueSettings === undefined) return quickSeconds;
     const now = clock();
     const requestedSeconds = findLongestRequestSeconds(group, requests, now);
-    const usualSeconds = quickSeconds ?? Math.max(0, unchangedAt - now) / 1_000;
+    const usualSeconds = quickSeconds ?? Math.max(0, defaultReturnAt - now) / 1_000;
+    // After a longer pause, the message must still use up its receives before its retention ends.
+    // Otherwise SQS would delete it.
     const isSafe = (record: QueueRecord) =>
-      outlastsReceives(record, now + requestedSeconds * 1_000, policy, queue);
+      outlastsReceives(record, now + requestedSeconds * 1_000, policy, queueSettings);
     return requestedSeconds > usualSeconds && group.every(isSafe) ? requestedSeconds : quickSeconds;
   }
 
@@ -94,7 +98,7 @@ export async function setPauses(
     seconds === undefined ? [] : records.map((record) => ({ record, seconds })),
   );
   const batches = inBatches(changes, { maxEntries: limits.queueBatchEntries });
-  const send = (batch: readonly Change[]) => changeVisibility(batch, callTime, pausing);
+  const send = (batch: readonly Change[]) => changeVisibility(batch, callTimeLeft, pausing);
   const appliedChanges = (await pMap(batches, send, { concurrency: limits.concurrency })).flat();
 
   const now = clock();
@@ -102,20 +106,20 @@ export async function setPauses(
     appliedChanges.map(({ record, seconds }) => [record, now + seconds * 1_000]),
   );
   const returnTimes = groups.flatMap(({ records }) => {
-    const at = Math.max(...records.map((record) => changedAt.get(record) ?? unchangedAt));
+    const at = Math.max(...records.map((record) => changedAt.get(record) ?? defaultReturnAt));
     return records.map(({ messageId }) => [messageId, at] as const);
   });
   const returnsAt = new Map(returnTimes);
   return {
     now,
     policy,
-    nextAt: ({ messageId }) => Math.max(now, returnsAt.get(messageId) ?? unchangedAt),
+    nextAt: ({ messageId }) => Math.max(now, returnsAt.get(messageId) ?? defaultReturnAt),
   };
 }
 
 /**
- * Replaces an assumed policy by the queue's settings. With an assumed visibility timeout, a
- * requested pause could shorten the real timeout.
+ * A function that was not told its policy assumes one. This replaces it by the queue's settings.
+ * With an assumed visibility timeout, a requested pause could shorten the real timeout.
  */
 function withSettings(policy: RetryPolicy, queue: QueueSettings | undefined): RetryPolicy {
   if (queue === undefined || !policy.isAssumed) return policy;

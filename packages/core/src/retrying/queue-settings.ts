@@ -44,7 +44,11 @@ export async function readQueueSettings(
   }
 }
 
-/** The last day of 14 is left for late deliveries, and for the sweeper: a moved message keeps its age. */
+/**
+ * The share of the retention in which the receives must be used up: 13 days of 14. The last day is
+ * left for late deliveries, and for the sweeper, because a message keeps its age when SQS moves it
+ * to the dead-letter queue.
+ */
 const USABLE_RETENTION = (limits.queueRetentionDays - 1) / limits.queueRetentionDays;
 
 /**

@@ -98,6 +98,7 @@ export async function findRetryRows(
 ): Promise<StoredRetry[]> {
   const keys = ids.map((id) => toOpsKey(toRetryRow(reader, id)));
   const items = await findOpsItems(keys, table, { columns: COLUMNS });
+  // The kind only gives the result its type, so any shard will do.
   return items.map((item) => parseOpsItem(kinds.retry(reader, 0), item));
 }
 

@@ -20,6 +20,7 @@ export interface RetryingEvent extends Pick<RetryColumns, "reason" | "dependency
   readonly record: QueueRecord;
   readonly eventId: string | undefined;
   readonly eventType: string | undefined;
+  /** The name of the subscriber, if it had a handler for the event's type. */
   readonly wantedBy?: string | undefined;
   readonly facts?: ErrorFacts | undefined;
   readonly thrown?: Thrown | undefined;
@@ -63,8 +64,9 @@ export async function retryLater(
 }
 
 /**
- * An event that has thrown `RetryAfter` in `write` is a dead letter. It can still be retried behind
- * a failure of its message, and then it requests no pause.
+ * The pause that the event's error asks for. An event that has thrown `RetryAfter` in `write` is a
+ * dead letter. It can still be retried behind a failure of its message, and then it requests no
+ * pause.
  */
 function findPauseRequest({ record, reason, thrown }: RetryingEvent) {
   const pause = isUntried(reason) ? undefined : requestedPauseOf(thrown?.error);
@@ -82,9 +84,10 @@ function toUpdate(
 ): RetryUpdate {
   const attempts = receiveCount(record) || 1;
   const sentAt = Number(record.attributes.SentTimestamp);
-  const movedAt = nextAt + sumLaterPauseSeconds(attempts, policy) * 1_000;
-  const endsSooner = wait?.columns.wait_reason === reason && wait.endsAt < movedAt;
-  // The next attempt can start late, and can take the function's timeout: a sixth of the pause.
+  const sqsGivesUpAt = nextAt + sumLaterPauseSeconds(attempts, policy) * 1_000;
+  const waitEndsSooner = wait?.columns.wait_reason === reason && wait.endsAt < sqsGivesUpAt;
+  // The row counts until this long after the next attempt is due. That attempt can start late, and
+  // can take the function's timeout: a sixth of the pause.
   const graceSeconds = 60 + policy.pauseSeconds / 2;
   // True even if the message gets only the usual pause: from the fifth attempt on, that is longer
   // than most requested pauses.
@@ -106,7 +109,7 @@ function toUpdate(
     last_at: isoTime(now),
     next_at: isoTime(nextAt),
     paused_until: isPaused ? isoTime(nextAt) : undefined,
-    deadline: isoTime(endsSooner ? Math.max(wait.endsAt, nextAt) : movedAt),
+    deadline: isoTime(waitEndsSooner ? Math.max(wait.endsAt, nextAt) : sqsGivesUpAt),
     expires_at: isoTime(nextAt + graceSeconds * 1_000),
     ...wait?.columns,
   };

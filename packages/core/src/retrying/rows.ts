@@ -28,8 +28,8 @@ export const toRetryRow = (reader: QueueReader, id: string): OpsRow<RetryColumns
   kinds.retry(reader, Number.parseInt(sha256Hex(id).slice(0, 2), 16) % SHARDS).row(id);
 
 /**
- * Whether the event is still retried. No attempt deletes the row if its queue is purged, or if SQS
- * gives up on the message.
+ * Whether the event is still retried. A row must expire, because no attempt deletes it if its queue
+ * is purged, or if SQS gives up on the message.
  *
  * @param now epoch milliseconds
  */
@@ -41,8 +41,9 @@ export const isWait = (reason: RetryColumns["reason"]): boolean =>
   reason === "not_yet" || reason === "row_missing" || reason === "not_committed";
 
 /**
- * The last attempt has thrown `RetryAfter`. After a rollback, version 0.6 keeps the column of an
- * earlier attempt, which then differs from `next_at`.
+ * Whether the last attempt has thrown `RetryAfter`. Such an attempt writes its `next_at` to
+ * `paused_until` too. After a rollback, version 0.6 keeps the `paused_until` of an earlier attempt,
+ * which then differs from `next_at`.
  */
 export const hasAskedForPause = (row: Pick<RetryColumns, "paused_until" | "next_at">): boolean =>
   row.paused_until === row.next_at;
@@ -87,8 +88,8 @@ export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): Ret
   const table = toOpsTable(dynamodb, tableName);
   let budget = { minute: 0, writes: 0 };
   const mayWrite = ({ columns }: RetryUpdate): boolean => {
-    // These rows ignore the budget. Without its count, a wait would never end. Without its row, a
-    // wait or a pause looks like a stall.
+    // These rows ignore the budget. The row counts an event's waits, so without it a wait would
+    // never end. And without its row, a wait or a pause looks like a stall.
     if (isWait(columns.reason) || columns.waits !== undefined || hasAskedForPause(columns))
       return true;
     const minute = Math.floor(clock() / 60_000);
@@ -106,8 +107,9 @@ export function createRetryRows({ dynamodb, tableName, clock }: RetryTable): Ret
 }
 
 /**
- * Whether the row says that this subscriber had a handler. A subscriber's role may not read Ops, so
- * this uses a conditional update that changes nothing.
+ * Whether the row says that this subscriber had a handler for the event's type at an earlier
+ * attempt. A subscriber's role may not read Ops, so this uses a conditional update that changes
+ * nothing.
  *
  * @throws DynamoDB's error, if a later call may succeed
  */

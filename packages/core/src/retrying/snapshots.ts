@@ -1,4 +1,5 @@
-// The sweeper's snapshot of a long list of retries, in several parts.
+// Stores the snapshot: a long list of one reader's retry rows, as the sweeper last read it. It is
+// split over several rows of Ops, its parts.
 
 import type { CallOptions } from "../dynamodb/requests.ts";
 import type { RetrySnapshotColumns } from "../ops/columns.ts";
