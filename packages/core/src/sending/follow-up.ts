@@ -29,7 +29,7 @@ export interface HandlerRun {
   readonly depth: Depth;
   readonly trace: Trace | undefined;
   readonly warn: Warn;
-  /** Nothing is sent unless this succeeds. */
+  /** Nothing is sent unless this succeeds. @param isStamped the event is sent with `tx` */
   beforeSend(isStamped: boolean): Promise<unknown> | undefined;
   /** SQS has accepted this event. @param isStamped it was sent with `tx`, and may be rolled back */
   onSent(followUp: FollowUp, isStamped: boolean): void;

@@ -147,32 +147,36 @@ export function toOutgoingEvents<Payload, Output>(
     warn?.({ code: "unknown_send_options", names: withNearestNames(unknownOptions, OPTIONS) });
   }
   const payloadList: readonly Payload[] = Array.isArray(payloads) ? payloads : [payloads];
-  const contentById = new Map<string, string>();
+  const fingerprintById = new Map<string, string>();
   const events: OutgoingEvent[] = [];
-  const indexes: number[] = [];
+  const refusedIndexes: number[] = [];
   let cause: unknown;
   for (const [index, payload] of payloadList.entries()) {
     try {
       const { event, content } = toOutgoingEvent(definition, payload, options, warn, events[0]);
-      if ((contentById.get(event.eventId) ?? content) !== content) {
+      if ((fingerprintById.get(event.eventId) ?? content) !== content) {
         throw markAsOwnError(
           new SendRefused("An earlier payload has the same event id and other content"),
         );
       }
-      contentById.set(event.eventId, content);
+      fingerprintById.set(event.eventId, content);
       events.push(event);
     } catch (error) {
-      if (indexes.length === 0) cause = error;
-      indexes.push(index);
+      if (refusedIndexes.length === 0) cause = error;
+      refusedIndexes.push(index);
     }
   }
-  if (indexes.length === 0) return events;
-  const which = Array.isArray(payloads) ? `The payload at index ${indexes[0]}` : "The payload";
-  const moreText = indexes.length > 1 ? `, and ${indexes.length - 1} more` : "";
+  if (refusedIndexes.length === 0) return events;
+  const which = Array.isArray(payloads)
+    ? `The payload at index ${refusedIndexes[0]}`
+    : "The payload";
+  const moreText = refusedIndexes.length > 1 ? `, and ${refusedIndexes.length - 1} more` : "";
   const why = cause instanceof SendRefused ? cause.message : errorText(cause);
   const text = `${which} of ${definition.type} is refused${moreText}, so nothing was sent. ${why}`;
+  // The further arguments are the pieces of the text that can hold payload. Only those are redacted
+  // before it is logged or stored.
   throw markAsOwnError(
-    new SendRefused(text, { cause, indexes }),
+    new SendRefused(text, { cause, indexes: refusedIndexes }),
     ...(findQuotedPieces(cause) ?? [why]),
   );
 }
@@ -194,6 +198,7 @@ function toDefinition(definitionOrShape: unknown): EventType {
   );
 }
 
+/** The other fields of an SQS record, so that `unwrap` can read a message that is not sent yet. */
 const RECEIVED = {
   messageId: "",
   eventSourceARN: "",

@@ -94,6 +94,7 @@ interface Sending extends QueueSender {
   readonly events: readonly OutgoingEvent[];
   readonly fifo: boolean;
   readonly timeLeft: TimeLeft;
+  /** Set if a subscriber's handler is sending. The events are then follow-ups. */
   readonly handlerRun: HandlerRun | undefined;
   /** By index. */
   readonly isSent: boolean[];
@@ -130,16 +131,18 @@ export async function sendEvents(
   const sending = { ...sender, id, events, fifo, timeLeft, handlerRun, isSent, failures };
   const countFailures = (index: number) => failures.get(index)?.count ?? 0;
 
-  // A round has one event per group: in one request, SQS can refuse an entry and accept the next.
+  // The events are sent in rounds. On FIFO, a round has one event per group, because in one request
+  // SQS can refuse an entry and accept the next. The next round has the follower of each sent
+  // event, and each failed event that has attempts left.
   const { firsts, followers } = chainByGroup(events, fifo);
   let round = firsts;
   /** The errors that have ended a round early, since SQS last accepted an event. */
   let outages: readonly string[] = [];
   while (round.length > 0 && outages.length < ATTEMPTS) {
     const mostFailures = round.reduce((max, index) => Math.max(max, countFailures(index)), 0);
-    const pauses = Math.max(mostFailures, outages.length);
-    if (pauses > 0) {
-      await sender.sleep(backoffMilliseconds(RETRY, pauses, sender.random));
+    const retryNumber = Math.max(mostFailures, outages.length);
+    if (retryNumber > 0) {
+      await sender.sleep(backoffMilliseconds(RETRY, retryNumber, sender.random));
       // Another attempt would only replace the error of SQS by "No time was left".
       if (timeLeft() < limits.stopStartingMilliseconds) break;
     }
@@ -197,7 +200,7 @@ async function sendRound(
   let failedRequests = 0;
   let outage: string | undefined;
 
-  /** @returns what the subscriber's handler must know */
+  /** @returns the accepted events, if a subscriber's handler must be told of them */
   async function sendBatch(indexes: readonly number[]) {
     if (outage !== undefined) return [];
     const entries = toEntries(indexes);
