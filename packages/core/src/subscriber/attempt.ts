@@ -1,5 +1,14 @@
 // The state of one attempt: one call of a handler, under one claim. The steps `once`, `send` and
 // `remember` keep no state. They ask here what is allowed, and report what has happened.
+//
+// This class enforces three rules:
+//
+// - `once` comes last, because it writes the receipt. It waits for each running `send` and
+// `remember`, and none may start while it writes or after it has succeeded.
+// - Some errors of a step fail the attempt even if the handler catches them. No step may start
+// after such an error.
+// - A refusal of `once` is stored in the claim before the handler acts on it, so that a retry gets
+// the same refusal. refusals.ts says which.
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../base/errors.ts";
@@ -40,7 +49,10 @@ type Phase =
 
 type StepName = "once" | "send" | "remember";
 
-/** How a `once` has succeeded. After `skipped`, the receipt follows when the handler returns. */
+/**
+ * How a `once` has succeeded. `skipped`: its rows were superseded or already applied. The receipt
+ * then follows when the handler returns.
+ */
 export type Rows = "committed" | "skipped";
 
 /** The result of the function in `remember`, as JSON. */
@@ -68,7 +80,7 @@ export class Attempt {
   readonly #errors: unknown[] = [];
   /** The steps that have not ended. None of these promises rejects. */
   readonly #steps = new Map<Promise<unknown>, StepName>();
-  /** While these two flags are false, the attempt need not wait for a turn of the event loop. */
+  /** While these two flags are false, `close` need not wait for a turn of the event loop. */
   #hasSendOrRemember = false;
   #hasFailedStep = false;
 
@@ -77,7 +89,10 @@ export class Attempt {
   #rows: Rows | undefined;
   #result: Result | undefined;
   readonly #sent: FollowUp[] = [];
-  /** Set while a SQL function runs only to be rolled back. */
+  /**
+   * Set while a SQL function runs only to be rolled back: the error that a `send` without `tx` then
+   * throws.
+   */
   #rollback: Error | undefined;
 
   readonly #history: HistoryEntry[] = [];
@@ -149,11 +164,16 @@ export class Attempt {
       if (name === "once") this.#forbid({ code: "once_after_return" });
       this.#forbid({ code: "step_after_return", name });
     }
+    // The claim notes `once` and `remember`, because an admin may rerun only a handler that has
+    // called neither.
     if (name !== "send") this.claim.noteStep(name);
-    // A fallback in `catch` must not run. Its `once` would write the receipt without the first rows, and
-    // its `send` would report a refusal that the retry may not meet.
+    // After an error that has failed the attempt, a fallback in the handler's `catch` must not run.
+    // Its `once` would write the receipt without the first rows, and its `send` would report a
+    // refusal that the retry may not meet.
     this.#assertNotFailed();
-    // The `once` that is writing can still fail. So this error is one of the step, and prevents the receipt.
+    // No `send` or `remember` may follow a `once`. The `once` that is writing can still fail. So
+    // the error is thrown inside the step: the `catch` below then sees it, and it can prevent the
+    // receipt.
     const start = async () =>
       name !== "once" && this.hasOnce ? this.#forbid({ code: "step_after_once", name }) : work();
     const started = start();
@@ -169,7 +189,11 @@ export class Attempt {
     return started;
   }
 
-  /** Writes the rows of a `once`, when each `send` and `remember` has ended. @param work gets the call's number */
+  /**
+   * Writes the rows of a `once`, when each `send` and `remember` has ended.
+   *
+   * @param work gets the number of this call of `once`, from 1
+   */
   async write(work: (call: number) => Promise<Rows>): Promise<void> {
     // A `once` inside `remember` would wait for that `remember`, which waits for the `once`, until
     // the timeout.
@@ -188,28 +212,41 @@ export class Attempt {
     }
   }
 
-  /** @returns what this call of `once` must throw, instead of writing */
+  /**
+   * @param call the number of a call of `once`, from 1
+   * @returns what this call must throw, instead of writing
+   */
   storedRefusal(call: number): StoredRefusal | undefined {
     if (this.#refusals.some(({ isErased }) => isErased)) throw new RefusalErased(ERASED_TEXT);
     return this.#refusals.find((refusal) => refusal.call === call);
   }
 
-  /** No transaction of `once` may start in Postgres unless this succeeds. */
+  /**
+   * Stores the refusals that a retry must get if this transaction commits. No transaction of `once`
+   * may start in Postgres unless this succeeds.
+   */
   beforeSql(database: object): Promise<unknown> | undefined {
     const added = computeRefusalsForSql(this.#refusals, this.#history, database);
     this.note({ kind: "sql", added });
     return this.#store([...this.#refusals, ...added]);
   }
 
-  /** Nothing may be sent unless this succeeds. @param isStamped it is sent with `tx` */
+  /**
+   * Stores the refusals that the handler has received. Nothing may be sent unless this succeeds.
+   *
+   * @param isStamped it is sent with `tx`
+   */
   beforeSend(isStamped: boolean): Promise<unknown> | undefined {
     if (this.#rollback && !isStamped) throw this.#rollback;
-    // A handler can send thousands of events.
+    // A handler can send thousands of events, so consecutive sends get one entry in the history.
     if (this.#history.at(-1)?.kind !== "send") this.note({ kind: "send" });
     return this.#store(computeRefusalsBeforeAction(this.#refusals, this.#history));
   }
 
-  /** The call of `remember` may not be made unless this succeeds. */
+  /**
+   * Stores the refusals that the handler has received. The call of `remember` may not be made
+   * unless this succeeds.
+   */
   beforeRemember(): Promise<unknown> | undefined {
     // A second call would get the stored result of the first.
     if (this.#history.some(({ kind }) => kind === "remember")) {
@@ -282,7 +319,8 @@ export class Attempt {
       [...this.#steps].flatMap(([ended, name]) => (names.includes(name) ? ended : []));
     do {
       await Promise.all(listRunningSteps());
-      // Node also reports a rejection as unhandled only after all waiting promises have run.
+      // Lets the handler's waiting promises run, since they can start a step. Node waits for the
+      // same before it reports a rejection as unhandled.
       await setImmediate();
     } while (listRunningSteps().length > 0);
   }

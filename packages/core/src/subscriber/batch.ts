@@ -1,6 +1,11 @@
 // A subscriber's batch from its receive to its response to SQS. Lambda and the lab's explorer both
 // run `createBatchHandler`. So add new work at the end of a batch here: the explorer then
 // interrupts it too.
+//
+// For each batch, the handler:
+// 1. stores the subscriber's name, and warns if a deploy has changed it,
+// 2. dispatches each notification, in order within a FIFO group,
+// 3. sets the pauses of the retries, writes their rows, and reports errors and progress.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import type { InvocationTime, TimeLeft } from "../base/time.ts";
@@ -45,7 +50,10 @@ export interface BatchContext extends Dispatcher {
 
 interface Delivery extends Pick<Handled, "notification">, Pick<Carrier, "depth"> {
   readonly record: QueueRecord;
-  /** The subscriber's name, if it has a handler for the type. All subscribers of a function share a row. */
+  /**
+   * The subscriber's name, if it has a handler for the type. All subscribers of a function share a
+   * message's retry row.
+   */
   readonly wantedBy?: string | undefined;
 }
 
@@ -68,6 +76,7 @@ export function createBatchHandler(options: BatchContext) {
   const reportName = ops && createNameReporter(name, ops);
   const retryRows = ops && createRetryRows(ops);
   const lostWork = ops && createLostWorkReporter(ops, options.functionName ?? options.name);
+  // `beside` logs each warning as before, and also notes those that mean lost work.
   const context = { ...options, ...(lostWork && { warn: lostWork.beside(options.warn) }) };
   const { warn } = context;
   return async (records: readonly QueueRecord[], time: InvocationTime): Promise<EndOfBatch> => {
@@ -87,8 +96,9 @@ export function createBatchHandler(options: BatchContext) {
     const retrying = { ...context, retryPolicy, retryRows };
     const deliveries = records.map((record) => toDelivery(record, context));
     lostWork?.beginBatch(collectSentTimes(deliveries));
-    const row = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
-    const renameWarning = row && (await reportName?.(row, context.created?.(), timeLeft));
+    const progressRow = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
+    const renameWarning =
+      progressRow && (await reportName?.(progressRow, context.created?.(), timeLeft));
     if (renameWarning) {
       warn?.(renameWarning, { eventId: deliveries[0]?.notification?.eventId });
       // Save the warning now: no other process will notice the new name, and a handler may crash
@@ -99,6 +109,7 @@ export function createBatchHandler(options: BatchContext) {
     async function deliver(delivery: Delivery): Promise<Handled["outcome"]> {
       const { record, notification, depth } = delivery;
       let hasCrashRow = false;
+      // What `dispatch` needs to know about the SQS message, and can do with it.
       const carrier: Carrier = {
         messageId: record.messageId,
         attempt: receiveCount(record) || 1,
@@ -110,6 +121,8 @@ export function createBatchHandler(options: BatchContext) {
             : undefined,
         moveToUndelivered: (error, reason, facts) =>
           moveToUndelivered(record, error, timeLeft, context.sqs, reason, facts),
+        // `dispatch` calls this before the handler, if the previous attempt has crashed. This
+        // attempt may crash too, so the retry row is written now.
         async reportCrash() {
           hasCrashRow = true;
           const crashed = createEndOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
@@ -159,9 +172,11 @@ export function createBatchHandler(options: BatchContext) {
     };
     await Promise.all([
       retryLater(end, timeLeft, retrying),
+      // Notifications that did not get their turn get a released claim, so that a later removal of
+      // their handler is noticed.
       noteUnstarted(pickWantedNotifications(handled.filter(isUnstarted)), timeLeft, context),
       reportErrors(errors, onError, timeLeft, warn),
-      row && reportProgress?.(row, progress, timeLeft),
+      progressRow && reportProgress?.(progressRow, progress, timeLeft),
       lostWork?.save(timeLeft),
     ]);
     return end;
@@ -257,7 +272,8 @@ export function createEndOfBatch(
       eventType: notification?.eventType,
       wantedBy,
       reason,
-      // The row keeps the last real error, for the case that the notification becomes undelivered.
+      // `claimed` means only that another delivery has the claim. The row then keeps the last real
+      // error, for the case that the notification becomes undelivered.
       error: reason === "claimed" ? undefined : error,
       facts: outcome === CRASHED ? { case: "crashed" } : facts,
       thrown,

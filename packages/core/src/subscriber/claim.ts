@@ -1,6 +1,9 @@
 // The item of one notification in a subscriber's inbox. While the handler runs, the item is a
 // claim, which keeps other deliveries out. When the handler is done, it becomes the permanent
 // receipt.
+//
+// A claim has a random id in `claim`, and its end in `claimed_until`. After a failure, the release
+// sets that time to 0. The receipt has `done_at` instead of these two.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
@@ -95,6 +98,7 @@ export async function claimNotification(
   inbox: Inbox,
   { onlyIfTried = false } = {},
 ): Promise<ClaimOutcome> {
+  // The second key is for the case that an event of another type has the same id.
   const keys = buildSubscriberKeys(name, event);
   for (const key of keys) {
     const outcome = await claimItem(key, event.eventType, onlyIfTried, timeLeft, inbox);
@@ -152,8 +156,8 @@ async function claimItem(
 
   const isFree =
     "claimed_until < :now AND (attribute_not_exists(event_type) OR event_type = :type)";
-  // This is an update, because a put would erase the result of `remember`. The item must have no
-  // TTL, because a kept event can be republished at any time, and claims of version 0.1 have one.
+  // This is an update, because a put would erase the result of `remember`. It also removes the TTL
+  // that claims of version 0.1 have, because a kept event can be republished at any time.
   const claimWrite = buildUpdate(
     "SET claim = :claim, claimed_until = :until, event_type = :type ADD attempts :one REMOVE #ttl",
     { ":until": now + timeLeft(), ":now": now, ":type": eventType, ":one": 1 },
@@ -167,6 +171,7 @@ async function claimItem(
   let earlierAttempts = 0;
   try {
     item = (await sendUpdate(claimWrite, "ALL_OLD")).Attributes;
+    // A release would have set `claimed_until` to 0.
     followsCrash = Number(item?.claimed_until?.N) > 0;
     if (item?.claimed_until) earlierAttempts = Number(item.attempts?.N);
   } catch (error) {
@@ -181,12 +186,14 @@ async function claimItem(
     earlierAttempts = Number(item.attempts?.N) - 1;
   }
 
+  // The item also records whether any attempt has called `once` or `remember`. An admin may rerun
+  // the notification only if none has.
   let usedStep = findStepUsedBefore(item ?? {}, earlierAttempts);
   const buildStepColumns = (write: "receipt" | "release") =>
     buildUsedStepColumns(usedStep, earlierAttempts + 1, write);
   const sentBefore = parseFollowUps(item);
   const followUps: FollowUp[] = [];
-  let countInReceipt = 0;
+  let followUpsInReceipt = 0;
   /** Sets these columns, and those of the follow-ups if there are any. */
   const buildSet = (columns: object, otherClauses = "", overrides?: object) => {
     const followUpColumns = followUps.length > 0 && mergeFollowUps(sentBefore, followUps);
@@ -201,7 +208,7 @@ async function claimItem(
     );
   };
   const receipt = () => {
-    countInReceipt = followUps.length;
+    followUpsInReceipt = followUps.length;
     // Without `claimed_until`, the condition of every later claim fails.
     const waited = item?.waited ? ", waited" : "";
     return buildSet(
@@ -230,7 +237,7 @@ async function claimItem(
     },
     receipt,
     storeLateFollowUps: async () =>
-      followUps.length > countInReceipt && sendUpdate(buildSet({}, "", HAS_RECEIPT)),
+      followUps.length > followUpsInReceipt && sendUpdate(buildSet({}, "", HAS_RECEIPT)),
     writeReceipt: () =>
       sendUpdate(receipt()).catch((error) => {
         // After a lost response, the SDK's second request finds the receipt that the first one

@@ -56,6 +56,7 @@ export function explainFailedAttempt(
   keptRefusals: readonly StoredRefusal[],
 ): Explanation {
   const refusalState = findRefusalState(error, attempt, keptRefusals);
+  // `remember` has returned the result that an earlier attempt stored.
   const hasStoredResult = attempt.state.result?.state === "earlier";
   const facts: AttemptFacts = {
     ...(refusalState && { stored_refusal: refusalState }),
@@ -82,6 +83,9 @@ function joinParts(message: string, advice: readonly string[], location: string)
 /**
  * What has become of the refusals that `once` threw in this attempt. A refusal that this attempt has
  * just stored counts too: if this is the last attempt, no later one could report it.
+ *
+ * @returns undefined if none of them was or is stored. `kept_for_fallback`: it was stored before a
+ * fallback, which is a further `once` after the refusal, and Postgres may have committed that.
  */
 function findRefusalState(
   error: unknown,
@@ -101,7 +105,8 @@ function findRefusalState(
 function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): string[] {
   if (error instanceof RefusalErased) return [];
   const advice: string[] = [];
-  // Todoke cannot tell an error class of the app from a bug, so it retries both.
+  // The SQL function has thrown an error other than `WriteRefused`. Todoke cannot tell an error
+  // class of the app from a bug, so it retries both.
   if (error instanceof WriteRefused && sqlFunctionRefusals.has(error))
     advice.push(
       "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function",
@@ -119,6 +124,8 @@ function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): 
       "once() throws a stored refusal in each retry. If the handler has declined nothing, throw NotYet after it to try the rows again",
     );
     const lastRefused = listRefusedCalls(state.history).at(-1);
+    // First case: Postgres has refused a `once` after the first one, because of a conflict. Second
+    // case: the handler has failed with a stored refusal, whose `cause` has lost its class.
     if (
       lastRefused?.database &&
       lastRefused.refusal.call > 1 &&

@@ -41,12 +41,13 @@ const unescapeFromFilter = (value: string): string => value.replace(/\\([\\"])/g
 const isEscaped = (value: string): boolean => escapeForFilter(unescapeFromFilter(value)) === value;
 
 /**
- * Builds the filter policy. SNS compares its values with the attribute as it was published.
+ * Builds the filter policy. SNS compares its values with the attribute as it was published, so each
+ * type is first encoded as that attribute is.
  *
  * AWS gives no example of the second escape, and a filter that does not match drops notifications
- * without an error. So a type such as `App\Paid` is also listed without it, if the filter has room.
- * `App\\Paid` is not listed without it, because SNS would read that as `App\Paid`, which is another
- * type.
+ * without an error. So a type such as `App\Paid` is listed twice, if the filter has room: with the
+ * second escape, and without it. `App\\Paid` is listed only with it. Without it, SNS would read
+ * that as `App\Paid`, which is another type.
  */
 export function buildFilterPolicy(types: readonly string[]): string {
   const attributes = types.map(asAttribute);
@@ -105,7 +106,7 @@ export const computeTypesTag = (types: readonly string[]): string =>
 export const formatTypesVariable = (inbox: string, types: readonly string[]): string =>
   [inbox, ...types.map(shortHash)].join(" ");
 
-/** @param variable undefined without a filter */
+/** @param variable a result of {@link formatTypesVariable}, or undefined without a filter */
 export function isFilteredOut(type: string, inbox: string, variable = ""): boolean {
   const [filteredInbox, ...hashes] = variable.split(" ");
   return hashes.length > 0 && inbox === filteredInbox && !hashes.includes(shortHash(type));

@@ -7,13 +7,19 @@ import type { SqlWrite } from "../recording/sql.ts";
 import type { Attempt } from "./attempt.ts";
 import { StepForbidden } from "./step-errors.ts";
 
-/** Takes the attempt to the phase `closing`. It never throws: the attempt gets each error. */
+/**
+ * Runs the handler, and waits for the steps that it has started. That takes the attempt to the
+ * phase `closing`. It never throws: the attempt gets each error.
+ *
+ * @param describe gives the text of an error, for a warning
+ */
 export async function runHandler(
   handler: () => unknown,
   attempt: Attempt,
   describe: (error: unknown) => string,
 ): Promise<void> {
   const { warn } = attempt;
+  /** Gets the unhandled errors of work that the handler has started, also after it has returned. */
   function onError(error: unknown, origin: NodeJS.UncaughtExceptionOrigin): void {
     if (attempt.isOpen) attempt.fail(error);
     else void warnOfLateError(error, origin);
@@ -34,6 +40,8 @@ export async function runHandler(
     if (isMeantToBeThrown(result)) throw result;
     if (!attempt.hasOnce && looksLikeWrites(result)) warn({ code: "handler_returned_writes" });
   }
+  // The Postgres transactions that the handler builds with `transaction()`, and does not hand to
+  // Todoke.
   const unusedTransactions = new Set<SqlWrite>();
   await watchTransactions(unusedTransactions, async () => {
     await callHandler().catch((error: unknown) => attempt.fail(error));
@@ -43,8 +51,9 @@ export async function runHandler(
   const { failure, history } = attempt.state;
   if (failure) return;
   if (unusedTransactions.size > 0) warn({ code: "unused_transaction" });
-  // An unused fallback transaction that an async function has built counts as awaited too. So this
-  // warning is only for a handler that has not called `once`.
+  // A handler may build a second transaction as a fallback for `once`, and not need it. If an async
+  // function has built that one, it counts as awaited too. So this warning is only for a handler
+  // that has not called `once`.
   const hasCalledOnce = history.some(({ kind }) => kind === "once");
   if (!hasCalledOnce && [...unusedTransactions].some(wasAwaited))
     warn({ code: "transaction_awaited" });

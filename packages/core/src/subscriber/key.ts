@@ -1,7 +1,10 @@
-// The key under which a subscriber's inbox keeps an event. Two components can publish to one topic,
-// and their ids can be equal. Within one component an id has one type, so another type means
-// another event. So if a restored inbox records an event again after its type was renamed,
-// subscribers handle it twice.
+// The key under which a subscriber's inbox keeps an event. It is usually `NAME/ID`. But two
+// components can publish to one topic, and their ids can be equal. Within one component an id has
+// one type, so the same id with another type is another event. That event gets a second key, which
+// ends with its type.
+//
+// This has a cost. If a type is renamed, and a restored inbox then records an old event again, it
+// looks like another event, and subscribers handle it twice.
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 export interface EventName {

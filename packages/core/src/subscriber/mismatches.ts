@@ -33,20 +33,25 @@ export const toDefinedTypes = (events: readonly EventType[]): DefinedType[] =>
     has_notification: hasNotification,
   }));
 
-/** @param definitions of all components that publish to the topic */
+/**
+ * @param definitions of all components that publish to the topic
+ * @returns in `missed`, the published types that the subscriber wants under an old or misspelled
+ * name. `notes` has the other differences.
+ */
 export function compareHandlers(
   { handlers, types }: Wanted,
   definitions: readonly DefinedType[],
 ): { readonly missed: MissedType[]; readonly notes: HandlerNote[] } {
   const published = definitions.filter(({ has_notification }) => has_notification);
-  const defined = new Set(definitions.flatMap(({ type, aliases }) => [type, ...aliases]));
+  const definedNames = new Set(definitions.flatMap(({ type, aliases }) => [type, ...aliases]));
   const missed = published.flatMap(({ type, aliases }): MissedType | [] => {
     const isFilteredOut = types?.includes(type) === false;
     if (handlers.includes(type) && !isFilteredOut) return [];
     // With the right handler, the wrong name can be in `types` alone.
-    const names = handlers.includes(type) ? [...handlers, ...(types ?? [])] : handlers;
-    const alias = names.find((name) => name !== type && aliases.includes(name));
-    const wanted = alias ?? names.find((name) => !defined.has(name) && isMisspelling(name, type));
+    const subscriberNames = handlers.includes(type) ? [...handlers, ...(types ?? [])] : handlers;
+    const alias = subscriberNames.find((name) => name !== type && aliases.includes(name));
+    const wanted =
+      alias ?? subscriberNames.find((name) => !definedNames.has(name) && isMisspelling(name, type));
     if (wanted === undefined) return [];
     return { kind: alias === undefined ? "misspelled" : "alias", type, wanted, isFilteredOut };
   });
@@ -68,9 +73,9 @@ export function compareHandlers(
 }
 
 /**
- * The test is strict, because a correct handler is deployed before its type is published.
- * `user.unlocked` must not alert while only `user.locked` is published, nor `order.packed` beside
- * `order.placed`.
+ * Whether `typed` is a typo of `type`. The test is strict, because a correct handler is deployed
+ * before its type is published. `user.unlocked` must not alert while only `user.locked` is
+ * published, nor `order.packed` beside `order.placed`.
  */
 export function isMisspelling(typed: string, type: string): boolean {
   const simplify = (name: string) => name.toLowerCase().replace(/[^\p{L}\p{N}]/gu, "");

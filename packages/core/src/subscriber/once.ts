@@ -1,4 +1,11 @@
-// `once`: a handler's writes, in one transaction with the subscriber's receipt.
+// `once`: a handler's writes, in one transaction with the subscriber's receipt. It uses the
+// consumer's recorder. The writes go to DynamoDB, or are a "SQL function": the function that the
+// app gives to a Postgres `transaction()`.
+//
+// 1. If the claim has a stored refusal for this call, `repeatRefusal` throws it again.
+// 2. Otherwise `commit` runs the transaction.
+// 3. `toRowsOrThrow` turns the outcome into a result, or into the error that the handler gets.
+// 4. A final refusal is noted in the attempt, which can then store it in the claim.
 import { inspect } from "node:util";
 import { DefinitionFault, errorText, GiveUp, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
@@ -55,14 +62,16 @@ export function createOnce(
   { name, recorder, tableKeys }: OnceOptions,
 ): Once {
   const { claim, warn } = attempt;
-  return (writes) => attempt.step("once", () => attempt.write((call) => once(writes, call)));
+  return (writes) =>
+    attempt.step("once", () => attempt.write((callNumber) => once(writes, callNumber)));
 
-  async function once(writes: readonly WriteInput[], call: number): Promise<Rows> {
+  /** @param callNumber which call of `once` this is in the attempt, from 1 */
+  async function once(writes: readonly WriteInput[], callNumber: number): Promise<Rows> {
     const businessWrites = toBusinessWrites(writes);
     if (businessWrites.some(isMarkedMergeable))
       warn({ code: "not_mergeable", write: "A write of once()", why: "only the consumer merges" });
     const parts = splitWrites(businessWrites);
-    const stored = attempt.storedRefusal(call);
+    const stored = attempt.storedRefusal(callNumber);
     if (stored) return repeatRefusal(stored, parts);
     let failedConditions: Refused["failedConditions"];
     try {
@@ -72,7 +81,7 @@ export function createOnce(
     } catch (error) {
       // The `params()` of a write can throw a final refusal too.
       if (!isFinalRefusal(error)) throw error;
-      const refusal = toStoredRefusal(call, error, failedConditions);
+      const refusal = toStoredRefusal(callNumber, error, failedConditions);
       const database = parts.sqlWrite?.database;
       attempt.note({ kind: "refused", refusal, error, database, failedConditions });
       throw error;
@@ -98,16 +107,20 @@ export function createOnce(
   }
 
   /**
-   * Runs a SQL function again, and rolls it back. While its refusal still holds, the handler then gets
-   * a `cause` of the driver's or the app's own class, which cannot be stored.
+   * A stored refusal lacks its `cause`, because an error of the driver's or the app's own class
+   * cannot be stored. So this runs the SQL function again, and rolls it back. If it is refused in
+   * the same way, that gives the `cause`.
    *
-   * @returns undefined after any other result
+   * @returns that cause, or the function's `GiveUp` if the stored refusal was one. Undefined or
+   * false after any other result.
    */
   async function findCause(stored: StoredRefusal, sqlWrite: SqlWrite | undefined) {
     if (sqlWrite === undefined) return undefined;
     const rollback = new WriteRefused(stored.message);
     const event = toEvent({ business: [], sqlWrite: sqlWrite.endingWith(rollback) });
-    // Postgres may have the receipt of a later call. Only that call may copy it to DynamoDB.
+    // In an earlier attempt, the handler may have caught the refusal and committed a later call of
+    // `once`. Postgres then has that call's receipt, and the recorder would copy it to DynamoDB
+    // now. Only the later call may do that, so `record` does nothing here.
     const onlySql = { commitSql: recorder.commitSql, record: async () => {} };
     const { outcome } = await attempt.withoutSending(rollback, () =>
       recordUnderFreeKey(event, buildSubscriberKeys(name, notification), timeLeft, onlySql),
@@ -157,12 +170,15 @@ export function createOnce(
       const { detail, quoted = [detail] } = repeated;
       throw markAsOwnError(new WriteRefused(detail, { isFinal: false }), ...quoted);
     }
-    // Postgres chooses its own key. After a restore, the inbox can have given this event the other
-    // of its two keys.
+    // An event has two possible keys: its id, and its id with its type if another type has taken
+    // the first. After a restore, the claim can have another key than the receipt in Postgres. So
+    // Postgres tries both keys itself.
     const keys = sql ? buildSubscriberKeys(name, notification) : [claim.key];
     const database = sql?.write.database;
     if (database) await attempt.beforeSql(database);
     const { outcome, sqlEnd } = await recordUnderFreeKey(event, keys, timeLeft, recorder);
+    // `sqlEnd` says how a transaction in Postgres has failed. It is undefined if none that failed
+    // has got past its first statement.
     if (database && isRolledBack(outcome, sqlEnd)) attempt.note({ kind: "sql-rolled-back" });
     else if (database && sqlEnd === undefined) attempt.note({ kind: "sql-not-begun" });
     return outcome;
@@ -181,6 +197,8 @@ export function createOnce(
       case "refused":
         throw createRefusalError(outcome, isSql);
       case "duplicate": {
+        // The claim's condition has failed. Either another `once` of this attempt has written the
+        // receipt, or another delivery has taken over.
         const { rows, writing } = attempt.state;
         const warning: Warning =
           rows === "committed" || writing > 1
@@ -210,6 +228,7 @@ const isRolledBack = (outcome: SlotOutcome, sqlEnd: Slot["sqlEnd"]): boolean =>
     ? outcome.isRule === true || outcome.thrown !== undefined
     : outcome.kind === "given-back" && sqlEnd === "rolled-back";
 
+/** The error that the handler gets for a refusal: the app's own `GiveUp`, or a `WriteRefused`. */
 function createRefusalError(refused: Refused, isSql: boolean): unknown {
   const { reason, detail, thrown, isRule } = refused;
   if (reason === "given_up") return thrown?.error;
@@ -225,7 +244,8 @@ function createRefusalError(refused: Refused, isSql: boolean): unknown {
   const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
   if (!isFinal && reason === "definition_failed" && thrown && !isOurs)
     sqlFunctionRefusals.add(error);
-  // The text of a failed condition names only its table.
+  // Before a message is logged or stored, the payload's values are removed from its quoted pieces.
+  // The text of a failed condition has none: it names only its table.
   const quoted = refused.failedConditions ? [] : findQuotedPieces(thrown?.error);
   return quoted ? markAsOwnError(error, ...quoted) : error;
 }
@@ -239,7 +259,10 @@ function findRuleReason({ reason, thrown }: Refused): string | undefined {
   return message === "no result" && node !== undefined ? "row_missing" : undefined;
 }
 
-/** Uses the first key that no other type has taken. The writes run at most once. */
+/**
+ * Tries the keys in order. A `payload_mismatch` means that an event of another type has taken the
+ * key, so the next one is tried. The writes run at most once.
+ */
 async function recordUnderFreeKey(
   withoutKey: Omit<PreparedEvent, "eventId">,
   keys: readonly string[],

@@ -1,4 +1,9 @@
 // Turns the state of an attempt into its outcome: a receipt, a retry, or the undelivered queue.
+//
+// If `once` has committed the handler's rows, the receipt was in that transaction, and the outcome
+// is `done` even if the handler failed afterwards. Otherwise the receipt is written here, unless
+// the handler has failed. Without a receipt, the claim is released with what the next attempt
+// needs.
 import { isDeepStrictEqual } from "node:util";
 import { GiveUp, NotYet, type Thrown } from "../base/errors.ts";
 import type { Warn, Warning } from "../diagnostics/warnings.ts";
@@ -79,7 +84,8 @@ export interface Carrier {
 }
 
 /**
- * Takes the attempt from the phase `closing` to `ended`. It never throws.
+ * Call it when the handler and its steps have finished. It takes the attempt from the phase
+ * `closing` to `ended`. It never throws.
  *
  * @param logWarning writes a line with the event's id
  */
@@ -112,6 +118,10 @@ export async function toOutcome(
   return { kind: "done", warning: { code: "failed_after_once", cause }, thrown: failure };
 }
 
+/**
+ * Moves the message to the undelivered queue if the handler has thrown `GiveUp`, and releases the
+ * claim.
+ */
 async function endWithoutReceipt(
   thrown: Thrown,
   attempt: Attempt,
@@ -122,21 +132,27 @@ async function endWithoutReceipt(
   const { error } = thrown;
   const { claim } = attempt;
   const { result, refusals, history, sent } = attempt.state;
+  // The claim keeps stored refusals of `once`. Some errors, such as `NotYet`, remove one.
   const keptRefusals = computeRefusalsAfter(error, refusals, history);
   const explanation = explainFailedAttempt(error, notification, attempt, keptRefusals);
   const isGivenUp = error instanceof GiveUp && (await giveUp(explanation, attempt, carrier));
 
-  const isChanged = !isDeepStrictEqual(keptRefusals, refusals);
+  const haveRefusalsChanged = !isDeepStrictEqual(keptRefusals, refusals);
+  // A refusal is removed although the handler has acted on it with `send` or `remember`. So the
+  // next attempt tries the refused rows again.
   const triesRowsAgain = keptRefusals.filter(isActedOn).length < refusals.filter(isActedOn).length;
   // Log before the release, so that a crash cannot remove the refusal without this log line.
   if (triesRowsAgain) logWarning({ code: "refusal_removed" });
   const hasSent = sent.length > 0 || claim.sentBefore.sent_count > 0;
+  // `waited` tells the next attempt that this one, or an earlier one, has sent events and then
+  // waited on purpose. That attempt may then send other events.
   const waited = claim.hasWaited || (hasSent && (isRequestToWait(error) || triesRowsAgain));
   const released = claim.release({
     remembered: result?.state === "unstored" ? result.text : undefined,
-    refusals: isChanged ? JSON.stringify(keptRefusals) : undefined,
-    // Without this column, an empty list would be read as a wait of version 0.6.
-    waited: waited || isChanged ? waited : undefined,
+    refusals: haveRefusalsChanged ? JSON.stringify(keptRefusals) : undefined,
+    // Version 0.6 writes no `waited`, and shows a wait by an empty list of refusals. So when the
+    // list changes, `waited` is written even if it is false.
+    waited: waited || haveRefusalsChanged ? waited : undefined,
   });
   // If this fails too, the claim expires by itself.
   await released.catch(() => undefined);
@@ -154,6 +170,7 @@ async function endWithoutReceipt(
   };
 }
 
+/** Warns if this attempt has sent follow-ups with other ids than an earlier attempt did. */
 function warnOfChangedIds({ claim, state, warn }: Attempt): void {
   for (const type of findTypesWithChangedIds(claim.sentBefore, state.sent))
     warn({ code: "follow_up_id_changed", type, ...(claim.hasWaited && { isOnlyLogged: true }) });

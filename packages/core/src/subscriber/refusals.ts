@@ -1,6 +1,9 @@
-// Which refusals of `once` are stored, and which are removed again. These are rules without state,
-// for attempt.ts and outcome.ts. An action is a `send` or a `remember`. A fallback is a further
-// `once` that the handler calls after a refusal.
+// A handler writes its rows with `once`. A refusal is a final error of `once`, such as a failed
+// condition. If the claim stores a refusal, later attempts get the same error from that call.
+//
+// This file has the rules for which refusals are stored, and which are removed again. They have no
+// state, and attempt.ts and outcome.ts apply them. An action is a `send` or a `remember`. A
+// fallback is a further `once` that the handler calls after a refusal.
 //
 // A handler may send "declined" after a failed charge, and then fail. If the customer tops up
 // before the retry, the same charge would succeed. So a refusal is stored before `send` or
@@ -40,7 +43,7 @@ export interface RefusedCall {
   readonly refusal: StoredRefusal;
   /** The error that the handler has received. */
   readonly error: FinalRefusal;
-  /** Undefined for DynamoDB. */
+  /** The Postgres database of the refused transaction. Undefined for DynamoDB. */
   readonly database: object | undefined;
   /** Only for a new refusal of DynamoDB. */
   readonly failedConditions?: readonly FailedCondition[] | undefined;
@@ -56,6 +59,7 @@ export const listRefusedCalls = (history: History): RefusedCall[] =>
 const listRefusals = (history: History): Refusals =>
   listRefusedCalls(history).map((refused) => refused.refusal);
 
+/** A refusal is identified by `call`: the number of its call of `once` in the handler, from 1. */
 const includes = (refusals: Refusals, { call }: StoredRefusal): boolean =>
   refusals.some((other) => other.call === call);
 
@@ -64,6 +68,11 @@ const excludeRefusals = (refusals: Refusals, others: Refusals): Refusals =>
 
 const isAction = ({ kind }: HistoryEntry): boolean => kind === "send" || kind === "remember";
 
+/**
+ * Whether an action has followed the stored refusal. It was stored either before an action, or for
+ * a fallback in Postgres (`isForFallback`). Only in the second case does it need the flag
+ * `isActedOn`.
+ */
 export const isActedOn = (refusal: StoredRefusal): boolean =>
   !refusal.isForFallback || refusal.isActedOn === true;
 
@@ -96,13 +105,18 @@ export function computeRefusalsForSql(
   return added.map((refusal) => ({ ...refusal, isForFallback: true }));
 }
 
-/** If the fallback has certainly not committed, only the refusals that the handler has acted on are needed. */
+/**
+ * Ends `isForFallback` if the last transaction in Postgres has certainly not committed. A refusal
+ * that the handler has acted on stays as an ordinary one, and the others are dropped.
+ */
 function settleFallback(stored: Refusals, history: History): Refusals {
-  const last = history.findLast(({ kind }) => kind.startsWith("sql"));
-  if (last === undefined || last.kind === "sql") return stored;
+  const lastSqlEntry = history.findLast(({ kind }) => kind.startsWith("sql"));
+  if (lastSqlEntry === undefined || lastSqlEntry.kind === "sql") return stored;
   const { added = [] } = history.findLast((entry) => entry.kind === "sql") ?? {};
   return stored.flatMap((refusal) => {
-    if (last.kind === "sql-not-begun" && !includes(added, refusal)) return refusal;
+    // Without a connection, the transaction of an earlier attempt may still have committed. So only
+    // the refusals that were added for this transaction are settled.
+    if (lastSqlEntry.kind === "sql-not-begun" && !includes(added, refusal)) return refusal;
     const { isForFallback: _, isActedOn: __, ...plain } = refusal;
     return isActedOn(refusal) ? plain : [];
   });
@@ -124,8 +138,8 @@ export function computeRefusalsAfter(error: unknown, stored: Refusals, history: 
 }
 
 /**
- * The refusals that the handler has answered with `NotYet`. If the last refused call was a
- * fallback, the wait is about all stored refusals.
+ * The refusals that the handler has answered with `NotYet`. If the last refused call was not the
+ * first `once`, it was a fallback, and the wait is about all stored refusals.
  */
 function findWaitedFor(error: unknown, stored: Refusals, history: History): Refusals {
   // If the last entry other than an action is not a refusal, the handler waits for something else,
@@ -145,6 +159,8 @@ function findThrownAgain(error: unknown, history: History): Refusals {
   if (thrown === undefined) return [];
   const index = history.indexOf(thrown);
   const [before, after] = [history.slice(0, index), history.slice(index)];
+  // A `remember` has failed since. Todoke assumes that the handler wants to retry that call, so the
+  // refusals stay.
   if (after.some(({ kind }) => kind === "remember-failed")) return [];
   const nextAction = after.findIndex(isAction);
   if (nextAction >= 0)

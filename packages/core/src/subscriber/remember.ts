@@ -39,7 +39,10 @@ type DataName<Name, Value> = unknown extends Value ? Name : [Value] extends [Met
 
 export type Remember = <Result>(call: () => Result) => Promise<JsonCopy<Awaited<Result>>>;
 
-/** Replaces a result that an admin erases. `remember` then throws, and does not repeat the call. */
+/**
+ * Replaces a result that an admin erases. `remember` then throws, and does not repeat the call. The
+ * stored text is the JSON of `{ value }`, or of `{ fault }` if the result cannot be used.
+ */
 export const ERASED_RESULT = JSON.stringify({ fault: "was erased" });
 
 /** An item can have 400 KB. The rest is for its key and the claim. */
@@ -87,8 +90,10 @@ export function createRemember(
         ),
       );
     }
-    const storing = attempt.beforeRemember();
-    if (storing) await storing;
+    // If a `once` was refused earlier in this attempt, that refusal must be stored before the call
+    // is made.
+    const storingRefusals = attempt.beforeRemember();
+    if (storingRefusals) await storingRefusals;
     const callOnce = async () => {
       const value = await call();
       // An error that is meant to be thrown was returned. If it were stored as the result, the
@@ -96,6 +101,7 @@ export function createRemember(
       if (isMeantToBeThrown(value)) throw value;
       return encode(value, warn);
     };
+    // `claim.remembered` is the result that an earlier attempt has stored.
     const text =
       claim.remembered ??
       (await callOnce().catch((error: unknown) => {

@@ -1,6 +1,10 @@
 // A subscriber skips the types that it has no handler for. But a deploy or a rollback can remove a
-// handler while its notifications are retrying. A claim without a receipt shows that, and such a
-// notification becomes undelivered. If the inbox has failed and has no claim, the retry row shows it.
+// handler while its notifications are retrying. Such a notification must become undelivered, and
+// not be skipped. Two things show that a handler has wanted it:
+//
+// - The inbox has a claim of an earlier attempt, and no receipt.
+// - That attempt could not write its claim, but the message's retry row says that there was a
+// handler.
 import { errorText } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import {
@@ -15,7 +19,13 @@ import {
 const REMOVED =
   "The subscriber was retrying this notification, and now has no handler for its type";
 
-/** @returns undefined if the notification can be skipped. It never throws. */
+/**
+ * For a notification without a handler: moves it to the undelivered queue if an earlier attempt had
+ * a handler.
+ *
+ * @param carrier the SQS message that has brought the notification
+ * @returns undefined if the notification can be skipped. It never throws.
+ */
 export async function keepIfWanted(
   notification: ReceivedNotification,
   carrier: Carrier,
@@ -30,6 +40,8 @@ export async function keepIfWanted(
   if (claim.kind !== "claimed") return claim;
 
   const notMoved = await carrier.moveToUndelivered(REMOVED, "handler_removed");
+  // The claim lists the moved message, so that a redelivery of it is skipped. `error` is set if the
+  // move or this write has failed.
   const error =
     notMoved?.cause ?? (await claim.addGivenUp(carrier.messageId).then(() => undefined, errorText));
   // The claim stays without a receipt, so that a resend finds it again.
@@ -37,10 +49,15 @@ export async function keepIfWanted(
   if (error === undefined) return { kind: "given-up", error: REMOVED };
   if (!notMoved?.hasNoQueue)
     return { kind: "given-back", why: "unavailable", error: `${error}. ${REMOVED}` };
+  // The subscriber's queue has no dead-letter queue, so no retry could move the message.
   warnerOf(notification, subscriber)({ code: "handler_removed" });
   return undefined;
 }
 
+/**
+ * @returns `untried` if neither the inbox nor the retry row shows an earlier attempt with a
+ * handler. With `onlyIfTried`, only an item that exists is claimed.
+ */
 async function claimIfWanted(
   notification: ReceivedNotification,
   carrier: Carrier,

@@ -1,5 +1,8 @@
 // To run a handler again, a job reopens the notification's receipt: it turns the receipt into a
 // released claim. Every version of a subscriber then handles the notification, with the same key.
+//
+// An item with `done_at` is a receipt. It is not reopened if its handler has called `once` or
+// `remember`, or if that is unknown. used-step.ts reads this from the item.
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import { type Item, toItem } from "../dynamodb/attribute-value.ts";
 import type { CallOptions, NamedTable } from "../dynamodb/requests.ts";
@@ -21,7 +24,11 @@ export type NotReopened =
 
 export const REOPEN_COLUMNS = ["done_at", "reopened_by", ...USED_STEP_COLUMNS];
 
-const BY_STEP = { once: "used_once", remember: "used_remember", unknown: "steps_unknown" } as const;
+const OBSTACLE_BY_USED_STEP = {
+  once: "used_once",
+  remember: "used_remember",
+  unknown: "steps_unknown",
+} as const;
 
 const isReopenedBy = (item: Item | undefined, jobId = ""): boolean =>
   item?.reopened_by?.SS?.includes(jobId) === true;
@@ -34,14 +41,17 @@ export function findReopenObstacle(item: Item | undefined, rerun: Rerun): NotReo
   if (isReopenedBy(item, rerun.jobId)) return undefined;
   if (item?.done_at === undefined) return "not_handled";
   const used = findUsedStep(item);
-  if (used !== "none") return BY_STEP[used];
+  if (used !== "none") return OBSTACLE_BY_USED_STEP[used];
   return Number(item.done_at.N) > rerun.handledBy ? "handled_later" : undefined;
 }
 
-/** For the claim or receipt that a notification has under an earlier `name` of its subscriber. */
+/**
+ * Why a receipt is not reopened, judged by the claim or receipt that the same notification has
+ * under an earlier `name` of its subscriber. Undefined if that item is no obstacle.
+ */
 export function findEarlierNameObstacle(item: Item): NotReopened | undefined {
   const used = findStepUsedBefore(item, Number(item.attempts?.N));
-  return used === "none" ? undefined : BY_STEP[used];
+  return used === "none" ? undefined : OBSTACLE_BY_USED_STEP[used];
 }
 
 /**
@@ -68,9 +78,9 @@ export async function reopenReceipt(
   options: CallOptions = {},
 ): Promise<"waiting" | "started" | NotReopened> {
   const { jobId, handledBy, at } = rerun;
-  const isOwn = "contains(reopened_by, :job)";
-  const mayReopen = `${USED_NO_STEP} AND done_at <= :by AND NOT ${isOwn}`;
-  const isWaiting = `${isOwn} AND attribute_not_exists(done_at) AND attribute_not_exists(claim)`;
+  const isReopenedByJob = "contains(reopened_by, :job)";
+  const mayReopen = `${USED_NO_STEP} AND done_at <= :by AND NOT ${isReopenedByJob}`;
+  const isWaiting = `${isReopenedByJob} AND attribute_not_exists(done_at) AND attribute_not_exists(claim)`;
   const values = { ":job": jobId, ":jobs": new Set([jobId]), ":at": at, ":by": handledBy };
   const update = new UpdateItemCommand({
     TableName: tableName,

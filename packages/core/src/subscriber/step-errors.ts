@@ -16,7 +16,11 @@ export const isFinalRefusal = (error: unknown): error is FinalRefusal =>
 export const isRequestToWait = (error: unknown): error is NotYet | RetryAfter =>
   error instanceof NotYet || error instanceof RetryAfter;
 
-/** The refusals that follow from another error of a SQL function, such as a class of the app. */
+/**
+ * The refusals that `once` has made from another error of the app's SQL function, such as one of
+ * the app's own class. They are retried even if the handler catches them, and the advice for the
+ * error says so.
+ */
 export const sqlFunctionRefusals = new WeakSet<WriteRefused>();
 
 /**

@@ -1,4 +1,9 @@
 // A refusal of `once` as the claim stores it, and as a later attempt gets it back.
+//
+// A handler can catch a refusal and act on it, for example by sending an event that declines an
+// order. If the rows change before a retry, the same `once` could succeed. So the refusal is
+// stored, and the retry gets it again. A fallback is a further `once` that the handler calls after
+// a refusal.
 import { GiveUp, WriteRefused } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import { markAsOwnError } from "../base/quoting.ts";
@@ -105,7 +110,7 @@ const toMissingRow = ({ key = {}, rowId }: Write): MissingRow => ({
   hash: hashRowId(rowId),
 });
 
-/** Adds the missing row to a refusal of version 0.6, if its text tells. */
+/** Adds the missing row to a refusal of version 0.6, if its text tells which write it was. */
 export function withMissingRow(
   refusal: StoredRefusal,
   writesOfCall: () => readonly Write[],
@@ -141,8 +146,9 @@ function toStoredCause(error: unknown, depth: number): StoredCause | undefined {
 }
 
 /**
- * Whether a SQL function that has run again was refused for the stored reason. A handler that got the
- * cause of another refusal could mistake a decline for a reason to wait.
+ * Whether a SQL function that has run again was refused for the stored reason. Only then may the
+ * handler get the cause of the new error with the stored refusal. A handler that got the cause of
+ * another refusal could mistake a decline for a reason to wait.
  */
 export function isSameRefusal(
   stored: StoredRefusal,
@@ -154,7 +160,10 @@ export function isSameRefusal(
   return !hasOnlyText(currentCause) || message.slice(0, MAX_MESSAGE_CHARACTERS) === stored.message;
 }
 
-/** Nothing but its message tells a plain `WriteRefused` or a plain RAISE from another. */
+/**
+ * Nothing but its message tells a plain `WriteRefused` or a plain RAISE (Postgres's code P0001)
+ * from another.
+ */
 const hasOnlyText = (cause: StoredCause | undefined): boolean =>
   cause?.cause
     ? hasOnlyText(cause.cause)

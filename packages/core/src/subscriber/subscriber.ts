@@ -47,7 +47,8 @@ export interface Subscriber extends OnceOptions, Inbox, Sender {
  * happen exactly once. Other side effects (email, HTTP) are repeated if the handler or the process
  * fails between the side effect and the receipt. With `remember`, only until its result is stored.
  *
- * @param carrier without it, `GiveUp` moves nothing
+ * @param carrier the message that has brought the notification. Without it, `GiveUp` moves nothing
+ * to the undelivered queue.
  * @returns the outcome; it never throws
  */
 export async function handleNotification(
@@ -59,6 +60,7 @@ export async function handleNotification(
 ): Promise<SubscriberOutcome> {
   const claim = await claimOrOutcome(notification, timeLeft, subscriber, carrier);
   if (claim.kind !== "claimed") return claim.kind === "untried" ? { kind: "skipped" } : claim;
+  // The delivery before this one has not released its claim, so it has crashed or timed out.
   if (claim.followsCrash) await carrier?.reportCrash?.();
 
   const attempt = new Attempt(claim, warnerOf(notification, subscriber));
@@ -96,7 +98,12 @@ export const warnerOf =
   (warning) =>
     warn?.(warning, { type: eventType, eventId });
 
-/** @returns the claim, or why this delivery has nothing to do. It never throws. */
+/**
+ * Claims the notification, or says why this delivery has nothing to do. It never throws.
+ *
+ * @param options.onlyIfTried claims only if the inbox already has an item for the notification. If
+ * it has none, the result is `untried`.
+ */
 export async function claimOrOutcome(
   notification: ReceivedNotification,
   timeLeft: TimeLeft,
@@ -108,13 +115,15 @@ export async function claimOrOutcome(
   const claim = await claimNotification(name, notification, timeLeft, subscriber, options).catch(
     (error: unknown) => describeClaimError(error, subscriber),
   );
+  // A string is the text of the error with which the claim has failed.
   if (typeof claim === "string") return { kind: "given-back", why: "unavailable", error: claim };
   if (claim.kind === "done") return { kind: "skipped" };
   if (claim.kind === "claimed-elsewhere")
     return { kind: "given-back", why: "claimed", error: CLAIMED_ELSEWHERE, claimed: true };
-  // Suppose that this message was given up, a later one of its FIFO group was handled, and the
-  // process died. If the message were tried again, it could now succeed: out of order, and while it
-  // is listed as undelivered.
+  // `givenUp` lists the messages that were already moved to the undelivered queue. Suppose that
+  // this message was given up, a later one of its FIFO group was handled, and the process died. If
+  // the message were tried again, it could now succeed: out of order, and while it is listed as
+  // undelivered.
   if (claim.kind === "claimed" && carrier && claim.givenUp.includes(carrier.messageId)) {
     await claim.release().catch(() => undefined);
     return { kind: "skipped" };
@@ -154,7 +163,9 @@ export function readWithDepth(
     ]);
     const innerSubject = typeof json.Subject === "string" ? json.Subject : undefined;
     const inner = readWithDepth(json.Message, Object.fromEntries(values), innerSubject);
-    // A notification's own body may be an envelope that the definition passes on.
+    // The text looks like SNS's envelope. But a notification's own body may be an envelope that the
+    // definition passes on. So the inner one counts only if the outer attributes name no event, or
+    // the same event.
     if (event_id === undefined || inner?.notification.eventId === decode(event_id)) return inner;
   }
   if (event_id === undefined || event_type === undefined) return undefined;

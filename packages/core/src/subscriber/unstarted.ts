@@ -1,6 +1,10 @@
-// A notification can wait behind a failure, or for a batch with more time, and never get a claim. It gets
-// a released one here, so that removed-handler.ts finds it. Its retry row is not enough: a subscriber may
-// have no access to Ops, and a notification that an operator sends again has a new message id.
+// A notification can wait behind a failure, or for a batch with more time, and never get a claim.
+// If a deploy removes its handler meanwhile, the subscriber would skip it like any type without a
+// handler. So it gets a released claim here, from which removed-handler.ts sees that it is
+// unfinished.
+//
+// Its retry row is not enough: a subscriber may have no access to Ops, and a notification that an
+// operator sends again has a new message id.
 import { ConditionalCheckFailedException, UpdateItemCommand } from "@aws-sdk/client-dynamodb";
 import type { TimeLeft } from "../base/time.ts";
 import { writeEach } from "../retrying/rows.ts";
@@ -14,6 +18,8 @@ export const noteUnstarted = (
   { name, dynamodb, tableName }: Subscriber,
 ): Promise<void> =>
   writeEach(events, timeLeft, async (event, abortSignal) => {
+    // Two components can use one event id for different types. So an event has a second key, with
+    // its type, for the case that an item of another type has the first.
     for (const key of buildSubscriberKeys(name, event)) {
       const command = new UpdateItemCommand({
         TableName: tableName,
