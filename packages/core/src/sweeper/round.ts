@@ -1,5 +1,8 @@
 // One round of a sweep: reads some due rows, claims them, publishes them, and stores each result.
 // sweep.ts chooses the rows. A suspect is a row that may have crashed earlier runs.
+//
+// `tally` collects the counts of the run. `tally.settled` takes the rows that another process has
+// claimed or sent, and its count `parked` is that of the stopped rows.
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type Random, type TimeLeft } from "../base/time.ts";
@@ -26,6 +29,7 @@ export interface RoundContext extends Sweeper {
   readonly tally: Tally;
   /** ISO 8601. Rows that are due later are left to the next run. */
   readonly until: string;
+  /** ISO 8601: a day after the start of the run. See {@link isDue}. */
   readonly farFuture: string;
 }
 
@@ -107,7 +111,9 @@ export async function publishRound(
   // Unmarked rows are published a second time after their lease.
   tally.failed(withOutcome("unmarked").length, "Published, but not marked as sent");
 
-  // A few failures after earlier successes are caused by the rows. Ten failures are an outage.
+  // Decides whom a failure counts against. The topic works if SNS has accepted an entry of this
+  // round. After successes in earlier rounds, a few failures are caused by the rows too. But ten
+  // failures without a success are an outage.
   const topicAccepts =
     withOutcome("sent", "unmarked").length > 0 ||
     (round.topicAccepts && claims.length < PROBE_ROWS);
@@ -208,8 +214,8 @@ function toNotificationOrReason(
   if (eventType === undefined || notification === undefined) {
     return { row, reason: "The row has no event_type, or no notification that could be published" };
   }
-  const refusal = preflight({ eventId, eventType }, notification);
-  if (refusal) return { row, reason: refusal.detail };
+  const snsWouldRefuse = preflight({ eventId, eventType }, notification);
+  if (snsWouldRefuse) return { row, reason: snsWouldRefuse.detail };
   const pending: PendingNotification = {
     eventId,
     eventType,

@@ -1,5 +1,11 @@
 // One run of the sweeper: finds the pending rows that are due, and publishes them in rounds
 // (round.ts).
+//
+// 1. On a standard queue, `sweepShards` reads the due rows page by page. On FIFO, `sweepInOrder`
+// reads all pending rows, and sorts each message group.
+// 2. `publishGroups` chooses the rows of each round.
+// 3. `countStopped` counts the stopped rows, which stored names call `parked`. Then the run is
+// saved.
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { errorText } from "../base/errors.ts";
@@ -106,7 +112,10 @@ export async function sweep(
 
 /** The dependencies and the state of one run. */
 interface Pass extends RoundContext {
-  /** Also query for rows that are due after `farFuture`. */
+  /**
+   * Also query for rows that are due after `farFuture`: their time comes from a wrong clock or a
+   * manual edit. Set in the first minute of each hour.
+   */
   readonly includeMisdated: boolean;
   readonly dryRun: boolean;
   /** True if there is too little time to start more work. */
@@ -241,6 +250,7 @@ type MessageGroup = readonly DueKey[];
  * cannot block the others.
  */
 async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promise<PassEnd> {
+  // For each group that is still in work: the index of its next row.
   const positions = new Map(groups.map((group) => [group, 0]));
   const getHead = (group: MessageGroup) => group[positions.get(group) ?? 0];
   /** The groups whose next row may crash the process, with that row's attempts. */
@@ -249,15 +259,17 @@ async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promi
   if (groups.length > 0) await pass.saveProgress();
   for (;;) {
     // A group waits until its next row is due.
-    const open = [...positions.keys()].filter((group) => isDue(getHead(group)?.dueAt ?? "", pass));
-    if (open.length === 0) return DONE;
+    const dueGroups = [...positions.keys()].filter((group) =>
+      isDue(getHead(group)?.dueAt ?? "", pass),
+    );
+    if (dueGroups.length === 0) return DONE;
     if (pass.mustStop()) return { status: "out_of_time" };
-    const notSuspect = open.filter((group) => !suspects.has(group));
+    const notSuspect = dueGroups.filter((group) => !suspects.has(group));
     const isAlone = notSuspect.length === 0;
     const byAttempts = (a: MessageGroup, b: MessageGroup) =>
       (suspects.get(a) ?? 0) - (suspects.get(b) ?? 0);
     const round = isAlone
-      ? open.toSorted(byAttempts).slice(0, 1)
+      ? dueGroups.toSorted(byAttempts).slice(0, 1)
       : notSuspect.slice(0, topicAccepts ? ROUND_ROWS : PROBE_ROWS);
 
     const heads = round.flatMap((group) => getHead(group) ?? []);
@@ -283,7 +295,9 @@ async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promi
 }
 
 /**
- * Counts the stopped rows. That takes sixteen queries, so it is done only while the flag is set.
+ * Counts the stopped rows. That takes sixteen queries, so it is done only while the flag
+ * `mayHaveStopped` is set. A round sets it before it stops a row, and this function clears it when
+ * none is left.
  *
  * The index may not show a row that was just stopped. So the rows of this run always count, and a
  * flag that is younger than a lease stays set.
@@ -296,9 +310,9 @@ async function countStopped(pass: Pass, flags: SweeperFlags): Promise<number> {
     allShards().map((shard) => backlog.countStopped(shard, timeLeft)),
   );
   const total = counts.reduce((sum, count) => sum + count, 0);
-  const isOld =
+  const isFlagOld =
     flags.stoppedNotedAt === undefined ||
     flags.stoppedNotedAt <= isoTime(clock() - limits.sweepLeaseSeconds * 1_000);
-  if (total + parked === 0 && isOld && !dryRun) await runs.clearStoppedFlag(flags, timeLeft);
+  if (total + parked === 0 && isFlagOld && !dryRun) await runs.clearStoppedFlag(flags, timeLeft);
   return Math.max(total, parked);
 }
