@@ -28,7 +28,8 @@ export async function readCounterItems(
   table: OpsTable,
 ): Promise<{ readonly items: readonly Item[]; readonly isCapped: boolean }> {
   const items: Item[] = [];
-  // DynamoDB refuses a reversed range.
+  // DynamoDB refuses a reversed range. The query adds `~` to its end, which sorts after all ids of
+  // that period.
   if (from > `${to}~`) return { items, isCapped: false };
   let ExclusiveStartKey: Item | undefined;
   let pages = 0;

@@ -1,6 +1,11 @@
 // The counts behind the dashboard's charts. Each process collects them in memory, and adds them to
 // rows of Ops. Each minute and each hour can have several rows, because latencies are stored by
 // event type.
+//
+// `add` and `addLatency` fill one `Minute` for each minute. A flush turns these into updates of
+// rows (`buildUpdates`), combines the updates of each row (`mergeUpdates`), and sends them
+// (`writeUpdate`). A row has room for only some of the ignored event types (see
+// ignored-columns.ts). A "full row" takes no further ones.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
@@ -122,7 +127,10 @@ export type Step = keyof typeof STEPS;
  */
 export const FINISHED_AT = "finished_at";
 
-/** The flushes that a process may make without a pause. It regains one in each `REGAIN_MILLISECONDS`. */
+/**
+ * The flushes that a process may make without a pause. It regains one in each
+ * `REGAIN_MILLISECONDS`. A process that has none left is under load.
+ */
 const BURST_FLUSHES = 50;
 const REGAIN_MILLISECONDS = 10_000;
 /**
@@ -150,7 +158,7 @@ export function addTo(sums: Sums, counts: Iterable<readonly [string, number]>): 
 
 interface Minute {
   readonly counts: Sums;
-  /** By event type. */
+  /** By event type, the count of each bucket of the latency histogram. */
   readonly latencies: Map<string, Sums>;
   readonly types: Map<string, TypeCounts>;
   readonly ignored: IgnoredCounts;
@@ -177,11 +185,11 @@ export function createCounters(options: CountersOptions): Counters {
   const { clock } = options;
   /** By the minute's start in epoch milliseconds. */
   const minutes = new Map<number, Minute>();
-  let failed: Update[] = [];
-  /** Rows without room for further ignored types, by id. */
+  let failedUpdates: Update[] = [];
+  /** The stored item of each row that has no room for further ignored types, by the row's id. */
   const fullRows = new Map<string, Item>();
   let isUrgent = false;
-  let counted = 0;
+  let countedSinceFlush = 0;
   let lastFlush = Number.NEGATIVE_INFINITY;
   /** What was left of the burst after the last flush. */
   let flushesLeft = BURST_FLUSHES;
@@ -200,13 +208,14 @@ export function createCounters(options: CountersOptions): Counters {
   }
 
   function isDue(sinceLastFlush: number, allowedFlushes: number): boolean {
-    if (failed.length > 0) return sinceLastFlush >= RETRY_MILLISECONDS;
+    if (failedUpdates.length > 0) return sinceLastFlush >= RETRY_MILLISECONDS;
     if (minutes.size === 0) return false;
     if (allowedFlushes >= 1 || isUrgent) return true;
-    let types = 1;
-    for (const { latencies } of minutes.values()) types = Math.max(types, latencies.size);
+    let typeCount = 1;
+    for (const { latencies } of minutes.values()) typeCount = Math.max(typeCount, latencies.size);
     return (
-      counted >= FLUSH_EARLY_COUNTS * types && sinceLastFlush >= FLUSH_EARLY_MILLISECONDS * types
+      countedSinceFlush >= FLUSH_EARLY_COUNTS * typeCount &&
+      sinceLastFlush >= FLUSH_EARLY_MILLISECONDS * typeCount
     );
   }
 
@@ -218,6 +227,7 @@ export function createCounters(options: CountersOptions): Counters {
       if (sum > 0 && options?.isProgress) findOrAddMinute(now).finishedAt = now;
       for (const { eventType, as } of options?.typed ?? []) {
         const minute = findOrAddMinute(now);
+        // A further column counts how many of these events were also counted by type.
         addTo(minute.counts, [[TYPED[as], 1]]);
         addToType(minute.types, eventType, {
           [as]: 1,
@@ -236,7 +246,7 @@ export function createCounters(options: CountersOptions): Counters {
       }
       if (options?.isUrgent) isUrgent = true;
       // Dead letters are flushed early: even one must appear on the chart.
-      counted += counts.dead_lettered ? Number.POSITIVE_INFINITY : sum;
+      countedSinceFlush += counts.dead_lettered ? Number.POSITIVE_INFINITY : sum;
     },
 
     addLatency({ eventType, recordedAt = "", receivedAt = "" }) {
@@ -262,10 +272,10 @@ export function createCounters(options: CountersOptions): Counters {
       if (!isDue(sinceLastFlush, allowedFlushes) || timeLeft() < limits.stopStartingMilliseconds)
         return undefined;
       // Cleared before the calls: what is added meanwhile belongs to the next flush.
-      const updates = mergeUpdates([...failed, ...[...minutes].flatMap(buildUpdates)]);
+      const updates = mergeUpdates([...failedUpdates, ...[...minutes].flatMap(buildUpdates)]);
       minutes.clear();
-      failed = [];
-      counted = 0;
+      failedUpdates = [];
+      countedSinceFlush = 0;
       isUrgent = false;
       for (const id of [...fullRows.keys()].slice(0, -FULL_ROWS)) fullRows.delete(id);
       lastFlush = now;
@@ -275,7 +285,7 @@ export function createCounters(options: CountersOptions): Counters {
         updates.map((update) =>
           writeUpdate(update, fullRows, options).catch((thrown: unknown) => {
             // A row that has reached 400 KB would refuse this update forever.
-            if (asObject(thrown).name !== "ValidationException") failed.push(update);
+            if (asObject(thrown).name !== "ValidationException") failedUpdates.push(update);
             error = errorText(thrown);
           }),
         ),
@@ -289,9 +299,11 @@ function buildUpdates([start, { counts, latencies, types, ignored, finishedAt }]
   number,
   Minute,
 ]): Update[] {
-  // The counts of the whole period go to the row of one type. That is always the first type by
-  // name, so that few rows collect the columns of other types.
+  // Each type with latencies has a row. The counts of the whole period go to one of these, the
+  // shared row. That is always the first type by name, so that few rows collect the columns of
+  // other types. Without latencies, the shared row has no type.
   const [sharedType] = [...latencies.keys()].toSorted();
+  // A type without a row of its own has its columns in the shared row.
   const typesByRow = Map.groupBy(types, ([name]) => (latencies.has(name) ? name : sharedType));
   const rows = [
     ...[...latencies].map(([eventType, sums]) => ({ eventType, sums })),
@@ -302,7 +314,8 @@ function buildUpdates([start, { counts, latencies, types, ignored, finishedAt }]
     return rows.map(({ eventType, sums }) => ({
       row: kinds[step].row(period, eventType),
       counts: [...sums],
-      // The shared row can be in the list twice.
+      // The shared row can be in `rows` twice: with its type's latencies, and with the period's
+      // counts (`sums === counts`). Only the second entry gets the types and the ignored events.
       types: new Map(eventType !== sharedType || sums === counts ? typesByRow.get(eventType) : []),
       ignored: sums === counts ? ignored : new Map(),
       finishedAt: step === "minute" ? finishedAt : 0,
@@ -395,6 +408,8 @@ function buildUpdateCommand(
     if (how === "add") additions.push(`${name} ${value}`);
     else settings.push(`${name} = ${how === "set" ? value : `if_not_exists(${name}, ${value})`}`);
   }
+  // The update may add an ignored type, so it fails if the row is full. The error then has the
+  // item.
   const condition = ignored.size > 0 && !fullRow ? HAS_ROOM : undefined;
   return new UpdateItemCommand({
     TableName: tableName,

@@ -64,6 +64,7 @@ async function saveDefinitions(
     await update("REMOVE #types");
     return;
   }
+  // The first call stores the types if the row has none, and returns those that it has now.
   const { Attributes = {} } = await update(
     "SET #types = if_not_exists(#types, :types), reported_at = :now",
     {
@@ -72,8 +73,8 @@ async function saveDefinitions(
     },
   );
   const stored = parseOpsItem(flags.definitions, Attributes).types;
-  // An unchanged definition keeps its `since`. With a new time, its open problem would seem to be
-  // over.
+  // `since` says when a definition was first stored, and an unchanged definition keeps it. With a
+  // new time, an open problem about that definition would seem to be over.
   const updated = types.map(
     (definition) =>
       stored?.find(({ since: _, ...old }) => isDeepStrictEqual(old, definition)) ?? {

@@ -64,6 +64,7 @@ const computePlaces = (event: IgnoredEvent): string[] =>
   );
 
 export function addIgnored(counts: IgnoredCounts, added: IgnoredCount): void {
+  // Suspects have twice the room, so that other types cannot crowd them out.
   const hasRoom =
     counts.has(toColumnName(added)) || counts.size < TYPES_IN_MEMORY * (added.isSuspect ? 2 : 1);
   const counted = hasRoom ? added : { ...added, eventType: NO_TYPE };
@@ -85,20 +86,29 @@ export const HAS_ROOM = {
   values: { ":places": { N: String(PLACES_PER_ROW) } },
 };
 
-/** @param fullRow the row, if it is known to be full. Without it, the changes need {@link HAS_ROOM}. */
+/**
+ * The changes that add these counts to one counter row. Types that find no place are counted under
+ * `NO_TYPE`.
+ *
+ * @param isMinute the row is that of a minute, which also stores times and samples
+ * @param fullRow the row, if it is known to be full. Without it, the changes need {@link HAS_ROOM}.
+ */
 export function buildIgnoredChanges(
   counts: IgnoredCounts,
   isMinute: boolean,
   fullRow: Item | undefined,
 ): Change[] {
-  // A type that this row has counted as recorded is the app's own, so it needs no free place.
+  // A type that this row has counted as recorded (in a column `r#TYPE`) is the app's own, so it
+  // needs no free place.
   const wasRecorded = (event: IgnoredEvent) => fullRow?.[`r#${event.eventType}`] !== undefined;
-  const rank = (event: IgnoredEvent) =>
+  // Who gets a place first: suspects and recorded types (2), then wildcard matches (1), then the
+  // rest (0).
+  const priority = (event: IgnoredEvent) =>
     event.isSuspect || wasRecorded(event) ? 2 : +event.byWildcard;
   const fitting: IgnoredCounts = new Map();
   const places: string[] = [];
   const samples = new Map<string, string>();
-  for (const ignored of [...counts.values()].toSorted((a, b) => rank(b) - rank(a))) {
+  for (const ignored of [...counts.values()].toSorted((a, b) => priority(b) - priority(a))) {
     const neededPlaces = computePlaces(ignored);
     const fits =
       places.length + neededPlaces.length <= PLACES_PER_UPDATE &&

@@ -16,8 +16,9 @@ import type { OpsTable, Stored } from "../ops/table.ts";
 import { type ReportTable, updateReport } from "./reporting.ts";
 
 /**
- * No event shows that the code is fixed. Unless an operator marks it as fixed, the problem ends this
- * long before its row's `ttl`. So a row of an earlier version keeps its shorter time, and does not return.
+ * A problem ends when an operator marks it as fixed, or else by time, because no event shows that
+ * the code is fixed. That end is this long before the row's `ttl`. It is computed from the `ttl`,
+ * so a row of an earlier version keeps its shorter time, and does not become open again.
  */
 const EXPIRY_MARGIN_SECONDS = daysToSeconds(1);
 /** A warning after a longer gap gets a new alert, and fires the alarm again. */
@@ -50,12 +51,19 @@ export const ID_BYTES = 200;
 export type NewWarnings = LostWorkColumns &
   Required<Pick<LostWorkColumns, "count" | "first_sent_at" | "event_ids">>;
 
+/** {@link isLostWorkOpen} as a condition of DynamoDB. */
 const IS_OPEN = "#ttl > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_up_to < #last_at)";
 
 /**
- * An open problem keeps its first event. If the problem has ended, a later warning begins a new
- * one. This usually takes one call, and a second for a subscriber's first events. It throws the
- * error of DynamoDB.
+ * Adds warnings to their row, with the first of three updates whose condition holds:
+ *
+ * - `extend`: there is no row yet, or its problem is open and has no newer warning. The `first_`
+ * columns stay, so the problem keeps its first event.
+ * - `beginAnew`: the problem has ended, and these warnings are later. They begin a new one.
+ * - `onlyCount`: the row already has a warning that is at least as new.
+ *
+ * This usually takes one call, and a second for a subscriber's first events. It throws the error of
+ * DynamoDB.
  */
 export async function addWarnings(
   row: OpsRow<LostWorkColumns>,
@@ -117,6 +125,7 @@ export async function addWarnings(
   // and `abortSignal` limits the loop.
   while (saved === undefined)
     saved = (await update(extend)) ?? (await update(beginAnew)) ?? (await update(onlyCount));
+  // The row keeps the earliest `first_sent_at`, whichever process saves first.
   if ((saved.Attributes?.first_sent_at?.S ?? "") > first_sent_at) {
     await update({
       UpdateExpression: "SET first_sent_at = :sent",
@@ -124,6 +133,7 @@ export async function addWarnings(
       values: { ":sent": first_sent_at },
     });
   }
+  // Ids are added while the row's count before these warnings was below the limit.
   if (event_ids.length > 0 && Number(saved.Attributes?.count?.N) - count < MOST_IDS) {
     await update({
       UpdateExpression: "SET event_ids = list_append(if_not_exists(event_ids, :none), :ids)",

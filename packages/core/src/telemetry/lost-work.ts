@@ -1,5 +1,8 @@
 // A warning that means lost or doubled work is stored in Ops, and the overview shows it. There is one
 // row for each function, code and event type.
+//
+// During a batch, `note` collects the warnings in memory, by row. Afterwards, `save` adds them to
+// the rows in Ops.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { printable, utf8Bytes } from "../base/text.ts";
@@ -33,6 +36,7 @@ interface Unsaved {
   /** Epoch milliseconds. */
   readonly firstAt: number;
   readonly lastAt: number;
+  /** The earliest of these warnings, or when the oldest of their notifications was sent. */
   readonly sentAt: number;
   readonly count: number;
   readonly eventIds: readonly string[];
@@ -51,8 +55,8 @@ const joinUnsaved = (first: Unsaved, later: Unsaved): Unsaved => ({
 
 /**
  * Create one for each process. It makes no call without a warning of lost work. Each batch saves
- * its own warnings, because the deploy of a fix ends the process, and the list of affected events
- * would lack the last ones.
+ * its own warnings, and does not leave them to a later one: the deploy of a fix ends the process,
+ * and the list of affected events would then lack the last ones.
  *
  * @param subscriber undefined for the consumer
  */
@@ -75,6 +79,7 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     const codes = warned.get(eventId) ?? new Set();
     const sentAt = Math.min(now, ...sentTimes.flatMap((times) => times.get(eventId) ?? []));
     const earlier = unsaved.get(id);
+    // An event counts once in an unsaved row, also if it has this warning several times.
     const count = earlier && codes.has(warning.code) ? 0 : 1;
     const eventIds = count > 0 && eventId && utf8Bytes(eventId) <= ID_BYTES ? [eventId] : [];
     const added = { warning, source, firstAt: now, lastAt: now, sentAt, count, eventIds };
@@ -100,7 +105,10 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
         log?.(warning, source);
         note(warning, source);
       },
-    /** For a warning that can follow from another of its event. One mistake needs only one alert. */
+    /**
+     * Notes a warning, unless its event already has one since the last `save`. It is for a warning
+     * that can be the result of that other one: one mistake needs only one alert.
+     */
     noteUnlessExplained(warning: Warning, source: WarningSource): void {
       if (!warned.has(source.eventId)) note(warning, source);
     },
@@ -110,7 +118,7 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
      */
     async save(timeLeft: TimeLeft): Promise<void> {
       warned.clear();
-      // A reset of the sandbox moves the clock back.
+      // `Math.abs` is needed because a reset of the local system moves the clock back.
       if (unsaved.size === 0 || Math.abs(clock() - failedAt) < RETRY_MILLISECONDS) return;
       if (timeLeft() < TIMEOUT_MILLISECONDS + 200) return;
       const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
@@ -133,11 +141,12 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
 
 function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarnings {
   const { warning, source, firstAt, lastAt, sentAt, count } = unsaved;
-  // A cause is an error of the app, which can hold any text.
+  // A warning's `cause` is an error of the app, which can hold any text. So it is left out of
+  // `text` and `parts`, and stored in the column `error`.
   const [shown, error] =
     "cause" in warning ? [{ ...warning, cause: "" }, warning.cause] : [warning];
-  const { code, calledAt = source.definedAt, ...others } = shown;
-  const parts = Object.entries({ ...others, at: sourceLocation(calledAt) }).flatMap(
+  const { code, calledAt = source.definedAt, ...details } = shown;
+  const parts = Object.entries({ ...details, at: sourceLocation(calledAt) }).flatMap(
     ([name, part]) => (part && typeof part === "string" ? [[name, printable(part, 200)]] : []),
   );
   return {
@@ -153,7 +162,8 @@ function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarning
     last_at: isoTime(lastAt),
     first_sent_at: isoTime(sentAt),
     count,
-    // The consumer records an event when it warns, so its times are enough.
+    // The consumer warns while it records an event, so the times above are enough to find its
+    // events. Only a subscriber's row lists their ids.
     event_ids: subscriber === undefined ? [] : unsaved.eventIds,
   };
 }

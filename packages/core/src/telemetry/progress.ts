@@ -14,19 +14,28 @@ import {
 import { type SubscriberName, toNameSet } from "./subscriber-names.ts";
 
 export interface BatchProgress {
-  /** A message that waits, for example with `NotYet`, is not among them. */
+  /**
+   * The messages that the batch has finished. One that waits, for example with `NotYet`, is not
+   * among them.
+   */
   readonly finished: readonly QueueRecord[];
   /** How many of them a subscriber gave up. */
   readonly givenUp?: number;
   /** The visibility timeout of the queue. */
   readonly retrySeconds: number;
-  /** Only of a subscriber. */
+  /**
+   * Only of a subscriber: the event types for which it has a handler, or null if one handles all
+   * types.
+   */
   readonly handlers?: ProgressColumns["handlers"];
-  /** Only of a subscriber. */
+  /** Only of a subscriber: its name, with which the keys of its receipts begin, and its inbox. */
   readonly name?: SubscriberName;
 }
 
-/** Keeps a thousand concurrent functions below the write limit of one row. */
+/**
+ * The pause between two reports of one process, unless the second is urgent. It keeps a thousand
+ * concurrent functions below the write limit of one row.
+ */
 export const REPEAT_MILLISECONDS = 2_000;
 
 /**
@@ -48,7 +57,8 @@ export const isLate = ({ finished, retrySeconds }: BatchProgress, now: number): 
 export function createProgressReporter(table: ReportTable) {
   const throttle = createThrottle(table.clock, TIMEOUT_MILLISECONDS + 200, REPEAT_MILLISECONDS);
   let lastWasLate = false;
-  let lastGaveUp = false;
+  let lastGaveUpAll = false;
+  // The counts of batches whose report the throttle has skipped go into the next report.
   let unsavedFinished = 0;
   let unsavedGivenUp = 0;
   return async (
@@ -61,17 +71,18 @@ export function createProgressReporter(table: ReportTable) {
     unsavedFinished += finished.length;
     unsavedGivenUp += givenUp;
     const wasLate = isLate(batch, table.clock());
-    const gaveUp = givenUp === finished.length;
-    // The first success after a batch that was all given up is urgent. Without it, the subscriber
-    // would still seem to give up everything.
-    const isUrgent = (wasLate && !lastWasLate) || (lastGaveUp && !gaveUp);
+    const gaveUpAll = givenUp === finished.length;
+    // An urgent report does not wait for the end of the pause. The first late batch is urgent. So
+    // is the first success after a batch that was all given up: without it, the subscriber would
+    // still seem to give up everything.
+    const isUrgent = (wasLate && !lastWasLate) || (lastGaveUpAll && !gaveUpAll);
     const save = (now: number) => {
       const setClauses = [
         "finished_at = :now",
         ...(wasLate ? ["late_at = :now"] : []),
         ...(handlers === undefined ? [] : ["handlers = :handlers, handlers_at = :now"]),
         ...(name ? ["names_as_of = :now"] : []),
-        ...(gaveUp ? ["gave_up_at = :now"] : []),
+        ...(gaveUpAll ? ["gave_up_at = :now"] : []),
       ];
       const addClauses = [
         "finished :finished",
@@ -88,7 +99,7 @@ export function createProgressReporter(table: ReportTable) {
         ":name": name && toNameSet(name),
       };
       lastWasLate = wasLate;
-      lastGaveUp = gaveUp;
+      lastGaveUpAll = gaveUpAll;
       unsavedFinished = 0;
       unsavedGivenUp = 0;
       return updateReport(table, row, {

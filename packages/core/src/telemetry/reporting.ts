@@ -34,7 +34,7 @@ export function createThrottle(clock: Clock, neededMilliseconds: number, repeatM
     isUrgent = false,
   ): Promise<void> => {
     const now = clock();
-    // A reset of the sandbox moves the clock back.
+    // `Math.abs` is needed because a reset of the local system moves the clock back.
     const isRepeated = Math.abs(now - lastAt) < repeatMilliseconds;
     if ((isRepeated && !isUrgent) || timeLeft() < neededMilliseconds) return;
     lastAt = now;

@@ -1,7 +1,11 @@
-// Notices a consumer that is connected to the wrong Postgres. A physical copy of a server, such as
-// a branch, looks like the original. A consumer that is connected to such a copy finds no commit,
-// and drops every event that was sent with `tx`. One event cannot show that. So a row in Ops counts
-// the rollbacks since the last commit.
+// Notices a consumer that is connected to the wrong Postgres. A producer can send an event inside
+// its transaction (`send` with `tx`). The consumer drops the event as rolled back if it finds no
+// commit.
+//
+// A physical copy of a server, such as a branch, looks like the original. A consumer that is
+// connected to such a copy finds no commit, and drops every such event. One event cannot show that.
+// So a row in Ops counts the rollbacks since the last commit: `stamps` has the first few of these
+// transactions, and `since` the time of the first.
 import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { RollbackColumns } from "../ops/columns.ts";
@@ -28,7 +32,7 @@ const HAS_FEW = "(attribute_not_exists(stamps) OR size(stamps) < :many)";
 export const findRollbackStreakStart = (row: RollbackColumns | undefined): string | undefined =>
   (row?.stamps?.size ?? 0) >= MANY ? row?.since : undefined;
 
-/** The transactions of one batch. */
+/** The producers' transactions that sent the events of one batch. */
 export interface Ended {
   readonly committed: readonly string[];
   readonly rolledBack: readonly string[];
@@ -36,7 +40,7 @@ export interface Ended {
 
 /** @returns the function that saves a batch's result; it never throws */
 export function createRollbackCounter(table: ReportTable) {
-  // A commit can take two calls.
+  // Saving a commit can take two calls.
   const neededMilliseconds = 3 * TIMEOUT_MILLISECONDS;
   const throttleRollbacks = createThrottle(table.clock, neededMilliseconds);
   const throttleCommits = createThrottle(table.clock, neededMilliseconds, REPEAT_MILLISECONDS);

@@ -47,6 +47,8 @@ async function saveSignal(error: string, now: number, table: ReportTable) {
       },
       abortSignal,
     );
+  // `since` is the start of the outage. The first update keeps it. If the failure before this one
+  // was long ago, the second starts a new outage.
   const { Attributes } = await update("if_not_exists(since, :now)");
   if (now - Date.parse(Attributes?.failed_at?.S ?? "") > PAUSE_MILLISECONDS) await update(":now");
 }

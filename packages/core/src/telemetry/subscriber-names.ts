@@ -2,7 +2,11 @@
 // functions can use the same inbox, so a key alone does not show which function it belongs to. The
 // subscriber therefore stores its name in its progress row.
 //
-// `names` only grows, because old receipts stay. `created` has the subscribers of the current code.
+// That row, also called its report, is in Ops and belongs to one queue. It has these columns for
+// names:
+// - `names`: each subscriber that has read the queue. It only grows, because old receipts stay.
+// - `created`: the subscribers that the function's current code creates.
+// - `names_as_of`: the value that the row's `finished_at` had when a name was last stored.
 import type { TimeLeft } from "../base/time.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
@@ -39,7 +43,10 @@ export const parseStoredNames = ({ names }: ProgressColumns): SubscriberName[] =
 export const isOneSubscriber = (report: ProgressColumns): boolean =>
   report.created ? report.created.length === 1 : parseStoredNames(report).length <= 1;
 
-/** False if no name is stored, or if code that stores no name has finished a message since. */
+/**
+ * False if no name is stored, or if code that stores no name has finished a message since. Such
+ * code renews `finished_at` and leaves `names_as_of` behind.
+ */
 export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): boolean =>
   names_as_of === finished_at;
 
@@ -53,13 +60,13 @@ export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): 
 export function createNameReporter(name: SubscriberName, table: ReportTable) {
   // With less time left than this, the report is skipped, because the handlers need the time more.
   const throttle = createThrottle(table.clock, 4 * TIMEOUT_MILLISECONDS);
-  const stored = new Set<string>();
+  const reportedRowIds = new Set<string>();
   return async (
     row: OpsRow<ProgressColumns>,
     created: readonly SubscriberName[] | undefined,
     timeLeft: TimeLeft,
   ): Promise<Warning | undefined> => {
-    if (stored.has(row.id)) return undefined;
+    if (reportedRowIds.has(row.id)) return undefined;
     let warning: Warning | undefined;
     await throttle(timeLeft, async () => {
       const createdClause = created ? ", created = :created" : " REMOVE created";
@@ -69,7 +76,7 @@ export function createNameReporter(name: SubscriberName, table: ReportTable) {
         values: { ":never": 0, ":name": toNameSet(name), ":created": created?.map(toText) },
         ReturnValues: "ALL_OLD",
       });
-      stored.add(row.id);
+      reportedRowIds.add(row.id);
       warning = created && findRenaming(parseOpsItem(row, Attributes), created, name.inbox);
     });
     return warning;
@@ -77,8 +84,11 @@ export function createNameReporter(name: SubscriberName, table: ReportTable) {
 }
 
 /**
- * A file can also create the subscribers of other functions. So the old name must have read this
- * queue, and the new one must have the inbox of the subscriber that reads it now.
+ * Warns if a deploy has removed one subscriber name and added another.
+ *
+ * One file can also create the subscribers of other functions, which are then in `created` too. So
+ * the old name must have read this queue, and the new one must have the inbox of the subscriber
+ * that reads it now.
  */
 function findRenaming(
   previousReport: ProgressColumns,
