@@ -7,7 +7,8 @@ export const isLabelWithoutRow = (label: { readonly message_id?: string | undefi
 
 /**
  * Whether the event id in a job's result may come from the message's body. Version 0.1 did not store
- * that. The id of a dead letter is certain only if its event was recorded.
+ * that. A result with a message id is about a dead letter, whose event id is certain only if its
+ * event was recorded.
  */
 export const mayHaveGuessedId = (messageId: string | undefined, outcome: string): boolean =>
   messageId !== undefined && !outcome.endsWith("recorded");

@@ -3,13 +3,14 @@ import type { Warning } from "../diagnostics/warnings.ts";
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 /**
- * An event whose inbox row expired under version 0.1 has no receipt. One business row with its id
- * is proof enough that it was applied: all its rows were written together, and later events may
- * have replaced the others.
+ * Recognizes a duplicate that has no receipt. Version 0.1 wrote no receipts, so an event whose
+ * inbox row expired under that version looks new when it arrives again. If one of its Puts then
+ * fails on a stored row that has the event's id, it was applied before. One such row is proof
+ * enough: all its rows were written together, and later events may have replaced the others.
  *
- * @param failed the event's writes whose condition failed
- * @returns a warning if the event counts as applied, because a row that the app has imported looks
- * the same
+ * @param failed the event's writes whose condition failed, each with the row that is stored
+ * @returns undefined if no row has the id. Otherwise the event counts as applied, and the result is
+ * a warning, because a row that the app has imported looks the same.
  */
 export function checkAppliedWithoutReceipt(
   eventId: string,
