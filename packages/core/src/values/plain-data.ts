@@ -41,7 +41,8 @@ export class ContentLost extends DefinitionFault {
   ) {
     super(`${place} is ${what}, and its content would be lost. ${advice}`);
     this.what = what;
-    // The app can use a value of the payload as a key.
+    // `place` is marked as text from outside, because the app can use a value of the payload as a
+    // key.
     markAsOwnError(this, place);
   }
 }
@@ -101,7 +102,10 @@ export const getClassName = (instance: unknown): string =>
 const hasNamedField = (array: readonly unknown[]): boolean =>
   !types.isProxy(array) && /\D/.test(Object.keys(array).at(-1) ?? "");
 
-/** JavaScript prints 2 ** 60 as 1152921504606847000. From 1e21 on it has an exponent, and stays a number. */
+/**
+ * Whether a number is so large that its text is read back as a bigint. JavaScript prints 2 ** 60 as
+ * 1152921504606847000. From 1e21 on the text has an exponent, and stays a number.
+ */
 export const isReadAsBigint = (value: unknown): boolean =>
   typeof value === "number" && Math.abs(value) >= 2 ** 53 && Math.abs(value) < 1e21;
 
