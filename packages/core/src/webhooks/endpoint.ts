@@ -73,9 +73,9 @@ export function toEndpoint(
 }
 
 /**
- * The options that have an effect, for the warning about the others. Beside a `secret`, `token` has
- * none. That is not an error, because an app may pass all its settings for Slack, with the bot's
- * token.
+ * The options that have an effect, as the keys of an object. The caller warns of all other options.
+ * Beside a `secret`, `token` has no effect. That is not an error, because an app may pass all its
+ * settings for Slack, with the bot's token.
  */
 export function listEndpointOptionNames(options: Credentials | undefined): object {
   const hasBoth = options?.secret !== undefined && options.token !== undefined;
@@ -147,8 +147,8 @@ const listSecretSpellings = (secret: string): string[] =>
   /^v1,whsec_[\w+/-]{2}/.test(secret) ? [secret.slice("v1,".length), secret] : [secret];
 
 /**
- * Call it only after no signature or token was right, because a real secret can have a strange
- * form.
+ * Looks for signs that a secret or a token was pasted wrongly. Call it only after no signature or
+ * token was right, because a real secret can have a strange form.
  *
  * @returns what to change, without any part of a secret or a token
  */

@@ -21,6 +21,13 @@ interface Found {
 const ORDINARY_HEADER =
   /^(host|authorization|date|via|origin|referer|user-agent|forwarded|content-(type|length|encoding)|x-(request-id|real-ip)|(accept|cloudfront-|x-forwarded-|x-original-|x-amzn-|x-amz-cf-).*)$/i;
 
+/**
+ * Reads the headers in two ways: as they were sent, and tidied (see `tidyHeaderValue`). The caller
+ * tests the readings in their order.
+ *
+ * `provider.signed` extracts the signatures through a function that looks up a header. `known` is
+ * set if the provider is one of Todoke's.
+ */
 export function findSignature({ provider, known }: SignedEndpoint, headers: Headers): Found {
   const requestedNames = new Set<string>();
   const asSent: Header = (name) => {
@@ -30,9 +37,9 @@ export function findSignature({ provider, known }: SignedEndpoint, headers: Head
   const tidied: Header = (name) => tidyHeaderValue(asSent(name));
   const readings: HeaderReading[] = [];
   let thrown: Found["thrown"];
-  // Only a request whose signature header was rewritten is first read tidied. Others are first read
-  // as they are, because a recorded id must not change, even one such as `a, a`. And an app's
-  // provider may need the spaces, as in a date.
+  // The first reading with a right signature also gives the event's id. That id must not change,
+  // even if it looks repeated, such as `a, a`. And an app's provider may need the spaces, as in a
+  // date. So the tidied reading comes first only if the signature header itself was rewritten.
   const isRewritten = known?.signatureHeaders.some((name) => tidied(name) !== asSent(name));
   for (const header of isRewritten ? [tidied, asSent] : [asSent, tidied]) {
     try {
@@ -43,6 +50,8 @@ export function findSignature({ provider, known }: SignedEndpoint, headers: Head
       thrown ??= { error };
     }
   }
+  // An app's provider does not list its signature headers, so take the headers that it has asked
+  // for.
   const names =
     known?.signatureHeaders ?? [...requestedNames].filter((name) => !ORDINARY_HEADER.test(name));
   const hasSignatureHeader = readings.length > 0 || hasAnyHeader(headers, names);

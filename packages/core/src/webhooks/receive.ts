@@ -87,7 +87,8 @@ export async function receiveWebhook(
       `The webhook ${endpoint.name} cannot ${step}, because the request's body was already read. ${LEAVE_BODY}`,
     );
   }
-  // The app's options choose the check. Nothing in a request can choose the weaker one.
+  // The app's options choose the check. Nothing in a request can choose the token, which is weaker
+  // than a signature.
   const result = await (endpoint.kind === "token"
     ? verifyToken(request, endpoint)
     : verifySignature(request, endpoint, clock));
@@ -97,6 +98,7 @@ export async function receiveWebhook(
     return response;
   }
 
+  // `answer` is set if the request is the provider's handshake.
   const { events, answer = "" } = parseWebhookRequest(endpoint, result);
   try {
     if (events.length > 0) await send(events);
@@ -109,7 +111,10 @@ export async function receiveWebhook(
 
 interface Refused {
   readonly refusal: NotAccepted;
-  /** Set if the app's `signed` has thrown. */
+  /**
+   * Set if the app has passed a provider object of its own, and its function `signed`, which reads
+   * the signature from the headers, has thrown.
+   */
   readonly thrown?: { readonly error: unknown } | undefined;
 }
 
@@ -118,6 +123,8 @@ async function verifySignature(
   endpoint: SignedEndpoint,
   clock: Clock,
 ): Promise<VerifiedRequest | Refused> {
+  // A proxy may have rewritten the headers, so they are read both as sent and tidied. Each of these
+  // readings has a signature, and one right signature is enough.
   const { readings, hasSignatureHeader, thrown } = findSignature(endpoint, request.headers);
   if (readings.length === 0) {
     if (hasSignatureHeader) return { refusal: UNREADABLE_HEADER, thrown };
