@@ -28,9 +28,12 @@ export const DELIVER_MILLISECONDS = 5_000;
 
 /** The flag `alerts` in Ops, with its problems parsed. */
 interface AlertState {
+  /** Each save raises it by 1, and is refused if another run has saved meanwhile. */
   readonly version: number;
   readonly problems: KnownCauses;
+  /** A run is sending alerts until this time, in epoch milliseconds. Other runs send none meanwhile. */
   readonly busyUntil: number;
+  /** Why the last alert was not delivered. */
   readonly error?: string | undefined;
 }
 
@@ -98,7 +101,10 @@ export function createAlerter(
     // An alert leaves the AWS account, and an event id can hold personal data.
     const causes = overview.causes.map(({ event_id: _, event_ids: __, ...cause }) => cause);
     const cards = buildCards({ ...overview, causes }, format);
+    // Whether failed messages may still wait in SQS for the sweeper's import, and so be in no
+    // group.
     const unread = findUnreadQueues(facts, context.queues.deadLettersSupplied);
+    // The lost work that an operator has marked as fixed.
     const marked = describeFixedLostWork(facts);
     return planAlerts(knownProblems, { overview, cards, ...groups, unread, marked, now: clock() });
   }
@@ -115,6 +121,7 @@ export function createAlerter(
         await writeState({ ...stored, problems, error });
       return undefined;
     }
+    // Takes the lock until this run's time is up. The last write below releases it.
     const version = await writeState({ ...stored, problems, busyUntil: clock() + timeLeft() });
     if (version === undefined) return undefined;
     let error: string | undefined;

@@ -1,6 +1,14 @@
 // Checks whether the alert for a group of dead letters can end, once the group has no open rows.
 // A group also closes when its work only moves: to a subscriber's queue after Send again, or to
 // another group after a redrive that fails with another error. The alert must stay open then.
+//
+// `followClosedGroup` has three steps:
+// 1. Look for the group's rows in the other open groups of dead letters.
+// 2. For each notification that was sent again, look for the subscriber's receipt. Without one,
+// find out whether it has failed again, or may still be in the queue.
+// 3. Look for rows that were sent again and missed.
+//
+// A row's "position" sorts it by its first failure, and never changes.
 import { isoTime } from "@todoke/core/base/time";
 import type { GroupCounter } from "@todoke/core/dead-letters/items";
 import {
@@ -138,10 +146,14 @@ async function hasRowFrom(
   context: OperationsContext,
 ): Promise<boolean> {
   const { rows } = await queryRows(filter, { limit: MOVED_ROWS }, context);
+  // `former` lists the row's earlier statuses and groups.
   return rows.some(({ former = [] }) => former.some(({ was }) => was?.group === group));
 }
 
-/** @param rows of one group, and so of one subscriber */
+/**
+ * @param rows of one group, and so of one subscriber
+ * @returns all rows as `missing` if the subscriber's receipts cannot be read
+ */
 async function findWithoutReceipt(
   rows: readonly DeadLetterRow[],
   context: OperationsContext,

@@ -49,17 +49,21 @@ export function buildAlertMessage(
     lines: lines.flatMap((line) => (line ? toOneLine(line) : [])),
     path,
   });
+  // For missed notifications, `since` is when the sweeper found the loss, and not when it began.
   const describeStart = ({ since, isMissed }: KnownProblem) =>
     (isMissed ? format.t().missed.foundAt : alerts.began)(format.moment(since));
   if (alert.kind === "over") {
     const { title, href, afterwards, followed } = alert.known;
     const began = `${describeStart(alert.known)} · ${zone}`;
+    // The problem's rows were sent again, and nothing shows that the subscriber has handled them
+    // all.
     if (followed?.hasUnconfirmed)
       return toMessage(
         alerts.unconfirmed + state.sentence(title),
         [alerts.noReceipts, began],
         href,
       );
+    // Some problems end when they go quiet. Only an operator's mark then shows that they are fixed.
     const isFixed = parseAlertSubject(alert.subject).endsWith !== "silence";
     if (alert.isMarked)
       return toMessage(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
@@ -70,8 +74,8 @@ export function buildAlertMessage(
     );
   }
   const { title, effect, error, errorHint, advice, notes, sinceNote, href } = alert.card;
-  const others = notes.filter((note) => note !== sinceNote);
-  const facts = [describeStart(alert.reported), ...others, zone];
+  const otherNotes = notes.filter((note) => note !== sinceNote);
+  const facts = [describeStart(alert.reported), ...otherNotes, zone];
   return toMessage(
     state.actOn(title),
     [effect, error ?? errorHint, advice.replaceAll("`", ""), facts.filter(Boolean).join(" · ")],

@@ -1,7 +1,13 @@
 // Decides which alerts to send: one when a problem needs action, and one when it is over. It
-// compares the overview's cards with the problems that earlier runs of the sweeper have stored.
-// A "subject" is the key of a problem (see subject.ts). A "mark" is an operator's statement that
-// lost work is fixed up to a certain time.
+// compares the overview's cards with the problems that earlier runs of the sweeper have stored. A
+// "subject" is the key of a problem (see subject.ts). A "mark" is an operator's statement that lost
+// work is fixed up to a certain time. A card is "urgent" if it is critical or a warning.
+//
+// `planAlerts` has three steps:
+// 1. `withContinued` gives a reported problem its new subject, if only its explanation has changed.
+// 2. `planProblems` takes each urgent card. The first run notes it, and the second alerts.
+// 3. `planEnds` takes each reported problem without an urgent card. If two runs in a row find the
+// evidence of its end (`isOver`), the second sends the alert that it is over.
 
 import { limits } from "@todoke/core/base/limits";
 import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";
@@ -34,23 +40,27 @@ export interface KnownProblem {
   readonly fixedUpTo?: string | undefined;
   /** The problem's group has the reason `missed`, so `since` is when the loss was found. */
   readonly isMissed?: boolean | undefined;
-  /** See {@link ClosedGroup.isReopened}. */
+  /** The group's notifications were sent again, and missed again. */
   readonly isReopened?: boolean | undefined;
-  /** See {@link Card.afterwards}. */
+  /** What is left to do when the problem is over. The alert about its end includes this. */
   readonly afterwards?: string | undefined;
   /** The first run that no longer saw a need for action. */
   readonly calmAt?: number | undefined;
   /** The ids of the groups of dead letters that its waits or failures have become. */
   readonly groups?: readonly string[] | undefined;
-  /** A stall that continues as a pause still needs the evidence of a stall's end. */
+  /**
+   * Set if the problem began as a stall, and has another subject now, such as that of a pause. Its
+   * end still needs the evidence of a stall's end.
+   */
   readonly endsWith?: "progress";
-  /** Of a group without open rows. */
+  /** For a group without open rows: what has become of its rows, which may only have moved. */
   readonly followed?: Followed | undefined;
 }
 
 /** By subject: see subject.ts. */
 export type KnownCauses = Readonly<Record<string, KnownProblem>>;
 
+/** `reported` is what is stored for the problem once its alert is sent. */
 export type Alert = { readonly subject: string } & (
   | { readonly kind: "problem"; readonly card: Card; readonly reported: KnownProblem }
   | { readonly kind: "over"; readonly known: KnownProblem; readonly isMarked?: boolean }
@@ -62,9 +72,11 @@ export interface Plan {
   readonly alerts: readonly Alert[];
 }
 
+/** What this run has read. */
 export interface Seen extends GroupStates {
   readonly overview: Overview;
   readonly cards: readonly Card[];
+  /** For each kind of dead letter: whether failures may still wait in SQS, and be in no group yet. */
   readonly unread: Unread;
   /** The lost work that is marked as fixed. */
   readonly marked: readonly Cause[];
@@ -121,10 +133,12 @@ function planProblems(
   for (const [subject, card] of urgent) {
     const { title, href, cause, group, afterwards } = card;
     const previous = before[subject];
-    const lost = cause.code === "lost_work" ? cause : undefined;
-    const lastAt = group ? Date.parse(group.last_at) : lost && Date.parse(lost.failed_at ?? "");
+    const lostWork = cause.code === "lost_work" ? cause : undefined;
+    const lastAt = group
+      ? Date.parse(group.last_at)
+      : lostWork && Date.parse(lostWork.failed_at ?? "");
     const began = Date.parse(group?.first_at ?? cause.since ?? "") || now;
-    const since = lost ? began : (previous?.since ?? began);
+    const since = lostWork ? began : (previous?.since ?? began);
     const current = {
       severity: cause.severity,
       title,
@@ -140,7 +154,9 @@ function planProblems(
       problems[subject] = { ...current, state: "seen" };
       continue;
     }
-    // An alert that only lacks the evidence of its end must not hide the next problem.
+    // A reported problem stays open after its card has gone, until there is evidence of its end. If
+    // the card returns long afterwards with new failures, it needs a new alert. `past_half` counts
+    // the waits that have used half of their time, and those count as new.
     const areSameFailures =
       !cause.past_half && Date.parse(cause.since ?? "") < (previous.calmAt ?? 0);
     const isBack =
@@ -158,6 +174,8 @@ function planProblems(
     // A webhook that accepts again can stay open for hours. Its next outage needs an alert.
     const severity = cause.accepted_at ? cause.severity : previous.severity;
     const calmAt = isBack ? previous.calmAt : undefined;
+    // Alert if this is the second run that sees the problem, or the second that sees it worse, or
+    // if it has returned. Until the alert is sent, the stored problem stays as it was.
     if (previous.state === "seen" || (isWorse && previous.isWorse) || hasReturned) {
       problems[subject] = previous;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
@@ -181,23 +199,26 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
   const alerts: Alert[] = [];
   for (const [subject, known] of Object.entries(before)) {
     if (urgent.has(subject) || known.state === "seen") continue;
-    const others = [...urgent.keys()].filter((other) => isAboutSame(other, subject));
-    const hasOthers = others.length > 0 && others.every((other) => isReported(before[other]));
-    const calm = {
+    // The urgent problems about the same thing, such as the same subscriber.
+    const relatedSubjects = [...urgent.keys()].filter((other) => isAboutSame(other, subject));
+    const hasOthers =
+      relatedSubjects.length > 0 && relatedSubjects.every((other) => isReported(before[other]));
+    const calmProblem = {
       ...known,
       calmAt: known.calmAt ?? seen.now,
       groups: findResultingGroups(subject, known, seen),
       followed: seen.closedGroups.get(parseGroupId(subject) ?? ""),
     };
-    const hasEnded = isOver(subject, calm, hasOthers, seen);
-    problems[subject] = { ...calm, isWorse: false, state: hasEnded ? "ending" : "reported" };
+    const hasEnded = isOver(subject, calmProblem, hasOthers, seen);
+    problems[subject] = { ...calmProblem, isWorse: false, state: hasEnded ? "ending" : "reported" };
     const isMarked = seen.marked.some((cause) => buildAlertSubject({ cause }) === subject);
     if (hasEnded && known.state === "ending")
-      alerts.push({ subject, kind: "over", known: calm, isMarked });
+      alerts.push({ subject, kind: "over", known: calmProblem, isMarked });
   }
   return { problems, alerts };
 }
 
+/** @returns undefined unless the subject is that of a group of dead letters */
 function parseGroupId(subject: string): string | undefined {
   const { endsWith, owner } = parseAlertSubject(subject);
   return endsWith === "closing" ? owner : undefined;
@@ -237,6 +258,8 @@ function withContinued(stored: KnownCauses, urgent: ReadonlyMap<string, Card>): 
   const problems = new Map(Object.entries(stored));
   for (const [subject, { cause }] of urgent) {
     if (problems.get(subject)?.state !== "seen") continue;
+    // Find a reported problem about the same thing whose card has gone. One of the two must say
+    // only that work waits (`isUnexplained`). A warning cannot continue as a critical problem.
     const earlier = [...problems].find(
       ([other, known]) =>
         isReported(known) &&
@@ -287,6 +310,7 @@ function findResultingGroups(
 const toDeadLetterKind = (part: CauseRow["part"]): DeadLetterGroup["kind"] =>
   part === "subscriber" ? "undelivered" : "dead_letter";
 
+/** What `causeTable` says about a subject. A stored `endsWith` overrides that of the table. */
 const findRule = (
   subject: string,
   { endsWith }: KnownProblem,
@@ -297,7 +321,7 @@ const findRule = (
 
 /**
  * A cause that the overview no longer shows is over only with the evidence that its row in
- * `causeTable` asks for.
+ * `causeTable` asks for. `AlertRule.endsWith` explains each kind of evidence.
  *
  * @param hasOthers its part has other causes, and all of them are reported
  */
@@ -311,15 +335,17 @@ function isOver(subject: string, known: KnownProblem, hasOthers: boolean, seen: 
   const hasFinished = ({ finished_at = "", gave_up_last }: Progress) =>
     !gave_up_last && (known.severity !== "critical" || Date.parse(finished_at) > known.since);
   const progress = findProgress(part, owner, seen.overview);
-  // One healthy event can end a stall, and lower its cause to `info`, while the same events still fail.
-  // A wait counts only if it is late.
-  const remains = seen.cards
+  // Whether a card that needs no action still shows the old failures. One healthy event can end a
+  // stall, and lower its cause to `info`, while the same events still fail. Waits count only if one
+  // has used half of its time (`past_half`).
+  const doFailuresRemain = seen.cards
     .filter((card) => buildAlertSubject(card) === subject)
     .some(
       ({ cause }) => cause.past_half !== 0 && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
     );
   const isOpen = (id: string) => seen.openGroups.has(id) || seen.closedGroups.get(id)?.isOpen;
-  const areClosed = !known.groups?.some(isOpen) && !seen.unread[toDeadLetterKind(part)];
+  const areGroupsClosed = !known.groups?.some(isOpen) && !seen.unread[toDeadLetterKind(part)];
+  // Events that were pending before the problem calmed down are still not sent.
   const arePending = seen.cards.some(
     ({ cause }) =>
       cause.code === "not_announcing" && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
@@ -328,15 +354,22 @@ function isOver(subject: string, known: KnownProblem, hasOthers: boolean, seen: 
     case "flow":
       return progress.every(isFlowing);
     case "progress":
-      return !remains && progress.every(isFlowing) && progress.every(hasFinished) && areClosed;
+      return (
+        !doFailuresRemain &&
+        progress.every(isFlowing) &&
+        progress.every(hasFinished) &&
+        areGroupsClosed
+      );
     case "sending":
       return !arePending && progress.every(isFlowing);
     case "waiting":
-      return !remains && progress.every(isFlowing) && areClosed;
+      return !doFailuresRemain && progress.every(isFlowing) && areGroupsClosed;
     case "recording":
       return seen.overview.pipeline.recorded_per_minute > 0;
     case "closing":
-      // "Not confirmed" need not wait for the check, because it does not say that the loss is over.
+      // The end of a group of missed notifications waits while the check can still find more
+      // (`incomplete`). With unconfirmed rows it need not wait: the alert then says "Not
+      // confirmed", and not that the loss is over.
       return (
         !isOpen(owner) &&
         (known.followed?.hasUnconfirmed || seen.missedGroups.get(owner) !== "incomplete")

@@ -26,13 +26,18 @@ export type OpenGroup = Pick<
 export interface GroupStates {
   /** By id, all groups with open rows, including those for which the overview has no room. */
   readonly openGroups: ReadonlyMap<string, OpenGroup>;
-  /** By id, the groups that have an alert and no open rows. */
+  /**
+   * By id, the groups that have an alert and no open rows, with what has become of their rows. They
+   * may only have moved: see closed-groups.ts.
+   */
   readonly closedGroups: ReadonlyMap<string, Followed>;
   /** By id, the groups of missed notifications that have an alert. */
   readonly missedGroups: ReadonlyMap<string, MissedState>;
 }
 
 /**
+ * The state of a group of missed notifications. "The check" is the sweeper's check for them.
+ *
  * - `refilled`: since its alert, some rows were closed, and the check has found more.
  * - `incomplete`: it has no open rows, but the check can still find more.
  */

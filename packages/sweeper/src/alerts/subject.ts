@@ -1,6 +1,9 @@
 // The subject is the key under which an open alert is stored: `ABOUT[ OWNER][#NAME][ VALUE]`, built
 // from the cause's row in `causeTable`. Examples are `consumer#load order.placed` and
 // `subscriber Mail#behind`. Subjects that version 0.3 stored have only the part before the `#`.
+//
+// The row's `alert` gives `ABOUT` and `NAME`, and its `per` lists the fields of the cause that give
+// `VALUE`. `OWNER` is a subscriber's name, or the id of a group of dead letters.
 
 import type { Card } from "@todoke/i18n/format/cards";
 import { type AlertRule, type CauseRow, causeTable } from "@todoke/operations/contract/causes";
@@ -27,11 +30,16 @@ const stripDetails = (subject: string): string =>
 
 export const isAboutSame = (a: string, b: string): boolean => stripDetails(a) === stripDetails(b);
 
+/** `part` is the part of the pipeline, and `endsWith` is the evidence that ends the alert. */
 interface Subject extends Pick<CauseRow, "part">, Pick<AlertRule, "endsWith"> {
   /** The subscriber's name or the group's id, if it is about one. */
   readonly owner: string;
   /** Undefined if it is not about one event type only. */
   readonly eventType: string | undefined;
+  /**
+   * The subject says only that work waits. Another cause may explain that later, and continue the
+   * alert.
+   */
   readonly isUnexplained: boolean;
 }
 
