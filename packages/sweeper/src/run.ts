@@ -128,12 +128,13 @@ export function createTasks(options: SweeperOptions) {
         // The import reads the errors of undelivered notifications from these rows.
         after: "dead letters",
         logsAs: "retry rows not removed",
+        // The cleaner resolves to false while it pauses between two passes.
         run: async () => (await cleanRetries(timeLeft)) || NOT_RUN,
       },
       {
         name: "dropped events",
-        // The dead letters that this task restores are open until their redrive. The import must
-        // not count them for the alarm.
+        // This task restores the discarded dead letters of events whose commit was not found. They
+        // are open until their redrive, and the import must not count them for the alarm.
         after: "dead letters",
         run: () => recheckDroppedEvents(operations, timeLeft),
       },
@@ -165,7 +166,8 @@ export function createTasks(options: SweeperOptions) {
       },
       {
         name: "ignored types",
-        // This task counts how often the alerts have seen each loss, so the alerts run first.
+        // A loss by an ignored type stays open for some sweeps, so that the alerts see it. This
+        // task counts those sweeps down, so the alerts run first.
         after: "alerts",
         run: async () =>
           reading
