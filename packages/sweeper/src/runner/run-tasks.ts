@@ -5,7 +5,10 @@ import type { TaskResult } from "./failed-tasks.ts";
 /** Writes one line to the function's log. */
 export type Log = (level: "INFO" | "WARN", message: string, fields: object) => void;
 
-/** A task returns this if it was not due, or lacked its input. That shows neither a fault nor its end. */
+/**
+ * A task returns this if it was not due, or lacked its input. Such a run shows neither that the
+ * task fails, nor that an earlier failure is over.
+ */
 export const NOT_RUN = Symbol("not run");
 
 /** Periodic work of the sweeper function, beside the sweep. The next run tries a failed task again. */
@@ -18,8 +21,8 @@ export interface Task<Name extends string = string> {
   /** Set it if later tasks must get their turn. @default all the time that is left */
   readonly limitSeconds?: number;
   /**
-   * An error that `run` returns has its own cause on the overview. So the task does not count as
-   * failed, which would send a second alert.
+   * Set it if the overview already shows the error that `run` returns, as a cause of its own. The
+   * error is then logged, but the task does not count as failed, which would send a second alert.
    */
   readonly hasOwnCause?: true;
   /** May throw. May also return `NOT_RUN`, or the text of an error that did not stop the task. */
@@ -38,14 +41,14 @@ export async function runTasks(
   timeLeft: TimeLeft,
   log: Log,
 ): Promise<ReadonlyMap<string, TaskResult>> {
-  const running = new Map<string | undefined, Promise<unknown>>();
+  const completionByName = new Map<string | undefined, Promise<unknown>>();
   const results = new Map<string, TaskResult>();
   for (const task of tasks) {
-    const earlier = Promise.all([task.after].flat().map((name) => running.get(name)));
+    const earlier = Promise.all([task.after].flat().map((name) => completionByName.get(name)));
     const run = async () => results.set(task.name, await runTask(task, timeLeft, log));
-    running.set(task.name, earlier.then(run));
+    completionByName.set(task.name, earlier.then(run));
   }
-  await Promise.all(running.values());
+  await Promise.all(completionByName.values());
   return results;
 }
 
