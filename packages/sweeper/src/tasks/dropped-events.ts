@@ -20,7 +20,14 @@ const FIFO_REASON =
 const ROWS_PER_RUN = 500;
 const MIN_MILLISECONDS = 20_000;
 
-/** If the process dies between the two jobs, the dead letters stay open. They then alert, and do not expire. */
+/**
+ * The consumer asks for the recheck by storing the period in which it has dropped events. Once that
+ * period is over, this starts one job that restores them, and one that redrives them. It removes
+ * the request when no event is left.
+ *
+ * If the process dies between the two jobs, the dead letters stay open. They then alert, and do not
+ * expire.
+ */
 export async function recheckDroppedEvents(
   context: OperationsContext,
   timeLeft: TimeLeft,
@@ -50,8 +57,8 @@ async function findDropped(from: string, to: string, context: OperationsContext)
     from,
     to,
   } as const;
-  // A second check renews `failed_at`. A row stays discarded if an operator has discarded it, or if
-  // its body has expired.
+  // An event that was checked again and dropped again has a `failed_at` after `to`. A row also
+  // stays discarded if an operator has discarded it, or if its body has expired.
   const isUnchecked = (row: DeadLetterRow) =>
     row.failed_at <= to &&
     row.history.at(-1)?.actor === undefined &&

@@ -1,7 +1,18 @@
 // The sweeper's task "ignored types". It saves which event types were ever recorded, and which of
 // them a wildcard in the consumer's `ignore` now matches. The events of those types are lost. An
-// overview applies the same rule to the minutes since the last save. Two sweeps at once are
-// harmless: each saves a state that is right up to its own `read_from`.
+// overview applies the same rule to the minutes since the last save.
+//
+// Each sweep takes these steps:
+//
+// 1. It adds the counter rows of the minutes to the saved state, which is one row in Ops.
+// 2. It counts down `sweeps_left` of each problem that the overview has shown. Until that is 0, a
+// problem stays open even if it is fixed, so that an alert can report it.
+// 3. It asks the consumer which of the ignored types it handles now.
+// 4. It saves the state, if that has changed.
+//
+// In the state, minutes before `read_from` are not read again, and `read_at` is when all later
+// minutes were last read. Two sweeps at once are harmless: each saves a state that is right up to
+// its own `read_from`.
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
@@ -41,7 +52,10 @@ const MINUTE = 60_000;
 const CATCH_UP_MILLISECONDS = (limits.recentMinutes - 2) * MINUTE;
 /** A frozen process saves its counts late, and into the minutes that they belong to. */
 const LATE_MILLISECONDS = 30 * MINUTE;
-/** Beyond this, invented types would make every sweep read the history. */
+/**
+ * The history (hourly counters and the inbox) is searched for at most this many ignored types.
+ * Otherwise invented types would make every sweep read it.
+ */
 const MOST_CHECKED = 300;
 const ASK_AGAIN_MILLISECONDS = { unanswered: 5 * MINUTE, answered: 60 * MINUTE } as const;
 const PROBE_MILLISECONDS = 12_000;
@@ -63,17 +77,18 @@ export async function trackIgnoredTypes(
   let readError: string | undefined;
   const tracked = await requireRead(catchUp(saved, minutes, context)).catch((error: unknown) => {
     readError = errorText(error);
-    return withProblems(saved, shown);
+    return withOpenProblems(saved, shown);
   });
   const types = tracked.types.map((type) =>
-    // The alerts have not seen a loss that only the history has revealed.
+    // Only a problem that the alerts have seen is counted down. They have not seen a loss that only
+    // the history has revealed.
     shown.some(({ event_type }) => event_type === type.event_type)
       ? { ...type, sweeps_left: Math.max(0, type.sweeps_left - 1) }
       : type,
   );
-  const counted = { ...tracked, types };
+  const countedDown = { ...tracked, types };
   // If the consumer does not answer the probe, the problem stays open.
-  const next = await probeHandledTypes(counted, deployedAt, context).catch(() => counted);
+  const next = await probeHandledTypes(countedDown, deployedAt, context).catch(() => countedDown);
   if (!isDeepStrictEqual(next, saved)) {
     const abortSignal = AbortSignal.timeout(SAVE_MILLISECONDS);
     await saveIgnoredTypes(next, context, { abortSignal });
@@ -86,7 +101,7 @@ export async function trackIgnoredTypes(
  * another loss. Without this, a problem would seem to be over as soon as its loss has left the
  * recent minutes.
  */
-function withProblems(saved: IgnoredColumns, open: IgnoredColumns["types"]): IgnoredColumns {
+function withOpenProblems(saved: IgnoredColumns, open: IgnoredColumns["types"]): IgnoredColumns {
   const byType = new Map([...saved.types, ...open].map((type) => [type.event_type, type]));
   return { ...saved, types: [...byType.values()] };
 }
@@ -107,18 +122,27 @@ async function catchUp(
     mergeCounterRows(minutes, rows),
     context,
   );
+  // The history was too long for one sweep, so no minute is forgotten yet.
   if (!isComplete) return { ...next, read_from: from };
-  const reached = isCapped
+  // If not all minutes could be read, the next sweep continues at the last one that was read.
+  // Otherwise only the minutes that can still get late counts are read again.
+  const nextReadFrom = isCapped
     ? Math.min(rows.at(-1)?.start ?? from, now - limits.recentMinutes * MINUTE)
     : Math.max(Math.min(from, now), now - LATE_MILLISECONDS);
   const read_at = isCapped ? state.read_at : now;
-  return { ...forgetBefore(next, reached - (reached % MINUTE)), read_at };
+  return { ...forgetBefore(next, nextReadFrom - (nextReadFrom % MINUTE)), read_at };
 }
 
 /**
- * The first sweep reads what was recorded before the flag existed. That is repeated once for each new
- * type that a wildcard ignores, and then with the inbox: a deploy ends the processes that still hold
- * counts, and the oldest counters name no types.
+ * Adds the rows to the state. An ignored event is lost only if its type was once recorded, and that
+ * can be longer ago than these rows. So the first sweep also reads the history: the known types and
+ * the hourly counters.
+ *
+ * That is repeated once for each new type that a wildcard ignores, and then with the inbox, because
+ * the counters can lack a type: a deploy ends the processes that still hold counts, and the oldest
+ * counters name no types. `checked` has the hashes of the types for which this was done.
+ *
+ * @returns the new state. `isComplete` is false if there were too many hours to read.
  */
 async function trackWithHistory(
   state: IgnoredColumns,
@@ -141,6 +165,7 @@ async function trackWithHistory(
     ),
     unchecked.length > 0 ? countStoredRows(0, noCache, context) : [],
   ]);
+  // The third argument says when events of each type were recorded.
   const next = trackIgnored(state, rows, [
     ...knownTypes.types,
     ...hours.rows.flatMap(({ lasts }) => lasts),
@@ -165,6 +190,7 @@ async function probeHandledTypes(
   { consumer, dynamodb, tables, clock }: OperationsContext,
 ): Promise<IgnoredColumns> {
   const types = state.types.flatMap((type) =>
+    // "reported": the type is still ignored, and its `sweeps_left` is 0.
     classifyTrackedType(type) === "reported" ? type.event_type : [],
   );
   const now = clock();

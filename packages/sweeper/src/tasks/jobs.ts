@@ -15,8 +15,8 @@ export async function runJobs(
   const open = await listOpenJobIds(context, { isConsistent: false });
   let error: string | undefined;
   for (const [index, id] of open.entries()) {
-    const end = timeLeft() - timeLeft() / (open.length - index);
-    error = (await runJob(id, () => timeLeft() - end, context)) ?? error;
+    const reservedForLaterJobs = timeLeft() - timeLeft() / (open.length - index);
+    error = (await runJob(id, () => timeLeft() - reservedForLaterJobs, context)) ?? error;
   }
   return error;
 }

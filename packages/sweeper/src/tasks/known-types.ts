@@ -13,7 +13,7 @@ const PAUSE_MILLISECONDS = 15 * 60_000;
 export function createTypeSummary(context: OperationsContext) {
   let pausedAt = Number.NEGATIVE_INFINITY;
   return async (): Promise<void> => {
-    // A reset of the sandbox moves the clock back.
+    // `Math.abs` is needed because a reset of the local system moves the clock back.
     if (Math.abs(context.clock() - pausedAt) < PAUSE_MILLISECONDS) return;
     const hasMore = await extendKnownTypes(context);
     if (!hasMore) pausedAt = context.clock();

@@ -11,7 +11,10 @@ const LEAST_MILLISECONDS = 6_000;
 /**
  * Checks for missed notifications in the time that the sweep has left.
  *
- * @param getReading is called after the wait, because an overview that has timed out can still arrive
+ * @param getReading is called after the wait, because an overview that has timed out can still
+ * arrive
+ * @returns `NOT_RUN` without an overview, without SNS's list of subscriptions, or without enough
+ * time
  */
 export async function findMissedAfterSweep(
   sweepEnded: Promise<void>,

@@ -30,7 +30,10 @@ export function createScheduledOverview(
   const prober = createProber(context);
   // Under `sst dev`, a probe waits long for a machine that may be off.
   const mayProbe = probes && !context.consumer?.live;
-  const probe: Prober = async (now) => (mayProbe && now.isHeldUp ? prober(now) : NOT_PROBED);
+  const probe: Prober = async (consumerState) =>
+    mayProbe && consumerState.isHeldUp ? prober(consumerState) : NOT_PROBED;
+  // The memory is the row of Ops with the earlier samples. `savesIdle`: it also gets a sample while
+  // no work waits, for the rates.
   const openMemory = createMemoryStore(context, { savesIdle: true });
   const cache = createCache(context.clock);
   return async () => {

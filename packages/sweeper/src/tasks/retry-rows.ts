@@ -38,6 +38,7 @@ const RESERVE_MILLISECONDS = 15_000;
 /** Where a pass continues in one partition. */
 interface Position {
   readonly reader: Reader;
+  /** The partition key in Ops. Each reader has several. */
   readonly kind: OpsKind;
   readonly cursor?: string | undefined;
 }
@@ -89,8 +90,9 @@ async function cleanPage(
   const before = isoTime(context.clock() - GRACE_MILLISECONDS);
   const paging = { limit: ROWS_PER_STEP, cursor };
   const { rows, next_cursor } = await listExpiredRetries(kind, before, paging, context);
-  // Rows also expire during a pause or an outage, while their messages are still in SQS. An event
-  // would then begin its wait again, and an undelivered notification would lose its error.
+  // Rows also expire during a pause or an outage, while their messages are still in SQS. Two sorts
+  // of row are then still needed. Without the row that counts its waits, an event would begin its
+  // wait again. Without a subscriber's row, an undelivered notification would lose its error.
   const mayBeNeeded = ({ hasWaits }: ExpiredRetry) => hasWaits || reader.key !== "consumer";
   const keepsNeeded = rows.some(mayBeNeeded) && (await hasMessages(reader, context));
   const unneeded = rows.filter((row) => !(keepsNeeded && mayBeNeeded(row)));

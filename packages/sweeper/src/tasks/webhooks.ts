@@ -1,5 +1,14 @@
 // A refused webhook leaves only a metric. The sweeper copies it into one row of Ops, where every
 // overview finds it without a call of its own. Times are epoch milliseconds.
+//
+// The row has one entry, a "refusal", for each webhook and reason. Each run does this:
+// 1. It marks the entries whose problem has ended as `is_over`.
+// 2. It reads the total of refused requests. With none, and no open entry, it stops here.
+// 3. It reads the requests by webhook and result, and adds them to the entries.
+// 4. What is left of the total goes into an entry without a name.
+//
+// The latest minutes are read more than once. So an entry keeps their counts in `minutes`, and adds
+// only what is new.
 
 import { errorText } from "@todoke/core/base/errors";
 import { limits } from "@todoke/core/base/limits";
@@ -41,7 +50,8 @@ const IDLE_MILLISECONDS = 60 * MINUTE;
 const TIMEOUT_MILLISECONDS = 2_000;
 
 /**
- * Two runs at once are harmless: the next one reads again what the last write lacks.
+ * Updates the row from the metrics. Two runs at once are harmless: the next one reads again what
+ * the last write lacks.
  *
  * @returns the error of CloudWatch, if there is one
  * @throws the error of DynamoDB
@@ -87,14 +97,14 @@ export async function readRefusals(
   const named = requests.status === "fulfilled" ? withRequests(before, requests.value) : before;
   const updated = withUnnamed(named, totals.value, now);
   // Without the names, these minutes are read again.
-  const isRead = requests.status === "fulfilled";
+  const hasNames = requests.status === "fulfilled";
   return {
-    read_at: isRead ? now : read_at,
+    read_at: hasNames ? now : read_at,
     refusals: updated.map((refusal) => ({
       ...refusal,
-      minutes: refusal.minutes.filter(({ at }) => at >= (isRead ? firstOpenMinute(now) : from)),
+      minutes: refusal.minutes.filter(({ at }) => at >= (hasNames ? firstOpenMinute(now) : from)),
     })),
-    ...(!isRead && { failure: toFailure(requests.reason) }),
+    ...(!hasNames && { failure: toFailure(requests.reason) }),
   };
 }
 
@@ -109,8 +119,8 @@ const sumCounts = (points: readonly Point[]): number =>
 type Refusals = readonly WebhookRefusals[];
 
 /**
- * Updates the refusals for one more sweep. A refusal that is over is kept for a day, to see whether
- * it comes back.
+ * Updates the refusals for one more sweep. `sweeps_left` keeps a new one open long enough for an
+ * alert. A refusal that is over is kept for a day, to see whether it comes back.
  */
 const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
   refusals
@@ -121,6 +131,12 @@ const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
     }))
     .filter(({ is_over, last_at }) => !is_over || readAt - last_at < 24 * 60 * MINUTE);
 
+/**
+ * Adds the refused requests, and notes how each webhook's accepted requests relate to them:
+ * - `accepted_at` is its last accepted request, and `since_accepted` counts the refusals after
+ * that.
+ * - `is_mixed` means that it has accepted a request between two refusals.
+ */
 function withRequests(before: Refusals, requests: readonly RequestPoint[]): Refusals {
   const accepted = requests.filter(({ result }) => result === WEBHOOK_ACCEPTED);
   return requests
@@ -173,7 +189,7 @@ function withPoint(
   const existing = refusals.find(
     ({ webhook, reason }) => webhook === key.webhook && reason === key.reason,
   );
-  const old = existing ?? { ...key, ...NONE, since: at, last_at: at };
+  const old = existing ?? { ...key, ...EMPTY_REFUSAL, since: at, last_at: at };
   const added = count - (old.minutes.find((minute) => minute.at === at)?.count ?? 0);
   if (added <= 0) return refusals;
   const next = {
@@ -181,6 +197,7 @@ function withPoint(
     count: old.count + added,
     since_accepted: old.since_accepted + (at > old.accepted_at ? added : 0),
     since: Math.min(old.since, at),
+    // The problem had ended and is back. Counting starts again, and `returns` says how often.
     ...(old.is_over && { count: added, since: at, is_mixed: false, returns: old.returns + 1 }),
     is_over: false,
     sweeps_left: limits.sweepsPerAlert,
@@ -192,7 +209,7 @@ function withPoint(
     : [...refusals, next];
 }
 
-const NONE: Omit<WebhookRefusals, "since" | "last_at"> = {
+const EMPTY_REFUSAL: Omit<WebhookRefusals, "since" | "last_at"> = {
   count: 0,
   accepted_at: 0,
   since_accepted: 0,

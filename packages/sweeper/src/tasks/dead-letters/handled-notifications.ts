@@ -36,22 +36,22 @@ export async function closeHandled(
   const { clock } = context;
   const end = clock() + Math.min(RUN_MILLISECONDS, timeLeft() / 2);
   // The rows of a subscriber without receipts stay open.
-  const readers = await openInboxes(counters, context);
-  if (readers.size === 0) return 0;
-  const saved = await readHandledCursor(context);
-  let cursor = saved;
+  const receiptReaders = await openInboxes(counters, context);
+  if (receiptReaders.size === 0) return 0;
+  const savedCursor = await readHandledCursor(context);
+  let cursor = savedCursor;
   let [readCount, closedCount] = [0, 0];
   do {
     // Newest first, so that rows which keep arriving cannot make a round endless.
     const page = await queryRows(OPEN, { limit: ROWS_PER_PAGE, cursor }, context);
-    for (const [name, readReceipts] of readers) {
+    for (const [name, readReceipts] of receiptReaders) {
       const rows = page.rows.filter(({ subscriber }) => subscriber === name);
       closedCount += (await closeRows(rows, readReceipts, timeLeft, context).catch(onError)) ?? 0;
     }
     readCount += ROWS_PER_PAGE;
     cursor = page.next_cursor;
   } while (cursor !== undefined && readCount - closedCount < UNHANDLED_PER_RUN && clock() < end);
-  if (cursor !== saved) await saveHandledCursor(cursor, context);
+  if (cursor !== savedCursor) await saveHandledCursor(cursor, context);
   return closedCount;
 }
 

@@ -32,10 +32,16 @@ const NEW_MILLISECONDS = 15 * MINUTE;
  */
 const REREAD_MILLISECONDS = 15 * MINUTE;
 
-/** The same for a queue with a long FIFO group, whose copies each reading replaces. */
+/**
+ * The same for a queue with a long FIFO group. To read such a group to its end, a reading must send
+ * its copies to the end of the group again, so this is done rarely.
+ */
 const REREAD_LONG_GROUP_MILLISECONDS = 24 * 60 * MINUTE;
 
-/** After copies were taken, their events may still wait in the event queue. This spans one reread. */
+/**
+ * A copy is "taken" if another program has removed it from the queue, as when the app redrives with
+ * SQS. Its event may then still wait in the event queue. This time spans one reread.
+ */
 const TAKEN_MILLISECONDS = REREAD_MILLISECONDS + 5 * MINUTE;
 
 /** The end of the sweeper's time is not used for reading. */
@@ -76,13 +82,14 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
       const closed = await withDeadline(timeToRead() * 0.6, "DynamoDB", closing).catch(noteError);
       return closed === 0 ? open : count();
     };
-    const [counts, before] = await Promise.all([
+    const [counts, countersBefore] = await Promise.all([
       countMessages(url, context).catch(noteError),
       closeAndCount(),
     ]);
     const depth = counts ? counts.waiting + counts.in_flight : 0;
-    const queue = counts && before && { kind, url, depth, ...counts, open: countWithCopy(before) };
-    if (queue?.depth === 0 && sumCounts(before ?? []) === 0) {
+    const queue = counts &&
+      countersBefore && { kind, url, depth, ...counts, open: countWithCopy(countersBefore) };
+    if (queue?.depth === 0 && sumCounts(countersBefore ?? []) === 0) {
       await noteEmpty(kind, context).catch(noteError);
       return { open: 0, hasNew: false };
     }
@@ -113,8 +120,9 @@ const countWithCopy = (counters: readonly GroupCounter[]): number =>
   sumCounts(counters.filter(({ reason }) => reason !== "missed"));
 
 /**
- * A queue also gets empty without an import: by a purge, or when SQS's late count catches up. With
- * the old `left`, the overview would take the next messages for copies.
+ * A queue also gets empty without an import: by a purge, or when SQS's late count catches up. The
+ * last import has saved in `left` how many messages it left in the queue. With that old number, the
+ * overview would take the next messages for copies.
  */
 async function noteEmpty(kind: DeadLetterKind, context: OperationsContext): Promise<void> {
   const last = await readLastImport(kind, context);
@@ -133,7 +141,18 @@ interface CountedQueue {
   readonly open: number;
 }
 
-/** @returns false if the queue must not be read */
+/**
+ * Reads the queue if its counts have changed, or if a reread is due. Then it saves for the next
+ * run:
+ *
+ * - `left`: the messages that are still in the queue.
+ * - `surplus`: those messages minus the open rows. A new dead letter with its copy does not change
+ * it.
+ * - `next_at`: when to read again, even without a change.
+ * - `taken_at`: when another program has last taken messages out.
+ *
+ * @returns false if the queue must not be read, because it has a dead-letter queue itself
+ */
 async function importQueue(
   queue: CountedQueue,
   timeLeft: TimeLeft,
@@ -151,7 +170,8 @@ async function importQueue(
   }
   if (!(await mayReceive(kind, context))) return false;
 
-  // Another reader would get the copies of a long group in the wrong order.
+  // Messages in flight show another reader, which would get the copies of a long group in the wrong
+  // order.
   const result = await importQueueMessages(
     { ...queue, readsLongGroups: in_flight === 0 },
     timeLeft,
@@ -167,8 +187,10 @@ async function importQueue(
   const next_at = hasMore ? 0 : clock() + pause;
   await save({ left, removed, surplus: left - nowOpen, in_flight, next_at, taken_at });
 
+  // Some open rows have no copy in the queue any more. The app may have redriven them itself.
   if (kind === "dead_letter" && result.isComplete && result.copied.size < nowOpen) {
-    // A new copy can be taken before the sweeper has counted it.
+    // If copies were taken recently, all open rows are checked. Otherwise only the new ones are: a
+    // new copy can be taken before the sweeper has counted it.
     const since = clock() - TAKEN_MILLISECONDS;
     await resolveTakenCopies(
       result.copied,

@@ -31,9 +31,9 @@ const REQUEST_BYTES = 5 * 1_024 * 1_024;
  * If the app has edited the body, or the event fails again, the dead letter stays open, and an admin
  * must discard it. The new failure is a dead letter of its own.
  *
- * After an error, the import calls this function again only with its next reading, so the task does
- * not count as failing. That needs no alert: the dead letter stays open with its own alert. A
- * redrive then resolves it.
+ * After an error, the sweeper's import (import.ts) calls this function again only when it next
+ * reads the queue, so the task does not count as failing. That needs no alert: the dead letter
+ * stays open with its own alert. A redrive then resolves it.
  *
  * @param copied the ids of the rows whose copy is still in the queue
  * @param from only dead letters since this time are checked
@@ -47,7 +47,8 @@ export async function resolveTakenCopies(
   const { consumer } = context;
   if (consumer === undefined) return;
   const isTaken = ({ message_id, job, reason }: DeadLetterRow) =>
-    // Reading an `ended_process` could crash the consumer again.
+    // `moved`: a job has redriven the dead letter, and waits for its result. The message of an
+    // `ended_process` has crashed the consumer, and checking it could do so again.
     !copied.has(message_id) && job?.outcome !== "moved" && reason !== "ended_process";
   const filter = { kind: "dead_letter", status: "open", from } as const;
   let cursor: string | undefined;
@@ -68,6 +69,7 @@ export async function resolveTakenCopies(
 
 const ConsumerResponse = z.object({ recorded: z.array(z.boolean()) });
 
+/** Invokes the consumer with the stored messages. @returns the rows whose events it finds recorded */
 async function pickRecorded(
   rows: readonly DeadLetterRow[],
   consumer: ConsumerFunction,
@@ -79,6 +81,7 @@ async function pickRecorded(
     maxBytes: REQUEST_BYTES,
     bytesOf: countResponseBytes,
   });
+  // If the app has wrapped its handler, the wrapper may reject a probe that has no SQS record.
   const withRecord = await needsRecord(context.dynamodb, context.tables.Ops);
   const recorded = new Set<string>();
   for (const batch of batches) {
