@@ -198,30 +198,37 @@ function createJwtAccess(settings: JwtSettings, clock: Clock): Access {
 /** Tells an invalid token from a transient failure to fetch the issuer's keys. */
 function classifyJwtError(error: unknown): "token_expired" | "not_authenticated" | "unavailable" {
   if (error instanceof errors.JWTExpired) return "token_expired";
-  const isKeys = error instanceof errors.JWKSTimeout || error instanceof errors.JWKSInvalid;
-  const isToken = error instanceof errors.JOSEError && error.code !== errors.JOSEError.code;
-  return isToken && !isKeys ? "not_authenticated" : "unavailable";
+  const isKeyFetchError =
+    error instanceof errors.JWKSTimeout || error instanceof errors.JWKSInvalid;
+  const isSpecificJoseError =
+    error instanceof errors.JOSEError && error.code !== errors.JOSEError.code;
+  return isSpecificJoseError && !isKeyFetchError ? "not_authenticated" : "unavailable";
 }
 
 /** The highest of our roles that the token names. */
 function findHighestRole(
   payload: JWTPayload,
-  { roleClaim, roles: ours }: JwtSettings,
+  { roleClaim, roles: ourRoleByName }: JwtSettings,
 ): Role | undefined {
   // Try the whole name first: it may contain dots, as in `https://example.com/roles`.
   const claim = Object.hasOwn(payload, roleClaim)
     ? payload[roleClaim]
     : roleClaim
         .split(".")
-        .reduce<unknown>((value, step) => (isOwn(value, step) ? value[step] : undefined), payload);
+        .reduce<unknown>(
+          (value, step) => (hasOwnField(value, step) ? value[step] : undefined),
+          payload,
+        );
   // A list of names, one name, or names with spaces between, as in `scope`.
   const names = typeof claim === "string" ? [claim, ...claim.split(" ")] : claim;
-  const named = Array.isArray(names) ? names.map((name) => isOwn(ours, name) && ours[name]) : [];
-  return roles.toReversed().find((role) => named.includes(role));
+  const grantedRoles = Array.isArray(names)
+    ? names.map((name) => hasOwnField(ourRoleByName, name) && ourRoleByName[name])
+    : [];
+  return roles.toReversed().find((role) => grantedRoles.includes(role));
 }
 
 /** Inherited properties, such as `constructor`, must not grant a role. */
-const isOwn = (value: unknown, name: unknown): value is Readonly<Record<string, unknown>> =>
+const hasOwnField = (value: unknown, name: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === "object" &&
   value !== null &&
   typeof name === "string" &&

@@ -114,8 +114,8 @@ const setRequestValues =
     http.set("timeLeft", () => Math.min(end - performance.now(), lambdaLeft()));
     const startedAt = clock();
     await next();
-    // The response to a read includes everything until its start. A job's `confirmed.at` relies on
-    // it.
+    // `x-time` of a read is the time of its start, because the response includes everything until
+    // then. A job's `confirmed.at` relies on that.
     http.header("x-time", isoTime(http.req.method === "GET" ? startedAt : clock()));
     http.header("cache-control", "no-store");
   };
@@ -165,9 +165,9 @@ export const logRequests =
   };
 
 /**
- * Finds the pattern for the log. `/dead-letters/list` also matches `/dead-letters/:message_id`, and
- * the first match responds. The handler that ran last would be wrong: it is a middleware, if one
- * has refused the request.
+ * Finds the route's pattern for the log. A path can match several: `/dead-letters/list` also
+ * matches `/dead-letters/:message_id`. The first match responds, so that is taken. The handler that
+ * ran last would be the wrong one if a middleware has refused the request.
  */
 const findRoutePattern = (http: Context<Env>): string =>
   matchedRoutes(http).find(({ path }) => path !== "/*")?.path ?? "/*";
