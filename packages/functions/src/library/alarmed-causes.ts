@@ -2,7 +2,10 @@
 // set only `onCall` gets no alerts, so each problem that needs action must fire some alarm.
 import type { Cause } from "@todoke/operations/contract";
 
-/** Any other cause fires `ActionNeeded`, so a new one cannot be forgotten. */
+/**
+ * The causes that fire another alarm, under the names of those alarms. Any other cause fires
+ * `ActionNeeded`, so a new one cannot be forgotten.
+ */
 const HAVE_OWN_ALARM: ReadonlySet<Cause["code"]> = new Set([
   // QueueAge, KeepsFailing and ConsumerErrors
   "not_recording",
@@ -29,7 +32,9 @@ const HAVE_OWN_ALARM: ReadonlySet<Cause["code"]> = new Set([
 
 export function firesActionNeeded(cause: Cause): boolean {
   const { code, severity, failed_minutes, paused_until } = cause;
-  // KeepsFailing counts receives. A fault that only recurs causes few, and so do long pauses.
+  // The alarm KeepsFailing counts receives, so it can miss two cases that cause few: a fault that
+  // comes and goes (`failed_minutes`), and a `load()` that asks for long pauses with `RetryAfter`
+  // (`paused_until`). These fire `ActionNeeded` too.
   const hasFewReceives =
     failed_minutes !== undefined || (code === "load_failing" && paused_until !== undefined);
   return severity !== "info" && (!HAVE_OWN_ALARM.has(code) || hasFewReceives);

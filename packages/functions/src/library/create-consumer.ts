@@ -78,12 +78,16 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
   });
   const describePublishing = () => ({ definitions: toDefinedTypes(events), topicUse });
   logStart("consumer", describePublishing);
+  // `topicUse` is set if others may publish to the topic. The consumer's types are then not all
+  // that a subscriber can get, so they are not reported.
   const reportDefinitions = createDefinitionsReporter(
     consumer.ops,
     topicUse === undefined ? toDefinedTypes(events) : undefined,
   );
   const ops = { dynamodb, tableName: tables.Ops, keys: ["kind", "id"] };
   const handler: ConsumerHandler = async (event, context) => {
+    // `clockError` is set under `sst dev`, if the machine's clock is so far ahead that no time is
+    // left. The batch is then retried without being read.
     const { timeLeft, clockError } = await measureInvocationTime(context, ops, warn);
     if (isDryRun(event))
       return { batchItemFailures: [], ...(await dryRun(event, timeLeft, consumer)) };
@@ -95,7 +99,11 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     if (links !== Resource) throw new Error(`Not linked: ${Resource.ProcessedEvents.name}`);
     const startedAt = performance.now();
     // A probe is a direct invocation by the API, the sweeper or `todoke check`. It asks about the
-    // consumer, and handles no events.
+    // consumer, and handles no events. Its fields:
+    // - `definitions`: respond only with the event types, and test no database.
+    // - `check`: from `todoke check`. Also try every table, queue and topic.
+    // - `remember`: store whether this probe had a record, which an app's wrapper may need.
+    // - `types`: types that a wildcard has ignored. Respond with those that it no longer does.
     const probe = readProbe(event);
     if (probe?.definitions) {
       if (probe.remember) await saveNeedsRecord(dynamodb, tables.Ops, event.Records.length > 0);
@@ -121,7 +129,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
     }
     // An uncaught exception in an earlier invocation may have broken a client of the app. If this
     // batch fails too, the process ends below, and Lambda starts a new one.
-    const wasSuspect = mayProcessBeBroken();
+    const mayHaveBeenBroken = mayProcessBeBroken();
     // The definitions are reported beside the batch and not after it, so that the subscribers'
     // reports are newer than the definitions.
     const [result] = await Promise.all([
@@ -131,7 +139,7 @@ export function createConsumer(options: ConsumerOptions): ConsumerHandler {
       reportDefinitions(timeLeft),
     ]);
     reportBatch(result, context.awsRequestId, performance.now() - startedAt);
-    if (wasSuspect && result.events.some(mayBeFaultOfProcess)) await endProcess();
+    if (mayHaveBeenBroken && result.events.some(mayBeFaultOfProcess)) await endProcess();
     return {
       batchItemFailures: result.failedMessageIds.map((itemIdentifier) => ({ itemIdentifier })),
     };

@@ -1,3 +1,6 @@
+// Builds a subscriber's Lambda handler. Once for each process, it checks the options, finds the
+// name and the inbox, and creates the clients. An invocation then answers a probe, or passes its
+// notifications to core. `subscribe` is the SST component's method that deploys a subscriber.
 import { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import type { AllowUndefinedDeep, InCall, OrInCall } from "@todoke/core/base/in-call";
 import { type InvocationTime, sleep } from "@todoke/core/base/time";
@@ -140,6 +143,8 @@ export function createSubscriber<Events extends readonly EventType[]>(
   const onTried = lacksSubscribe ? warnAtExit(warnOfMissingNames) : undefined;
   logStart(name ?? "subscriber", () => ({ handlers: listAllHandledTypes() }));
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
+  // For rows in Postgres. `claimed`: the claim has already shown that DynamoDB does not know the
+  // event.
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
   const subscriber: BatchContext = {
     ...inbox,
@@ -164,7 +169,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
   async function handleFromTopic(
     { Sns }: SNSEventRecord,
     time: InvocationTime,
-    wasSuspect: boolean,
+    mayBeBroken: boolean,
   ) {
     const attributes = Object.entries(Sns.MessageAttributes).map(([key, { Value }]) => [
       key,
@@ -182,13 +187,15 @@ export function createSubscriber<Events extends readonly EventType[]>(
     const errors = toAppErrors({ notification, outcome }, outcome.kind === "given-back");
     await reportErrors(errors, onError, time.timeLeft, warn);
     if (outcome.kind !== "given-back") return;
-    if (wasSuspect) await endProcess();
+    if (mayBeBroken) await endProcess();
     // SNS invokes asynchronously. Lambda retries twice, but only after an exception.
     throw new Error(outcome.error);
   }
 
   const lambdaHandler = async (event: SQSEvent | SNSEvent, context: Context) => {
     const probe = readProbe(event);
+    // This error passes a wrapper that drops the result, and shows that Todoke's handler is behind
+    // it.
     if (probe?.identify) throw new Error(PROBE_REACHED);
     if (probe) {
       const reach = await checkResources(probe, dynamodb, tableName);
@@ -205,17 +212,20 @@ export function createSubscriber<Events extends readonly EventType[]>(
       { dynamodb, tableName, keys: ["event_id"] },
       warn,
     );
-    const wasSuspect = mayProcessBeBroken();
+    // An earlier uncaught exception may have broken this process, such as a client that never
+    // reconnects. If this invocation has a failure too, the process is ended.
+    const mayBeBroken = mayProcessBeBroken();
     const records: readonly (SQSRecord | SNSEventRecord)[] = event.Records;
     assertTextBodies(records.map((record) => ("Sns" in record ? record.Sns.Message : record.body)));
     for (const record of records.filter((record) => "Sns" in record))
-      await handleFromTopic(record, time, wasSuspect);
+      await handleFromTopic(record, time, mayBeBroken);
     const messages = records.filter((record) => "messageId" in record);
     const { failed, retrying } = await handleBatch(messages, time);
-    if (wasSuspect && retrying.some(({ error }) => error !== undefined)) await endProcess();
+    if (mayBeBroken && retrying.some(({ error }) => error !== undefined)) await endProcess();
     return { batchItemFailures: failed.map(({ messageId }) => ({ itemIdentifier: messageId })) };
   };
   optionsOfHandlers.set(lambdaHandler, { name, on, warnings, onTried });
+  // Fails an app's handler that returns this function instead of calling it.
   return failIfReturned(lambdaHandler, call, warn);
 }
 

@@ -39,7 +39,11 @@ export const isHandledBy = ({ name, inbox }: SubscriberName, type: string): bool
       subscriber.name === name && subscriber.inbox === inbox && findHandler(subscriber.on, type),
   );
 
-/** @throws TypeError the second time: two subscribers with one name would skip each other's work */
+/**
+ * For a subscriber without `name` and `inbox`, which takes its name from `subscribe`.
+ *
+ * @throws TypeError the second time: two subscribers with one name would skip each other's work
+ */
 export function claimSubscribeName({ name }: SubscriberName): void {
   if (isNameTaken) {
     throw new TypeError(

@@ -19,7 +19,10 @@ interface UpdatableTable {
 /** A smaller difference does no harm. */
 const TOLERANCE_MILLISECONDS = 5_000;
 const MEASURE_MILLISECONDS = 3_000;
-/** Enough to shorten the pauses, and then to store the retry rows. */
+/**
+ * The time for giving a batch back to SQS: enough to shorten the pauses before the redeliveries,
+ * and then to store the retry rows.
+ */
 const RETRY_MILLISECONDS = 5_000;
 
 /**
@@ -35,7 +38,8 @@ export async function measureInvocationTime(
   if (process.env.SST_DEV !== "true") return { timeLeft: reportedTimeLeft };
   const leftAtStart = reportedTimeLeft();
   const timeLeft = countDown(leftAtStart);
-  // Little time left is no evidence: a slow build or a breakpoint has the same effect.
+  // Little time left does not prove a wrong clock: a slow build or a breakpoint has the same
+  // effect. So the clock is measured.
   const ahead = await measureAhead(table);
   if (ahead === undefined) return { timeLeft: reportedTimeLeft };
   const isAhead = ahead.atLeast >= TOLERANCE_MILLISECONDS;
@@ -50,7 +54,10 @@ export async function measureInvocationTime(
   // again, and it is a duplicate. The time left is not shortened here: a subscriber's claim could
   // then expire while its handler works, when the user sets the clock.
   if (isBehind) return { timeLeft: reportedTimeLeft };
+  // The clock is ahead. Give back the time that it has taken away.
   if (leftAtStart > 0) return { timeLeft: () => Math.max(0, timeLeft() + ahead.atLeast) };
+  // SST has cut the time left off at zero, so the real deadline is unknown. With `clockError`, the
+  // caller starts no event, and SQS delivers them again.
   return {
     timeLeft: countDown(RETRY_MILLISECONDS),
     // Viewers get only the class of an error.
@@ -76,7 +83,8 @@ function countDown(milliseconds: number): TimeLeft {
 async function measureAhead({ dynamodb, tableName, keys }: UpdatableTable) {
   const abortSignal = AbortSignal.timeout(MEASURE_MILLISECONDS);
   const before = Date.now();
-  // The SDK gives the headers only with an error. Any refusal will do, also that of a permission.
+  // The SDK gives the headers only with an error, so this sends an update whose condition is never
+  // true. Any refusal will do, also that of a permission.
   const refusal = await dynamodb
     .send(buildNoOpUpdate(tableName, keys), { abortSignal })
     .catch((error: unknown) => error);

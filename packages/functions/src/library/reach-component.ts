@@ -13,6 +13,10 @@ const { dynamodb, sns, tables, topicArn } = publishing;
 const reachOwnTable = (link: keyof typeof ownTables) =>
   reachTable(dynamodb, tables[link], Object.values(ownTables[link].primaryIndex));
 
+/**
+ * Publishes an empty batch. SNS refuses it, which shows that the call has arrived, and nothing is
+ * published.
+ */
 function reachTopic(): Promise<Reach> {
   const publish = new PublishBatchCommand({ TopicArn: topicArn, PublishBatchRequestEntries: [] });
   return reach(`the topic ${topicArn.split(":").at(-1)}`, (options) => sns.send(publish, options));

@@ -14,6 +14,7 @@ const TIMEOUT_MILLISECONDS = 6_000;
 const REFUSED_AS_EXPECTED =
   /^(ConditionalCheckFailed|TransactionConflict|Validation|EmptyBatchRequest|MissingParameter)/;
 
+/** Makes one test call. @returns the resource's name, with an `error` if it was not reached */
 export async function reach(
   resource: string,
   call: (options: { readonly abortSignal: AbortSignal }) => Promise<unknown>,
@@ -84,7 +85,7 @@ export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promis
     return reach(queue, (options) => sqs.send(new SendMessageBatchCommand(input), options));
   // Both calls run at once, because the function has only enough time for one call that gets no
   // response.
-  const [taking, pausing] = await Promise.all([
+  const [deleteCheck, visibilityCheck] = await Promise.all([
     reach(queue, (options) => sqs.send(new DeleteMessageBatchCommand(input), options)),
     retryPolicy?.isQuick &&
       markOptional(
@@ -93,7 +94,7 @@ export async function reachQueue(QueueUrl: string, use: "send" | "take"): Promis
         ),
       ),
   ]);
-  return taking.error === undefined && pausing ? pausing : taking;
+  return deleteCheck.error === undefined && visibilityCheck ? visibilityCheck : deleteCheck;
 }
 
 /** For a resource that the function can work without. */

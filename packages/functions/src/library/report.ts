@@ -43,7 +43,11 @@ const findWaitingMessageIds = ({ events }: BatchResult): ReadonlySet<string> =>
       .map(({ messageId }) => messageId),
   );
 
-const WARNINGS: ReadonlySet<string> = new Set(["given-back", "left-pending", "dead-lettered"]);
+const WARNED_OUTCOMES: ReadonlySet<string> = new Set([
+  "given-back",
+  "left-pending",
+  "dead-lettered",
+]);
 
 /**
  * Writes one log line per event, and the batch's metrics. Neither holds any payload.
@@ -54,12 +58,12 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
   let text = "";
   let mostReceives = 0;
   const waiting = findWaitingMessageIds(result);
-  const reasons = new Map<string, number>();
+  const deadLettersByReason = new Map<string, number>();
   for (const { outcome, eventId, eventType, messageId, receiveCount } of result.events) {
     const { kind, ...details } = outcome;
     text += formatLogLine(
       "consumer",
-      WARNINGS.has(kind) || "warning" in outcome ? "WARN" : "INFO",
+      WARNED_OUTCOMES.has(kind) || "warning" in outcome ? "WARN" : "INFO",
       kind,
       {
         outcome: kind,
@@ -79,7 +83,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
     if (!waiting.has(messageId))
       mostReceives = Math.max(mostReceives, hasFailed ? receiveCount : 1);
     if (outcome.kind === "dead-lettered") {
-      reasons.set(outcome.reason, (reasons.get(outcome.reason) ?? 0) + 1);
+      deadLettersByReason.set(outcome.reason, (deadLettersByReason.get(outcome.reason) ?? 0) + 1);
     }
   }
   const counts = countOutcomes(result);
@@ -95,7 +99,7 @@ export function reportBatch(result: BatchResult, requestId: string, milliseconds
     [names.retried]: counts["given-back"],
     [names.mostReceives]: mostReceives || undefined,
   });
-  for (const [reason, count] of reasons) {
+  for (const [reason, count] of deadLettersByReason) {
     text += formatMetricLine("consumer", { [names.deadLettered]: count }, { reason });
   }
   process.stdout.write(text);

@@ -2,14 +2,14 @@ import { type Call, captureCallSite } from "@todoke/core/diagnostics/unknown-opt
 import { formatWarning, type Warning, type Warnings } from "@todoke/core/diagnostics/warnings";
 
 /**
- * Makes the invocation fail if an app has written
- * `export const handler = async () => createConsumer(…)`. That function returns our handler, and
- * nothing calls it. Lambda's runtime passes the result to `JSON.stringify`, which gives nothing for
- * a function. An empty response counts as success, so SQS would delete messages that were never
- * handled.
+ * Makes the invocation fail if an app has written `export const handler = async () =>
+ * createConsumer(…)`. That function returns our handler, and nothing calls it. Lambda's runtime
+ * passes the result to `JSON.stringify`, which gives nothing for a function. An empty response
+ * counts as success, so SQS would delete messages that were never handled.
  *
- * The runtime replaces an error of `toJSON` by its own text, so the cause is logged first. A `then`
- * would keep the text, but would also fail an app that awaits a function which builds its handler.
+ * So the handler gets a `toJSON` that throws. The runtime replaces that error by its own text, so
+ * the cause is logged first. A `then` that throws would keep the text, but would also fail an app
+ * that awaits a function which builds its handler.
  */
 export function failIfReturned<Handler extends object>(
   handler: Handler,

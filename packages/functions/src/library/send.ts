@@ -63,7 +63,9 @@ export async function sendToComponent(
   const queueUrl = (to === undefined && defaultQueueUrl) || requireLinkedQueueUrl(Resource, to);
   // Loaded here: a subscriber that sends nothing never needs the SQS client.
   const sqs = (await import("./sqs.ts")).sqsFor(queueUrl);
-  const isToOther = ownQueueUrl !== undefined && queueUrl !== ownQueueUrl;
-  const component = isToOther ? findComponentOfQueue(Resource, queueUrl) : undefined;
+  // Only a subscriber has `ownQueueUrl`. If it sends to another component, `sendEvents` gets that
+  // component's name.
+  const isToOtherComponent = ownQueueUrl !== undefined && queueUrl !== ownQueueUrl;
+  const component = isToOtherComponent ? findComponentOfQueue(Resource, queueUrl) : undefined;
   await sendEvents(events, timeLeft, { sqs, queueUrl, component, sleep, random: Math.random });
 }

@@ -41,12 +41,19 @@ export function findSubscribeName(): SubscriberName | undefined {
   return { name, inbox: findLinkedTable(toInboxLinkName(name)) };
 }
 
-/** Undefined if only this component publishes to its topic. */
+/**
+ * Who else may publish to the topic. `shared`: another component of the app. `supplied`: any
+ * program, because the app has passed the topic in. Undefined if only this component publishes to
+ * it.
+ */
 export const topicUse = (["shared", "supplied"] as const).find(
   (use) => use === env.TODOKE_TOPIC_USE,
 );
 
-/** Stands for the `types` of `subscribe()`. See `formatTypesVariable`. */
+/**
+ * The `types` of `subscribe()`, as `formatTypesVariable` writes them: the name of the inbox, and a
+ * hash of each type.
+ */
 export const typesVariable = env.TODOKE_TYPES;
 
 /** How far the local sandbox has moved the clock, in milliseconds. It can change with each invocation. */

@@ -1,5 +1,6 @@
 // Counts the requests of a webhook in CloudWatch's embedded metric format. A log line needs no
-// permission, and a refused request must not write to a queue or a table.
+// permission, and a refused request must not write to a queue or a table. `to` names the linked
+// component. It can be left out if only one is linked.
 import { areMetricsOff, metrics, WEBHOOK_ACCEPTED } from "@todoke/core/telemetry/metrics";
 import { Resource } from "sst";
 import { findLinkedComponent } from "./linked-queue.ts";

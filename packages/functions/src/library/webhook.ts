@@ -13,6 +13,9 @@ import { createWarningLogger, log } from "./log.ts";
 import { createSendDeadline, sendToComponent } from "./send.ts";
 import { countWebhookRequest, explainUncounted } from "./webhook-metrics.ts";
 
+// `Missing` is what an optional field may hold besides its value: `undefined`, or `never` for
+// nothing. With `OrInCall`, a call of `webhook` may pass `undefined` or a token, while a type that
+// an app derives from its signature has only `WebhookOptions`.
 interface Destination<Missing = undefined> {
   /** The name of a linked component. Needed only to choose between several. */
   readonly to?: string | Missing;
@@ -86,6 +89,7 @@ async function reportNotAccepted(
   // Scanners send no signature or token, and must not raise the alarm.
   if (notAccepted.why === "no_signature" || notAccepted.why === "no_token")
     return log("webhook", "WARN", "refused", fields);
+  // Why the overview and the alarm cannot see this webhook. Undefined if they can.
   const uncounted = explainUncounted(to);
   if (notAccepted.why === "not_sent") log("webhook", "ERROR", "not sent", { ...fields, uncounted });
   else log("webhook", "WARN", "refused", { ...fields, uncounted });
