@@ -31,7 +31,11 @@ const INTERVAL_MILLISECONDS = 1_000;
 const KEY = { event_id: { S: "slack-rate-limit" } };
 
 export function createPace({ dynamodb, tableName, clock, sleep }: PaceOptions): Pace {
-  /** @returns undefined if `next` was stored; otherwise the stored time, which is after `latest` */
+  /**
+   * Stores `next` as the time of the next allowed post, unless the stored time is after `latest`.
+   *
+   * @returns undefined if `next` was stored; otherwise the stored time
+   */
   async function setNext(next: number, latest: number, timeLeft: TimeLeft) {
     try {
       await dynamodb.send(
@@ -56,10 +60,10 @@ export function createPace({ dynamodb, tableName, clock, sleep }: PaceOptions): 
       // Turns are not reserved in advance: a Retry-After must also stop callers that are waiting.
       while (timeLeft() > 0) {
         const now = clock();
-        const next = await setNext(now + INTERVAL_MILLISECONDS, now, timeLeft);
-        if (next === undefined) return true;
-        if (next - clock() >= timeLeft()) break;
-        await sleep(Math.max(1, next - clock()));
+        const blockedUntil = await setNext(now + INTERVAL_MILLISECONDS, now, timeLeft);
+        if (blockedUntil === undefined) return true;
+        if (blockedUntil - clock() >= timeLeft()) break;
+        await sleep(Math.max(1, blockedUntil - clock()));
       }
       return false;
     },
