@@ -44,12 +44,14 @@ export async function commitAction(
     const result = await transact(context.dynamodb, items, timeLeft);
     if (result.kind === "committed") return;
     if (result.kind !== "cancelled") continue;
-    const failed = result.reasons.map(({ kind }) => kind === "condition-failed");
-    // The audit row's id is unique, so an earlier attempt succeeded and its response was lost.
-    if (failed[0]) return;
+    const isConditionFailedAt = result.reasons.map(({ kind }) => kind === "condition-failed");
+    // Item 0 is the audit row, whose id is unique. If its condition fails, an earlier attempt
+    // succeeded and its response was lost.
+    if (isConditionFailedAt[0]) return;
     // During a conflict, a failed condition may be caused by our own earlier attempt.
     if (result.reasons.some(({ kind }) => kind === "contended")) continue;
-    throw new ApiProblem(key !== undefined && failed[1] ? "repeated" : "conflict");
+    // If there is an idempotency key, it is item 1.
+    throw new ApiProblem(key !== undefined && isConditionFailedAt[1] ? "repeated" : "conflict");
   }
   throw new ApiProblem("unavailable");
 }
