@@ -29,6 +29,9 @@ export type Invoked =
  * Invokes a function with a probe. The probe's batch is empty unless the app's wrapper fails on an
  * empty batch, so that other wrappers never see an invented message.
  *
+ * If the probe fails, it is sent again. If it fails again, a third attempt uses another form of the
+ * event. That tells a wrapper that rejects the probe from a function that fails on any event.
+ *
  * @throws the SDK's error if Lambda did not run the function
  */
 export async function sendProbe(
@@ -55,6 +58,8 @@ export async function sendProbe(
   // A single failure can be an instance that was being replaced.
   const second = await invoke(event).catch(() => first);
   if (second.kind === "answered" || isLambdaRuntimeError(second.error)) return second;
+  // The other form has a record if the first had none, and the reverse. With `never`, it is not a
+  // batch at all. `remember` makes the consumer store which form has reached it.
   const otherEvent =
     withRecord === "never"
       ? { todokeProbe: probe }
@@ -63,8 +68,8 @@ export async function sendProbe(
   if (other.kind === "answered" || isLambdaRuntimeError(other.error)) return other;
   // Code that fails at its start has not seen the event, so its error is the same with and without
   // a record.
-  const isSame = withoutIds(other.error) === withoutIds(second.error);
-  return isSame ? second : { kind: "rejected", error: second.error };
+  const isSameError = withoutIds(other.error) === withoutIds(second.error);
+  return isSameError ? second : { kind: "rejected", error: second.error };
 }
 
 /** With these errors of `sendProbe`, Lambda cannot run the function for SQS either. */

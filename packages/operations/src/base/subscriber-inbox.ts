@@ -1,5 +1,9 @@
 // Reads a subscriber's inbox table, to show whether the subscriber has handled an event. A claim
 // there means that its handler has started, and a receipt that it has finished.
+//
+// Each key begins with the name that `createSubscriber` got, and several subscribers can share a
+// table. A subscriber stores its names in its report in Ops. If some may be missing there, the
+// names in a sample of the table's keys are the candidates.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { scanSampleKeys } from "@todoke/core/inbox/subscriber-items";
@@ -42,13 +46,13 @@ export async function openSubscriberInbox(
   const stored = parseStoredNames(report).flatMap((storedName) =>
     storedName.inbox === inbox ? storedName.name : [],
   );
-  const others = hasAllNames(report) ? [] : sampled.filter((name) => !stored.includes(name));
+  const candidates = hasAllNames(report) ? [] : sampled.filter((name) => !stored.includes(name));
   // A subscriber that runs an older version stores no name. Most apps give `subscribe` and
   // `createSubscriber` the same name, which is enough to show their receipts. It is not enough to
   // skip an event in a replay.
-  const isAlike = (name: string) => simplify(name) === simplify(subscription.name);
-  const own = [...stored, ...others.filter(isAlike)];
-  const unknown = others.filter((name) => !isAlike(name));
+  const isAlike = (name: string) => normalizeName(name) === normalizeName(subscription.name);
+  const own = [...stored, ...candidates.filter(isAlike)];
+  const unknown = candidates.filter((name) => !isAlike(name));
 
   const buildKeys = (names: readonly string[], { event_id, event_type = "" }: Event) =>
     names.flatMap((name) =>
@@ -70,7 +74,7 @@ export async function openSubscriberInbox(
 }
 
 /** `OrderMail` and `order-mail` give the same text. */
-const simplify = (name: string): string => name.toLowerCase().replace(/[-_. ]/g, "");
+const normalizeName = (name: string): string => name.toLowerCase().replace(/[-_. ]/g, "");
 
 /**
  * Reads a few keys, which are `NAME/EVENT_ID`, and returns the subscriber names in them.

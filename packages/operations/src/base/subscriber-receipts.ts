@@ -25,6 +25,7 @@ const isReceipt = (item: Item | undefined): item is Item => item?.done_at !== un
  *
  * A new name is unknown until the subscriber's next batch. Until then, its earlier receipts count.
  *
+ * @param report what the subscriber's function has stored about itself, including its names
  * @returns undefined if a name may be missing, or has its receipts in another table
  */
 export function createReceiptReader(
@@ -57,6 +58,8 @@ export async function readSubscriberItems(
   columns: readonly string[],
   context: OperationsContext,
 ): Promise<(name: string, event: EventName) => Item | undefined> {
+  // An event has two possible keys. It gets the second if an event of another type with the same id
+  // has the first.
   const keys = events.flatMap((event) => names.flatMap((name) => buildSubscriberKeys(name, event)));
   const options = { columns: ["event_id", "event_type", ...columns] };
   const items = await findItems(toInboxClient(context, inbox), keys, options).catch(explainDenial);

@@ -14,9 +14,15 @@ export const INBOX_TAG = "todoke:inbox";
 export const TIMEOUT_TAG = "todoke:timeout";
 /** Only a subscriber with `types` has this tag. Its value is a hash of those types. */
 export const TYPES_TAG = "todoke:types";
-/** The local system shows the example's subscriber under this name. A deployed one has alarms by NAME. */
+/**
+ * The name to show, in place of the subscriber's. The local system sets it for the example's
+ * subscriber. A deployed subscriber is shown by NAME, as in its alarms.
+ */
 export const NAME_TAG = "todoke:name";
-/** The local system counts notifications with a queue of its own, which is no part of the app. */
+/**
+ * A queue with this tag is not listed. The local system counts notifications with such a queue,
+ * which is no part of the app.
+ */
 export const HIDDEN_TAG = "todoke:hidden";
 /** The name of the component's Ops table. It tells apart the subscribers of two components. */
 export const OPS_TAG = "todoke:ops";
@@ -75,12 +81,15 @@ export async function listSubscriptions(
         inbox: own ? tags[INBOX_TAG] : undefined,
         timeoutSeconds: Number(tags[TIMEOUT_TAG]) || undefined,
         typesTag,
-        // Only with the tag: an app's own role may not allow the call.
+        // The filter is read only for a subscriber with `types`, because an app's own role may not
+        // allow that call.
         ...(typesTag && (await readSubscriptionFilter(SubscriptionArn, context, isFresh))),
       };
     });
   const listed = (await Promise.all(subscriptions)).flat();
-  // Undelivered notifications name their subscriber, and another app can use the same name.
+  // Undelivered notifications name their subscriber, so the names of own subscribers must be
+  // unique. If another app's subscriber has such a name, it is listed under the name of its
+  // endpoint.
   const ownNames = new Set(listed.flatMap(({ own, name }) => (own ? name : [])));
   return listed
     .map((subscription) =>
