@@ -61,8 +61,8 @@ export const EventFilter = z.object({
 export type EventFilter = z.infer<typeof EventFilter>;
 
 /**
- * Jobs refuse these conditions. After a rollback, an older worker would ignore them and send every
- * event.
+ * Adds conditions that only lists and counts accept. Jobs refuse them: after a rollback of Todoke,
+ * an older worker would ignore them and send every event.
  */
 export const EventListFilter = EventFilter.extend({
   sent_by: Sender.optional().describe("What sent it last."),
