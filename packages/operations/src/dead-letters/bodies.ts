@@ -68,11 +68,13 @@ export async function readDeadLettersWithBodies(
     if (search) return queryByEvent(search, limit, context);
     return (await queryRows(open, { limit }, context)).rows;
   }
+  // One row more than a response holds shows whether the response is complete.
   const rows = (await find(RESPONSE_ROWS + 1))
     .filter(({ kind, status }) => kind === open.kind && status === open.status)
     .toSorted(byPosition)
     .reverse();
-  // Each dead letter is returned under the id that the request has used for it.
+  // A request can name a dead letter by its own id, or by that of a copy in the queue. Each is
+  // returned under the id that the request has used for it.
   const requestedIds = new Map(Array.from(requested, ([id, row]) => [row.message_id, id]));
   const deadLetters = (await withBodies(rows, RESPONSE_BYTES / 2, context)).map((deadLetter) => ({
     ...deadLetter,

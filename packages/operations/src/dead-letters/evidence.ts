@@ -7,7 +7,11 @@ import type { CountSuccesses, Span } from "./traffic.ts";
 
 // Compares a group of dead letters with the consumer's deploys and with the successful events of
 // its type. That shows which deploy probably caused the failures, whether a later one may have
-// fixed them, and what share of the events fails.
+// fixed them, and what share of the events fails. It adds three fields to a group:
+//
+// - `deployed_at`: the deploy that probably caused the failures (`findLikelyDeploy`).
+// - `quiet_since_deploy_at`: a later deploy that may have fixed them (`findDeployAfter`).
+// - `out_of`: about how many events of the type were handled meanwhile, with the failed ones.
 
 type Group = c.DeadLetterGroup;
 
@@ -17,6 +21,10 @@ export interface Surroundings {
   readonly factsOf: (group: Pick<Group, "id">) => ErrorFacts;
   /** Newest first. */
   readonly deploys: readonly c.Deploy[];
+  /**
+   * "outer" counts the minutes or hours that a span touches, and "inner" those that it covers.
+   * Undefined if the counters cannot tell.
+   */
   readonly countSuccesses: CountSuccesses;
   readonly now: number;
 }
@@ -31,7 +39,11 @@ const RARE_ONE_IN = 100;
 const MARGIN_MILLISECONDS = 5 * MINUTE_MILLISECONDS;
 const DAY_MILLISECONDS = 24 * 60 * MINUTE_MILLISECONDS;
 
-const dependsOnCode = ({ reason }: Group): boolean => deployReasons.includes(reason);
+/**
+ * Whether a deploy can cause or fix this reason: it is a fault of the app's code, or of its
+ * contract with producers, such as a schema.
+ */
+const canDependOnDeploy = ({ reason }: Group): boolean => deployReasons.includes(reason);
 
 const toSpan = ({ first_at, last_at }: Group): Span => ({
   from: Date.parse(first_at),
@@ -57,7 +69,7 @@ function findDeployAfter(time: number, group: Group, surroundings: Surroundings)
   const at = deploys.findLast(
     (deploy) => Date.parse(deploy.at) > time && deploy.code_sha256 !== failedCode,
   )?.at;
-  if (at === undefined || at <= group.first_at || !dependsOnCode(group)) return undefined;
+  if (at === undefined || at <= group.first_at || !canDependOnDeploy(group)) return undefined;
   return groups.some((other) => other.first_at > at && mayBeSameThrow(other, group, surroundings))
     ? undefined
     : at;
@@ -87,7 +99,10 @@ export async function addTrafficEvidence(
   return withQuietSince({ ...group, out_of, deployed_at }, quietSince);
 }
 
-/** An unknown type can be any text. It is shown to viewers and in alerts only if the app has recorded it. */
+/**
+ * The type of a group with an unknown type, if the app still recorded it in the day before. An
+ * unknown type can be any text of a producer, so otherwise viewers and alerts must not get it.
+ */
 async function findRemovedType(group: Group, { factsOf, countSuccesses }: Surroundings) {
   const type = factsOf(group).unknown_type;
   if (type === undefined) return undefined;
@@ -97,6 +112,7 @@ async function findRemovedType(group: Group, { factsOf, countSuccesses }: Surrou
     : undefined;
 }
 
+/** Estimates `out_of`: the successes and the failures of the group's type, around the group's time. */
 async function countHandled(group: Group, { groups, countSuccesses }: Surroundings) {
   const { event_type } = group;
   if (event_type === undefined) return undefined;
@@ -118,24 +134,29 @@ async function countHandled(group: Group, { groups, countSuccesses }: Surroundin
   return Math.round(successes + countFailures(span));
 }
 
+/** The share of `part` that lies within `whole`, from 0 to 1. */
 function computeOverlapShare(part: Span, whole: Span): number {
   const overlap = Math.min(part.to, whole.to) - Math.max(part.from, whole.from);
   return overlap < 0 ? 0 : (overlap + 1) / (part.to - part.from + 1);
 }
 
+/** @returns the time of the last deploy before the group's first failure, if it is a likely cause */
 async function findLikelyDeploy(group: Group, surroundings: Surroundings) {
   const { groups, deploys, countSuccesses } = surroundings;
   const { event_type, count, out_of = count } = group;
   const at = findDeployBefore(deploys, group.first_at)?.at;
-  if (at === undefined || !dependsOnCode(group) || out_of > count * RARE_ONE_IN) return undefined;
+  if (at === undefined || !canDependOnDeploy(group) || out_of > count * RARE_ONE_IN)
+    return undefined;
+  // The same error was already thrown before that deploy.
   if (groups.some((other) => other.first_at < at && mayBeSameThrow(other, group, surroundings)))
     return undefined;
   const between = { from: Date.parse(at), to: toSpan(group).from };
-  const isOfCode = codeReasons.includes(group.reason);
-  if (isOfCode && between.to - between.from < SOON_MILLISECONDS) return at;
+  const isFaultOfAppCode = codeReasons.includes(group.reason);
+  if (isFaultOfAppCode && between.to - between.from < SOON_MILLISECONDS) return at;
 
-  // Otherwise the type must have worked until the deploy, and not since.
-  if (event_type === undefined || (!isOfCode && out_of > 2 * count)) return undefined;
+  // Otherwise the type must have worked until the deploy, and not since. For a fault of the
+  // contract, at least half of the events must also fail.
+  if (event_type === undefined || (!isFaultOfAppCode && out_of > 2 * count)) return undefined;
   if ((await countSuccesses(event_type, between, "inner")) !== 0) return undefined;
   const dayBefore = { from: between.from - DAY_MILLISECONDS, to: between.from };
   return (await countSuccesses(event_type, dayBefore, "outer")) ? at : undefined;

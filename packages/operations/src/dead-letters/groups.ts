@@ -27,8 +27,8 @@ const findLatest = (counters: readonly GroupCounter[]): GroupCounter =>
   counters.reduce((a, b) => (a.latest.at > b.latest.at ? a : b));
 
 /**
- * The traffic figures of a group take up to four queries of the counters, so only this many groups
- * of a response get them.
+ * The traffic figures of a group compare it with the events that have succeeded. They take up to
+ * four queries of the counter rows, so only this many groups of a response get them.
  */
 const GROUPS_WITH_TRAFFIC = 10;
 
@@ -36,7 +36,10 @@ export interface Groups {
   readonly counters: readonly GroupCounter[];
   /** All open groups, the largest first. */
   readonly all: readonly c.DeadLetterGroup[];
-  /** Completes the groups that a response shows. */
+  /**
+   * Completes the groups that a response shows, with an example of their error and their traffic
+   * figures.
+   */
   show(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
   /** Adds the running job to each group that has one. */
   withJobs(groups: readonly c.DeadLetterGroup[]): Promise<c.DeadLetterGroup[]>;
@@ -74,7 +77,7 @@ export async function readGroups(
       ongoing: now - Date.parse(latest.at) < ONGOING_MILLISECONDS,
     };
   }).toSorted((a, b) => b.count - a.count);
-  // Deploys and counters are those of the consumer. They say nothing about a subscriber.
+  // Deploys and traffic figures are those of the consumer. They say nothing about a subscriber.
   const isOfConsumer = kind === "dead_letter";
   const deploys = isOfConsumer && groups.length > 0 ? await listDeploys(context) : [];
   const surroundings = {
@@ -117,7 +120,8 @@ export async function listDeadLetterGroups(
 ): Promise<c.DeadLetterGroupPage> {
   const [{ all: allGroups, show }, inPeriod] = await Promise.all([
     readGroups(kind, cache, context),
-    // The counters have no times.
+    // A group's counters cannot be limited to a period, so with `from` or `to` the rows are
+    // counted.
     (from ?? to) ? countByGroup({ kind, status: "open", from, to }, context) : undefined,
   ]);
   const countInPeriod = ({ id, count }: c.DeadLetterGroup) =>

@@ -15,6 +15,9 @@ import { type OwnMessage, readDeadLetterMessages, readUndeliveredMessages } from
 
 // Imports the messages of a dead-letter queue as rows. Each kind of dead letter has its own queue.
 // Every message gets a row, and stays in the queue as the "copy" of that row while the row is open.
+// For each batch that it receives, the import picks this component's messages, stores their rows,
+// and deletes the copies that are no longer needed. A "long group" is a FIFO group that fills a
+// whole batch, and so hides its later messages: see `sendToEnd`.
 //
 // If the app deletes a message that SQS has moved here before it is read, that message gets no row.
 // If the app moves an undelivered notification back with SQS, its row stays open until it is
@@ -44,6 +47,7 @@ export async function mayReceive(
 export interface QueueToRead {
   readonly kind: DeadLetterKind;
   readonly url: string;
+  /** How many messages the queue probably holds. */
   readonly depth: number;
   /** Whether long FIFO groups are read to their end. See {@link sendToEnd}. */
   readonly readsLongGroups: boolean;
@@ -68,8 +72,8 @@ interface Copy extends OwnMessage {
 }
 
 /**
- * Whether a copy stays in the queue. A redrive removes the copy. If the event fails again, there is
- * a new copy.
+ * Whether a copy stays in the queue. A redrive (the outcome `moved`) removes the copy. If the event
+ * fails again, there is a new copy, and only that of the latest failure stays.
  */
 const shouldStay = ({ row, failure }: Copy): boolean =>
   row.status === "open" &&
@@ -102,6 +106,7 @@ export async function importQueueMessages(
     return readUndeliveredMessages(messages, await subscriptions, context);
   }
 
+  /** @returns the messages to delete */
   async function handle(messages: readonly Message[]): Promise<Message[]> {
     const copies = await storeRows(await pickOwn(messages), findings, timeLeft, context);
     const [kept, removed] = [copies.filter(shouldStay), copies.filter((copy) => !shouldStay(copy))];
@@ -127,7 +132,10 @@ export async function importQueueMessages(
   return { ...findings, isComplete };
 }
 
-/** Stores the failures that are new, and the ids under which the API finds the messages. */
+/**
+ * Stores the failures that are new. A message whose SQS id is not the id of its row also gets an
+ * item in Ops that maps the one to the other, so that the API finds the row by either.
+ */
 async function storeRows(
   ownMessages: readonly OwnMessage[],
   { created }: QueueFindings,
@@ -135,30 +143,31 @@ async function storeRows(
   context: OperationsContext,
 ): Promise<Copy[]> {
   const idOf = ({ message }: OwnMessage) => message.MessageId ?? "";
-  const renamed = ownMessages.filter((received) => idOf(received) !== received.failure.id);
-  const [before, copyIds] = await Promise.all([
+  const withOtherId = ownMessages.filter((received) => idOf(received) !== received.failure.id);
+  const [existingRows, copyIds] = await Promise.all([
     readDeadLetters(
       ownMessages.map(({ failure }) => failure.id),
       context,
     ),
-    readCopyIds(renamed.map(idOf), context),
+    readCopyIds(withOtherId.map(idOf), context),
   ]);
-  const hasId = (received: OwnMessage) => copyIds.get(idOf(received)) === received.failure.id;
-  // The id of a moved message is saved after its failure. So if the id is stored, the message was
-  // read before and is no new failure.
+  const isIdMapped = (received: OwnMessage) => copyIds.get(idOf(received)) === received.failure.id;
+  // `isCopy` says that the failure is stored. For a message that SQS has moved here (`isMoved`),
+  // the mapping says so: it is saved after the failure, so the message was read before.
   const isStored = (received: OwnMessage) =>
-    received.isCopy || (received.isMoved && hasId(received) && before.has(received.failure.id));
+    received.isCopy ||
+    (received.isMoved && isIdMapped(received) && existingRows.has(received.failure.id));
   const failures = ownMessages
     .filter((received) => !isStored(received))
     .map(({ failure }) => failure);
-  const rows = new Map([...before, ...(await storeFailures(failures, timeLeft, context))]);
-  for (const id of rows.keys()) if (!before.has(id)) created.add(id);
+  const rows = new Map([...existingRows, ...(await storeFailures(failures, timeLeft, context))]);
+  for (const id of rows.keys()) if (!existingRows.has(id)) created.add(id);
   // The notification is no longer retrying. A row that stays expires by itself.
   const retryRows = ownMessages.flatMap(({ retryRow }) => retryRow ?? []);
   await deleteLastErrors(retryRows, context);
-  const withoutId = renamed.filter((received) => !hasId(received));
+  const unmapped = withOtherId.filter((received) => !isIdMapped(received));
   await saveCopyIds(
-    withoutId.map((received) => [idOf(received), received.failure.id]),
+    unmapped.map((received) => [idOf(received), received.failure.id]),
     timeLeft,
     context,
   );

@@ -29,8 +29,8 @@ export async function openInboxes(
   if (names.size === 0) return readers;
   const subscriptions = await withDeadline(READ_MILLISECONDS, "SNS", listSubscriptions(context));
   for (const { name, endpoint, inbox } of subscriptions) {
-    // A row has only the name, and a component of version 0.2 can have a subscriber with the same
-    // name.
+    // A row names its subscriber, but not the subscription. A component of version 0.2 can have
+    // another subscriber with the same name, so a name that is not unique is left out.
     const isUnique = subscriptions.filter((other) => other.name === name).length === 1;
     if (inbox === undefined || !names.has(name) || !isUnique) continue;
     const report = await readSubscriberReport(endpoint, context);
@@ -56,12 +56,16 @@ export async function pickHandled(
 }
 
 /**
- * A message that fails although its receipt exists has failed outside the handler, for example in
- * the app's code around it. That work may still be undone, so an earlier receipt is rarely enough.
+ * Whether a receipt shows that the work of an undelivered notification is done. A receipt from the
+ * time of the failure or later does.
+ *
+ * An earlier receipt is rarely enough. A message that fails although its receipt exists has failed
+ * outside the handler, for example in the app's code around it. That work may still be undone.
  */
 function provesHandled({ done_at, event_type }: Item, row: DeadLetterRow): boolean {
   if (Number(done_at?.N) >= Date.parse(row.failed_at)) return true;
-  // This copy has never reached the function. But a receipt of version 0.1 or 0.2, which has no type,
-  // may be for another component's event with this id.
+  // With these two reasons, this copy has never reached the function, so an earlier receipt is
+  // enough. The exception is a receipt of version 0.1 or 0.2: it has no type, and may be for
+  // another component's event with this id.
   return ["delivery_failed", "missed"].includes(row.reason) && event_type !== undefined;
 }

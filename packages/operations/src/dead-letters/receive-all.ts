@@ -63,6 +63,10 @@ export async function receiveAll(
     if (Failed.length > 0) throw new Error(`SQS did not delete a message: ${Failed[0]?.Code}`);
   }
 
+  /**
+   * One receiver. @returns true if the queue had no more messages, and false if it stopped before
+   * that
+   */
   async function receive(): Promise<boolean> {
     const reserve = () =>
       limits.stopStartingMilliseconds + 2_000 + inFlight.size * RELEASE_MILLISECONDS;
@@ -88,6 +92,7 @@ export async function receiveAll(
     return false;
   }
 
+  // One receiver for each hundred messages.
   const receivers = Math.min(limits.concurrency, Math.floor(depth / 100) + 1);
   const results = await Promise.allSettled(Array.from({ length: receivers }, receive));
   const batches = inBatches([...inFlight], { maxEntries: limits.queueBatchEntries });
@@ -109,9 +114,12 @@ export async function receiveAll(
  */
 function findBlockingMessages(batch: readonly Message[], deleted: readonly Message[]): Message[] {
   const groups = [...new Set(batch.map(getMessageGroupId))];
-  const isCut = batch.length === limits.queueBatchEntries && groups.length > 1;
-  const open = new Set([...deleted.map(getMessageGroupId), ...(isCut ? groups.slice(-1) : [])]);
+  const isLastGroupCut = batch.length === limits.queueBatchEntries && groups.length > 1;
+  const groupsWithMore = new Set([
+    ...deleted.map(getMessageGroupId),
+    ...(isLastGroupCut ? groups.slice(-1) : []),
+  ]);
   return batch.filter(
-    (message) => open.has(getMessageGroupId(message)) && !deleted.includes(message),
+    (message) => groupsWithMore.has(getMessageGroupId(message)) && !deleted.includes(message),
   );
 }

@@ -107,13 +107,16 @@ const readLabelledRows = (messages: readonly Message[], context: OperationsConte
 const CASES = {
   /** SQS gave up on an event. */
   moved: { isMoved: true, isCopy: false, rowFrom: "body", sourceFrom: "message" },
-  /** The app redrove a `without_row` before the sweeper had read it, and SQS gave up on it. */
+  /**
+   * A `without_row` (see below) that the app redrove before the sweeper had read it. SQS then gave
+   * up on it.
+   */
   moved_without_row: { isMoved: true, isCopy: false, rowFrom: "label", sourceFrom: "message" },
   /** Version 0.1 sent the message, so its label names no row. */
   old_version: { isMoved: false, isCopy: false, rowFrom: "body", sourceFrom: "message" },
   /** The consumer may not write to the table, and has left the row to the sweeper. */
   without_row: { isMoved: false, isCopy: false, rowFrom: "label", sourceFrom: "label" },
-  /** Its row has this failure. */
+  /** The row exists, and already has this failure. */
   copy: { isMoved: false, isCopy: true, rowFrom: "label", sourceFrom: "label" },
   /**
    * The label names a row, but the message has another body, or a failure that the consumer could
@@ -137,6 +140,8 @@ export function classifyDeadLetterMessage(
 ): keyof typeof CASES | "foreign" {
   const label = parseLabel(message);
   const movedFrom = message.Attributes?.DeadLetterQueueSourceArn?.split(":").at(-1);
+  // `store_in` names a table to which the consumer may not write. That table's sweeper stores the
+  // row.
   const isLeftToSweeper = label?.store_in === tables.TodokeDeadLetters;
 
   if (movedFrom !== undefined) {
@@ -147,11 +152,13 @@ export function classifyDeadLetterMessage(
   if (label === undefined) return queues.deadLettersSupplied ? "foreign" : "moved";
   // A label that names an unknown row is from another component.
   if (!row && !isLeftToSweeper && !isLabelWithoutRow(label)) return "foreign";
-  // A job sent it to the event queue, so only SQS can have put it here.
+  // Only a redrive sets `job_id`. A job has sent this message to the event queue, so only SQS can
+  // have put it here.
   if (label.job_id !== undefined && !isLeftToSweeper) return "moved";
   if (isLabelWithoutRow(label)) return "old_version";
   if (!row) return "without_row";
-  // The sweeper stores a failure after its message was sent. An older row has an earlier failure.
+  // The message was left to the sweeper, and a row exists. If the sweeper had stored that row from
+  // this message, the row would be newer than the message. An older row has an earlier failure.
   const wasSentBeforeRow = Number(message.Attributes?.SentTimestamp) < Date.parse(row.failed_at);
   if (isLeftToSweeper && !wasSentBeforeRow) return "new_failure";
   // A row keeps only its latest correction, and a copy may hold an earlier one.
@@ -169,11 +176,11 @@ export async function readDeadLetterMessages(
     const label = parseLabel(message);
     const common = toCommonFields(message);
     const record = { ...toQueueMessage(message), messageId: common.id };
-    const place = rowOf({ record, body: record.body }, rows);
+    const rowOfBody = rowOf({ record, body: record.body }, rows);
     const caseName = classifyDeadLetterMessage(
       message,
       rows.get(label?.message_id ?? ""),
-      place.id,
+      rowOfBody.id,
       context,
     );
     if (caseName === "foreign") return [];
@@ -182,8 +189,8 @@ export async function readDeadLetterMessages(
     const { reason, detail } = record.messageAttributes;
     const failure: FailedMessage = {
       ...common,
-      ...place,
-      ...(rowFrom === "label" && { id: label?.message_id ?? place.id }),
+      ...rowOfBody,
+      ...(rowFrom === "label" && { id: label?.message_id ?? rowOfBody.id }),
       ...(sourceFrom === "label" && label && { sourceMessageId: label.source_message_id }),
       at: estimateArrival(message, isMoved, context),
       kind: "dead_letter",
@@ -228,10 +235,12 @@ export async function readUndeliveredMessages(
     const subscription = subscriptions.find((candidate) =>
       queueArn ? candidate.endpoint === queueArn : candidate.subscriptionArn === subscriptionArn,
     );
-    const error = queueArn ? "" : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
+    const deliveryError = queueArn
+      ? ""
+      : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
     const notification = readNotification(body, texts);
-    const original = attributes.filter(
-      ([name]) => name !== RESENT_ATTRIBUTE && (!error || !FAILURE_ATTRIBUTE.test(name)),
+    const originalAttributes = attributes.filter(
+      ([name]) => name !== RESENT_ATTRIBUTE && (!deliveryError || !FAILURE_ATTRIBUTE.test(name)),
     );
     const row = isMoved ? undefined : rows.get(label?.message_id ?? "");
     const isCopy = row?.kind === "undelivered";
@@ -239,10 +248,11 @@ export async function readUndeliveredMessages(
       ...toCommonFields(message),
       ...(isCopy && { id: row.message_id, sourceMessageId: row.last_message_id }),
       kind: "undelivered",
-      message: { body, messageAttributes: Object.fromEntries(original) },
+      message: { body, messageAttributes: Object.fromEntries(originalAttributes) },
       reason: (isMoved ? "subscriber_failed" : "delivery_failed") satisfies UndeliveredReason,
-      detail: error || attempt?.error,
-      // A subscriber that dies after it has sent its copy sends a second one. Both have this id.
+      detail: deliveryError || attempt?.error,
+      // The subscriber has given up, and has sent this copy itself. If it dies after that, it sends
+      // a second copy. Both get the id of the original message, and so one row.
       ...(!isMoved &&
         label?.given_up_in && {
           id: label.source_message_id,
@@ -257,6 +267,9 @@ export async function readUndeliveredMessages(
       eventType: notification?.eventType,
       at: estimateArrival(message, isMoved, context),
     };
+    // The facts must describe the error in `detail`. They come from the label of a subscriber that
+    // gave up, or from the last attempt. If they name no `case`, the error's class and location are
+    // parsed from its text.
     const attemptFacts = failure.detail === attempt?.error ? attempt?.facts : undefined;
     const statedFacts = !isMoved && label?.given_up_in ? parseLabelFacts(label) : attemptFacts;
     const facts = {
@@ -281,7 +294,9 @@ async function readLastAttempts(
   context: OperationsContext,
 ): Promise<ReadonlyMap<Message, LastAttempt>> {
   const ownQueues = subscriptions.filter(({ own }) => own).map(({ endpoint }) => endpoint);
-  const places = messages.flatMap((message) => {
+  // The rows that may have each message's last error. If SQS does not name the queue that the
+  // message came from, the retry row of each own subscriber is tried.
+  const candidates = messages.flatMap((message) => {
     const { MessageId = "", Attributes = {} } = message;
     const source = Attributes.DeadLetterQueueSourceArn;
     const retries = (source ? [source] : ownQueues).map((queueArn) => ({
@@ -293,10 +308,10 @@ async function readLastAttempts(
     // is newer, so it comes last and wins.
     return [{ message, queueArn: source, row: toFailureNoteRow(MessageId) }, ...retries];
   });
-  const rows = places.map(({ row }) => row);
+  const rows = candidates.map(({ row }) => row);
   const lastErrors = await findLastErrors(rows, context);
   const attempts = new Map<Message, LastAttempt>();
-  for (const [index, { message, queueArn, row }] of places.entries()) {
+  for (const [index, { message, queueArn, row }] of candidates.entries()) {
     const stored = lastErrors[index];
     if (stored === undefined) continue;
     const { error = attempts.get(message)?.error, error_facts, queue_arn } = stored;

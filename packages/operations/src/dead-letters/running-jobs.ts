@@ -72,14 +72,19 @@ async function readSelection(
       includes: (group) => group.first_at <= job.created_at && matches(group, letters),
     };
   const rows = await findDeadLetters(letters.message_ids.slice(0, READ_IDS), context);
-  const ids = new Set(Array.from(rows.values(), ({ group }) => group));
+  const groupIds = new Set(Array.from(rows.values(), ({ group }) => group));
   return {
     job,
     kind,
-    includes: (group) => ids.has(group.id) || letters.message_ids.includes(group.latest_message_id),
+    includes: (group) =>
+      groupIds.has(group.id) || letters.message_ids.includes(group.latest_message_id),
   };
 }
 
+/**
+ * Whether the filter can select rows of the group. A missing condition matches, and the two time
+ * ranges must overlap.
+ */
 function matches(group: c.DeadLetterGroup, filter: c.DeadLetterFilter): boolean {
   const { group: id = group.id, from = group.last_at, to = group.first_at } = filter;
   const fields = ["reason", "event_type", "subscriber"] as const;

@@ -22,13 +22,13 @@ import type * as c from "../contract.ts";
 import { BODY_BATCH, withBodies } from "./bodies.ts";
 import { toDeadLetters } from "./view.ts";
 
-/** Sorts after every position. */
+/** A row's `position` is its sort key in the index by time. This text sorts after every position. */
 const NEWEST = "~";
 /** The first step is short, so that the newest hits appear at once. */
 const FIRST_ROWS_PER_PARTITION = 200;
 
-const EVENT_ROWS = 100;
-const EVENT_BODY_BYTES = 2 * 1_024 * 1_024;
+const MAX_ROWS_OF_EVENT = 100;
+const MAX_BODY_BYTES_OF_EVENT = 2 * 1_024 * 1_024;
 
 /** The dead letters and undelivered notifications of one event id, in any status, newest first. */
 export async function readDeadLettersOfEvent(
@@ -37,13 +37,14 @@ export async function readDeadLettersOfEvent(
   context: OperationsContext,
   { bodies = false } = {},
 ): Promise<c.DeadLetter[]> {
-  const rows = await queryByEvent(eventId, EVENT_ROWS, context);
+  const rows = await queryByEvent(eventId, MAX_ROWS_OF_EVENT, context);
   const isOperator = hasRole(caller, "operator");
   // A match with an id from the body would confirm a viewer's guess about the payload.
   const visible = rows.filter((row) => isOperator || !row.event_id_guessed);
-  return withBodies(visible, bodies && isOperator ? EVENT_BODY_BYTES : 0, context);
+  return withBodies(visible, bodies && isOperator ? MAX_BODY_BYTES_OF_EVENT : 0, context);
 }
 
+/** What the search's cursor holds. */
 const Progress = z.object({
   scanned: z.number(),
   total: z.number(),
@@ -91,32 +92,41 @@ export async function searchDeadLetters(
 ): Promise<c.DeadLetterHits> {
   const { scanned, total, partitions } = await loadProgress(cursor, context);
   const folded = terms.map(foldText);
+  // Only the first step looks up the terms as ids of dead letters.
   const ids = cursor === undefined ? terms.filter((term) => /^[\w.-]{1,200}$/.test(term)) : [];
-  const [named, steps] = await Promise.all([
+  const [rowsNamedById, steps] = await Promise.all([
     findDeadLetters(ids, context),
     Promise.all(partitions.map((partition) => searchPartition(partition, folded, caller, context))),
   ]);
-  const namedIds = new Set(named.values().map(({ message_id }) => message_id));
+  const namedIds = new Set(rowsNamedById.values().map(({ message_id }) => message_id));
   const hits = steps.flatMap(({ rows }) => rows).filter((row) => !namedIds.has(row.message_id));
-  const rows = [...named.values(), ...hits.toSorted(byPosition).reverse()];
-  const rest = steps.flatMap(({ next }) => (next ? [next] : []));
+  const rows = [...rowsNamedById.values(), ...hits.toSorted(byPosition).reverse()];
+  const unfinished = steps.flatMap(({ next }) => (next ? [next] : []));
   const progress: Progress = {
-    scanned: rest.length === 0 ? total : Math.min(total, scanned + sumCounts(steps)),
+    scanned: unfinished.length === 0 ? total : Math.min(total, scanned + sumCounts(steps)),
     total,
-    partitions: rest,
+    partitions: unfinished,
   };
   return {
     items: await toDeadLetters(rows, context),
     scanned: progress.scanned,
     total,
     next_cursor:
-      rest.length === 0 ? undefined : Buffer.from(JSON.stringify(progress)).toString("base64url"),
+      unfinished.length === 0
+        ? undefined
+        : Buffer.from(JSON.stringify(progress)).toString("base64url"),
   };
 }
 
 const HITS_PER_PARTITION = 25;
 const TRACE_ID = /^[\da-f]{32}$/;
 
+/**
+ * Searches one partition for one step: asks the index for candidates, reads as many of their rows
+ * as fit into one batch, and reads the bodies of those whose columns have no hit.
+ *
+ * @returns the hits, where to continue, and about how many index entries this step has covered
+ */
 async function searchPartition(
   [partition, below]: Progress["partitions"][number],
   terms: readonly string[],
@@ -142,10 +152,10 @@ async function searchPartition(
 
   // If this step has not used all candidates, the next one continues after the last that it used.
   const last = rows.length === HITS_PER_PARTITION ? rows.at(-1) : candidates.at(-1);
-  const share = last ? (candidates.indexOf(last) + 1) / page.ids.length : 1;
-  const position = share < 1 ? last?.position : page.next;
+  const usedShare = last ? (candidates.indexOf(last) + 1) / page.ids.length : 1;
+  const position = usedShare < 1 ? last?.position : page.next;
   const next: [string, string] | undefined = position ? [partition, position] : undefined;
-  return { rows, next, count: Math.floor(page.scanned * share) };
+  return { rows, next, count: Math.floor(page.scanned * usedShare) };
 }
 
 /**

@@ -56,7 +56,10 @@ export function createSuccessCounter(cache: Cache, context: OperationsContext): 
       () => (isFinal ? FINAL_CACHE_MILLISECONDS : CHANGING_CACHE_MILLISECONDS),
     );
     if (traffic === undefined) return undefined;
-    // An event is counted under its type only when SNS acknowledges its notification.
+    // An event is counted under its type only when SNS acknowledges its notification. So the type
+    // of an unsent event is unknown, and if those outnumber the sent ones, the count says too
+    // little. If this type has notifications, the events without one are taken to be of other
+    // types.
     const sent = traffic.sentByType.get(eventType) ?? 0;
     const untyped = traffic.unsent - (sent > 0 ? traffic.withoutNotification : 0);
     return untyped > sent ? undefined : sent;
@@ -81,7 +84,9 @@ async function readTraffic(step: Step, { from, to }: Span, context: OperationsCo
   let withoutNotification = 0;
   for (const item of items) {
     const columns = new Map(Object.entries(item).map(([name, { N }]) => [name, Number(N)]));
+    // A row's id is its period, followed by an event type if it has one.
     const eventType = item.id?.S?.slice(idLength + 1);
+    // Each sent event adds one entry to the row's histogram of latencies.
     const sent = eventType ? sizeOf(histogramOf("recorded", columns)) : 0;
     addTo(sentByType, [[eventType ?? "", sent]]);
     unsent += (columns.get("recorded") ?? 0) - sent;

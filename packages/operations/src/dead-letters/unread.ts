@@ -1,5 +1,6 @@
 // Counts the messages in the dead-letter queue and the undelivered queue that have no row yet. The
-// overview must count them, or it would say "No problems" until the sweeper's next run.
+// sweeper's import stores a row for each. The overview must count them before that, or it would say
+// "No problems" until the sweeper's next run.
 
 import { readLastImport } from "@todoke/core/dead-letters/imports";
 import type { DeadLetterKind } from "@todoke/core/dead-letters/row";
@@ -8,7 +9,7 @@ import { countMessages } from "../base/queues.ts";
 import { getQueueUrlOfKind } from "./queue.ts";
 
 export interface QueuedCounts {
-  /** All messages, with the copies of rows. */
+  /** All messages in the queue, also those that have a row. */
   readonly depth: number;
   /** Those that have arrived since the last import. The consumer stores its own rows, so some have one. */
   readonly unread: number;
@@ -34,6 +35,8 @@ export async function countUnreadMessages(
   // The import receives a message before it stores the row.
   const depth = waiting + in_flight;
   if (depth === 0) return NONE_QUEUED;
+  // `left`: the messages that the last import has left in the queue. `removed`: those that it has
+  // deleted.
   const { left = 0, left_at, removed = 0 } = await readLastImport(kind, context);
   // Right after an import, SQS's count may still include the messages that the import removed. That
   // is not assumed for undelivered notifications: those that were sent again can be back within
@@ -51,7 +54,8 @@ export async function isImported(
 ): Promise<boolean> {
   const { depth, unread, importedAt = 0 } = await countUnreadMessages(kind, context);
   if (depth === 0) return true;
-  // An import that has run out of time is due again at once.
+  // `next_at` is when the sweeper must read the queue again. After an import that has run out of
+  // time, that is at once.
   const { next_at = 0 } = await readLastImport(kind, context);
   return next_at > at && (unread === 0 || importedAt >= at);
 }

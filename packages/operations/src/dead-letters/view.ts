@@ -52,6 +52,7 @@ export async function toDeadLetters(
     const { message_id, kind, status, group, reason, event_type, subscriber } = row;
     const { sent_at, failed_at, closed_at, receive_count, version } = row;
     const event = findEvent(row.event_id);
+    // `moved`: a job has redriven it, and the consumer has not processed it yet.
     const queued = status === "open" && row.job?.outcome === "moved";
     const ttl = bodyTtl(row);
     const needsDecision = kind === "dead_letter" && status === "open" && !queued;
@@ -88,6 +89,12 @@ export async function toDeadLetters(
   });
 }
 
+/**
+ * For an open dead letter whose event id is recorded.
+ *
+ * @returns `other_version` if the id was recorded with other content, `meanwhile` if it was
+ * recorded after the failure, and otherwise undefined
+ */
 function compareWithRecorded(row: DeadLetterRow, event: RecordedEvent): c.DeadLetter["recorded"] {
   if (row.reason === "payload_mismatch") return "other_version";
   // A guessed id can be that of another event: an order's cancellation holds the order's id.
