@@ -26,7 +26,8 @@ export const createDeadLetterSearch =
   (kind: DeadLetterKind, status: DeadLetterStatus): SearchStep =>
   async (find, cursor, context) => {
     const page = await queryRows({ kind, status }, { limit: ROWS_PER_STEP, cursor }, context);
-    // Expired bodies count too: DynamoDB deletes them days later.
+    // `readMessages` leaves out expired bodies, but DynamoDB deletes them only days later. With a
+    // clock at 0, they are searched too.
     const table = { ...context, clock: () => 0 };
     const items: c.ContentHit[] = [];
     for (const rows of inBatches(page.rows, BODY_BATCH)) {
@@ -52,6 +53,7 @@ function findHit(
     ...messages.flatMap(listTexts),
     ...[row.detail, row.message_group_id, event_id],
     hasUnknownType(row) ? row.event_type : undefined,
+    // A reason is free text only in an entry of an operator, which has an `actor`.
     ...row.history.flatMap(({ actor, reason, detail }) => [actor && reason, detail]),
   );
   if (excerpt === undefined) return [];
@@ -79,8 +81,9 @@ function classifyRow({ erased_at, status, job }: DeadLetterRow): c.ContentHit["s
 }
 
 /**
- * Deletes the messages of a dead letter, and removes its content from the row and from Ops. The
- * sweeper deletes its copy in the queue, unless the app supplied a queue with a redrive policy.
+ * Deletes the messages of a dead letter, and removes its content from the row and from its notes:
+ * the free texts about it in Ops. The sweeper deletes its copy in the queue, unless the app
+ * supplied a queue with a redrive policy.
  */
 export const planDeadLetterErasure: PlanErasure = async ({ item, entry, timeLeft }, context) => {
   const ids = c.MessageId.safeParse(item.id).success ? [item.id] : [];
@@ -88,7 +91,8 @@ export const planDeadLetterErasure: PlanErasure = async ({ item, entry, timeLeft
   if (row?.kind !== item.kind) return "not_found";
   const state = classifyRow(row);
   if (state === "erased") return "already_erased";
-  // Its message is in the event queue, and the consumer would store the content again.
+  // A job has redriven it. Its message is in the event queue, and the consumer would store the
+  // content again.
   if (state === "queued") return "queued";
   if (item.revision !== undefined && item.revision !== row.revision) return "conflict";
   if (state === "unfinished" && !item.force) return "unfinished";

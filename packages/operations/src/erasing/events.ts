@@ -69,6 +69,8 @@ export const planEventErasure: PlanErasure = async ({ item, entry }, context) =>
   if (isPending && !item.force) return "unfinished";
 
   const erase = eraseContent(context.tables.ProcessedEvents, stored, entry.at);
+  // An erased pending row becomes an event without a notification. This flag in Ops tells the API
+  // that such events exist.
   const flag = flagNoNotification(context.tables.Ops);
   return isPending
     ? {

@@ -25,7 +25,8 @@ export const searchNotes: SearchStep = async (find, cursor, context) => {
     const at = (item.at ?? item.created_at ?? item.failed_at ?? item.last_at ?? item.paused_at)?.S;
     const hit = { kind: "note", id: formatNoteId(toNoteKey(item)), at, excerpt } as const;
     if (!isRetryKind(item.kind?.S)) return { ...hit, state: "finished", in_event_id: false };
-    // Also if the row has expired: the messages of a paused consumer are still in SQS.
+    // A retry row is reported as `retrying` even if it has expired: the messages of a paused
+    // consumer are still in SQS.
     const event_id = item.event_id?.S;
     return { ...hit, state: "retrying", event_id, in_event_id: find(event_id) !== undefined };
   });

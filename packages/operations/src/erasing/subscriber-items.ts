@@ -25,7 +25,8 @@ import type { PlanErasure, SearchStep } from "./place.ts";
 
 /**
  * Lists the subscribers' inbox tables. `deployed` has those that Ops names, which includes a
- * subscriber whose tags cannot be read, or whose subscription is gone.
+ * subscriber whose tags cannot be read, or whose subscription is gone. `all` also has those that
+ * the tags of the topic's subscribers name.
  */
 async function listInboxes(context: OperationsContext) {
   const [subscriptions, deployed] = await Promise.all([
@@ -52,7 +53,10 @@ function skipIfNotOurs(error: unknown, table: string, deployed: readonly string[
  */
 const START = "start";
 
-/** Reads one megabyte of one inbox. */
+/**
+ * Reads one megabyte of one inbox. A cursor is a pair: the table, and the key after which the scan
+ * continues.
+ */
 export const searchSubscriberItems: SearchStep = async (find, cursor, context) => {
   const { all: inboxNames, deployed } = await listInboxes(context);
   const [from, after] = cursor === undefined ? ["", START] : parsePair(cursor);
@@ -110,11 +114,15 @@ async function readItem(id: string, context: OperationsContext) {
   return { table, key, stored: items.get(key) };
 }
 
-/** Replaces the result. If it were removed, the next delivery would repeat the paid call. */
+/**
+ * Replaces the result of `remember` with a marker. If it were removed, the next delivery would
+ * repeat the paid call.
+ */
 export const planRememberedErasure: PlanErasure = async ({ item, entry }, context) => {
   const { table, key, stored } = await readItem(item.id, context);
   if (stored?.remembered === undefined) return "not_found";
   if (stored.remembered.S === ERASED_RESULT) return "already_erased";
+  // The notification is not handled yet, so erasing needs `force`.
   if (!item.force) return "unfinished";
   return {
     entry: { ...entry, event_id: parseSubscriberEventId(stored), target: item.id },
