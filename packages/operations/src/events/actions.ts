@@ -17,7 +17,8 @@ import { readStoredRow } from "./events.ts";
  * So the sweeper takes over after a crash. If two operators have read the same state of the row, the
  * second gets a conflict. This is the only way from sent back to pending, and it needs `force`.
  *
- * @param result of a job. It is stored in place of an audit entry.
+ * @param result set if a job publishes the event: the job's result row for it. It is stored in
+ * place of an audit entry.
  * @throws ApiProblem if nothing was changed
  */
 export async function republish(
@@ -44,8 +45,8 @@ export async function republish(
     throw new ApiProblem("nothing_to_publish");
   }
   // Reset the attempts of a stopped or sent event, or the sweeper could stop it again at once.
-  const isWaiting = row.status === "pending" && row.parked_at === undefined;
-  const attempts = isWaiting ? row.attempts + 1 : 1;
+  const isStillRetried = row.status === "pending" && row.parked_at === undefined;
+  const attempts = isStillRetried ? row.attempts + 1 : 1;
   const dueAt = isoTime(context.clock() + limits.sweepLeaseSeconds * 1_000);
   const before = pickPublishState(row);
   const entry = result

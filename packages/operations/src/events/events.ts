@@ -1,5 +1,8 @@
 // Lists and counts the events of the inbox for the API. Each index has 16 shards, so a list merges
 // the keys of all shards.
+//
+// The API calls a stopped event `parked`, and an overdue one `stale`. In a filter, `pending`
+// includes the overdue events, and `on_time` leaves them out.
 import { parseForCopy } from "@todoke/core/base/json";
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -65,8 +68,9 @@ export async function readReceipts(
 // Lists
 
 /**
- * The last key that was read in each shard. A single time for all shards would skip events: those
- * of one batch share a millisecond, and DynamoDB does not define their order.
+ * The last key that was read in each shard, as `[event id, time]`. A single time for all shards
+ * would skip events: those of one batch share a millisecond, and DynamoDB does not define their
+ * order.
  */
 const Position = z.tuple([z.string().min(1).max(2_048), z.string().min(1).max(100)]);
 const Positions = z.record(z.string(), Position);
@@ -87,7 +91,11 @@ export const decodeShardProgress = (cursor: string | undefined): Progress =>
 export const encodeShardProgress = (progress: Progress): string | undefined =>
   progress.shards.length === 0 ? undefined : encodeCursor(progress);
 
-/** Reads the next keys of one shard in list order. `rest` is empty at the end of the shard. */
+/**
+ * Reads the next keys of one shard in list order.
+ *
+ * @returns `rest` has the position at which to continue, and is empty at the end of the shard
+ */
 export async function readKeys(
   filter: c.EventListFilter,
   { shard, after }: ShardPosition,
@@ -96,10 +104,12 @@ export async function readKeys(
   context: OperationsContext,
 ) {
   const range = toIndexRange(filter, shard, now);
-  // The range of `on_time` begins now, so it can have passed the cursor. DynamoDB refuses a start
-  // key outside the range.
-  const isPassed = filter.state === "on_time" && after !== undefined && after[1] <= isoTime(now);
-  const start = isPassed ? undefined : after;
+  // For `on_time`, the index is read from the due time "now". By the next page, "now" can be later
+  // than the cursor's time. DynamoDB refuses a start key outside the range, so the read then starts
+  // at the range's beginning.
+  const isCursorBeforeRange =
+    filter.state === "on_time" && after !== undefined && after[1] <= isoTime(now);
+  const start = isCursorBeforeRange ? undefined : after;
   const { entries, count, last } = await queryIndex(toInboxClient(context), range, {
     startKey: start && toStartKey(range, { id: start[0], time: start[1] }),
     limit: options.Limit,
@@ -146,23 +156,23 @@ export async function listRows(
     .toSorted((a, b) => (a.time === b.time ? 0 : isBefore(a.time, b.time) ? -1 : 1))
     .slice(0, wanted);
   const rows: InboxRow[] = [];
-  let used = 0;
-  while (rows.length < limit && used < orderedKeys.length) {
+  let usedKeys = 0;
+  while (rows.length < limit && usedKeys < orderedKeys.length) {
     // Often the first `limit` rows all match, and the others need not be read.
-    const batch = orderedKeys.slice(used, used === 0 ? limit : undefined);
+    const batch = orderedKeys.slice(usedKeys, usedKeys === 0 ? limit : undefined);
     const rowsById = await readRows(
       batch.map(({ id }) => id),
       context,
     );
     for (const { shard, id, time } of batch) {
       if (rows.length === limit) break;
-      used += 1;
+      usedKeys += 1;
       positions[shard] = [id, time];
       const row = rowsById.get(id);
       if (row && matchesEventFilter(row, filter, now)) rows.push(row);
     }
   }
-  const isLast = unfinished.length === 0 && used === keys.length;
+  const isLast = unfinished.length === 0 && usedKeys === keys.length;
   return { rows, next_cursor: isLast ? undefined : encodeCursor(positions) };
 }
 
@@ -187,11 +197,13 @@ export async function countStep(
   const { count, shards } = decodeShardProgress(cursor);
   const { state, ...conditions } = filter;
   // Sent events have no index. Subtracting the unsent ones from all events avoids reading rows.
-  const isAllSent =
+  // That works only without another condition, and only if the app has no events without a
+  // notification.
+  const countsBySubtraction =
     state === "sent" &&
     Object.values(conditions).every((condition) => condition === undefined) &&
     !(await mayLackNotifications(context));
-  const usesIndexOnly = isAllSent || chooseIndex(filter).isExact;
+  const usesIndexOnly = countsBySubtraction || chooseIndex(filter).isExact;
   const countShard = async (position: ShardPosition) => {
     if (usesIndexOnly) {
       return readKeys(filter, position, { Select: "COUNT", Limit: STEP_KEYS }, now, context);
@@ -206,7 +218,7 @@ export async function countStep(
   const [steps, unsent] = await Promise.all([
     // The rows of one shard are already four requests. More at once would delay the list itself.
     pMap(shards, countShard, { concurrency: usesIndexOnly ? limits.shardCount : 2 }),
-    isAllSent && cursor === undefined ? countUnsent(now, context) : 0,
+    countsBySubtraction && cursor === undefined ? countUnsent(now, context) : 0,
   ]);
   const total = steps.reduce((sum, step) => sum + step.count, count - unsent);
   const next_cursor = encodeShardProgress({

@@ -1,5 +1,6 @@
-// Counts how many inbox rows there are, and how many of them are finished. The consumer's counters
-// cannot say that: they have no expiry, and a process keeps its last counts until its next batch.
+// Counts how many inbox rows there are, and how many of them are finished: sent, or without a
+// notification. The consumer's counters cannot say that: they have no expiry, and a process keeps
+// its last counts until its next batch.
 import { limits } from "@todoke/core/base/limits";
 import { readFewRecorded } from "@todoke/core/inbox/few-recorded";
 import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
@@ -16,8 +17,11 @@ import { sampleEvenly } from "./sample.ts";
 
 /** Up to this many events are counted exactly. */
 const FEW_EVENTS = 1_300;
-/** Per shard, where the shards must be queried. With up to 1,200 events, a shard almost never has more. */
-const FEW_KEYS = 100;
+/**
+ * The most keys to read from each shard, if one scan has not returned them all. With up to 1,200
+ * events, a shard almost never has more.
+ */
+const FEW_KEYS_PER_SHARD = 100;
 /** The most keys that an estimate reads, all of one shard. They stand for 80,000 events. */
 const MOST_KEYS = 5_000;
 /** So many unsent events are read with one call. More take two queries for each shard. */
@@ -47,8 +51,9 @@ async function countFew(
   if (keys === "many") return undefined;
   const ids = keys.map(({ id }) => id);
   const finished = await withoutUnsent(ids, allShards(), context);
-  // Each row costs a read unit, so the count is kept while the keys are the same. A row loses its
-  // notification only if it is erased while unsent, and then there is one more finished row.
+  // Only a row itself says whether it has a notification, and each row costs a read unit. So the
+  // count is cached while the keys and the finished rows are the same. A row loses its notification
+  // only if it is erased while unsent, and then there is one more finished row.
   const withoutNotification = (await mayLackNotifications(context))
     ? await cache(
         `without notification ${sha256Hex(JSON.stringify([keys, finished]))}`,
@@ -64,10 +69,14 @@ async function countFew(
   };
 }
 
+/**
+ * Tries one scan, and else queries each shard. @returns `many` if there are too many to count
+ * exactly
+ */
 async function readAllKeys(context: OperationsContext): Promise<readonly IndexEntry[] | "many"> {
   const scanned = await readFewRecorded(toInboxClient(context), FEW_EVENTS);
   if (scanned) return scanned;
-  const { keys, capped } = await readShards({}, allShards(), FEW_KEYS, context);
+  const { keys, capped } = await readShards({}, allShards(), FEW_KEYS_PER_SHARD, context);
   return capped ? "many" : keys;
 }
 
@@ -76,10 +85,11 @@ async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
   const shards = allShards().slice(0, 1);
   const { ids, capped } = await readShards({}, shards, MOST_KEYS, context);
   const finished = await withoutUnsent(ids, shards, context);
-  const isMixed = await mayLackNotifications(context);
-  const sample = isMixed ? sampleEvenly(finished, SAMPLE_ROWS) : [];
-  const inSample = await countWithoutNotification(sample, context);
-  const withoutNotification = inSample && (finished.length * inSample) / sample.length;
+  const mayLackSome = await mayLackNotifications(context);
+  const sample = mayLackSome ? sampleEvenly(finished, SAMPLE_ROWS) : [];
+  const withoutNotificationInSample = await countWithoutNotification(sample, context);
+  const withoutNotification =
+    withoutNotificationInSample && (finished.length * withoutNotificationInSample) / sample.length;
   // Further digits would suggest a precision that an estimate does not have.
   const scale = (inShard: number): c.Count => ({
     count: Number((inShard * limits.shardCount).toPrecision(2)),
@@ -91,7 +101,7 @@ async function estimate(context: OperationsContext): Promise<c.InboxCounts> {
     exact: false,
     recorded: scale(ids.length),
     sent: scaleIfSeen(finished.length - withoutNotification),
-    no_notification: isMixed ? scaleIfSeen(withoutNotification) : { count: 0, capped: false },
+    no_notification: mayLackSome ? scaleIfSeen(withoutNotification) : { count: 0, capped: false },
   };
 }
 

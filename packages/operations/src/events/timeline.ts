@@ -36,20 +36,27 @@ export const byPosition = (a: { position: string }, b: { position: string }): nu
 export const sortInRecordedOrder = (rows: Iterable<InboxRow>) =>
   Array.from(rows, (row) => ({ row, position: computeEventPosition(row) })).sort(byPosition);
 
-/** A page holds whole milliseconds, because the index does not know the order within one. */
+/**
+ * Reads one page of event ids from all shards. It first reads `keysPerShard` keys of each shard. If
+ * a shard has more, the page ends at the earliest time at which a shard has stopped, and all shards
+ * are read again up to that time. So a page holds whole milliseconds, because the index does not
+ * know the order within one.
+ *
+ * @returns `next` is the `from` of the next page, or undefined after the last
+ */
 export async function readTimeline(
   { from, to }: Range,
   keysPerShard: number,
   context: OperationsContext,
 ) {
   if (from !== undefined && from > to) return { ids: [], next: undefined };
-  const firsts = await queryShards({ from, to }, keysPerShard, context);
-  const [end] = firsts.flatMap(({ last }) => last?.time ?? []).toSorted();
+  const firstPages = await queryShards({ from, to }, keysPerShard, context);
+  const [end] = firstPages.flatMap(({ last }) => last?.time ?? []).toSorted();
   const readUpToEnd = (shard: string) =>
     queryWholeRange(toInboxClient(context), toTimelineRange(shard, { from, to: end }));
   const shards = end
     ? await Promise.all(allShards().map(readUpToEnd))
-    : firsts.map(({ entries }) => entries);
+    : firstPages.map(({ entries }) => entries);
   return { ids: shards.flat().map(({ id }) => id), next: end && isoTime(Date.parse(end) + 1) };
 }
 
