@@ -9,7 +9,12 @@ import type { PartMemory } from "./rules/progress.ts";
 const MEMORY_MILLISECONDS = 5 * 60_000;
 const TIMEOUT_MILLISECONDS = 1_000;
 
-/** Opens the memory for one request or one run. @param flag from `readLatestSamples` */
+/**
+ * Opens the memory for one request or one run.
+ *
+ * @param flag the stored row, from `readLatestSamples`. `stages` is the memory of all parts, as
+ * JSON.
+ */
 export type MemoryStore = (flag: { readonly stages?: string } | undefined) => {
   readonly memory: Memory;
   /** Never throws. @param hasWork some part has unfinished work */
@@ -33,6 +38,7 @@ export function createMemoryStore(
     const stored: Memory = JSON.parse(flag?.stages ?? "{}");
     const now = context.clock();
     const memory: Record<string, PartMemory> = {};
+    // For each part, the newer of this process's copy and the stored one is used.
     for (const [key, part] of [...Object.entries(localMemory), ...Object.entries(stored)]) {
       // A reset of the sandbox moves the clock back.
       const isCurrent = now - part.at < MEMORY_MILLISECONDS && part.at - now < 5_000;
@@ -43,6 +49,8 @@ export function createMemoryStore(
       async save(next, hasWork) {
         localMemory = next;
         const sampledKeys = Object.keys(next).filter((key) => next[key] !== memory[key]);
+        // The first idle sample after work is saved too. Otherwise the stored memory would still
+        // show that work.
         const hadWork = sampledKeys.some((key) => stored[key]?.waiting);
         if (!savesIdle && !hasWork && !hadWork) return;
         const samples = { stages: JSON.stringify(next) };

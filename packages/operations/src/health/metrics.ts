@@ -106,6 +106,8 @@ export async function readFigures(
   const byPeriod = new Map<string, Sums>();
   const byType = new Map<string, Sums>();
   let finishedAt = 0;
+  // A row's id is its period, followed by an event type if it has one. Its other columns are
+  // counts.
   for (const { kind, id: key, ttl, [FINISHED_AT]: progress, ...columns } of items) {
     finishedAt = Math.max(finishedAt, Number(progress?.N ?? 0));
     const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);
@@ -139,6 +141,7 @@ export async function readFigures(
 
 function toFigures(sums: Sums): c.Figures {
   const counts = counterNames.map((name) => [name, sums.get(name) ?? 0]);
+  // The latency from the recording of an event until SNS acknowledges its notification.
   const histogram = histogramOf("recorded", sums);
   return {
     // Object.fromEntries widens the keys, which are exactly counterNames.
@@ -148,6 +151,7 @@ function toFigures(sums: Sums): c.Figures {
   };
 }
 
+/** The latency from an event's arrival in SQS until SNS acknowledges its notification. */
 function toLatency(sums: Sums): c.Metrics["latency"] {
   const histogram = histogramOf("received", sums);
   return {

@@ -42,6 +42,7 @@ export async function readOverview(
 }> {
   const flagsPromise = readOverviewFlags(context);
   const [store, firstFacts] = await Promise.all([
+    // `watch` is the row of Ops that has the earlier samples.
     requireRead(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
     readFirstRound(query, flagsPromise, sources, context),
   ]);

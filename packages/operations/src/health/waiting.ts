@@ -26,6 +26,8 @@ export async function saveWaitingSample(
  * The highest sample of each period.
  *
  * @param periods their starts, ISO 8601
+ * @param idLength how many characters of such a time name the period: 16 for a minute, 13 for an
+ * hour
  */
 export function findWaitingPeaks(
   samples: readonly WaitingSample[],

@@ -1,3 +1,8 @@
+// Counts the pending and the stopped (`parked`) events from the keys of the inbox's `pending`
+// index. The cost grows with the backlog, so there are three levels:
+// 1. One call reads a small index completely.
+// 2. Otherwise one query for each shard reads its first keys.
+// 3. If a shard has more, the counts come from larger queries, whose result is cached.
 import { isoTime } from "@todoke/core/base/time";
 import { readFewUnsent } from "@todoke/core/inbox/few-unsent";
 import type { IndexEntry } from "@todoke/core/inbox/indexes";
@@ -33,6 +38,7 @@ export async function readBacklog(
   cache: Cache,
   context: OperationsContext,
 ): Promise<Pick<Facts, "backlog" | "backlogCountedAt">> {
+  // Undefined if there may be more keys, or the call has failed.
   const fewUnsent = await readFewUnsent(toInboxClient(context), FEW_KEYS);
   const countState = async (state: State): Promise<Counted> =>
     fewUnsent
@@ -60,6 +66,7 @@ export async function readBacklog(
 
 type State = "pending" | "parked";
 
+/** The counts of one state. `firstIds` are the ids of the events that are due first. */
 interface Counted {
   readonly all: c.Count;
   readonly due: c.Count;
@@ -87,6 +94,7 @@ async function countMany(state: State, cache: Cache, context: OperationsContext)
     async () => ({ ...(await countShards(MOST_KEYS[state])), cachedAt: now }),
     ({ all: total }) => Math.min(total.count * MILLISECONDS_PER_KEY, LONGEST_CACHE_MILLISECONDS),
   );
+  // A fresh count that is not capped is exact. Otherwise the larger count is closer to the truth.
   const chooseCount = (fresh: c.Count, cached: c.Count) =>
     fresh.capped && cached.count >= fresh.count ? cached : fresh;
   return {

@@ -75,6 +75,7 @@ export async function readFirstRound(
     context.consumer && readOptional("Lambda", readConsumer()),
     readOptional("Lambda", readDeploys(context, cache)),
   ]);
+  // `countWithoutRows` counts the failures that are in their queue, and that `openRows` may lack.
   const [ignored, queuedDeadLetters, queuedUndelivered] = await Promise.all([
     readIgnored(ignoredItems, cache, context),
     requireRead(

@@ -24,7 +24,9 @@ export interface IgnoredReading {
 
 /** What the first round of every overview has already read. */
 interface Reported {
+  /** The state that the sweeper has saved. */
   readonly flag: IgnoredColumns | undefined;
+  /** The counter rows of the recent minutes. */
   readonly minuteItems: readonly Item[];
 }
 

@@ -28,6 +28,11 @@ const LIVE = {
 } as const;
 
 const SOURCES = ["lambda", "consumer", "dynamodb", "postgres"] as const;
+/**
+ * What one probe has shown of each source: an object, with `error` if the source has failed. A
+ * source that was not reached is missing. `isRejected`: the app's wrapper around the consumer has
+ * refused the probe.
+ */
 type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe | undefined } & {
   readonly isRejected?: boolean;
   readonly isDevStopped?: boolean;
@@ -46,11 +51,13 @@ export type Prober = (state: {
  */
 export function createProber({ consumer, clock, dynamodb, tables }: OperationsContext): Prober {
   let probed = NOT_PROBED;
-  let last: { at: number; deployedAt: string | undefined; isRejected: boolean } | undefined;
-  let running: Promise<void> | undefined;
+  let lastProbe: { at: number; deployedAt: string | undefined; isRejected: boolean } | undefined;
+  let probeInFlight: Promise<void> | undefined;
 
   async function probe(target: ConsumerFunction, deployedAt: string | undefined): Promise<void> {
-    if (last && clock() - last.at > GAP_MILLISECONDS) probed = { ...probed, failing: [] };
+    if (lastProbe && clock() - lastProbe.at > GAP_MILLISECONDS) probed = { ...probed, failing: [] };
+    // `needsRecord`: the app's wrapper fails on an empty batch, so the probe must have an invented
+    // SQS record.
     const attempt = async () => invokeConsumer(target, await needsRecord(dynamodb, tables.Ops));
     let results = await attempt();
     // A single failure can be one throttled call, so a new failure is probed twice. `sendProbe` has
@@ -62,35 +69,40 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
         !probed.failing.some(({ source }) => source === candidate),
     );
     if (hasNewFailure) results = await attempt();
-    last = { at: clock(), deployedAt, isRejected: results?.isRejected === true };
-    probed = applyProbeResults(probed, results, isoTime(last.at));
+    lastProbe = { at: clock(), deployedAt, isRejected: results?.isRejected === true };
+    probed = applyProbeResults(probed, results, isoTime(lastProbe.at));
   }
 
   return async ({ hasMessages, deployedAt }) => {
     const isHealthy = probed.isKnown && !probed.isDevStopped && probed.failing.length === 0;
     // A reset of the sandbox moves the clock back.
-    const age = Math.abs(clock() - (last?.at ?? 0));
+    const sinceLastProbe = Math.abs(clock() - (lastProbe?.at ?? 0));
     const isDue = isHealthy
-      ? (hasMessages && age > HEALTHY_MILLISECONDS) ||
-        (consumer?.live && age > LIVE.idleMilliseconds)
-      : age > FAILING_MILLISECONDS;
-    // A wrapper that rejects probes does so until the next deploy, and each rejected probe counts
-    // as an error.
-    const isRejected = last?.isRejected && !consumer?.live;
-    if (consumer && ((isDue && !isRejected) || deployedAt !== last?.deployedAt)) {
-      const patience = running ? 0 : LIVE.patienceMilliseconds;
-      running ??= probe(consumer, deployedAt).finally(() => {
-        running = undefined;
+      ? (hasMessages && sinceLastProbe > HEALTHY_MILLISECONDS) ||
+        (consumer?.live && sinceLastProbe > LIVE.idleMilliseconds)
+      : sinceLastProbe > FAILING_MILLISECONDS;
+    // The app may wrap the consumer's handler. A wrapper that rejects probes does so until the next
+    // deploy, and each rejected probe counts as an error.
+    const isRejected = lastProbe?.isRejected && !consumer?.live;
+    if (consumer && ((isDue && !isRejected) || deployedAt !== lastProbe?.deployedAt)) {
+      const patience = probeInFlight ? 0 : LIVE.patienceMilliseconds;
+      probeInFlight ??= probe(consumer, deployedAt).finally(() => {
+        probeInFlight = undefined;
       });
       // While `sst dev` is stopped, this request waits only briefly. A later request gets the
       // result.
-      await (probed.isDevStopped ? Promise.race([running, wait(patience)]) : running);
+      await (probed.isDevStopped ? Promise.race([probeInFlight, wait(patience)]) : probeInFlight);
     }
     if (!hasMessages) probed = { ...probed, recovered: {} };
     return probed;
   };
 }
 
+/**
+ * Updates the list of failing sources, and notes when a source that had failed passes again.
+ *
+ * @param results undefined if Lambda did not answer
+ */
 function applyProbeResults(before: Probed, results: Results | undefined, now: string): Probed {
   const failing = new Map(before.failing.map((failure) => [failure.source, failure]));
   const recovered = { ...before.recovered };

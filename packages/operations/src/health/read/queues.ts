@@ -30,6 +30,8 @@ export async function readQueueContent(
     // Without the retry rows, the messages look like any others that are not finished.
     isEmpty || !reader ? NO_RETRIES : readRetries(reader).catch(onReadError),
   ]);
+  // An age of 0 gives no `oldest`. `noneBefore` is set also then: CloudWatch has found no message
+  // that was sent before this time.
   const oldest = measured?.ageSeconds ? measured : undefined;
   const noneBefore = measured?.at;
   return { readAt: context.clock(), waiting, delayed, in_flight, oldest, noneBefore, retries };

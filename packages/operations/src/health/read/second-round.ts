@@ -32,6 +32,7 @@ export async function readSecondRound(
     completeQueue(eventQueue, memory, sources, context),
     ...subscriberQueues.map((queue) => completeQueue(queue, memory, sources, context)),
   ]);
+  // The consumer's progress, and its retry rows.
   const { progress, rows } = judgeQueue(queues[0], memory);
   const probed = await sources.probe({
     hasMessages: mayHaveMessages(eventQueue),
@@ -42,11 +43,15 @@ export async function readSecondRound(
   const [publishFailure, newestRows, countedUntil, aroundDeploy, unfinishedChecks] =
     await requireRead(
       Promise.all([
+        // The consumer's last error of SNS.
         hasPending ? readSnsSignal(context) : undefined,
+        // The consumer reports no successes. So while something may be failing, the newest inbox
+        // rows show whether it works again.
         hasPending || selectFailedRows(rows).some(findOutageSource)
           ? readNewestRows(50, context)
           : [],
         minutes.some(hadEvents) ? undefined : readCountedUntil(context),
+        // Only if all events since the deploy were ignored.
         deployedAt && countOnlyIgnored({ ...firstFacts, queues }) > 0
           ? readAroundDeploy(deployedAt, sources.cache, context)
           : undefined,
@@ -74,6 +79,7 @@ async function readNewestRows(limit: number, context: HealthContext): Promise<Ne
   return rows.map(({ event_type, recorded_at, sent_at }) => ({ event_type, recorded_at, sent_at }));
 }
 
+/** The end of the last minute or hour that has counters, in epoch milliseconds. */
 async function readCountedUntil(context: HealthContext): Promise<number | undefined> {
   const minute = await findLastCountedPeriod("minute", context);
   if (minute) return Date.parse(`${minute}:00Z`) + STEPS.minute.milliseconds;
@@ -81,6 +87,10 @@ async function readCountedUntil(context: HealthContext): Promise<number | undefi
   return hour ? Date.parse(`${hour}:00:00Z`) + STEPS.hour.milliseconds : undefined;
 }
 
+/**
+ * The counts of the hour before a deploy, and when the last event was recorded. They show whether
+ * the deploy has made the consumer ignore events that it used to record.
+ */
 function readAroundDeploy(
   deployedAt: string,
   cache: Cache,

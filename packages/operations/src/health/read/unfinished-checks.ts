@@ -7,7 +7,10 @@ import type { HealthContext } from "../../base/context.ts";
 import { canFindMoreMissed } from "../../missed/growth.ts";
 import type { FirstFacts } from "../facts.ts";
 
-/** Twice the time that an idle check needs. Without a recent Send again, the overview reads nothing here. */
+/**
+ * How long a resend counts as recent: twice the time that an idle check needs. Without a recent
+ * resend, the overview reads nothing here.
+ */
 const RECENT_MILLISECONDS = 2 * 3_600_000;
 const CACHE_MILLISECONDS = 10_000;
 
@@ -29,9 +32,9 @@ export async function readUnfinishedChecks(
     const { rows } = await queryRows(filter, { limit: 1 }, context);
     return (await canFindMoreMissed(rows, facts, context)) ? [subscriber] : [];
   }
-  const names = (facts.topic?.subscriptions ?? []).map(({ name, undelivered }) => {
+  const namesPerSubscription = (facts.topic?.subscriptions ?? []).map(({ name, undelivered }) => {
     const { resentAt = 0 } = facts.queues.find((queue) => queue.subscriber?.name === name) ?? {};
-    // Open rows have their own card.
+    // Undelivered notifications that are still open have their own card.
     if (undelivered > 0 || context.clock() - resentAt > RECENT_MILLISECONDS) return [];
     return cache(
       `unfinished check ${name}`,
@@ -39,5 +42,5 @@ export async function readUnfinishedChecks(
       () => CACHE_MILLISECONDS,
     );
   });
-  return (await Promise.all(names)).flat();
+  return (await Promise.all(namesPerSubscription)).flat();
 }

@@ -6,22 +6,28 @@ import type { OperationsContext } from "../../base/context.ts";
 import type { QueuedCounts } from "../../dead-letters/unread.ts";
 
 /**
- * Counts the dead letters of a kind that the overview's read of the rows can have missed. The
- * sweeper imports the messages of the dead-letter queue as rows, and the overview reads the rows
- * and the queue at the same time. If an import ends between the two reads, the first finds no row
- * yet, and the second finds no new message any more. Only then are the rows counted again.
+ * Counts the dead letters of a kind that the overview's read of the rows has not found. Usually
+ * these are the `unread` messages: those that have arrived in the queue since the sweeper last
+ * imported its messages as rows. `depth` counts all messages, also the copies of rows.
  *
- * @param stored the open rows that the overview has found
+ * If the overview has found no open row, two cases need another read:
+ * - The overview reads the rows and the queue at the same time. If an import ends between the two
+ * reads, the first finds no row yet, and the second finds no unread message any more. So the rows
+ * are counted again.
+ * - An unread message can be the copy of a dead letter that is already closed. Those are
+ * subtracted.
+ *
+ * @param openRowCount the open rows that the overview has found
  */
 export async function countWithoutRows(
   kind: DeadLetterKind,
-  stored: number,
+  openRowCount: number,
   { depth, unread, importedAt = 0 }: QueuedCounts,
   context: OperationsContext,
 ): Promise<number> {
-  const mayHaveMissed = stored === 0 && unread === 0 && depth > 0;
+  const mayHaveMissed = openRowCount === 0 && unread === 0 && depth > 0;
   if (mayHaveMissed) return sumCounts(await readCounters(kind, context));
-  const mayBeCopies = kind === "dead_letter" && stored === 0 && unread > 0;
+  const mayBeCopies = kind === "dead_letter" && openRowCount === 0 && unread > 0;
   return mayBeCopies ? Math.max(0, unread - (await countClosedSince(importedAt, context))) : unread;
 }
 

@@ -1,6 +1,13 @@
 // Finds the causes that the overview shows as cards and the sweeper sends as alerts. The states
 // from progress.ts decide whether there is a problem. Retrying events, outages and pauses explain
 // it.
+//
+// Work is `stalled` if it waits and none was finished for longer than the timeout. It is `behind`
+// if it has waited or failed for too long, or if its backlog keeps growing. It is `slow` if it
+// flows, but more than a batch waits for long. A cause with the severity `info` needs no action.
+//
+// The API has its own names for some terms: `not_announcing` means not publishing, `stale` means
+// overdue, and `parked` means stopped.
 
 import { limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
@@ -36,13 +43,14 @@ import { describeWebhooks } from "./webhooks.ts";
 export interface Situation extends Omit<Facts, "sweeper" | "undelivered">, Outages {
   readonly consumerQueue: JudgedQueue;
   readonly subscriberQueues: readonly JudgedQueue[];
+  /** For each subscriber: its handlers, compared with the types that the consumer publishes. */
   readonly compared: Compared;
   readonly publishing: c.Progress;
   readonly sweeper: c.Sweeper;
   /** Newest first. */
   readonly runs: readonly SweepRun[];
   readonly undelivered: number;
-  /** The part of `undelivered` that no list has yet. */
+  /** The part of `undelivered` that the sweeper has not stored as rows yet. */
   readonly undeliveredWithoutRow: number;
 }
 
@@ -97,6 +105,10 @@ interface Explained {
   readonly failures: readonly FailedRetry[];
 }
 
+/**
+ * The consumer's causes. Known failures and pauses come first. A delay gets a cause of its own only
+ * if they do not explain it.
+ */
 function describeRecording(situation: Situation): c.Cause[] {
   const { consumerQueue: queue } = situation;
   const outages = explainRecordingOutages(situation);
@@ -110,10 +122,12 @@ function describeRecording(situation: Situation): c.Cause[] {
   const causes = [...explained.map(({ cause }) => cause), ...pauseCauses];
   if (pauseCauses.length > 0 || causes.some(({ severity }) => severity === "critical"))
     return causes;
-  const reported = explained.flatMap(({ cause, failures }) => (isUrgent(cause) ? failures : []));
+  const reportedFailures = explained.flatMap(({ cause, failures }) =>
+    isUrgent(cause) ? failures : [],
+  );
   const { state, slow, oldest_at } = queue.progress;
-  if (state === "stalled" || isBehindBesides(reported, queue))
-    return [...causes, ...describeUnexplainedDelay(situation, reported)];
+  if (state === "stalled" || isBehindBesides(reportedFailures, queue))
+    return [...causes, ...describeUnexplainedDelay(situation, reportedFailures)];
   if (slow && causes.length === 0)
     return [{ code: "consumer_slow", severity: "info", since: oldest_at }];
   return causes;
@@ -124,6 +138,8 @@ function explainRecordingOutages(situation: Situation): Explained[] {
   const recurring = findRecurringOutages(situation.minutes);
   const { state, since: stalledSince } = queue.progress;
   const sources = new Set([...situation.outages, ...recurring].map(({ source }) => source));
+  // `describePublishing` reports SNS. Dead letters are stored in DynamoDB, so its outage explains
+  // their failures too.
   sources.delete("sns");
   if (findOutage("dynamodb", situation)) sources.delete("dead_letters");
   return Array.from(sources, (source) => {
@@ -177,7 +193,11 @@ function explainFailingLoads(queue: JudgedQueue, hasOutage: boolean): Explained[
   );
 }
 
-/** Only a deploy fixes these failures, so they are at least a warning from the start. */
+/**
+ * The consumer cannot check whether a producer's Postgres transaction has committed: it lacks the
+ * option `database`, or the producer has another table of receipts. Only a deploy fixes these
+ * failures, so they are at least a warning from the start.
+ */
 function explainUncheckedCommits(
   code: "no_database" | "commit_unknown",
   queue: JudgedQueue,
@@ -193,7 +213,7 @@ function explainUncheckedCommits(
 /** The consumer is stalled or behind, and no error says why. */
 function describeUnexplainedDelay(
   situation: Situation,
-  reported: readonly FailedRetry[],
+  reportedFailures: readonly FailedRetry[],
 ): c.Cause[] {
   const { consumerQueue: queue, probed } = situation;
   const { state, since } = queue.progress;
@@ -203,7 +223,9 @@ function describeUnexplainedDelay(
   ) {
     return [{ code: "consumer_paused", severity: "info" }];
   }
-  // A stall that began well after the recovery is a new problem, such as a crash.
+  // A service that had failed a probe passed one again at the time `at`. Messages that failed
+  // before may still wait for their visibility timeout. But a stall that began well after the
+  // recovery is a new problem, such as a crash.
   const explainsDelay = (at: string) =>
     secondsSince(at, situation) < limits.visibilitySeconds &&
     (since === undefined || Date.parse(since) - Date.parse(at) <= LATE_COUNT_MILLISECONDS);
@@ -214,11 +236,17 @@ function describeUnexplainedDelay(
   if (queue.isFifo && findOutage("sns", situation)) return [];
   return state === "stalled"
     ? [{ code: "not_recording", severity: "critical", since }]
-    : [{ code: "consumer_behind", severity: "warning", ...describeBehind(queue, reported) }];
+    : [
+        {
+          code: "consumer_behind",
+          severity: "warning",
+          ...describeBehind(queue, reportedFailures),
+        },
+      ];
 }
 
 function describeIgnoredEvents(situation: Situation): c.Cause[] {
-  const since = findIgnoringDeploy(situation);
+  const ignoringDeployAt = findIgnoringDeploy(situation);
   const typeCauses = listNewlyIgnoredTypes(situation).map(
     ({ event_type, last_at, ...details }): c.Cause => ({
       code: "type_ignored",
@@ -228,9 +256,13 @@ function describeIgnoredEvents(situation: Situation): c.Cause[] {
       ...details,
     }),
   );
-  if (since === undefined || typeCauses.some((cause) => (cause.since ?? "") >= since))
+  // The cause for the whole deploy is left out if a type's own cause began at or after that deploy.
+  if (
+    ignoringDeployAt === undefined ||
+    typeCauses.some((cause) => (cause.since ?? "") >= ignoringDeployAt)
+  )
     return typeCauses;
-  return [{ code: "all_ignored", severity: "warning", since }, ...typeCauses];
+  return [{ code: "all_ignored", severity: "warning", since: ignoringDeployAt }, ...typeCauses];
 }
 
 const describeRollbacks = ({ rolledBackSince: since }: Situation): c.Cause[] =>
@@ -274,8 +306,8 @@ function describePublishing(situation: Situation): c.Cause[] {
     const urgentSeverity = state === "stalled" ? "critical" : "warning";
     return [{ code: "not_announcing", severity: isHarmless ? "info" : urgentSeverity, ...outage }];
   }
-  const isExplained = describeSweeper(situation).some(isUrgent);
-  if (isExplained || findOutage("dynamodb", situation)) return [];
+  const isExplainedBySweeper = describeSweeper(situation).some(isUrgent);
+  if (isExplainedBySweeper || findOutage("dynamodb", situation)) return [];
   if (state !== "stalled" && state !== "behind") return describeLeftToSweeper(situation);
 
   const [lastRun, previousRun] = runs.filter(({ status }) => status !== "running");
@@ -305,16 +337,17 @@ function describePublishing(situation: Situation): c.Cause[] {
  * Each event is pending for a moment, so this needs a refusal, or an event that is overdue.
  */
 function describeLeftToSweeper(situation: Situation): c.Cause[] {
-  const { backlog, publishFailure: signal } = situation;
+  const { backlog, publishFailure } = situation;
   const { oldest_at: since, last_error, stale } = backlog;
   if (since === undefined) return [];
-  // The consumer does not write its error to the row. An event that an operator sends again is
-  // pending with its old time, so an old signal says nothing about it.
+  // The consumer does not write its error to the row, so its last failure to publish is used. That
+  // failure must be recent: an event that an operator sends again is pending with its old time, and
+  // an old failure says nothing about it.
   const isRefused =
-    signal !== undefined &&
-    signal.failed_at >= since &&
-    secondsSince(signal.failed_at, situation) < limits.pendingBehindSeconds;
-  const error = last_error ?? (isRefused ? signal.error : undefined);
+    publishFailure !== undefined &&
+    publishFailure.failed_at >= since &&
+    secondsSince(publishFailure.failed_at, situation) < limits.pendingBehindSeconds;
+  const error = last_error ?? (isRefused ? publishFailure.error : undefined);
   if (error === undefined && stale.count === 0) return [];
   return [{ code: "not_announcing", severity: "info", since, error }];
 }
@@ -370,11 +403,11 @@ function describeSubscriberQueue(queue: JudgedQueue, failing: c.Subscriber["fail
   const causes: c.Cause[] = failing
     ? [{ code: "subscriber_failing", severity, since: failing.since, ...details }]
     : [];
-  const reported = severity === "info" ? [] : errors;
+  const reportedFailures = severity === "info" ? [] : errors;
   if (state === "stalled")
     return [{ code: "subscriber_stalled", severity: "critical", since }, ...causes];
-  if (isBehindBesides(reported, queue)) {
-    const behind = describeBehind(queue, reported);
+  if (isBehindBesides(reportedFailures, queue)) {
+    const behind = describeBehind(queue, reportedFailures);
     return [{ code: "subscriber_behind", severity: "warning", ...behind }, ...causes];
   }
   return slow ? [{ code: "subscriber_slow", severity: "info", since: oldest_at }] : causes;

@@ -1,5 +1,10 @@
 // What the retrying events of one function say about its state: which of them are the cause, and
 // which only wait. The consumer and the subscribers follow the same rules.
+//
+// A function is `stalled` if work waits, and none was finished for longer than its timeout. It is
+// `behind` if work has waited too long, or if its backlog keeps growing. Failures that can explain
+// a stall are critical. Failures are a warning if they are overdue, or can explain the age or the
+// growth.
 
 import { hasAskedForPause, isConflict } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
@@ -31,24 +36,30 @@ export function judgeFailuresIgnoringStall(
 }
 
 /**
- * Failures do not explain a stall if they are pauses of `RetryAfter`, if they began before the last
- * progress, or if more messages than these were taken and left no row.
+ * Failures do not explain a stall if they are pauses of `RetryAfter`, or if they began before the
+ * last progress. Nor do they if they are fewer than the messages that are in flight without a retry
+ * row.
  */
 function canExplainStall(
   failures: readonly FailedRetry[],
   { progress, rows, inFlight }: JudgedQueue,
 ): boolean {
-  const fresh = failures.filter(
+  const failuresSinceProgress = failures.filter(
     (row) => !hasAskedForPause(row) && row.failing_since > (progress.finished_at ?? ""),
   );
-  return progress.state === "stalled" && fresh.length >= Math.max(1, inFlight - rows.length);
+  return (
+    progress.state === "stalled" &&
+    failuresSinceProgress.length >= Math.max(1, inFlight - rows.length)
+  );
 }
 
 /** CloudWatch measures the age in whole minutes. */
 const AGE_MILLISECONDS = 60_000;
 
 /**
- * On a FIFO queue, a failing message stays in the queue's age. That makes the function behind up to
+ * Whether one of these failures is the oldest message of a function that is behind.
+ *
+ * On a FIFO queue, a failing message stays in the queue's age. So the function can be behind up to
  * one retry before the message is overdue, and the alert of that time must already name the error.
  * On any queue, the same happens during the pauses of `RetryAfter`. In a row that version 0.6
  * wrote, only the time until the next attempt shows such a pause.
@@ -66,7 +77,10 @@ function canExplainAge(failures: readonly FailedRetry[], queue: JudgedQueue): bo
   return progress.state === "behind" && candidates.some(isOldest);
 }
 
-/** On a FIFO queue, one failure can hold back any number of messages. */
+/**
+ * Whether the failures are at least half of a growing backlog. On a FIFO queue, one failure from
+ * before the growth is enough, because it can hold back any number of messages.
+ */
 function canExplainGrowth(
   failures: readonly FailedRetry[],
   { progress, isFifo }: JudgedQueue,
@@ -93,8 +107,8 @@ const listEventTypes = (rows: readonly RetryRow[]): string[] =>
 /** The details of a function that is behind: since when, and the most common reason for a retry. */
 export function describeBehind({ progress, rows }: JudgedQueue, reported: readonly FailedRetry[]) {
   const reportedRows = new Set(reported);
-  const others = selectFailedRows(rows).filter((row) => !reportedRows.has(row));
-  const byReason = Map.groupBy(others, ({ reason }) => reason);
+  const unreportedFailures = selectFailedRows(rows).filter((row) => !reportedRows.has(row));
+  const byReason = Map.groupBy(unreportedFailures, ({ reason }) => reason);
   const [mostCommon = []] = [...byReason.values()].toSorted((a, b) => b.length - a.length);
   return {
     since: progress.growing_since ?? progress.oldest_at,

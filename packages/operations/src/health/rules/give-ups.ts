@@ -15,6 +15,7 @@ interface GiveUps {
   readonly share: number;
   /** The function gave up all of its latest work. */
   readonly isLatest: boolean;
+  /** What the next sample needs: a subscriber's tally of give-ups, or the consumer's `isLatest`. */
   readonly memory?: Pick<PartMemory, "givenUp" | "hasGivenUp">;
 }
 
@@ -22,7 +23,7 @@ interface GiveUps {
  * The reasons of messages that SQS has moved after too many receives. No function has counted
  * those.
  */
-const MOVED: readonly string[] = ["too_many_receives", "subscriber_failed"];
+const MOVED_BY_SQS: readonly string[] = ["too_many_receives", "subscriber_failed"];
 /** SQS's counts can be a minute late, and samples can be a minute apart. */
 const RECENT_MILLISECONDS = 2 * 60_000;
 
@@ -59,11 +60,12 @@ function withGiveUps(
   if (content === undefined) return judged;
   const { progress } = judged;
   const rate = progress.finished_per_minute;
+  // An unknown rate stays unknown, and 0 stays 0. Any other result is at least 1.
   const scaleRate = (fraction: number) =>
     rate && fraction && Math.max(1, Math.round(rate * fraction));
   const doneRate = scaleRate(1 - share);
 
-  const movedGroups = groups.filter(({ reason }) => MOVED.includes(reason));
+  const movedGroups = groups.filter(({ reason }) => MOVED_BY_SQS.includes(reason));
   const movedAt = Math.max(...movedGroups.map(({ last_at }) => Date.parse(last_at)));
   const finishedAt = Date.parse(progress.finished_at ?? "") || 0;
   // If a function reports nothing, a shorter queue counts as its progress. But the queue also gets
@@ -72,6 +74,7 @@ function withGiveUps(
   const wasMovedLast = movedAt > finishedAt - (isSilent ? RECENT_MILLISECONDS : 0);
   const isNothingDone = !doneRate && (isLatest || wasMovedLast);
   const isRecent = content.readAt - Math.max(movedAt, finishedAt) < RECENT_MILLISECONDS;
+  // The queue counts as flowing, but what has just left it was all given up or moved.
   const onlySeemsToFlow = progress.state === "flowing" && isNothingDone && isRecent;
   return {
     ...judged,
@@ -110,6 +113,9 @@ function computeSubscriberGiveUps(
   if (given_up === 0 || content === undefined) return { share: 0, isLatest: false };
   const now = content.readAt;
   const isLatest = gave_up_at === finished_at;
+  // A subscriber reports only totals. A tally (rates.ts) finds how much of a total belongs to this
+  // minute and the one before. At the first give-up there is no tally of give-ups yet, so one
+  // starts from 0 at the previous sample.
   const emptyTally = before?.tally && { ...before.tally, total: 0, thisMinute: 0, minuteBefore: 0 };
   const givenUp = addToTally(before?.givenUp ?? emptyTally, given_up, finished_at, now);
   const finishedCount = sumTally(addToTally(before?.tally, finished, finished_at, now));

@@ -29,9 +29,10 @@ export function compareSubscribers({
   const definedTypes = definitions?.types;
   if (topic === undefined || topic.hasOtherComponent || definedTypes === undefined)
     return new Map();
-  // One deploy can rename a type everywhere. The definitions then stay old until the consumer runs, and
-  // must not be compared with a new filter or with new handlers.
-  const isCurrent = (definitions?.reported_at ?? "") >= (deployedAt ?? "");
+  // The consumer reports its definitions when it runs. One deploy can rename a type everywhere. The
+  // reported definitions then stay old until the consumer runs, and must not be compared with a new
+  // filter or with new handlers.
+  const areDefinitionsCurrent = (definitions?.reported_at ?? "") >= (deployedAt ?? "");
   const entries = topic.subscriptions.flatMap(({ name: subscriber, queueArn, types }) => {
     const queue = queues.find(
       (candidate) => queueArn && candidate.subscriber?.queueArn === queueArn,
@@ -42,18 +43,22 @@ export function compareSubscribers({
     const handlers = queue?.report === undefined ? types : report.handlers;
     if (queue === undefined || !handlers || !isOneSubscriber(report)) return [];
     const { missed, notes } = compareHandlers({ handlers, types }, definedTypes);
-    // A report is as old as the subscriber's last batch. The deploy that has brought a definition may
-    // also have changed the handlers, so an earlier report shows nothing. The filter is current.
+    // A subscriber's report of its handlers is as old as its last batch, or up to
+    // `REPEAT_MILLISECONDS` older. The deploy that has brought a definition may also have changed
+    // the handlers, so a report from before that definition shows nothing. The filter (`types`) is
+    // current.
     const reportedAt = (report.handlers_at ?? 0) + REPEAT_MILLISECONDS;
-    const isOlderThanReport = (type: string) =>
+    const wasDefinedBeforeReport = (type: string) =>
       definedTypes.some(
         (definition) => definition.type === type && Date.parse(definition.since) <= reportedAt,
       );
-    const isComparable = isCurrent || (report.handlers_at ?? 0) < Date.parse(deployedAt ?? "");
+    // Old definitions can still be compared with a report that is from before the deploy too.
+    const isComparable =
+      areDefinitionsCurrent || (report.handlers_at ?? 0) < Date.parse(deployedAt ?? "");
     const certainlyMissed = missed.filter(({ isFilteredOut, type, wanted }) =>
       isFilteredOut
-        ? isCurrent && types?.includes(wanted)
-        : isComparable && isOlderThanReport(type),
+        ? areDefinitionsCurrent && types?.includes(wanted)
+        : isComparable && wasDefinedBeforeReport(type),
     );
     const comparison = { subscriber, missed: certainlyMissed, notes: queue.report ? notes : [] };
     return [[queueArn, comparison] as const];

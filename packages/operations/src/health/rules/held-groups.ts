@@ -28,8 +28,8 @@ export function describeHeldGroups(
     held_groups: groups.size,
     held_messages: waiting - countRetryMessages([...holders, ...otherGroupRows]),
     event_id: first.event_id,
-    // The sweeper's snapshot of the retry rows has another name for the group, so that name is not
-    // shown.
+    // The sweeper's snapshot of the retry rows replaces each group's name with the id of a row, so
+    // that name is not shown.
     message_group_id: first.isFromSnapshot ? undefined : first.message_group_id,
   };
 }

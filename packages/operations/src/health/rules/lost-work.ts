@@ -41,10 +41,15 @@ const toCause = (row: LostWork): c.Cause => ({
   shown_until: isoTime(computeLostWorkEnd(row)),
 });
 
-/** A row that version 0.6 has begun has not counted its first warnings, so its count is unknown. */
+/**
+ * Version 0.6 writes neither `count` nor `first_sent_at`. If it has begun the row, `first_sent_at`
+ * is missing or later than `first_at`. The first warnings are then not counted, so the count is
+ * unknown.
+ */
 const countWarnings = ({ first_sent_at, first_at, count }: LostWork): number | undefined =>
   first_sent_at && first_sent_at <= first_at ? count : undefined;
 
+/** @returns undefined unless the row has the id of every affected event */
 function listAllEvents(row: LostWork): string[] | undefined {
   // The warning `subscriber_renamed` names the event that happened to come first, and not the
   // affected ones.
@@ -54,7 +59,9 @@ function listAllEvents(row: LostWork): string[] | undefined {
 
 /**
  * The earliest time at which an affected event can have been recorded. An event's time is the start
- * of its batch, so its warning and its notification come later.
+ * of its batch, so its warning and its notification come later. The row lists the ids of only its
+ * first events, and `recordedAt` has their times. For the others, `first_sent_at` stands in: when
+ * the oldest of their notifications was sent.
  */
 function computeRecordedFrom(row: LostWork): string | undefined {
   const { first_at, first_sent_at, count, event_ids = [], recordedAt = {} } = row;

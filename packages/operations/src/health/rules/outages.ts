@@ -40,7 +40,7 @@ export function findOutageSource({ reason, dependency }: FailedRetry): c.Source 
 
 /** Finds the outages that still last. Failures come from retrying events, probes and sweeps. */
 export function findOutages(
-  { probed, backlog, sweeper: { runs }, publishFailure: signal, newestRows: newest, now }: Facts,
+  { probed, backlog, sweeper: { runs }, publishFailure, newestRows: newest, now }: Facts,
   failures: readonly FailedRetry[],
 ): Outages {
   const lastSentAt = findLatest([
@@ -69,14 +69,15 @@ export function findOutages(
   }
 
   const { pending, oldest_at } = backlog;
-  // An older signal is about events that are no longer pending.
+  // `publishFailure` is the consumer's last failure to publish. If it is older than the oldest
+  // pending event, it is about events that are no longer pending.
   if (
-    signal &&
-    signal.failed_at >= (oldest_at ?? "") &&
-    !worksAgain(signal.failed_at, lastSentAt)
+    publishFailure &&
+    publishFailure.failed_at >= (oldest_at ?? "") &&
+    !worksAgain(publishFailure.failed_at, lastSentAt)
   ) {
-    const { failed_at, error } = signal;
-    const since = findLatest([signal.since, oldest_at]) ?? failed_at;
+    const { failed_at, error } = publishFailure;
+    const since = findLatest([publishFailure.since, oldest_at]) ?? failed_at;
     outages.push({ source: "sns", since, failed_at, error });
   }
   const refusedRun = runs.find(({ status }) => status === "topic_fault");
@@ -121,7 +122,10 @@ const RECURRING_MINUTES = 5;
  * A recurring fault is over after this many minutes without a failure, the current one included.
  */
 const CALM_MINUTES = 4;
-/** A busy pipeline has a few failed calls in every minute. */
+/**
+ * A busy pipeline has a few failed calls in every minute. So a minute counts only with more than
+ * one failure for this many recorded events.
+ */
 const RARE_ONE_IN = 100;
 
 /**

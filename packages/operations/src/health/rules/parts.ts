@@ -1,4 +1,7 @@
-// Applies the rule of progress.ts to each part of the pipeline: the queues, and the publishing.
+// Applies the rule of progress.ts to each part of the pipeline: the queues, and the publishing. A
+// part is stalled if work waits, and none is finished within its timeout. For each part, this file
+// builds a sample, adds it to the part's memory (`observeSample`), and judges the result
+// (`judgeProgress`).
 import { limits } from "@todoke/core/base/limits";
 import type * as c from "../../contract.ts";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
@@ -62,6 +65,8 @@ export const buildNextMemory = (before: Memory, parts: readonly JudgedPart[]): M
 
 /** @param perMinute the consumer's rate, from its counters. A subscriber reports only a total. */
 export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number): JudgedQueue {
+  // `report` is what the queue's function has stored about its progress. `content` has the queue's
+  // counts and its retry rows, and is undefined if they could not be read.
   const { subscriber, isFifo, report, content, resentAt: lastResend = 0 } = queue;
   const partLimits = buildQueueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
@@ -97,8 +102,10 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   };
   const { source, readAt } = content.retries;
   if (source !== "snapshot") return { ...judged, memory };
-  // A snapshot lacks the newest waits, so their messages count as backlog. That must not be
-  // remembered: it could later look like the start of a stall, or like overtaken work that hides one.
+  // The retry rows are from the sweeper's snapshot. It lacks the newest events that wait on
+  // purpose, so their messages count as backlog. That must not enter the memory: it could later
+  // look like the start of a stall, or like failed work that other work has overtaken, which hides
+  // a stall.
   return { ...judged, needsAllRetries: mayBeStalling(memory, sample, partLimits, readAt) };
 }
 
@@ -109,10 +116,11 @@ function mayBeStalling(
   partLimits: Limits,
   snapshotAt: number,
 ): boolean {
-  const limit = computeAttemptLimit(partLimits);
+  const attemptMilliseconds = computeAttemptLimit(partLimits);
+  // More work waits than pauses and known failures explain.
   const hasWork = waiting - paused > Math.max(failedEarlier, isFailing ? 1 : 0);
-  const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, limit);
-  return hasWork && isQuiet && snapshotAt < stuckSince + limit;
+  const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, attemptMilliseconds);
+  return hasWork && isQuiet && snapshotAt < stuckSince + attemptMilliseconds;
 }
 
 /**
@@ -128,6 +136,7 @@ export function judgePublishing(
   const { pending, stale, oldest_at, last_error } = backlog;
   const isRefused = outages.some(({ source }) => source === "sns");
   const oldestAt = Date.parse(oldest_at ?? "");
+  // `stale` counts the overdue events. `taken`, the work in progress, is the other pending ones.
   const sample = {
     waiting: pending.count,
     taken: pending.count - stale.count,

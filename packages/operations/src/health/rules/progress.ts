@@ -5,6 +5,10 @@
 //
 // A "wait" is an event that waits on purpose. A "pause" is a delay that a handler asked for with
 // `RetryAfter`. Times are epoch milliseconds.
+//
+// The rule has two steps. `observeSample` adds a sample to the part's memory. It takes the waits
+// out of the backlog, and notes since when work has been stuck and whether the backlog grows.
+// `judgeProgress` then turns that memory into a state: idle, flowing, behind, stalled or unknown.
 import { isoTime } from "@todoke/core/base/time";
 import type { OldestMessage } from "../../base/context.ts";
 import type * as c from "../../contract.ts";
@@ -27,11 +31,14 @@ export interface Sample {
   /** How much of `onPurpose` and `paused` is only a guess, for messages that have no row yet. */
   readonly guessed?: number | undefined;
   /**
-   * How many waits were in their first attempt at the time `at`, and got their row within the
-   * timeout.
+   * How many of the waits were still in their first attempt at the time `at`, and got their retry
+   * row within the timeout. They looked stuck then, but were not.
    */
   readonly countFirstAttempts?: ((at: number) => number) | undefined;
-  /** The function has just answered for a wait, so work that is not taken only waits for its turn. */
+  /**
+   * The function has just reported a wait or a pause, so it is running. Work that it has not taken
+   * only waits for its turn.
+   */
   readonly isAnswering?: boolean | undefined;
   /** How much of `waiting` is being processed, or waits for a retry. */
   readonly taken: number;
@@ -81,7 +88,7 @@ export interface PartMemory {
   readonly emptyAt: number;
   /** The last sample with a pause. The age of a message from before then can include that pause. */
   readonly pausedAt?: number | undefined;
-  /** Work that waited for a retry while other work was finished. It says nothing about a stall. */
+  /** How much work waited for a retry while other work was finished. It says nothing about a stall. */
   readonly overtaken: number;
   /** Since when any work has waited without progress. */
   readonly quietSince?: number | undefined;
@@ -115,9 +122,13 @@ interface Pile {
 
 /** For the time between a message's arrival and the invocation, and for the report. */
 const SLACK_MILLISECONDS = 3_000;
+/** About a minute: the least time between two of the samples in `earlier`, or between two rises. */
 const RATE_MILLISECONDS = 55_000;
-/** One burst can look like two rises, because the counts are late. */
-const RISES = 3;
+/**
+ * A backlog counts as growing after this many rises. One burst can look like two rises, because the
+ * counts are late.
+ */
+const RISES_OF_GROWTH = 3;
 
 /**
  * Adds a sample to what is known.
@@ -146,6 +157,8 @@ export function observeSample(
   );
   const oldest = findCurrentOldest(sample, emptyAt);
 
+  // A message that keeps failing while others finish has been overtaken. It must not look like a
+  // stall when the traffic pauses, so it is counted here and taken out of `stuck` below.
   let overtaken = before?.overtaken ?? 0;
   if (hasProgressed) {
     // Without failures, only what was taken before, or one batch that crashed since, can be retried.
@@ -159,7 +172,7 @@ export function observeSample(
   const mayBeStuck = sample.isAnswering ? taken : unpaused;
   // One message that fails with an error shows that the part runs.
   const stuck = mayBeStuck - Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
-  const withoutProgress = hasProgressed ? undefined : before;
+  const beforeIfNoProgress = hasProgressed ? undefined : before;
 
   const points = before?.earlier ?? [];
   const isRecent = now - (points.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
@@ -167,7 +180,7 @@ export function observeSample(
   const earlier = isRecent ? points : [...points.slice(-1), point];
   const rate =
     computeRates({ at: now, earlier }, sample, finishedPerMinute).finished_per_minute ?? 0;
-  const isUsual = waiting <= Math.max(limits.batchSize, (rate * limits.timeoutSeconds) / 60);
+  const isUsualBacklog = waiting <= Math.max(limits.batchSize, (rate * limits.timeoutSeconds) / 60);
   return {
     at: now,
     waiting,
@@ -176,14 +189,14 @@ export function observeSample(
     overtaken,
     emptyAt,
     pausedAt: sample.paused === undefined ? before?.pausedAt : now,
-    quietSince: waiting > 0 ? (withoutProgress?.quietSince ?? now) : undefined,
-    ...(stuck > 0 && trackStuckWork(withoutProgress, stuck, sample, now)),
+    quietSince: waiting > 0 ? (beforeIfNoProgress?.quietSince ?? now) : undefined,
+    ...(stuck > 0 && trackStuckWork(beforeIfNoProgress, stuck, sample, now)),
     earlier,
     tally:
       finishedPerMinute === undefined
         ? addToTally(before?.tally, sample.finished ?? 0, finishedAt, now)
         : undefined,
-    pile: isUsual ? undefined : trackPile(before?.pile, waiting, limits, now),
+    pile: isUsualBacklog ? undefined : trackPile(before?.pile, waiting, limits, now),
   };
 }
 
@@ -213,6 +226,7 @@ function trackPile(before: Pile | undefined, waiting: number, limits: Limits, no
   return { ...before, rises: before.rises + 1, peak: waiting, roseAt: now };
 }
 
+/** The oldest message, unless its age was measured before `emptyAt`, and so is out of date. */
 function findCurrentOldest({ oldest }: Sample, emptyAt: number): OldestMessage | undefined {
   return oldest && oldest.at + oldest.ageSeconds * 1_000 > emptyAt ? oldest : undefined;
 }
@@ -234,12 +248,17 @@ export function judgeProgress(
   const oldest = findCurrentOldest(sample, memory.emptyAt);
   const stalledSince = findStallStart(memory, { ...sample, oldest }, limits);
   const { quietSince = now } = memory;
-  const isQuiet = now - quietSince > limits.behindSeconds * 1_000;
-  const growingSince = pile && pile.rises >= RISES ? pile.since : undefined;
+  const isQuietTooLong = now - quietSince > limits.behindSeconds * 1_000;
+  const growingSince = pile && pile.rises >= RISES_OF_GROWTH ? pile.since : undefined;
   const isBehind =
-    isQuiet || overdueSince || growingSince || (oldest?.ageSeconds ?? 0) > limits.behindSeconds;
+    isQuietTooLong ||
+    overdueSince ||
+    growingSince ||
+    (oldest?.ageSeconds ?? 0) > limits.behindSeconds;
   const oldestAt = Math.min(
-    ...[oldest?.at, overdueSince, isQuiet ? quietSince : stalledSince].map((at) => at ?? Infinity),
+    ...[oldest?.at, overdueSince, isQuietTooLong ? quietSince : stalledSince].map(
+      (at) => at ?? Infinity,
+    ),
   );
   const rates = computeRates(memory, sample, finishedPerMinute);
   const chooseState = (): c.Progress["state"] => {
@@ -254,9 +273,9 @@ export function judgeProgress(
   const state = chooseState();
   const talliedRate =
     memory.tally && sample.finished !== undefined ? computeTallyRate(memory.tally) : undefined;
-  const hasReason = sample.isFailing || sample.paused !== undefined;
+  const isFailingOrPaused = sample.isFailing || sample.paused !== undefined;
   // Some of the work may crash the function, while the function finishes the rest.
-  const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !hasReason;
+  const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !isFailingOrPaused;
   return {
     state,
     slow: (state === "flowing" && isSlow) || undefined,
@@ -291,7 +310,9 @@ function findStallStart(
   // The age shows a stall that began before the first sample.
   if (oldest && isOld(oldest, limits) && oldest.at > Math.max(finishedAt, pausedAt) && !isFailing)
     return Math.min(oldest.at, stuckSince);
-  // After a burst, the counts still show work that is finished. The rows of failures are not late.
+  // After a burst, SQS's counts still show work that is finished. So the waiting work is certain
+  // only `lateSeconds` after the last progress. Retry rows are not late, so failures are certain at
+  // once.
   const certainSince = Math.min(finishedAt + limits.lateSeconds * 1_000, failingSince);
   return now - Math.max(stuckSince, certainSince) > computeAttemptLimit(limits)
     ? stuckSince
@@ -304,6 +325,7 @@ function computeRates(
   finishedPerMinute: number | undefined,
 ): Pick<c.Progress, "finished_per_minute" | "arriving_per_minute"> {
   const minutes = (at - (from?.at ?? at)) / 60_000;
+  // Without two samples that are three seconds apart, the change of the queue gives no rate.
   if (from === undefined || minutes < 0.05 || sample.mayBeSilent) {
     return { finished_per_minute: finishedPerMinute && Math.ceil(finishedPerMinute) };
   }

@@ -27,11 +27,15 @@ export function addToTally(
   grewAt: number,
   now: number,
 ): Tally {
-  // A reset of the sandbox begins a new total.
+  // A lower total means that the local sandbox was reset, so the tally begins again.
   if (before === undefined || total < before.total)
     return { at: now, total, since: total === 0 ? 0 : grewAt, thisMinute: 0, minuteBefore: 0 };
   // The new work is taken to be spread evenly over the time in which it can have been finished.
   const until = Math.max(before.at + 1, Math.min(grewAt, now));
+  /**
+   * The work of the minute that begins at `start`: what `before` had of it, and its part of the new
+   * work.
+   */
   const countInMinute = (start: number): number => {
     const overlap = Math.min(until, start + MINUTE_MILLISECONDS) - Math.max(before.at, start);
     const knownMinutes = [before.thisMinute, before.minuteBefore];

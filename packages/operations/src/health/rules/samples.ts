@@ -1,6 +1,10 @@
 // Builds the sample that the rule in progress.ts needs about a queue and the function that reads
 // it. Messages are "held" if they wait on purpose, are in a pause of `RetryAfter`, or are behind
 // such a message in their FIFO group.
+//
+// SQS gives only counts. The retry rows (`rows`) say why messages wait, but a message gets its row
+// only after its first attempt. So the number of the newest waits is guessed. `Sample` in
+// progress.ts explains each field of the result.
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
@@ -40,7 +44,8 @@ export function buildQueueSample(
   const { delayed, in_flight, retries, readAt: now } = queue;
   const { rows } = retries;
   const visible = queue.waiting - delayed;
-  // Rows from the cache lack the attempts since their read.
+  // The rows can come from a cache, and then lack the attempts since their read. So the time for
+  // the function's last answer is counted back from that read.
   const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
   const answeredSince = isoTime(knownUntil - computeAttemptLimit(partLimits));
   const waits = selectWaitingRows(rows);
@@ -48,15 +53,16 @@ export function buildQueueSample(
   const isAnswering = [...waits, ...pauseRequests].some(({ last_at }) => last_at > answeredSince);
   // The attempt after a pause can take the timeout. While the function works through its queue, that
   // attempt can also start late.
-  const pauses = pauseRequests.filter(
+  const currentPauses = pauseRequests.filter(
     ({ next_at }) => next_at > answeredSince || (isAnswering && visible > 0),
   );
-  const held = new Set([...waits, ...withTheirGroups(pauses, rows)]);
+  const held = new Set([...waits, ...withTheirGroups(currentPauses, rows)]);
   // A pause that has ended without another attempt does not show that the function runs.
   const failures = selectFailedRows(rows).filter((row) => !held.has(row) && !hasAskedForPause(row));
   const heldByWaits = countHeld(waits, selectFailedRows(rows), queue, report, partLimits);
   const heldInTotal = countHeld([...held], failures, queue, report, partLimits);
-  const isInAge = waits.some(
+  // CloudWatch's age of the oldest message may be that of a wait, unless SQS leaves the wait out.
+  const isWaitInQueueAge = waits.some(
     ({ attempts, first_at }) =>
       attempts < AGELESS_RECEIVES && now - Date.parse(first_at) > ATTEMPT_MILLISECONDS,
   );
@@ -64,7 +70,7 @@ export function buildQueueSample(
     isOverdue(row, partLimits.behindSeconds, now),
   );
   const finishedAt = isoTime(report.finished_at ?? 0);
-  const fresh = failures.filter(({ failing_since }) => failing_since > finishedAt);
+  const failuresSinceProgress = failures.filter(({ failing_since }) => failing_since > finishedAt);
   return {
     // Delayed messages do not count, because the producer has asked for the delay.
     waiting: visible + in_flight,
@@ -76,21 +82,24 @@ export function buildQueueSample(
     guessed: heldInTotal.guessed,
     countFirstAttempts: (at) => {
       const [from, until] = [isoTime(at), isoTime(at + computeAttemptLimit(partLimits))];
-      const ended = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
-      return countRetryMessages(ended.filter(({ sent_at = from }) => sent_at <= from));
+      const gotRowInTime = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
+      return countRetryMessages(gotRowInTime.filter(({ sent_at = from }) => sent_at <= from));
     },
-    // With `holdsGroup`, the visible messages are already left out, and would hide those in flight.
+    // If the waits hold FIFO groups back, the visible messages are already counted as held. Leaving
+    // them out a second time would hide those in flight.
     isAnswering: isAnswering && !heldInTotal.holdsGroup,
     taken: in_flight,
     retrying: rows.length,
     finishedAt: report.finished_at,
     isFailing: failures.length > 0,
-    failedEarlier: countRetryMessages(failures) - countRetryMessages(fresh),
+    failedEarlier: countRetryMessages(failures) - countRetryMessages(failuresSinceProgress),
     failingSince:
-      countRetryMessages(fresh) > 1 ? Date.parse(summarizeFailures(fresh).since) : undefined,
+      countRetryMessages(failuresSinceProgress) > 1
+        ? Date.parse(summarizeFailures(failuresSinceProgress).since)
+        : undefined,
     overdueSince: overdue.length > 0 ? Date.parse(summarizeFailures(overdue).since) : undefined,
     oldest: queue.oldest,
-    isAgeOfWait: delayed > 0 || heldByWaits.holdsGroup || isInAge,
+    isAgeOfWait: delayed > 0 || heldByWaits.holdsGroup || isWaitInQueueAge,
   };
 }
 
@@ -109,7 +118,8 @@ function countHeld(
 ): { messages: number; guessed: number; holdsGroup: boolean } {
   const visible = waiting - delayed;
   // SQS does not say which visible messages are behind a wait in their group. All are taken to be,
-  // unless the function has just been late for another group.
+  // unless the function has just been late for another group: `late_at` is when it last finished a
+  // message whose first attempt came too late.
   const holdsGroup =
     held.some((row) => row.message_group_id !== undefined) &&
     now - (report.late_at ?? 0) > lateSeconds * 1_000;
@@ -120,7 +130,13 @@ function countHeld(
   return { messages: known + guessed + (holdsGroup ? visible : 0), guessed, holdsGroup };
 }
 
-/** How many of the messages in flight wait like these rows. */
+/**
+ * How many of the messages in flight wait like these rows. If `isCapped`, the rows are only a
+ * random sample, and their share of waits is applied to all messages in flight.
+ *
+ * @returns `known` for the messages that have a row, and `begun` as a guess for those that have
+ * none yet
+ */
 function countWaits(
   waits: readonly RetryRow[],
   { rows, isCapped, readAt }: Retries,

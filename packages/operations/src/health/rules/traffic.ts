@@ -8,8 +8,8 @@ import { toRatePerMinute } from "./rates.ts";
 /** After a deploy, Lambda can run the old code for a few more seconds. */
 export const ROLLOUT_MILLISECONDS = 10_000;
 /**
- * Some apps ignore most events. If fewer recorded events than this are missing, they may just not
- * have arrived.
+ * Some apps ignore most events. So a deploy is suspected only if at least this many recorded events
+ * were expected and are missing. Fewer may just not have arrived.
  */
 const MISSING_EVENTS = 10;
 
@@ -63,7 +63,8 @@ export function countOnlyIgnored(facts: Traffic): number {
   const ignored = minutesAfterDeploy.reduce((sum, minute) => sum + minute.ignored, 0);
   if (ignored < MISSING_EVENTS || minutesAfterDeploy.some((minute) => countHandled(minute) > 0))
     return 0;
-  // An event that fails or waits is not ignored. No counter has the waits, and an outage has no rows.
+  // An event that fails or waits is not ignored. Both sources are needed: no counter has the waits,
+  // and during an outage no retry rows are written. `queues[0]` is the consumer's queue.
   const hasRetries =
     minutesAfterDeploy.some((minute) => minute.given_back > 0) ||
     facts.queues[0].content?.retries.rows.some(({ first_at }) => isAfterDeploy(first_at, facts));
@@ -82,6 +83,8 @@ export function findIgnoringDeploy(
   const { aroundDeploy, deployedAt } = facts;
   if (!aroundDeploy || isAfterDeploy(aroundDeploy.lastRecordedAt, facts)) return undefined;
   const { recorded, ignored } = aroundDeploy.hourBefore;
-  const share = recorded / Math.max(1, recorded + ignored);
-  return countOnlyIgnored(facts) * share >= MISSING_EVENTS ? deployedAt : undefined;
+  // At the share of the hour before the deploy, this part of the ignored events would have been
+  // recorded.
+  const recordedShare = recorded / Math.max(1, recorded + ignored);
+  return countOnlyIgnored(facts) * recordedShare >= MISSING_EVENTS ? deployedAt : undefined;
 }

@@ -11,12 +11,12 @@ import { findEarlierAttempt, findLastTried, selectExampleRows } from "./retries.
  * So many late events of one function need action. The events behind a late one in its FIFO group
  * count too. A single event can wait for something that will never come.
  */
-const SEVERAL = 3;
+const MIN_LATE_FOR_WARNING = 3;
 /**
  * No event is late before this time. Locally a whole wait can take a few seconds, and an operator
  * could not act that fast.
  */
-const LEAST_MILLISECONDS = 60_000;
+const MIN_WAIT_MILLISECONDS = 60_000;
 
 /**
  * Measures until the last attempt, not until now: what the event waits for may have arrived since
@@ -24,7 +24,7 @@ const LEAST_MILLISECONDS = 60_000;
  */
 function isLate({ first_at, waiting_since = first_at, last_at, deadline }: RetryRow): boolean {
   const waited = Date.parse(last_at) - Date.parse(waiting_since);
-  return waited >= Math.max(LEAST_MILLISECONDS, Date.parse(deadline) - Date.parse(last_at));
+  return waited >= Math.max(MIN_WAIT_MILLISECONDS, Date.parse(deadline) - Date.parse(last_at));
 }
 
 const findEarliest = (time: "first_at" | "deadline", rows: readonly RetryRow[]): RetryRow =>
@@ -36,8 +36,10 @@ export function describeWaits(queue: JudgedQueue): c.Cause[] {
   const waits = rows.filter(({ reason }) => isWait(reason));
   const late = new Set(waits.filter(isLate));
   // On FIFO, the events behind a late one wait as long. In a subscriber they also use up their attempts.
-  const groups = new Set([...late].flatMap(({ message_group_id }) => message_group_id ?? []));
-  const lateOrHeld = rows.filter((row) => late.has(row) || groups.has(row.message_group_id ?? ""));
+  const lateGroups = new Set([...late].flatMap(({ message_group_id }) => message_group_id ?? []));
+  const lateOrHeld = rows.filter(
+    (row) => late.has(row) || lateGroups.has(row.message_group_id ?? ""),
+  );
   // A missing row is part of normal work, unless it holds a group back.
   const shownWaits = waits.filter(
     (row) => row.reason !== "row_missing" || row.message_group_id !== undefined || late.has(row),
@@ -49,7 +51,7 @@ export function describeWaits(queue: JudgedQueue): c.Cause[] {
       const past_half = typeWaits.filter((row) => late.has(row)).length;
       return {
         code: "not_yet",
-        severity: past_half > 0 && lateOrHeld.length >= SEVERAL ? "warning" : "info",
+        severity: past_half > 0 && lateOrHeld.length >= MIN_LATE_FOR_WARNING ? "warning" : "info",
         since: findEarliest("first_at", typeWaits).first_at,
         failed_at: findLastTried(typeWaits).last_at,
         deadline: findEarliest("deadline", typeWaits).deadline,

@@ -22,30 +22,46 @@ const UNREAD_MILLISECONDS = 5 * MINUTE;
 /** So many refusals without an accepted request are an outage, and no stray request. */
 const OUTAGE_REQUESTS = 10;
 
-const hasAccepted = ({ accepted_at, last_at }: WebhookRefusals): boolean => accepted_at > last_at;
+const hasAcceptedSince = ({ accepted_at, last_at }: WebhookRefusals): boolean =>
+  accepted_at > last_at;
 
-/** With two endpoints and one secret, a webhook accepts some requests and is still broken. */
+/**
+ * How long a webhook that accepts requests again must stay without a refusal, until the problem
+ * ends.
+ *
+ * `is_mixed`: it has accepted a request between two refusals. With two endpoints and one secret, a
+ * webhook accepts some requests and is still broken. `returns`: how often the refusals have started
+ * again within a day.
+ */
 function chooseQuietMilliseconds({ is_mixed, returns, count }: WebhookRefusals): number {
   if (returns >= 2) return LONGEST_QUIET_MILLISECONDS;
   const isFixed = !is_mixed && (returns === 0 || count >= OUTAGE_REQUESTS);
   return isFixed ? QUIET_MILLISECONDS : LONG_QUIET_MILLISECONDS;
 }
 
+/**
+ * @param refusal the requests that one webhook has refused for one reason
+ * @param refusals all such entries
+ * @param readAt the sweeper's last read of CloudWatch, in epoch milliseconds
+ */
 export function isRefusalOpen(
   refusal: WebhookRefusals,
   refusals: readonly WebhookRefusals[],
   readAt: number,
 ): boolean {
   if (refusal.is_over) return false;
+  // A new refusal stays open for some sweeps even if it is fixed, because an alert needs two
+  // sweeps.
   if (refusal.sweeps_left > 0) return true;
   const quietMilliseconds = readAt - refusal.last_at;
   if (refusal.webhook !== undefined)
     return (
       quietMilliseconds <
-      (hasAccepted(refusal) ? chooseQuietMilliseconds(refusal) : SILENT_MILLISECONDS)
+      (hasAcceptedSince(refusal) ? chooseQuietMilliseconds(refusal) : SILENT_MILLISECONDS)
     );
-  // These refusals name no webhook, so nothing can tell that it accepts requests again. It may be a
-  // webhook whose name has come late.
+  // Only the alarm's metric has these refusals. They name no webhook, so nothing can tell that it
+  // accepts requests again. They may belong to a webhook whose name has come late. So they also
+  // stay open while another entry is open that had begun by then.
   const others = refusals.filter((other) => other !== refusal && other.since <= refusal.last_at);
   return (
     quietMilliseconds < LONG_QUIET_MILLISECONDS ||
@@ -63,15 +79,15 @@ export function describeWebhooks({ webhooks, now }: Pick<Facts, "webhooks" | "no
     .map(
       (refusal): c.Cause => ({
         code: "webhook_refused",
-        // The higher severity gives an outage its own alert, even if a stray request has already
-        // sent one.
+        // `since_accepted` counts the refusals after the last accepted request. The higher severity
+        // gives an outage its own alert, even if a stray request has already sent one.
         severity: refusal.since_accepted >= OUTAGE_REQUESTS ? "critical" : "warning",
         webhook: refusal.webhook,
         reason: refusal.reason,
         count: refusal.count,
         since: isoTime(refusal.since),
         failed_at: isoTime(refusal.last_at),
-        ...(hasAccepted(refusal) && {
+        ...(hasAcceptedSince(refusal) && {
           accepted_at: isoTime(refusal.accepted_at),
           deadline: isoTime(refusal.last_at + chooseQuietMilliseconds(refusal)),
         }),
