@@ -52,6 +52,8 @@ export async function checkCorrectedBody(
 ): Promise<c.BodyCheck> {
   const { message } = await loadWithNewBody(id, body, context);
   const fields: DryRunRequest = { todokeDryRun: message };
+  // The request travels in a probe. If the app's wrapper around the consumer fails on an empty
+  // batch, the probe needs an invented record.
   const invocation =
     context.consumer &&
     (await sendProbe(context.consumer, {
@@ -103,6 +105,7 @@ export async function correctDeadLetter(
   const after: DeadLetterRow = {
     ...withHistory(row, { at, action: "corrected", actor, reason, detail, job_id }),
     ...searchColumns(body, row),
+    // A correction back to the original body removes the earlier correction.
     corrected: stored.hash === row.original.hash ? undefined : stored,
     job: { id: job_id, action: "dead_letters.redrive", actor, at, outcome: "moved" },
   };

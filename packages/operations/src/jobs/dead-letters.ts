@@ -38,6 +38,9 @@ import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 /**
  * Works through the selected dead letters, oldest first. The cursor is saved after each batch, so
  * after a crash one batch is repeated. Each action is safe to repeat.
+ *
+ * @returns `running` if the time ran out, and another worker must go on. `watching` if a redrive
+ * has sent all its messages, and still waits for the consumer's results.
  */
 export async function workOnDeadLetters(
   request: DeadLetterRequest,
@@ -55,9 +58,11 @@ export async function workOnDeadLetters(
       await worker.save({ cursor, progress_at: isoTime(context.clock()), error: "" });
     }
   }
+  // Selected dead letters that the job has not found get a result too.
   if (!(await saveMissedResults(request, worker))) return "running";
   if (request.action === "dead_letters.restore") return "done";
   if (worker.timeLeft() < 2 * STEP_MILLISECONDS) return "running";
+  // A dead letter is a row, and can also have a copy in its dead-letter queue.
   await removeQueuedCopies(listSelectedKinds(request), worker);
   if (request.action !== "dead_letters.redrive") return "done";
   await worker.save({ state: "watching" });
@@ -66,6 +71,7 @@ export async function workOnDeadLetters(
 
 function listSelectedKinds({ action, letters }: DeadLetterRequest) {
   if (!("message_ids" in letters)) return [buildActionFilter(action, letters).kind];
+  // A list of ids can have each kind that the action applies to.
   return deadLetterKinds.filter((kind) => kind === (SCOPES[action].kind ?? kind));
 }
 
@@ -125,6 +131,7 @@ async function changeRows(rows: Rows, { job, context, timeLeft }: Worker, change
 async function redrive(rows: Rows, worker: Worker): Promise<void> {
   const job_id = worker.job.id;
   const marked = await changeRows(rows, worker, (row, entry) => [
+    // The outcome `moved` stays until the consumer's result replaces it.
     "moved",
     withHistory(row, { ...entry, action: "redriven" }),
   ]);

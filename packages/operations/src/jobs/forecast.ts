@@ -28,7 +28,10 @@ export async function readSubscriberReactions(
   const distinct = new Map(events.map((event) => [toEventNameKey(event), event]));
   const receipts = (await readReceipts?.([...distinct.values()])) ?? [];
   const handled = new Set(receipts.map(({ event }) => toEventNameKey(event)));
-  // After a change of `name`, a receipt under the new name alone makes the subscriber skip the event.
+  // `report` has each `name` under which the subscriber has stored receipts. An event counts as
+  // handled only with a receipt under all of them. But after a change of `name`, a receipt under
+  // the new name alone makes the subscriber skip the event. So `gets` is certain only with one
+  // name.
   const isCertain =
     readReceipts && new Set(parseStoredNames(report).map(({ name }) => name)).size === 1;
   return (event) => {

@@ -31,6 +31,8 @@ export async function findFormerSubscribers(
   context: OperationsContext,
 ): Promise<Former[]> {
   if (rows.length === 0) return [];
+  // A report is the row in which a subscriber stores its names, its handlers and when it last ran.
+  // Its id is the ARN of the subscriber's queue.
   const reports = await listSubscriberReports(context);
   const deployed = subscriptions.flatMap((subscription) =>
     subscription.own
@@ -41,7 +43,8 @@ export async function findFormerSubscribers(
   const others = deployed.filter(
     (subscriber) => subscriber !== target && !sharesReceipts(target, subscriber.report),
   );
-  // A report stays when its queue is deleted. The queue may only have been replaced, as for FIFO.
+  // A report without a queue may be that of a removed subscriber. But the queue may only have been
+  // replaced, as for FIFO, so a report that a deployed subscriber continues is left out.
   const removed = reports.filter(
     (report) =>
       !subscriptions.some(({ endpoint }) => endpoint === report.id) &&
@@ -71,6 +74,10 @@ const mayContinue = ({ inbox, report }: Deployed, earlier: ProgressColumns): boo
 /** Each of these columns shows that the subscriber has handled the event. */
 const COLUMNS = ["done_at", "reopened_at"];
 
+/**
+ * Finds the events that a deployed subscriber has handled, and for which it now has no handler or
+ * filters them out.
+ */
 async function findFormerDeployed(
   rows: readonly RecordedEvent[],
   { name: subscriber, inbox, types, report }: Deployed,
@@ -108,6 +115,8 @@ function findFormerRemoved(
   reports: readonly ProgressColumns[],
 ): Former[] {
   return rows.flatMap(({ event_type = "", recorded_at = "" }) => {
+    // A report is written at most once in `REPEAT_MILLISECONDS`, so the last run can be that much
+    // later.
     const ranAfter = ({ finished_at = 0 }: ProgressColumns) =>
       finished_at + REPEAT_MILLISECONDS >= Date.parse(recorded_at);
     const hadHandler = (report: ProgressColumns) =>

@@ -122,6 +122,7 @@ async function queryTotal(
   if (isReplay(request)) return queryReplayTotal(request, timeLeft, context);
   if (request.action === "event.republish") {
     if ("event_ids" in request.events) return new Set(request.events.event_ids).size;
+    // `confirmed` has the count that the operator saw. The job takes at most that many.
     if (request.confirmed) return request.confirmed.count;
     const { count, capped } = await countEvents(request.events, context.clock(), context);
     return capped ? undefined : count;
@@ -144,6 +145,7 @@ export async function stopJob(
   timeLeft: TimeLeft,
   context: OperationsContext,
 ): Promise<c.Job> {
+  // Throws `not_found` for an unknown job.
   await loadJob(id, context);
   const entry = createAuditEntry("job.stop", by, context, { job_id: id });
   const effects = markJobStopped(context.tables.Ops, id, entry.at);

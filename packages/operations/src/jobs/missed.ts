@@ -18,7 +18,8 @@ import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
 // A selected dead letter can leave the selection before the job reaches it, usually because another
 // job has changed it. The dead letter then has no result. The job's last step finds such rows and
-// stores what became of them.
+// stores what became of them. Here they are called "missed", which has nothing to do with missed
+// notifications.
 
 interface Missed {
   readonly message_id: string;
@@ -54,14 +55,23 @@ export async function saveMissedResults(
     if (row === undefined || row.kind !== (kind ?? row.kind)) {
       return [{ message_id, row: undefined }];
     }
+    // The row is missed if it has left the status that the action applies to, and not through this
+    // job.
     return row.status === status || wasTakenBy(worker.job.id, row) ? [] : [{ message_id, row }];
   });
   return saveNewResults(missed, request, worker);
 }
 
+/** How many of the selected dead letters have no result yet. */
 const countMissing = async ({ job, context }: Worker): Promise<number> =>
   (job.total ?? 0) - sumCounts(await readJobOutcomes(job, context));
 
+/**
+ * For a job with a filter: reads the list of each status for rows that matched the filter when the
+ * operator saw it, and no longer do.
+ *
+ * @returns false if the time ran out
+ */
 async function searchLists(
   request: DeadLetterRequest,
   conditions: c.DeadLetterFilter,
@@ -70,6 +80,7 @@ async function searchLists(
   const { job, context } = worker;
   const { filter, wasSeen } = buildFilterAsSeen(request, conditions, job);
   const { kind, from, to } = filter;
+  // Where an earlier step has stopped: the index in `STATUSES`, and the rows read from that list.
   let { list, read, cursor } = job.missed ?? { list: 0, read: 0 };
   for (let status = STATUSES[list]; status !== undefined; status = STATUSES[list]) {
     if (worker.timeLeft() < STEP_MILLISECONDS) return false;

@@ -33,6 +33,13 @@ import { STEP_MILLISECONDS } from "./worker.ts";
 
 // The preview of a job that sends notifications again: which events the job would send, and what
 // each subscriber would do with them. The preview only reads.
+//
+// One request is one step: it reads a few pages of the selection, makes a forecast for each event
+// or undelivered notification, and returns the counts of equal forecasts with a cursor for the next
+// step.
+//
+// The preview also warns of former subscribers: those that have handled an event and no longer have
+// the handler. If the handler has moved, its new subscriber would do that work again.
 
 type ResendRequest = Extract<c.JobPreviewBody, { letters: unknown }>;
 type EventsRequest = Exclude<c.JobPreviewBody, ResendRequest>;
@@ -40,14 +47,19 @@ type EventsRequest = Exclude<c.JobPreviewBody, ResendRequest>;
 /** One selected event or undelivered notification. */
 interface Forecast {
   readonly event_type: string;
+  /** What the job would do with it: `sent`, or why it is not sent. */
   readonly job: c.JobForecast;
+  /** What each subscriber would do with it. */
   readonly deliveries: readonly {
     subscriber: string;
     forecast: c.SubscriberForecast | c.RerunSkip;
   }[];
 }
 
-/** Where a page begins: at an index of the given ids, or at a list's cursor. */
+/**
+ * Where a page begins: at an index of the given ids, or at a list's cursor. `at` is the time as of
+ * which all pages select.
+ */
 const Position = z.object({
   at: Instant,
   offset: z.number().int().min(0).optional(),
@@ -111,6 +123,7 @@ export async function previewJob(
   };
 }
 
+/** Returns each distinct entry once, with its `count`. */
 const countEqual = <Entry extends object>(entries: readonly Entry[]) =>
   [...Map.groupBy(entries, (entry) => JSON.stringify(entry)).values()].flatMap((equal) =>
     equal.slice(0, 1).map((entry) => ({ ...entry, count: equal.length })),
@@ -140,14 +153,16 @@ async function readRecipients(
       return { subscriber, message_ids: open.map((notification) => notification.message_id) };
     return own ? { subscriber } : [];
   });
-  const withAll = recipients.filter((recipient) => "message_ids" in recipient);
-  const withSome = recipients.filter(({ subscriber }) =>
+  const lackingAllEvents = recipients.filter((recipient) => "message_ids" in recipient);
+  const lackingSomeEvents = recipients.filter(({ subscriber }) =>
     undelivered.some((notification) => notification.subscriber === subscriber),
   );
-  // A pending or stopped event can only go to all subscribers, so it must not be left out by
-  // default.
+  // The dialog preselects `only_undelivered_to`. A subscriber that lacks only some of the events is
+  // named only if the job would send nothing. A pending or stopped event can only go to all
+  // subscribers, so it must not be left out by default.
   const sendsNothing = forecasts.every(({ job }) => job !== "sent");
-  const [first, second] = withAll.length === 0 && sendsNothing ? withSome : withAll;
+  const [first, second] =
+    lackingAllEvents.length === 0 && sendsNothing ? lackingSomeEvents : lackingAllEvents;
   return { recipients, only_undelivered_to: second ? undefined : first?.subscriber };
 }
 
@@ -230,6 +245,7 @@ async function previewEvents(
   const ownNames = subscriptions.flatMap((subscription) =>
     subscription.own ? subscription.name : [],
   );
+  // The events that are checked for former subscribers. `target` is undefined if they go to all.
   const atRisk = rows.filter((_, index) =>
     forecasts[index]?.deliveries.some((delivery) =>
       target

@@ -14,7 +14,10 @@ import type { Worker } from "./worker.ts";
 /** The operator waits for the job. What is not done in this time is left to the sweeper. */
 const READ_MILLISECONDS = 10_000;
 
-/** A job reads long FIFO groups only in a queue this short, so that it can finish them. */
+/**
+ * SQS shows only the first ten messages of a FIFO group, so reading a longer group means sending
+ * its copies to the end. A job does that only in a queue this short, so that it can finish.
+ */
 const LONG_GROUPS_MAX_DEPTH = 500;
 
 /**
@@ -29,29 +32,36 @@ export async function removeQueuedCopies(
   for (const kind of kinds) await removeCopiesOfKind(kind, worker).catch(() => undefined);
 }
 
+/**
+ * Runs the sweeper's import on the queue, which also deletes copies. It stops when it has deleted
+ * those of this job, or the time is over.
+ */
 async function removeCopiesOfKind(
   kind: DeadLetterKind,
   { job, context, timeLeft }: Worker,
 ): Promise<void> {
   const url = getQueueUrlOfKind(kind, context);
   if (url === undefined || !(await mayReceive(kind, context))) return;
-  const [{ waiting, in_flight }, outcomes, { left: imported = 0 }] = await Promise.all([
+  const [{ waiting, in_flight }, outcomes, { left: leftByLastImport = 0 }] = await Promise.all([
     countMessages(url, context),
     readJobOutcomes(job, context),
     readLastImport(kind, context),
   ]);
-  const wanted = sumCounts(outcomes);
-  if (waiting === 0 || wanted === 0) return;
+  const jobRowCount = sumCounts(outcomes);
+  if (waiting === 0 || jobRowCount === 0) return;
   const end = context.clock() + READ_MILLISECONDS;
   const isDone = ({ removed }: QueueFindings) =>
-    context.clock() > end || removed.filter((row) => row.job?.id === job.id).length >= wanted;
+    context.clock() > end || removed.filter((row) => row.job?.id === job.id).length >= jobRowCount;
   const readsLongGroups = in_flight === 0 && waiting <= LONG_GROUPS_MAX_DEPTH;
   const queue = { kind, url, depth: waiting, readsLongGroups, isDone };
   const { removed, created } = await importQueueMessages(queue, timeLeft, context);
-  // A notification that was sent again can be back already. While it has no row, it must count as new.
+  // `left` tells the overview how many messages in the queue are not new. A notification that was
+  // sent again can be back already. While it has no row, it must count as new.
   const depth = waiting + in_flight;
-  const knownCount = kind === "undelivered" ? Math.min(depth, imported + created.size) : depth;
-  // The sweeper must not take these copies for ones that the app has taken.
+  const knownCount =
+    kind === "undelivered" ? Math.min(depth, leftByLastImport + created.size) : depth;
+  // The stored counts tell the sweeper that a job has deleted these copies. It must not think that
+  // the app has taken them out of the queue.
   const left = Math.max(0, knownCount - removed.length);
   await noteRemovedCopies(
     kind,

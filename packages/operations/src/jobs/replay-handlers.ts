@@ -10,6 +10,10 @@ import { isOneSubscriber, parseStoredNames } from "@todoke/core/telemetry/subscr
 import type { Target } from "./replay-target.ts";
 import { STEP_MILLISECONDS, type Worker } from "./worker.ts";
 
+/**
+ * `no_handler`: a current report lacks the type. `handler_unknown`: an older report lacks it, and
+ * no new one came in time.
+ */
 export type HandlerDetail = "no_handler" | "handler_unknown";
 
 /** Enough for a cold start. A worker waits only once, because some subscribers never report. */
@@ -27,7 +31,8 @@ export const reportsNoHandler = (report: ProgressColumns, eventType: string): bo
  * sent. It never throws.
  */
 export function createHandlerCheck(target: Target, { context, timeLeft }: Worker) {
-  // A process does not report again within this time.
+  // A subscriber's process does not report again within this time. So a report from this long ago
+  // still counts as current.
   const since = context.clock() - REPEAT_MILLISECONDS;
   let { report } = target;
   let pollsLeft = POLLS;

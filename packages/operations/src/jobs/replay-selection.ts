@@ -36,7 +36,12 @@ export interface SelectedEvent {
   readonly key?: string | undefined;
 }
 
-/** What the subscriber's receipts say about each of these events. */
+/**
+ * Reads the subscriber's receipts of these events.
+ *
+ * @returns a function that says for each row whether its receipt is a reason to skip it, and which
+ * receipt a rerun must reopen
+ */
 export type JudgeReceipts = (
   rows: readonly InboxRow[],
 ) => Promise<(row: InboxRow) => Partial<Pick<SelectedEvent, "skip" | "key">>>;
@@ -65,7 +70,7 @@ const COLUMNS = [
 
 interface Page {
   readonly events: readonly SelectedEvent[];
-  /** The `from` of the rest. */
+  /** Where the next page begins. Undefined after the last page. */
   readonly next: string | undefined;
 }
 
@@ -120,7 +125,10 @@ async function toEvents(rows: readonly InboxRow[], judge: JudgeReceipts, target:
     .toSorted(byPosition);
 }
 
-/** An event that was sent or stopped after the count of a state was not in that count. */
+/**
+ * An operator confirms the count of the events in a state, and a job then takes those events. One
+ * that was sent or stopped after `countedAt` has reached its state too late to be in that count.
+ */
 export const wasCounted = (
   { sent_at = "", parked_at = "" }: InboxRow,
   { state }: Pick<c.EventFilter, "state">,
@@ -135,8 +143,8 @@ export function findSkipReason(
 ): Skip | undefined {
   // An event without a notification is not reported as filtered: adding its type to `types` would
   // not help.
-  const isSilent = row.no_notification && row.erased_at === undefined;
-  if (types?.includes(row.event_type ?? "") === false && !isSilent) return "filtered";
+  const neverHadNotification = row.no_notification && row.erased_at === undefined;
+  if (types?.includes(row.event_type ?? "") === false && !neverHadNotification) return "filtered";
   return byReceipt === "handled" ? byReceipt : (findReplayObstacle(row) ?? byReceipt);
 }
 
@@ -149,6 +157,7 @@ export function findReplayObstacle(
   return row.status === "pending" ? "pending" : undefined;
 }
 
+/** The cursor of a count: the period that is still to be read. */
 const Rest = z.object({ from: Instant, to: Instant });
 const PAGES_PER_STEP = 10;
 

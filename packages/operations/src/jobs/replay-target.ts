@@ -45,6 +45,8 @@ export async function findReplayTarget(name: string, context: OperationsContext)
   }
   const readReport = async () => (await readSubscriberReport(endpoint, context)) ?? {};
   const report = await readReport();
+  // Undefined if it is not certain where the subscriber's receipts are. Then no event counts as
+  // handled.
   const readReceipts = createReceiptReader(report, inbox, context);
   return {
     name,

@@ -73,6 +73,12 @@ export async function queryReplayTotal(
  * Works through the selected events that have no result yet, oldest first. It sends before it stores
  * the results: after a crash in between, the subscriber gets up to ten copies. The subscriber skips
  * each copy that it has already handled.
+ *
+ * For each page of events, it first stores the results of those that are skipped. Then, for each
+ * batch of the others, it loads the notifications, reopens the receipts in a rerun, sends, and
+ * stores the results.
+ *
+ * @returns `running` if a later worker must continue the job
  */
 export async function replayEvents(
   request: ReplayRequest,
@@ -82,7 +88,9 @@ export async function replayEvents(
   const { job, context, timeLeft } = worker;
   const target = await findReplayTarget(subscriber, context);
   const isRerun = request.action === "subscriber.rerun";
-  const checkHandlers = createHandlerCheck(target, worker);
+  const findTypesWithoutHandler = createHandlerCheck(target, worker);
+  // `confirmed` is what the operator saw before starting the job: a count and its time. Events that
+  // came later are left out.
   const countedAt = chooseEarlierTime(job.created_at, confirmed?.at);
   const handledBy = Date.parse(countedAt);
   const eventTypes = isRerun ? request.confirmed?.event_types : undefined;
@@ -96,28 +104,30 @@ export async function replayEvents(
     : (from: string | undefined) => readReplayPage({ ...selection, from }, target, context);
   const maxEntries = Math.min(limits.queueBatchEntries, Math.ceil(job.rate_per_second));
   const maxEvents = (events.event_ids ? undefined : confirmed?.count) ?? Number.POSITIVE_INFINITY;
-  let room = maxEvents - sumCounts(await readJobOutcomes(job, context));
-  for (let from = job.cursor ?? events.from; room > 0; ) {
+  let eventsLeft = maxEvents - sumCounts(await readJobOutcomes(job, context));
+  for (let from = job.cursor ?? events.from; eventsLeft > 0; ) {
     if (timeLeft() < STEP_MILLISECONDS) return "running";
     const page = await readPageAt(from);
-    const open = (await findUnprocessed(page.events, worker)).slice(0, room);
-    room -= open.length;
-    const skipped = open.flatMap((event): Result | [] =>
+    const unprocessed = (await findUnprocessed(page.events, worker)).slice(0, eventsLeft);
+    eventsLeft -= unprocessed.length;
+    const skipped = unprocessed.flatMap((event): Result | [] =>
       event.skip ? { event, outcome: "ignored", detail: event.skip } : [],
     );
     for (const results of inBatches(skipped, { maxEntries: RESULTS_PER_TRANSACTION })) {
       if (timeLeft() < STEP_MILLISECONDS) return "running";
       await storeResults(results, worker);
     }
-    const toSend = open.filter(({ skip }) => skip === undefined);
+    const toSend = unprocessed.filter(({ skip }) => skip === undefined);
     for (const batch of inBatches(toSend, { maxEntries })) {
       if (!(await worker.pace(batch.length))) return "running";
       const messages = await loadMessages(batch, worker);
       const ready = isRerun ? await reopenBatch(messages, handledBy, target, worker) : messages;
       const { results, error } = await sendBatch(ready, target.queueUrl, worker);
-      // A reopened notification is never skipped. Without a handler, it becomes undelivered.
+      // The subscriber skips a replayed notification if it has no handler for the type, so the
+      // result must say that. A rerun needs no such check: a reopened notification is never
+      // skipped. Without a handler, it becomes undelivered.
       const sent = isRerun ? [] : results.filter(({ outcome }) => outcome === "sent");
-      const details = await checkHandlers(sent.map(({ event }) => event.eventType));
+      const details = await findTypesWithoutHandler(sent.map(({ event }) => event.eventType));
       const withDetail = (result: Result): Result =>
         result.outcome === "sent"
           ? { ...result, detail: details.get(result.event.eventType) }
@@ -184,6 +194,11 @@ async function loadMessages(events: readonly SelectedEvent[], worker: Worker): P
   return { results, outgoing };
 }
 
+/**
+ * Reopens the receipts of a batch, and keeps only the messages that must still be sent: those in
+ * the state `waiting`. `started`: this job has reopened the receipt before, and a delivery has
+ * claimed it since. Any other state is the reason why the receipt was not reopened.
+ */
 async function reopenBatch(
   batch: Batch,
   handledBy: number,

@@ -18,12 +18,16 @@ const MAX_REFUSALS = 5;
 /**
  * Runs the job `event.republish`: publishes on the topic each selected event that has no result
  * yet.
+ *
+ * @returns `running` if a later worker must continue the job
  */
 export async function republishEvents(
   request: RepublishRequest,
   worker: Worker,
 ): Promise<"running" | "done"> {
   const { events, force, confirmed } = request;
+  // `confirmed` is the count that the operator saw for a filter, with its time. The job takes no
+  // more events than that.
   const maxEvents = "event_ids" in events ? undefined : confirmed?.count;
   const { job, context } = worker;
   const outcomeById = await readStoredOutcomes(worker);
@@ -36,15 +40,15 @@ export async function republishEvents(
     );
     return worker.save({ outcomes, progress_at });
   };
-  let refusals = 0;
+  let refusalsInARow = 0;
   try {
     for await (const eventId of readSelectedIds(request, worker)) {
       if (outcomeById.has(eventId)) continue;
       if (outcomeById.size === maxEvents) break;
-      if (refusals === MAX_REFUSALS || !(await worker.pace(1))) return "running";
+      if (refusalsInARow === MAX_REFUSALS || !(await worker.pace(1))) return "running";
       if (context.clock() - savedAt >= 1_000) await save();
       const outcome = await republishOne(eventId, force, worker);
-      refusals = outcome === "still_pending" ? refusals + 1 : 0;
+      refusalsInARow = outcome === "still_pending" ? refusalsInARow + 1 : 0;
       outcomeById.set(eventId, outcome);
       progress_at = isoTime(context.clock());
     }
@@ -68,14 +72,15 @@ async function readStoredOutcomes({ job, context }: Worker): Promise<Map<string,
 async function* readSelectedIds({ events, confirmed }: RepublishRequest, worker: Worker) {
   if ("event_ids" in events) return yield* events.event_ids;
   const { job, context } = worker;
-  // The filter applies as of the operator's count or the job's creation, also for "overdue".
+  // The filter applies as of the operator's count or the job's creation, whichever is earlier. That
+  // time also decides which events are overdue.
   const at = confirmed && confirmed.at < job.created_at ? confirmed.at : job.created_at;
   const filter = { ...events, to: events.to && events.to < at ? events.to : at };
   const asOf = Date.parse(at);
-  const wasSeen = (row: InboxRow) => !confirmed || wasCounted(row, events, at);
+  const wasInOperatorsCount = (row: InboxRow) => !confirmed || wasCounted(row, events, at);
   for (let { cursor } = job; ; ) {
     const { rows, next_cursor } = await listRows(filter, { limit: 100, cursor }, asOf, context);
-    yield* rows.filter(wasSeen).map(({ event_id }) => event_id);
+    yield* rows.filter(wasInOperatorsCount).map(({ event_id }) => event_id);
     if (next_cursor === undefined) return;
     cursor = next_cursor;
     await worker.save({ cursor });
@@ -88,7 +93,9 @@ async function republishOne(
   { job, context, timeLeft }: Worker,
 ): Promise<c.JobOutcome> {
   const by = { name: job.actor, reason: job.reason, force };
-  // Written in the transaction of the republish. After a crash, the sweeper publishes the event.
+  // `republish` writes this result in the transaction in which it claims the row. It says
+  // `still_pending` until the real outcome replaces it below. After a crash in between, the sweeper
+  // publishes the event.
   const { id, at, action, actor } = createAuditEntry(job.action, by, context);
   const result: ResultRow = {
     id,

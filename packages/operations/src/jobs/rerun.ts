@@ -1,5 +1,8 @@
 // A rerun makes a subscriber run events again that it has already handled. It is a replay that
 // first reopens the subscriber's receipts, so that the subscriber does not skip the events.
+//
+// A receipt's key begins with the subscriber's name. `report` is what the subscriber's function has
+// stored about itself: its handlers, all names that it has used, and in `created` the current ones.
 import { abortBefore } from "@todoke/core/base/time";
 import type { InboxRow } from "@todoke/core/inbox/row";
 import { saveReopened } from "@todoke/core/ops/reopened";
@@ -34,6 +37,10 @@ function findReceiptName({ report, inbox }: Target): string | undefined {
   return current.find((stored) => stored.inbox === inbox)?.name;
 }
 
+/**
+ * What the admin has confirmed after the preview. Receipts that are newer than `handledBy` are not
+ * part of it.
+ */
 export interface Confirmed extends Rerun {
   /** By default, all. */
   readonly eventTypes?: readonly string[] | undefined;
@@ -47,6 +54,11 @@ interface Verdict {
   readonly skip?: c.RerunSkip;
 }
 
+/**
+ * Reads the subscriber's receipts of these events.
+ *
+ * @returns a function that gives the verdict for one of them
+ */
 export async function readRerunnable(
   rows: readonly InboxRow[],
   rerun: Confirmed,
@@ -77,11 +89,12 @@ export async function readRerunnable(
         .map((earlierItem) => earlierItem && findEarlierNameObstacle(earlierItem))
         .find(Boolean) ?? findReopenObstacle(item, rerun);
     if (skip) return { skip };
-    // The preview has left out an event that was still pending, and a type that had no handler.
-    const isNew =
+    // The preview left out the events that were still pending, and the types that had no handler.
+    // So the admin has not confirmed them.
+    const isUnconfirmed =
       Date.parse(row.sent_at ?? "") > rerun.handledBy ||
       rerun.eventTypes?.includes(event.eventType) === false;
-    if (isNew) return { skip: "not_confirmed" };
+    if (isUnconfirmed) return { skip: "not_confirmed" };
     return { key: item?.event_id?.S, wasReopened: item?.reopened_by !== undefined };
   };
 }

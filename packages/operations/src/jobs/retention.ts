@@ -5,7 +5,10 @@ import { isoTime } from "@todoke/core/base/time";
 import type { OperationsContext } from "../base/context.ts";
 import type * as c from "../contract.ts";
 
-/** @returns where the retention ends, if the selection begins before that. Only sent events expire. */
+/**
+ * @returns the time before which events have expired, if the selection begins before that. Only
+ * sent events expire.
+ */
 export function findRetentionEnd(
   { from = "", state = "sent", event_ids }: c.ReplayEvents,
   now: number,

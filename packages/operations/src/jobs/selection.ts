@@ -41,7 +41,12 @@ export const buildActionFilter = (
 export const wasTakenBy = (jobId: string, row: DeadLetterRow): boolean =>
   row.job?.id === jobId || row.history.some(({ job_id }) => job_id === jobId);
 
-/** A filter selects what matched when the operator saw its count, or else when the job was created. */
+/**
+ * A filter selects what matched when the operator saw its count, or else when the job was created.
+ *
+ * @returns the filter for the query, and `wasSeen`, which says whether a row already matched at
+ * that time
+ */
 export function buildFilterAsSeen(
   { action, confirmed }: Pick<DeadLetterRequest, "action" | "confirmed">,
   conditions: c.DeadLetterFilter,
@@ -78,7 +83,8 @@ export async function* readSelectedDeadLetters(
       : confirmed.count - sumCounts(await readJobOutcomes(job, context));
   do {
     const page = await queryRows(filter, { limit: 200, cursor, oldestFirst: true }, context);
-    // After a crash, the rows of the repeated batch are already among the outcomes.
+    // After a crash, the job repeats a batch. The rows that it has already taken are among its
+    // outcomes, so they use up no more room.
     yield page.rows.filter((row) => wasSeen(row) && (wasTakenBy(job.id, row) || room-- > 0));
     cursor = page.next_cursor;
   } while (cursor !== undefined && room > 0);

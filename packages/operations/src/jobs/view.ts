@@ -24,7 +24,8 @@ import {
 
 function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   const { id, action, replay, actor, reason, created_at, ended_at, rate_per_second } = row;
-  // The last result can arrive while no worker is running.
+  // A job is `watching` while it waits for the results of dead letters that it has queued. The last
+  // result can arrive while no worker is running.
   const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
   const total = row.total === undefined ? undefined : Math.max(row.total, sumCounts(outcomes));
   // A dead letter that the job could not trace leaves no result. Nor does an event that expired
@@ -105,6 +106,7 @@ async function loadResultDetails(
   results: readonly ResultRow[],
   context: OperationsContext,
 ): Promise<ResultRow[]> {
+  // Only these results need their dead letter's row. The default `[]` drops one without an id.
   const ids = results.flatMap(({ error, outcome, event_id, message_id = [] }) =>
     error || (outcome === "conflict" && event_id === undefined) ? message_id : [],
   );
@@ -130,6 +132,8 @@ function toResult(row: ResultRow): c.JobResult & c.IdOrigin {
     error,
     at,
   } = row;
+  // An id from the body is payload. It is also a guess, unless the definition's `eventId()` took
+  // it.
   const isFromBody = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
   const event_id_guessed = isGuess({ ...row, event_id_guessed: isFromBody }) || undefined;
   return {
