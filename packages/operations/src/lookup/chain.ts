@@ -36,7 +36,9 @@ interface Chosen extends Reference {
 interface Node extends Pick<Chosen, "subscriber" | "isOnPath"> {
   readonly event: FoundEvent;
   followUps: readonly Node[];
+  /** The subscribers that have started to handle the event's notification, and have not finished. */
   unfinished: readonly string[];
+  /** How many of its follow-ups were left out: by `MAX_EVENTS`, or by the limit of a receipt's list. */
   unlisted: number;
 }
 
@@ -164,8 +166,9 @@ async function addFollowUps(
 }
 
 /**
- * A handler can pass an event on to another component. The receipts here then belong to this
- * component's event with the same id, which is already listed.
+ * Whether the event was sent to another component (`component` is set), and a listed event of this
+ * component has the same id and type. That happens when a handler passes an event on. The receipts
+ * in this component's inboxes then belong to the listed event, and must not be shown twice.
  */
 const isAlsoHere = (
   { component, event_id, event_type }: Reference,
@@ -174,7 +177,10 @@ const isAlsoHere = (
   component !== undefined &&
   listed.some((reference) => isSame(reference, { event_id, event_type }));
 
-/** What a subscriber has stored about one notification. */
+/**
+ * What a subscriber has stored about one notification: its claim, or its receipt, which has
+ * `done_at`.
+ */
 interface Handling {
   /** Undefined if it may be another function that uses the same inbox. */
   readonly subscriber: string | undefined;
@@ -194,7 +200,8 @@ async function readInboxes(
   );
   return nodes.map(({ event }) => {
     const index = events.findIndex((candidate) => isSame(candidate, event));
-    // The first subscriber that lists a follow-up is shown as its sender.
+    // Items that are known to be a subscriber's own come first, because the first item that lists a
+    // follow-up gives its sender.
     return [
       ...inboxItems.flatMap(({ subscriber, items }) =>
         (items[index]?.own ?? []).map((item) => ({ subscriber, item })),
@@ -207,10 +214,14 @@ async function readInboxes(
 }
 
 /**
- * Chooses among the events that the subscribers have sent for one notification.
+ * Chooses which follow-ups of one event are listed: the one on the path, and the others while the
+ * chain has fewer than `MAX_EVENTS`.
  *
- * @param next the next event of the path. A receipt can lack it, because it lists only the first ones.
- * @param listed the chosen events are added. Two handlers can send the same event, which is listed once.
+ * @param next the next event of the path. A receipt can lack it, because it lists only the first
+ * follow-ups.
+ * @param listed all events of the chain so far. This function adds the chosen ones. Two handlers
+ * can send the same event, which is listed once.
+ * @returns the chosen follow-ups, and how many were left out
  */
 function chooseFollowUps(
   handlings: readonly Handling[],

@@ -34,7 +34,7 @@ export async function readDeliveries(
     listSubscriptions(context),
     readDeadLettersOfEvent(eventId, caller, context),
   ]);
-  const missed = deadLetters
+  const undeliveredItems = deadLetters
     .filter((row) => isUndelivered(row, event?.type))
     .map(({ subscriber = "", failed_at: at, message_id, detail, reason }): c.Delivery => {
       const why = reason === "missed" ? { missed: true } : { detail };
@@ -42,7 +42,7 @@ export async function readDeliveries(
     });
   const deliveries = subscriptions.map(async (subscription): Promise<c.Delivery> => {
     const { name: subscriber } = subscription;
-    const undelivered = missed.find((delivery) => delivery.subscriber === subscriber);
+    const undelivered = undeliveredItems.find((delivery) => delivery.subscriber === subscriber);
     const reading = readInbox(subscription, eventId, event?.type, context);
     // If the subscriber's receipts cannot be read, the notification is still undelivered as far as
     // is known.
@@ -60,7 +60,7 @@ export async function readDeliveries(
     };
   });
   // A subscriber that was removed or renamed meanwhile has still not got the notification.
-  const ofRemovedSubscribers = missed.filter(
+  const ofRemovedSubscribers = undeliveredItems.filter(
     ({ subscriber }) => !subscriptions.some(({ name }) => name === subscriber),
   );
   const newest = [...Map.groupBy(ofRemovedSubscribers, ({ subscriber }) => subscriber).values()];
@@ -87,6 +87,7 @@ function toPublishedEvent(items: readonly Item[], eventId: string): PublishedEve
 
 type Evidence = Pick<c.Delivery, "state" | "at" | "attempts" | "reason" | "used_step">;
 
+/** The subscriber's inbox cannot tell what has happened. */
 const UNTRACKED: Evidence = { state: "untracked" };
 
 /** @param eventType undefined if this component does not know the event */
@@ -102,6 +103,8 @@ async function readInbox(
   // A notification that only waits for its turn has an item too, and has not failed.
   const ownItems = (items?.own ?? []).filter(({ attempts }) => attempts?.N !== "0");
   const rows = ownItems.map((item) => toPlain(item));
+  // `unknown` items may be this subscriber's or another function's, because it has not stored its
+  // name.
   if (rows.length === 0) return items?.unknown.length ? UNTRACKED : { state: "not_seen" };
   const unfinished = rows.filter(({ done_at }) => typeof done_at !== "number");
   const attempts = [...unfinished, ...rows]

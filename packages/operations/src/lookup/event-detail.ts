@@ -43,6 +43,7 @@ export async function viewEvent(
   const current = receipt ? await readStoredRow(eventId, context) : item;
   if (current === undefined) {
     if (receipt === undefined && entries.length === 0) throw new ApiProblem("not_found");
+    // A `marked` receipt is from `todoke mark-applied`, so its event was never recorded here.
     const recorded: c.Step[] =
       receipt && !receipt.marked ? [{ kind: "recorded", at: receipt.recorded_at }] : [];
     return {
@@ -166,7 +167,7 @@ export function buildLogUrl(context: HealthContext, eventId?: string): string | 
 
 /**
  * Builds the timeline, oldest first. If a manual action overwrote a state of the inbox row, its
- * audit row holds that state.
+ * audit row holds that state as `before`.
  */
 function buildTimeline(row: InboxRow | undefined, entries: readonly ActionOnEvent[]): c.Step[] {
   // A job also has a row for an event that it skipped. That row has overwritten nothing.
@@ -178,8 +179,11 @@ function buildTimeline(row: InboxRow | undefined, entries: readonly ActionOnEven
     ],
   );
   // An event that was erased while pending has `no_notification`, but was not recorded that way.
-  const isGivenUp = applied.some(({ action, before }) => action === "event.erase" && before);
-  const present = row && !isGivenUp ? toPublishingSteps(row) : [];
+  const wasErasedWhilePending = applied.some(
+    ({ action, before }) => action === "event.erase" && before,
+  );
+  const present = row && !wasErasedWhilePending ? toPublishingSteps(row) : [];
+  // "~" sorts after every time, so a step without a time comes last.
   const later = [...past, ...present].toSorted((a, b) => ((a.at ?? "~") < (b.at ?? "~") ? -1 : 1));
   if (row === undefined) return later;
   const { envelope, receive_count, received_at: at } = row.source;

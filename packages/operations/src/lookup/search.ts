@@ -45,7 +45,7 @@ export async function lookUpEvents(
 ): Promise<c.Found> {
   const terms = toSearchTerms(text);
   const isOperator = hasRole(caller, "operator");
-  const [byPrefix, writers, deadLetters, retrying, byText, queue] = await Promise.all([
+  const [byPrefix, writerIds, deadLetters, retriesById, retriesByText, queue] = await Promise.all([
     queryIdsByPrefix(terms, context),
     isOperator ? findWriterIds(terms, context) : [],
     Promise.all(
@@ -56,15 +56,16 @@ export async function lookUpEvents(
     // The hits are still useful while SQS is unavailable.
     countMessages(context.queues.events, context).catch(() => undefined),
   ]);
-  // Receipts before rows: an event that is recorded in between must not look expired.
-  const receipts = await readReceipts([...new Set([...terms, ...writers])], context);
-  const ids = new Set([...terms, ...writers, ...byPrefix.ids]);
+  // An event with a receipt and no inbox row is shown as expired. So the receipts are read first:
+  // in the other order, an event that is recorded between the two reads would look expired.
+  const receipts = await readReceipts([...new Set([...terms, ...writerIds])], context);
+  const ids = new Set([...terms, ...writerIds, ...byPrefix.ids]);
   const rows = await readRows(ids, context);
   const hits = [...ids].flatMap((id) => rows.get(id) ?? []).slice(0, MAX_LOOKUP_HITS);
   const withoutRow = receipts.filter(({ event_id }) => !rows.has(event_id));
-  const retries = [...retrying.flat(), ...(byText?.items ?? [])];
+  const retries = [...retriesById.flat(), ...(retriesByText?.items ?? [])];
   return {
-    events: await loadEventMarks(
+    events: await addUndeliveredAndRetrying(
       hits.map((row) => toEvent(row, context.clock())),
       context,
     ),
@@ -74,14 +75,14 @@ export async function lookUpEvents(
     letters: deadLetters.flat().filter(({ status }) => status === "open"),
     closed_letters: deadLetters.flat().filter(({ status }) => status !== "open"),
     retrying: [...new Map(retries.map((retry) => [retry.id, retry])).values()],
-    retrying_incomplete: byText?.isIncomplete || undefined,
+    retrying_incomplete: retriesByText?.isIncomplete || undefined,
     waiting: queue && queue.waiting + queue.in_flight,
     since: byPrefix.since,
   };
 }
 
 /** Adds to each event where it is undelivered and where it is retrying. */
-const loadEventMarks = async (
+const addUndeliveredAndRetrying = async (
   events: readonly c.Event[],
   context: OperationsContext,
 ): Promise<c.Event[]> => addRetriedBy(await withUndelivered(events, context), context);
@@ -96,9 +97,15 @@ function toReceipt({ event_id, event_type, recorded_at, marked }: Receipt): c.Re
   return { event_id, event_type, recorded_at, marked };
 }
 
-/** Reads the newest megabyte of each shard's index: about 150,000 events for 2,000 read units. */
+/**
+ * Reads the newest megabyte of each shard's index: about 150,000 events for 2,000 read units.
+ *
+ * @returns the newest matching ids. If the index has more, `since` is the time back to which it was
+ * read.
+ */
 async function queryIdsByPrefix(terms: readonly string[], context: OperationsContext) {
-  // The value of "order 10532" may stand anywhere in the id, as in `order-10532`.
+  // The first term is the text as typed, and must begin the id. The others may stand anywhere in
+  // it: "order 10532" gives the term "10532", which finds `order-10532`.
   const page = { idTerms: terms, isNewestFirst: true };
   const pages = await Promise.all(
     allShards().map((shard) => queryIndex(toInboxClient(context), toTimelineRange(shard), page)),
@@ -119,8 +126,12 @@ const newestFirst = (a: Dated, b: Dated): number =>
   (b.recorded_at ?? "").localeCompare(a.recorded_at ?? "");
 
 /**
- * Finds the events that wrote the business row with this key. The latest 100 events reveal the
- * tables and their key names. A row that holds its event's id is found at any age.
+ * Finds the events that wrote the business row with this key, in two ways:
+ *
+ * 1. An inbox row lists the keys that its event `wrote`. This searches the latest 100 events.
+ * 2. Those events also reveal the business tables and their key names. In each table whose key has
+ * one column, it gets the row with this key. If that row holds its event's id, the event is found
+ * at any age.
  */
 async function findWriterIds(
   terms: readonly string[],
@@ -209,7 +220,7 @@ export async function searchEvents(
   const unfinished = await pMap(progress.shards, searchShard, { concurrency: 4 });
   const rows = [...(await readRows(hits, context)).values()].toSorted(newestFirst);
   return {
-    items: await loadEventMarks(
+    items: await addUndeliveredAndRetrying(
       rows.map((row) => toEvent(row, now)),
       context,
     ),

@@ -44,7 +44,10 @@ export const isUndelivered = (
 export const hasHandled = (items: readonly Item[]): boolean =>
   items.length > 0 && items.every(({ done_at }) => done_at?.N !== undefined);
 
-/** Adds `undelivered_to`. It takes nine calls if nothing is undelivered. */
+/**
+ * Adds `undelivered_to` to each event: the subscribers that did not get it. It takes nine calls if
+ * nothing is undelivered.
+ */
 export async function withUndelivered(
   events: readonly c.Event[],
   context: Context,
@@ -55,7 +58,7 @@ export async function withUndelivered(
     const { event_id = "", event_id_guessed } = row;
     return !event_id_guessed && types.has(event_id) && isUndelivered(row, types.get(event_id));
   });
-  // Without the receipts, the notification is still undelivered as far as is known.
+  // If the subscribers' receipts cannot be read, the notifications still count as undelivered.
   const handled = await findHandledLater(rows, context).catch((): DeadLetterRow[] => []);
   const missed = Map.groupBy(
     rows.filter((row) => !handled.includes(row)),
@@ -98,6 +101,7 @@ export async function findHandledLater<
     const items = await read?.(
       subscriberRows.map(({ event_id = "", event_type }) => ({ event_id, event_type })),
     );
+    // `own` has the event's claims and receipts that are known to be this subscriber's.
     return subscriberRows.filter((_, index) => hasHandled(items?.[index]?.own ?? []));
   });
   return (await Promise.all(handledBySubscriber)).flat();
