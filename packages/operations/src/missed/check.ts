@@ -1,6 +1,13 @@
 // The sweeper's check for missed notifications: it compares the sent events with each subscriber's
 // receipts. rule.ts decides what is missed. Each subscriber has one stored check, which says how
 // far it has come (`checked_to`), and why it cannot go on at present (`hold`).
+//
+// One run does this for each subscriber:
+// 1. It notes changes of the handlers, and up to when the queue has been emptied.
+// 2. If the subscription's filter holds the check, it reads that filter again.
+// 3. It checks the notifications that were sent again or reopened.
+// 4. It reads the events after `checked_to` in pages, and stores each missed one as undelivered.
+// 5. It saves the check.
 import { isDeepStrictEqual } from "node:util";
 import { isoTime } from "@todoke/core/base/time";
 import { toItem } from "@todoke/core/dynamodb/attribute-value";
@@ -33,7 +40,7 @@ import {
 
 /** A page has up to 4,000 events, without their notifications. Only one is in memory at a time. */
 const KEYS_PER_SHARD = 250;
-/** A check that waits for one event reads its page in each run. */
+/** A check that waits for one event reads the same page again in each run, so that page is small. */
 const KEYS_WHILE_WAITING = 5;
 const COLUMNS = [
   ...["event_id", "event_type", "status", "recorded_at", "sent_at", "parked_at"],
@@ -73,7 +80,9 @@ export async function findMissedNotifications(
   // notifications, and the check finds them once the subscription is back.
   for (const [id, { inbox }] of saved)
     if (!topic.inboxes.includes(inbox)) await deleteMissedCheck(id, run);
-  // Removing a subscriber deletes all its waiting notifications. A restored inbox only has another name.
+  // Removing a subscriber deletes all its waiting notifications, so the list of those that a job
+  // has reopened is deleted too. A restored inbox only has another name: that subscriber keeps its
+  // list.
   for (const [name, batches] of reopened) {
     if (topic.subscriptions.some((subscription) => subscription.name === name)) continue;
     const gone = batches.filter(({ inbox }) => !topic.inboxes.includes(inbox));
@@ -95,17 +104,21 @@ export async function findMissedNotifications(
     if (inbox === undefined || !topic.inboxes.includes(inbox)) continue;
     const before =
       saved.get(missedCheckId(name, inbox)) ?? rule.createMissedCheck(inbox, now, lastSweepAt ?? 0);
-    const subscriber = toCheckedSubscriber(subscription, queues);
+    const subscriberOrReason = toCheckedSubscriber(subscription, queues);
     const { progress } = overview.subscribers?.find((listed) => listed.name === name) ?? {};
-    if (typeof subscriber === "string") {
-      // A subscriber that has only failed so far is later checked from here.
+    if (typeof subscriberOrReason === "string") {
+      // A string is the reason why the subscriber cannot be checked. Its queue is still watched: a
+      // subscriber that has only failed so far is later checked from here.
       const queue = findSubscriberQueue(subscription, queues);
       const check = queue ? rule.lookAtQueue(before, queue, progress, now) : before;
       reopenedOnlyTurns.push({ subscriber: { name }, check });
       continue;
     }
-    const tracked = rule.trackHandlers(before, subscriber, now);
-    turns.push({ subscriber, check: rule.lookAtQueue(tracked, subscriber.queue, progress, now) });
+    const tracked = rule.trackHandlers(before, subscriberOrReason, now);
+    turns.push({
+      subscriber: subscriberOrReason,
+      check: rule.lookAtQueue(tracked, subscriberOrReason.queue, progress, now),
+    });
   }
 
   for (const step of [recheckFilter, checkResent])
@@ -126,8 +139,8 @@ export async function findMissedNotifications(
 }
 
 /**
- * Each run stores its look at the queue in the check. That change alone is worth a write only if
- * the check waits for the queue.
+ * Each run stores what it has seen of the queue in the check, as `look` and `clear_to`. That change
+ * alone is worth a write only if the check waits for the queue.
  */
 function hasChanged(before: Check | undefined, after: Check, hasReopened: boolean): boolean {
   const isWaiting = hasReopened || after.hold === "queue" || after.resend !== undefined;
@@ -153,6 +166,10 @@ async function advanceTurns<AnyTurn extends Turn<unknown>>(
   await Promise.all(steps);
 }
 
+/**
+ * `own_filter`: the app has given the subscription another filter than that of its `types`. What
+ * such a filter drops is not missed. `filter_denied`: the sweeper may not read the filter.
+ */
 const isHeldByFilter = ({ hold }: Check): boolean =>
   hold === "own_filter" || hold === "filter_denied";
 
@@ -191,6 +208,7 @@ async function checkEvents(turns: readonly Turn[], run: Run): Promise<void> {
 
 interface Page {
   readonly events: readonly rule.CheckedEvent[];
+  /** Where the next page begins, in epoch milliseconds. After the last page, it is past the range. */
   readonly next: number;
 }
 
@@ -205,8 +223,11 @@ async function readPage(from: number, to: number, keysPerShard: number, run: Run
 async function checkPage({ events, next }: Page, turn: Turn, run: Run): Promise<Check> {
   const { subscriber, check: before } = turn;
   const needed = events.filter(({ eventType }) => rule.needsReceipts(before, eventType));
+  // The claims and receipts that the subscriber's inbox has for these events.
   const attempted = await readAttempted(needed, subscriber, run, { isConsistent: false });
   const { check, unhandled } = rule.judgeEvents(before, events, attempted);
+  // Undefined if each event now has a receipt or an undelivered row. Otherwise where the check
+  // stops, and why.
   const stop = await reportMissed(unhandled, check, subscriber, run);
   return { ...check, checked_to: next, hold: undefined, ...stop };
 }

@@ -37,15 +37,21 @@ export async function canFindMoreMissed(
   { topic, queues }: MessagingFacts,
   context: OperationsContext,
 ): Promise<boolean> {
+  // SNS did not answer, so more cannot be ruled out.
   if (topic === undefined) return true;
   const subscription = topic.subscriptions.find(({ name }) => name === rows[0]?.subscriber);
   if (subscription === undefined) return false;
   const closedAt = Math.max(...rows.map((row) => Date.parse(row.closed_at ?? row.failed_at)));
   const [checks, reopened] = await Promise.all([readMissedChecks(context), readReopened(context)]);
+  // The check also watches reopened notifications. Those from before the closing may still turn out
+  // to be lost.
   if (reopened.get(subscription.name)?.some(({ at }) => at <= closedAt)) return true;
-  // A check that no longer covers the subscriber would keep the alert open forever.
+  // A string is the reason why the subscriber is not checked. The check then finds no more, and
+  // waiting for it would keep the alert open forever.
   const subscriber = toCheckedSubscriber(subscription, queues);
   if (typeof subscriber === "string") return false;
   const check = checks.get(missedCheckId(subscriber.name, subscriber.inbox));
+  // `own_filter`: the subscription has a filter that is not that of its `types`, so it is not
+  // checked either.
   return check !== undefined && check.hold !== "own_filter" && !hasCheckPassed(check, closedAt);
 }

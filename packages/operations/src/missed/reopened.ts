@@ -48,6 +48,7 @@ export async function checkReopened(
   for (let page = oldest; page[0] !== undefined; ) {
     // One at a time, so that the rows keep the order of a FIFO group.
     for (const batch of page) {
+      // With a wait reason, the batch's messages may still be in the queue.
       if (!hasTime(run) || findWaitReason(check, { sentAt: batch.at })) return;
       if (!(await reportBatch(batch, check, run))) return;
       await deleteReopened(batch, run);
@@ -68,6 +69,7 @@ async function reportBatch(batch: ReopenedBatch, { inbox }: Check, run: Run): Pr
     return reopenedAt === batch.at ? { eventId, eventType, reopenedAt } : [];
   });
   if (unhandled.length === 0) return true;
+  // A failed message may still wait in the undelivered queue, and have no row yet.
   if (!(await isImported("undelivered", run.startedAt, run))) return false;
   if ((await countOpenMissed(subscriber, run)) >= limits.maxOpenMissed) return false;
   const missed = unhandled.map(async (event) => {

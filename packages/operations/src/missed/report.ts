@@ -32,7 +32,10 @@ export interface Run extends OperationsContext {
  */
 export const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 8_000;
 
-/** One transaction at a time. So the rows keep the order of a FIFO group, also after a crash. */
+/**
+ * The events of one step. They are stored one transaction at a time, so the rows keep the order of
+ * a FIFO group, also after a crash.
+ */
 export const STEP = { maxEntries: 10 };
 
 const DETAILS: Record<Guess | "rerun_missed" | "rerun_expired", string> = {
@@ -43,24 +46,35 @@ const DETAILS: Record<Guess | "rerun_missed" | "rerun_expired", string> = {
     "A job has removed its receipt to run it again. It has no new receipt, and its event has expired",
 };
 
-/** @returns undefined if each event now has a row or a receipt. Otherwise where the check stops, and why. */
+/**
+ * Stores the unhandled events that are missed, in their order. It stops at the first one that
+ * cannot be decided or stored now.
+ *
+ * @returns undefined if each event now has a row or a receipt. Otherwise where the check stops, and
+ * why.
+ */
 export async function reportMissed(
   unhandled: readonly Unhandled[],
   check: Check,
   subscriber: CheckedSubscriber,
   run: Run,
 ): Promise<Pick<Check, "checked_to" | "hold"> | undefined> {
+  /** How many more open missed rows this subscriber may get. It is read at the first miss. */
   let room: number | undefined;
   for (const events of inBatches(unhandled, STEP)) {
     const stop = (hold: Check["hold"], at = events[0]) => at && { checked_to: at.recordedAt, hold };
     if (!hasTime(run)) return stop("behind");
     const unaccounted = await findUnaccounted(events, subscriber, run);
+    // An event that is pending, or may still be in the queue, can still get its receipt.
     const waiting = unaccounted.find((event) => findWaitReason(check, event));
     const missed = waiting ? unaccounted.slice(0, unaccounted.indexOf(waiting)) : unaccounted;
     if (missed.length > 0) {
       if (room === undefined) {
+        // If the app has put a filter of its own on the subscription, what that drops is not
+        // missed.
         const hold = await readFilterHold(subscriber, run);
         if (hold) return stop(hold);
+        // A failed message may still wait in the undelivered queue, and have no row yet.
         if (!(await isImported("undelivered", run.startedAt, run))) return stop("queue");
         room = Math.max(0, limits.maxOpenMissed - (await countOpenMissed(subscriber, run)));
       }
@@ -101,7 +115,10 @@ interface Missed extends EventName {
   readonly reopenedAt?: number;
 }
 
-/** In place of a notification that has expired. Send again leaves such a row out. */
+/**
+ * Stored in place of a notification that has expired. The action "Send again" leaves such a row
+ * out.
+ */
 const NO_MESSAGE = { body: "{}", messageAttributes: {}, groupId: undefined };
 
 export async function storeMissed(

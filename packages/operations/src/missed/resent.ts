@@ -1,6 +1,10 @@
 // Checks the notifications that an operator has sent again. The action Send again closes an
 // undelivered row as soon as the subscriber's queue has the message. If that message is lost too,
 // the sweeper reopens the row here.
+//
+// `check` is the stored progress for one subscriber. The rows that were closed until `resent_to`
+// are checked. A "round" checks those that were closed from then until `to`. It can take several
+// runs, and meanwhile `resend` holds its `to` and its cursor.
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { queryRows } from "@todoke/core/dead-letters/queries";
@@ -23,7 +27,11 @@ const MISSED_AGAIN = {
   facts: { case: "missed_again" },
 } as const;
 
-/** Makes no call unless an operator has sent notifications again, and they have left the queue. */
+/**
+ * Makes no call unless an operator has sent notifications again, and they have left the queue.
+ *
+ * @returns the new progress
+ */
 export async function checkResent(
   check: Check,
   subscriber: CheckedSubscriber,
@@ -33,6 +41,8 @@ export async function checkResent(
   // A round keeps its `to`, so that a steady flow of resends cannot postpone the check forever.
   let { to, cursor } = check.resend ?? { to: latest };
   if (to <= check.resent_to) return check;
+  // Wait while a message may still be in the subscriber's queue, or may have failed again and have
+  // no row yet.
   if (
     findWaitReason(check, { sentAt: to }) ||
     !(await isImported("undelivered", run.startedAt, run))
@@ -67,6 +77,7 @@ async function reopenMissed(
   });
   const attempted = await readAttempted(events, subscriber, run);
   const missed = events.map(async (event) => {
+    // The event's item in the subscriber's inbox. With `doneAt`, it is a receipt.
     const item = attempted.get(event);
     const eventRows =
       item?.doneAt === undefined ? await queryUndeliveredRows(event, subscriber, run) : [];

@@ -44,11 +44,15 @@ export const createMissedCheck = (inbox: string, now: number, lastSweepAt = now)
 /** Whether this run must read events. */
 export function isCheckDue({ checked_to, hold }: Check, lastEventAt: number, now: number): boolean {
   const uncheckedMilliseconds = now - MISSED_AFTER_MILLISECONDS - checked_to;
+  // A check has a `hold` if its last run had to stop early.
   const mayHaveEvents = hold !== undefined || checked_to <= lastEventAt + MINUTE;
   return uncheckedMilliseconds >= (mayHaveEvents ? 0 : IDLE_READ_MILLISECONDS);
 }
 
-/** Whether the check has passed every event that a fault could lose, if that was fixed by `fixedAt`. */
+/**
+ * Whether the check has passed every event that a fault could lose, if that fault was fixed by
+ * `fixedAt`.
+ */
 export const hasCheckPassed = ({ checked_to, has_filter }: Check, fixedAt: number): boolean =>
   checked_to > fixedAt + (has_filter ? OLD_FILTER_MILLISECONDS : OLD_CODE_MILLISECONDS);
 
@@ -66,6 +70,7 @@ export interface CheckedEvent extends EventName {
  */
 export function toCheckedEvent(row: InboxRow): CheckedEvent | [] {
   const obstacle = findReplayObstacle(row);
+  // The obstacle is `erased`, `no_notification` or `pending`. A row with `parked_at` is stopped.
   if (obstacle && (obstacle !== "pending" || row.parked_at !== undefined)) return [];
   const recordedAt = Date.parse(row.recorded_at ?? "");
   const sentAt = obstacle ? undefined : Date.parse(row.sent_at ?? "") || recordedAt;
@@ -104,7 +109,17 @@ export interface Unhandled extends CheckedEvent {
   readonly guess: Guess | undefined;
 }
 
-/** @returns what the check knows about the handler of an event type */
+/**
+ * What the check knows about the handler of an event type:
+ *
+ * - `since`: the earliest time at which the handler is known to have been deployed
+ * - `first_at`: the first event that came before the handler
+ * - `is_wanted`: the handlers and the filter both have the type now
+ * - `skipped_from`: the first event that the subscriber skipped, and to which the check may go back
+ * - `back_at`: when the type became wanted again
+ *
+ * The check has `all_since` while one function handles all types, without a filter.
+ */
 const findType = ({ types, all_since: since }: Check, type: string): CheckedType =>
   types.find((known) => known.type === type) ??
   (since === undefined ? { type } : { type, since, is_wanted: true });
@@ -187,7 +202,10 @@ function withFilterTime(state: CheckedType, wanted: Wanted, now: number): Checke
   return { ...state, listed_at: isDisproved ? 0 : listedAt };
 }
 
-/** The app has removed its own SNS filter. That filter may have been a mistake, so each handler counts as back. */
+/**
+ * The app had put an SNS filter of its own on the subscription, and has removed it. That filter may
+ * have been a mistake, so each handler counts as back.
+ */
 export function noteOwnFilterRemoved(check: Check, now: number): Check {
   if (now - check.checked_to > RETURNING_HANDLER_MILLISECONDS)
     return createMissedCheck(check.inbox, now);
@@ -230,11 +248,11 @@ export function judgeEvents(
       if (!hasClaim && recordedAt < since) {
         state = { ...state, first_at: state.first_at ?? recordedAt };
       }
-      const isMeant = hasClaim || recordedAt >= findFirstMeantTime(check, state);
-      if (isMeant && state.is_wanted) {
+      const wasMeantForIt = hasClaim || recordedAt >= findFirstMeantTime(check, state);
+      if (wasMeantForIt && state.is_wanted) {
         const guess = hasClaim ? undefined : findGuess(check, state, recordedAt);
         unhandled.push({ ...event, guess });
-      } else if (isMeant) {
+      } else if (wasMeantForIt) {
         // The handler is removed now. If it returns, the check goes back to this event.
         state = { ...state, skipped_from: state.skipped_from ?? recordedAt };
       }
@@ -303,7 +321,7 @@ const isEmpty = ({ content }: QueueFacts): boolean =>
 /** @returns when the oldest message was sent at the earliest, or undefined if that is unknown */
 function findOldestSentTime(queue: QueueFacts, progress: c.Progress | undefined, now: number) {
   if (isEmpty(queue)) return now;
-  // `noneBefore` comes from CloudWatch's age of the oldest message.
+  // The queue has no message from before `noneBefore`, by CloudWatch's age of the oldest message.
   const { retries, noneBefore, waiting = 0, delayed = 0, in_flight = 0 } = queue.content ?? {};
   if (noneBefore === undefined || !retries || retries.isUnread) return undefined;
   // A function that cannot start writes no retry rows.
@@ -368,10 +386,10 @@ export function isMissedAgain(
   // get a receipt, and are not missed.
   const { is_wanted = false, since = 0, back_at = since } = findType(check, event_type);
   const hadHandler = is_wanted && back_at + OLD_CODE_MILLISECONDS < Date.parse(closed_at);
-  const isMeant = reason === "missed" || item !== undefined || hadHandler;
+  const wasMeantForIt = reason === "missed" || item !== undefined || hadHandler;
   const hasLaterRow = rowsOfEvent.some(
     (row) => row.closed_at === undefined || row.closed_at > closed_at,
   );
   const isReopenedSince = (item?.reopenedAt ?? 0) > Date.parse(closed_at);
-  return isMeant && item?.doneAt === undefined && !hasLaterRow && !isReopenedSince;
+  return wasMeantForIt && item?.doneAt === undefined && !hasLaterRow && !isReopenedSince;
 }

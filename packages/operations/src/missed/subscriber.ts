@@ -28,7 +28,16 @@ export const findSubscriberQueue = (
   queues: readonly QueueFacts[],
 ) => queues.find((queue) => queueArn && queue.subscriber?.queueArn === queueArn);
 
-/** @returns the subscriber, or why it cannot be checked */
+/**
+ * `queue.report` is what the subscriber's function has stored about itself: its handlers, the names
+ * under which it has written receipts, and in `created` the current ones.
+ *
+ * @returns the subscriber, or why it cannot be checked:
+ * - `external`: this component's `subscribe` has not made it.
+ * - `not_run`: its function has not reported its handlers and all its names.
+ * - `several_names`: its function has several subscribers, or its name has changed.
+ * - `other_inbox`: its receipts are not in the inbox of `subscribe`.
+ */
 export function toCheckedSubscriber(
   subscription: SubscriptionFacts,
   queues: readonly QueueFacts[],
@@ -60,7 +69,12 @@ export const toAttempted = ({ done_at, reopened_at }: Item): Attempted =>
     ? { doneAt: Number(done_at.N) }
     : { doneAt: undefined, reopenedAt: reopened_at && Number(reopened_at.N) };
 
-/** Reads one item for each event, and a second only if another type has taken the first key. */
+/**
+ * Finds each event's claim or receipt in the subscriber's inbox. An event has two possible keys,
+ * and the second is read only if an event of another type with the same id has the first.
+ *
+ * @returns no entry for an event without an item
+ */
 export async function readAttempted(
   events: readonly EventName[],
   { inbox, receiptName }: CheckedSubscriber,
@@ -103,7 +117,8 @@ export async function queryUndeliveredRows(
  * Whether the subscription's filter stops the check. An app can give a subscription any filter, and
  * the notifications that such a filter drops are not missed.
  *
- * @returns undefined if the subscription has only the filter of its `types`, or none
+ * @returns "own_filter" for a filter of the app, and "filter_denied" if Todoke may not read the
+ * filter. Undefined if the subscription has only the filter of its `types`, or none.
  */
 export async function readFilterHold({ name }: CheckedSubscriber, context: OperationsContext) {
   const subscription = (await listSubscriptions(context)).find(
