@@ -89,10 +89,13 @@ export async function listRetrying(
     };
     return { page, isMostlyFinished: page.items.length < chosen.length / 2 };
   };
+  // A usual page without a filter can come from `readRecentRetries`, which is cheaper for a long
+  // list, but can be a minute old. Any other request reads all rows.
   const { reason, type, from, to, group, terms, limit } = filter;
   if ((reason ?? type ?? from ?? to ?? group ?? terms) === undefined && limit <= USUAL_PAGE_ROWS) {
     const { page, isMostlyFinished } = await readPage(readRecentRetries);
-    // The oldest events often finish first. A long list must not look empty because of that.
+    // Events that have finished since that read are left out, and the oldest often finish first. A
+    // long list must not look empty because of that.
     if (!isMostlyFinished) return page;
   }
   return (await readPage(readAllRetries)).page;
@@ -172,7 +175,7 @@ function createMatcher(
   { reason, type, from, to, group, terms }: Partial<RetryingFilter>,
   caller: Caller,
 ): (row: RetryRow) => boolean {
-  const parts = terms?.map(foldText);
+  const foldedTerms = terms?.map(foldText);
   // For a viewer, even the number of matches would confirm a guess about a hidden text.
   const listSearchableTexts = ({ event_id, waits_for, error, message_group_id }: RetryRow) =>
     hasRole(caller, "operator") ? [event_id, waits_for, error, message_group_id] : [event_id];
@@ -187,7 +190,7 @@ function createMatcher(
     (from === undefined || row.first_at >= from) &&
     (to === undefined || row.first_at <= to) &&
     (group === undefined || row.message_group_id === group) &&
-    (parts === undefined || parts.some((part) => contains(row, part)));
+    (foldedTerms === undefined || foldedTerms.some((part) => contains(row, part)));
 }
 
 /** Reads the whole rows. An event that has finished meanwhile is left out. */

@@ -19,7 +19,10 @@ export interface QueueFacts {
   readonly isFifo: boolean;
   readonly timeoutSeconds: number;
   readonly visibilitySeconds: number;
-  /** Undefined for a subscriber that has never run, or is not made with `createSubscriber`. */
+  /**
+   * The progress that the function has reported. Undefined for a subscriber that has never run, or
+   * is not made with `createSubscriber`.
+   */
   readonly report: ProgressColumns | undefined;
   /** When an operator last sent the subscriber's undelivered notifications again. */
   readonly resentAt?: number | undefined;

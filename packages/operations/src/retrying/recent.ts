@@ -1,6 +1,11 @@
-// Reads a long list of retrying events cheaply. It starts from the sweeper's snapshot, and reads
-// again only the rows that must not be a minute old. In any doubt it reads all rows, so a stopped
-// sweeper only makes a request cost more. A "set" is the rows with one reason and one event type.
+// Reads a long list of retrying events cheaply. Every minute the sweeper stores a snapshot of such
+// a list. This file starts from that snapshot, and reads again only:
+//
+// - the rows that have begun to fail since,
+// - all rows of the smallest sets, and a few examples of each other set.
+//
+// A "set" is the rows with one reason and one event type. In any doubt it reads all rows, so a
+// stopped sweeper only makes a request cost more.
 import { isoTime } from "@todoke/core/base/time";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { findRetryRows, listNewFailureIds } from "@todoke/core/retrying/reads";
@@ -24,7 +29,11 @@ const GRACE_MILLISECONDS = 10_000;
 const OVERLAP_MILLISECONDS = 10_000;
 /** Per shard. These rows show whether the list is long, and give the large sets more examples. */
 const SAMPLE_ROWS = 16;
-/** A row that is read by its key costs as much as about 20 in a query. A list has four shards. */
+/**
+ * It is used to limit the new failures in each shard, so that reading them by key costs no more
+ * than reading all rows. A row that is read by its key costs as much as about 20 in a query, and a
+ * list has four shards.
+ */
 const ROWS_PER_NEW_FAILURE = 4 * 20;
 /** The smallest sets are read whole, up to this many rows, so that their counts are exact. */
 const EXACT_ROWS = 60;
@@ -50,7 +59,7 @@ export async function readRecentRetries(
 
 function readCurrentSnapshot(reader: QueueReader, cache: Cache, context: OperationsContext) {
   const computeAge = (readAt: number) => context.clock() - readAt;
-  // A reset of the sandbox moves the clock back.
+  // A snapshot can be from the future, because a reset of the local system moves the clock back.
   const isCurrent = (readAt: number) =>
     computeAge(readAt) > -GRACE_MILLISECONDS &&
     computeAge(readAt) < SWEEP_MILLISECONDS + GRACE_MILLISECONDS;
@@ -71,11 +80,13 @@ async function refreshSnapshot(
 ): Promise<Retries | undefined> {
   const now = context.clock();
   const { whole, examples } = chooseRowsToReread(snapshot.rows, now);
-  // A conflict can turn into an error and keep its `failing_since`. No card would show that.
+  // A conflict means that other events have taken the event's rows or its time. Such a row can turn
+  // into an error and keep its `failing_since`, so it would not be among the new failures, and no
+  // card would show it. So with a large set of conflicts, all rows are read.
   if (examples.flat().some(({ reason }) => isConflict(reason))) return undefined;
-  const failures = await readFailureKeys(reader, snapshot, context);
-  if (failures === undefined) return undefined;
-  const ids = new Set([...failures, ...[...whole, ...examples.flat()].map(({ id }) => id)]);
+  const newFailureIds = await readNewFailureIds(reader, snapshot, context);
+  if (newFailureIds === undefined) return undefined;
+  const ids = new Set([...newFailureIds, ...[...whole, ...examples.flat()].map(({ id }) => id)]);
   const rereadRows = await findRetryRows(reader, [...ids], context);
   const current = [...sample.rows, ...rereadRows.filter((row) => isRetrying(row, now))];
   const fresh = new Map(current.map((row) => [row.id, row]));
@@ -87,7 +98,7 @@ async function refreshSnapshot(
   return {
     ...snapshot,
     rows,
-    scanned: snapshot.scanned + sample.scanned + failures.length + ids.size,
+    scanned: snapshot.scanned + sample.scanned + newFailureIds.length + ids.size,
   };
 }
 
@@ -95,7 +106,7 @@ async function refreshSnapshot(
  * @returns the ids of the rows that have begun to fail since the snapshot; undefined if reading all
  * rows costs less
  */
-function readFailureKeys(
+function readNewFailureIds(
   reader: QueueReader,
   { readAt, rows }: Retries,
   context: OperationsContext,
@@ -142,17 +153,19 @@ function mergeFreshRows(
   rereadIds: ReadonlySet<string>,
   fresh: ReadonlyMap<string, RetryRow>,
 ): RetryRow[] {
-  // A fresh row has the real name of its FIFO group. The snapshot's other rows of that group need
-  // the same name, to stay in one group.
-  const names = new Map<string | undefined, string>();
+  // The snapshot does not store the names of FIFO groups: it names each group after one of its
+  // rows. A fresh row has the real name. The snapshot's other rows of that group need the same
+  // name, to stay in one group.
+  const realGroupNames = new Map<string | undefined, string>();
   for (const { id, message_group_id } of old) {
     const name = fresh.get(id)?.message_group_id;
-    if (message_group_id !== undefined && name !== undefined) names.set(message_group_id, name);
+    if (message_group_id !== undefined && name !== undefined)
+      realGroupNames.set(message_group_id, name);
   }
   const oldIds = new Set(old.map(({ id }) => id));
   const updated = old.flatMap((row) => {
     if (rereadIds.has(row.id) || fresh.has(row.id)) return fresh.get(row.id) ?? [];
-    const name = names.get(row.message_group_id);
+    const name = realGroupNames.get(row.message_group_id);
     return name === undefined ? row : { ...row, message_group_id: name };
   });
   // BatchGetItem has no order, and the cards must keep theirs from one request to the next.
