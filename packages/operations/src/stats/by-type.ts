@@ -102,7 +102,15 @@ function byName({ event_type: a }: c.FiguresOfType, { event_type: b }: c.Figures
   return a.localeCompare(b);
 }
 
-/** What the consumer's counters say: the counts of the range, and the last event of each type. */
+/**
+ * What the consumer's counters say: the counts of the range, and the last event of each type.
+ *
+ * The last event can be older than the range. So it comes from the sweeper's summary of the hourly
+ * counters, which ends at `read_to`, and from the hours after that. If the range has few events,
+ * its inbox rows are counted too.
+ *
+ * @returns `lasts`: when each type was last recorded
+ */
 async function readCounted(
   range: c.TypeFiguresQuery["range"],
   cache: Cache,
@@ -127,7 +135,7 @@ async function readCounted(
   ]);
   // Of the oldest period that was read, some rows can be missing.
   const from = recent.isCapped ? (recent.rows.at(-1)?.start ?? now) + milliseconds : wantedFrom;
-  const [earlier, stored] = await Promise.all([
+  const [hoursBeforeRange, inboxCounts] = await Promise.all([
     readCounterRows(
       {
         ...newestFirst,
@@ -147,8 +155,8 @@ async function readCounted(
       if (counts.recorded + counts.duplicates > 0) addToType(types, name, counts);
     }
   }
-  const rows = [...recent.rows, ...earlier.rows];
-  const storedLasts = [...stored]
+  const rows = [...recent.rows, ...hoursBeforeRange.rows];
+  const storedLasts = [...inboxCounts]
     .filter(([event_type]) => event_type !== NO_TYPE)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
   const lasts = pickLatestPerType(
@@ -158,10 +166,10 @@ async function readCounted(
   return {
     from,
     inRange,
-    types: withUncounted(types, stored),
+    types: withUncounted(types, inboxCounts),
     lasts: new Map(lasts.map((last) => [last.event_type, last])),
     isShortened: recent.isCapped,
-    lacksHours: earlier.isCapped,
+    lacksHours: hoursBeforeRange.isCapped,
     scanned: rows.length,
   };
 }

@@ -25,9 +25,13 @@ export interface CounterRow {
   /** The start of its period, in epoch milliseconds. */
   readonly start: number;
   readonly types: ByType;
+  /** For each event type, when the row shows it as last recorded. */
   readonly lasts: readonly LastOfType[];
   readonly ignored: readonly IgnoredCount[];
-  /** Some of the events that `ignored` has under `NO_TYPE`. */
+  /**
+   * A row has room for few ignored types, and `ignored` counts the others under `NO_TYPE`. These
+   * are some of those events, with their types.
+   */
   readonly samples: readonly IgnoredCount[];
   /**
    * Ignored messages that state no type. In rows that versions up to 0.4 wrote, all ignored
@@ -55,8 +59,9 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const getNumber = (column: string) => Number(item[column]?.N ?? 0);
   const types = new Map<string, TypeCounts>();
   for (const column of Object.keys(item)) addTypeColumn(types, column, getNumber(column));
-  // Rows that versions up to 0.3 wrote have no counts by type. A row's id does not say which types
-  // its totals belong to, so they count as untyped.
+  // The `TYPED` columns say how much of each total was also counted by type. The rest counts as
+  // untyped. Rows that versions up to 0.3 wrote have no counts by type, and a row's id does not say
+  // which types its totals belong to.
   addToType(types, NO_TYPE, {
     recorded: Math.max(0, getNumber("recorded") - getNumber(TYPED.recorded)),
     duplicates: Math.max(0, getNumber("duplicates") - getNumber(TYPED.duplicates)),
@@ -64,7 +69,8 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const lasts = [...types]
     .filter(([event_type, { recordedAt }]) => event_type !== NO_TYPE && recordedAt > 0)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
-  // The id does say that a notification of this type was sent in the period.
+  // An id is the period, and often an event type. That says that a notification of this type was
+  // sent in the period, which gives a rough time.
   const sentType = toTypeLabel(id.slice(idLength + 1));
   if (sentType !== "") lasts.push({ event_type: sentType, at: start, is_rough: true });
   const ignored = parseIgnoredColumns(item, start, step === "minute");

@@ -4,14 +4,18 @@ import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
 import type { CounterRow } from "./counter-rows.ts";
 
 /**
- * The limit for listed types that `isRecorded` does not know. Each row can name other types, and
- * invented ones must not hide the app's own.
+ * The most types that are listed although the app has never recorded them. A producer can send any
+ * type, so each counter row can name new ones. They must not hide the app's own.
  */
 const MOST_IGNORED_TYPES = 200;
 
 /**
+ * Sums the ignored events by type. Of the types that the app has not recorded, the most frequent
+ * are listed, and the rest go under `NO_TYPE`.
+ *
  * @param isRecorded whether the app has recorded events of a type. Such a type is always listed.
- * @returns `overLimit`: the events that are under `NO_TYPE` because there were too many types
+ * @returns `byWildcard`: the part of `all` that a wildcard in `ignore` has matched. `overLimit`:
+ * the events that are under `NO_TYPE` because there were too many types.
  */
 export function sumIgnored(rows: readonly CounterRow[], isRecorded: (type: string) => boolean) {
   const counts = rows.flatMap((row) => row.ignored);

@@ -1,8 +1,14 @@
-// The rule for a recorded type whose events a wildcard now ignores. Each such event is a loss. The rule
-// reads the rows of minutes, and the same row may be given any number of times.
+// Finds event types that the consumer has recorded before, and that a wildcard in its option
+// `ignore` now drops, for example because a deploy has removed their definition. Each such event is
+// a loss. A fix is that the consumer records the type again, or ignores it on purpose.
 //
-//   handled ── a loss ──▶ unreported ── enough sweeps have shown it ──▶ reported ── a fix ──▶ handled
-//                              ▲─────────────── another loss ───────────────┘
+// The rule reads the counter rows of minutes, and the same row may be given any number of times. Of
+// each type it keeps `last_at`, the time of the last loss, and `handled_at`, the last sign of a
+// fix. `sweeps_left` is how many more sweeps must show a loss. These give three states:
+//
+// - handled: there was no loss since the last fix. A loss makes the type unreported.
+// - unreported: when enough sweeps have shown the loss, the type is reported.
+// - reported: a fix makes the type handled, and another loss makes it unreported again.
 //
 // A fix does not end an unreported loss. Otherwise a quick rollback would hide it from the alerts.
 import { limits } from "@todoke/core/base/limits";
@@ -17,10 +23,13 @@ import { type IgnoredCount, shortHash } from "@todoke/core/telemetry/ignored-col
 import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
 import type { CounterRow } from "./counter-rows.ts";
 
-/** Both keep the flag below DynamoDB's 400 KB. */
+/** Both keep the state, which is one row in Ops, below DynamoDB's 400 KB. */
 const MOST_RECORDED = 4_000;
 const MOST_TRACKED = 200;
-/** `handled_at` of a fixed type advances with each event, so it alone would keep the entry forever. */
+/**
+ * How long after its last loss a fixed type is kept. Its `handled_at` advances with each event, so
+ * that alone would keep the entry forever.
+ */
 const ENDED_MILLISECONDS = 3_600_000;
 /** During a deploy, an instance with the old code can record an event this much later. */
 const OLD_CODE_MILLISECONDS = (10 + limits.consumerTimeoutSeconds) * 1_000;
@@ -34,7 +43,10 @@ export const NOTHING_TRACKED: IgnoredColumns = {
   read_at: 0,
 };
 
-/** Time alone ends nothing: the next event of a rare type would be deleted too. */
+/**
+ * Whether a loss came after the last fix. Time alone ends nothing: the next event of a rare type
+ * would be deleted too.
+ */
 export const isStillIgnored = ({ last_at, handled_at }: IgnoredType): boolean =>
   last_at > 0 && last_at >= handled_at;
 
@@ -45,6 +57,10 @@ export function classifyTrackedType(type: TrackedType): "handled" | "unreported"
 
 type InMinute = IgnoredCount & { readonly start: number };
 
+/**
+ * A row has room for few types, and counts the others under `NO_TYPE`. `samples` names some of
+ * those.
+ */
 const listIgnoredCounts = (rows: readonly CounterRow[]): InMinute[] =>
   rows
     .flatMap(({ start, ignored, samples }) =>
@@ -56,33 +72,41 @@ export const listWildcardTypes = (rows: readonly CounterRow[]): string[] => [
   ...new Set(listIgnoredCounts(rows).flatMap((entry) => (entry.byWildcard ? entry.eventType : []))),
 ];
 
-/** @param history recorded events that the rows may lack */
+/**
+ * Adds what the rows show to the state. `state.recorded` has a hash of each type that was ever
+ * recorded, and all of them had been recorded by `state.recorded_by`.
+ *
+ * @param history recorded events that the rows may lack
+ */
 export function trackIgnored(
   state: IgnoredColumns,
   rows: readonly CounterRow[],
   history: readonly LastOfType[] = [],
 ): IgnoredColumns {
-  const lasts = Map.groupBy(
+  const lastRecordingsByType = Map.groupBy(
     [...history, ...rows.flatMap((row) => row.lasts)],
     (last) => last.event_type,
   );
   const knownHashes = new Set(state.recorded);
-  const recorded_by = [...lasts]
+  const recorded_by = [...lastRecordingsByType]
     .flatMap(([name, ofType]) => (knownHashes.has(shortHash(name)) ? [] : ofType))
     .reduce((latest, { at }) => Math.max(latest, at), state.recorded_by);
-  const recorded = new Set([...knownHashes, ...[...lasts.keys()].map(shortHash)]);
-  const ignored = Map.groupBy(listIgnoredCounts(rows), (entry) => entry.eventType);
+  const recorded = new Set([...knownHashes, ...[...lastRecordingsByType.keys()].map(shortHash)]);
+  const ignoredByType = Map.groupBy(listIgnoredCounts(rows), (entry) => entry.eventType);
   const tracked = new Map(state.types.map((type) => [type.event_type, type]));
   const lostTypeNames = listWildcardTypes(rows).filter((name) => recorded.has(shortHash(name)));
   const types = [...new Set([...tracked.keys(), ...lostTypeNames])]
     .slice(0, MOST_TRACKED)
     .map((name) => {
-      const events = ignored.get(name) ?? [];
+      const events = ignoredByType.get(name) ?? [];
       return advanceType(tracked.get(name) ?? createTrackedType(name), {
         losses: events.filter((entry) => entry.byWildcard),
         namedAt: events.flatMap((entry) => (entry.byWildcard ? [] : entry.lastAt)),
-        // A rough time can be that of an old event, which the sweeper has sent after an outage.
-        recordedAt: (lasts.get(name) ?? []).flatMap((last) => (last.is_rough ? [] : last.at)),
+        // A rough time is only the start of a counter row's period. It can be that of an old event,
+        // which the sweeper has sent after an outage.
+        recordedAt: (lastRecordingsByType.get(name) ?? []).flatMap((last) =>
+          last.is_rough ? [] : last.at,
+        ),
         knownSince: knownHashes.has(shortHash(name)) ? state.recorded_by : undefined,
       });
     });
@@ -150,7 +174,10 @@ function listHandledTimes(before: TrackedType, last_at: number, seen: Seen): rea
   return knownSince === undefined ? [firstRecorded] : [];
 }
 
-/** Adds the losses since `handled_at` that `count` does not have yet. */
+/**
+ * Adds the losses since `handled_at` that `count` does not have yet. A row can be read again, so
+ * `minutes` keeps how many losses of each minute are already counted.
+ */
 function countLosses(type: TrackedType, losses: readonly InMinute[]): TrackedType {
   const lost = losses.filter((loss) => loss.lastAt >= type.handled_at);
   const sums: Sums = addTo(
@@ -169,8 +196,8 @@ function countLosses(type: TrackedType, losses: readonly InMinute[]): TrackedTyp
 }
 
 /**
- * Drops what only matters for rows that are not read again. An ended problem stays until then: a
- * count that is saved late must not open it again.
+ * Drops what only matters for the rows before `read_from`, which are not read again. An ended
+ * problem stays until then: a count that is saved late must not open it again.
  */
 export function forgetBefore(state: IgnoredColumns, read_from: number): IgnoredColumns {
   const types = state.types

@@ -31,6 +31,7 @@ export function pickLatestPerType(lasts: readonly LastOfType[], now: number): La
 }
 
 /**
+ * Counters of versions up to 0.3 have no exact time, only the start of their period (`is_rough`).
  * An exact time wins over a rough one. A later rough time can be that of an old event, which the
  * sweeper has sent after an outage.
  */
@@ -68,6 +69,7 @@ export async function extendKnownTypes(context: OperationsContext): Promise<bool
     [...summary.types, ...rows.flatMap(({ lasts }) => lasts)],
     now,
   );
+  // The first batch has the newest types that fit into the row. The others are dropped.
   const [types = []] = inBatches(latestTypes, {
     maxEntries: latestTypes.length,
     maxBytes: SUMMARY_BYTES,
