@@ -43,6 +43,7 @@ export function describePipelineActivity(
   const { consumer, publishing, recorded_per_minute, ignored_per_minute, last_event_at } = pipeline;
   if (recorded_per_minute > 0)
     return publishing.finished_per_minute ? activity.sending : activity.recording;
+  // Unlike `recorded_per_minute`, this count includes duplicates.
   if (event_queue?.recorded) return activity.onlyKnown;
   if (ignored_per_minute) return activity.ignoring;
   const hasWork = consumer.waiting || consumer.finished_per_minute || consumer.given_up_per_minute;

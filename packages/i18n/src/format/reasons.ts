@@ -5,6 +5,7 @@ import type { ReasonWords } from "../locales/en/dead-letters.ts";
 import { describeEarlierAttemptOfAny, type EarlierAttempt } from "./earlier-attempt.ts";
 import type { Format } from "./format.ts";
 
+/** The fields of a dead letter, or of a group of them, that decide its advice. */
 export type Advised = Pick<
   DeadLetterGroup,
   "reason" | "error_case" | "sender" | "quiet_since_deploy_at"
@@ -33,7 +34,10 @@ export function findReasonTexts({ reason, error_case }: Advised, { t }: Format) 
   return cases[error_case ?? ""] ?? allReasons[reason];
 }
 
-/** The page imports only types from the server. The compiler keeps this equal to core's table. */
+/**
+ * The reasons whose error is a text of the app. This repeats core's table, because the page imports
+ * only types from the server. The compiler keeps the two equal.
+ */
 const OWN_TEXTS: Readonly<Record<OwnTextReason, true>> = {
   not_yet: true,
   given_up: true,
@@ -68,6 +72,7 @@ export function buildReasonAdvice(
   const { error_case, quiet_since_deploy_at } = group;
   const words = format.t().deadLetters;
   if (error_case === "unconfirmed_subscription") return words.unconfirmed;
+  // The consumer was deployed after the last failure, and a deploy can fix this reason.
   if (quiet_since_deploy_at) return words.redriveNow(format.moment(quiet_since_deploy_at));
   const texts = findReasonTexts(group, format);
   if (texts === undefined) return "";

@@ -19,15 +19,17 @@ export function describeBehind(
     arriving_per_minute: arriving = 0,
     finished_per_minute: finished = 0,
   } = progress ?? {};
+  // The cause has a `reason` if events are retried, and `count` is their number. A hot row is one
+  // that many events change at the same time.
   const isHotRow = reason === "row_changed" || reason === "transaction_conflict";
   const retried = isHotRow ? cards.conflicts(number(count)) : cards.retried(number(count));
   const why = reason === undefined ? "" : retried;
   const topic = isHotRow ? "hotRow" : "behind";
   // A few failures do not explain a queue that grows.
-  const areFailures =
+  const isDueToFailures =
     reason !== undefined && (growing_since === undefined || count * 2 >= (progress?.backlog ?? 0));
-  const likely = areFailures && !isHotRow ? "keepFailing" : topic;
-  const advice = cards.advice[likely] + (overview.fifo ? cards.fifo[topic] : "");
+  const adviceKey = isDueToFailures && !isHotRow ? "keepFailing" : topic;
+  const advice = cards.advice[adviceKey] + (overview.fifo ? cards.fifo[topic] : "");
   if (growing_since === undefined)
     return { effect: queued + (since && cards.oldestFrom(moment(since))) + why, advice };
   return {

@@ -1,4 +1,10 @@
-// The overview's cards for a consumer that fails, is behind, or does not run.
+// The overview's cards for a consumer that fails, is behind, or does not run. There is one function
+// for each cause.
+//
+// `CardFacts` has the texts (`cards`, `buttons`) and finished phrases: `queued` counts the messages
+// in the queue, `held` describes the FIFO groups that wait, and `waited` is the cause's age.
+// `toRetrying` gives a button to the list of retrying events, and `isListed` says whether that list
+// has the failing events. `outageTitle` says when the last failure was, unless that was just now.
 
 import type { Overview } from "@todoke/operations/contract";
 import type { Format } from "../format.ts";
@@ -13,6 +19,7 @@ export const consumerCards = {
     const { cause, format, cards, since, queued, toRetrying, outageTitle } = facts;
     const { number } = format;
     const { source } = cause;
+    // No service is known to fail, so the consumer has only stalled.
     if (source === undefined) {
       // A message that has crashed the function stays in flight until its retry.
       const takesNothing = facts.overview.event_queue?.in_flight === 0;

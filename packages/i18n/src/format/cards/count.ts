@@ -1,6 +1,11 @@
 import type { CardFacts } from "./facts.ts";
 
-/** How much work a cause concerns, with its unit. @returns undefined if that is not known, or if the title has it */
+/**
+ * How much work a cause concerns, with its unit. `its` is the status of the cause's subscriber, and
+ * `pending` is the formatted count of pending events.
+ *
+ * @returns undefined if that is not known, or if the title has it
+ */
 export function formatCauseCount({
   cause,
   overview,

@@ -27,8 +27,10 @@ export function buildCardFacts(cause: Cause, overview: Overview, format: Format)
   const { cards, buttons } = t().overview;
   const since = cause.since ? moment(cause.since) : "";
   const subscriber = cause.subscriber ?? "";
+  // The overview's entry for the cause's subscriber.
   const its = overview.subscribers?.find(({ name }) => name === subscriber);
   const progress = cause.subscriber ? its?.progress : overview.pipeline.consumer;
+  // A text about the FIFO groups that the cause holds back, or "".
   const held = describeHeldGroups(cause, progress, format);
   return {
     cause,
@@ -56,6 +58,7 @@ export function buildCardFacts(cause: Cause, overview: Overview, format: Format)
       button: buttons.retrying,
       href: buildRetryingPath(cause.subscriber, filter),
     }),
+    // `current` is the title that says that the service `name` fails now.
     outageTitle: (current: string, name: string) =>
       !cause.failed_at || format.now() - Date.parse(cause.failed_at) < CURRENT_MILLISECONDS
         ? current

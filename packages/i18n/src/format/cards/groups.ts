@@ -69,16 +69,20 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
       return cards.undelivered(count, group.subscriber ?? cards.noSubscriber, type ?? "");
     if (isCrash) return cards.crashed(count, type ?? "");
     if (type === undefined) return cards.messagesFailed(count);
+    // `out_of` is about how many events of this type were handled in the group's time.
     return out_of > group.count
       ? cards.failedOf(count, number(out_of), type)
       : cards.failed(count, type);
   };
+  // `example` is the whole error of one dead letter. Only operators get it.
   const text = group.example ?? group.error;
   const isEmpty = isEmptyError({ ...group, error: text });
   // The title names a crash.
   const error = isCrash || isEmpty ? undefined : text;
   const isCauseStated = isCrash || (error && !hasOwnText(reason));
   const sinceNote = cards.since(moment(group.first_at));
+  // Sending again does not help these, so they get the button of dead letters, which does not offer
+  // it.
   const needsOtherStep = reason === "handler_removed" || lacksNotification(group);
   const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {

@@ -2,8 +2,10 @@ import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
 
 /**
- * The wording that replaces that of a failure on a card, if all the failing events have thrown
- * `RetryAfter`. Undefined otherwise.
+ * The wording for a card whose failing events have all thrown `RetryAfter`. It replaces the usual
+ * wording of a failure. `held` is the sentence about what these events hold back on a FIFO queue.
+ *
+ * @returns undefined if the cause is not such a pause
  */
 export function describeRequestedPause(
   name: string,
@@ -12,11 +14,11 @@ export function describeRequestedPause(
   if (cause.paused_until === undefined) return undefined;
   const words = cards.pause;
   // SQS does not say to which groups the waiting messages belong, so the pause can hide a stall.
-  const long = words.long + (overview.fifo ? words.mayHide : "");
+  const longPauseAdvice = words.long + (overview.fifo ? words.mayHide : "");
   return {
     title: words.title(name),
     effect: words.effect(format.moment(cause.paused_until)) + held,
-    advice: cause.severity === "info" ? words.short : long,
+    advice: cause.severity === "info" ? words.short : longPauseAdvice,
     error: undefined,
     errorHint: undefined,
   };

@@ -1,4 +1,6 @@
 // The overview's cards for notifications that are not sent, and for the sweeper that retries them.
+// There is one function for each cause. `CardFacts` has the texts (`cards`, `buttons`) and finished
+// phrases, such as the number of `pending` events.
 
 import type { Wording } from "./card.ts";
 import type { CardFacts } from "./facts.ts";
@@ -15,13 +17,13 @@ export const publishingCards = {
     outageTitle,
   }: CardFacts): Wording {
     const { sweeper } = overview;
-    const later = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
-    const refused = cards.advice[chooseOutageAdvice("sns", cause)] + cards.sentAfterwards;
-    const urgent = cause.source || cause.error ? refused : cards.advice.publishing;
+    const adviceIfInfo = sweeper.pause ? cards.sentAfterResume : cards.sentLater;
+    const adviceIfRefused = cards.advice[chooseOutageAdvice("sns", cause)] + cards.sentAfterwards;
+    const adviceIfUrgent = cause.source || cause.error ? adviceIfRefused : cards.advice.publishing;
     return {
       title: cause.source ? outageTitle(cards.outages.sns(since), "SNS") : cards.notSent(since),
       effect: cards.pending(pending),
-      advice: cause.severity === "info" ? later : urgent,
+      advice: cause.severity === "info" ? adviceIfInfo : adviceIfUrgent,
       button: buttons.events,
     };
   },

@@ -1,4 +1,8 @@
 // The overview's cards for a subscriber that fails, is behind, or misses a type.
+//
+// `CardFacts` (facts.ts) has the cause, the texts (`cards`, `buttons`) and ready phrases such as
+// `since`, `held` and `latest`. `its` is the subscriber's entry in the overview. `isListed`: the
+// list of retrying events has the cause's events.
 
 import { describeBehind } from "./behind.ts";
 import type { Wording } from "./card.ts";
