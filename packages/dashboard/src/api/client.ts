@@ -74,7 +74,10 @@ for (const name of ["online", "offline"]) {
   addEventListener(name, () => setOffline(!navigator.onLine));
 }
 
-/** Whether the latest requests reached the API. Times are by this browser's clock. */
+/**
+ * Whether the latest requests reached the API. `silent` says why and since when it has not
+ * answered, and is undefined while it answers. Times are by this browser's clock.
+ */
 export const reach = { silent, answeredAt, offline, slow: () => slowRequests() > 0 };
 
 async function fetchFromApi(input: RequestInfo | URL, init: RequestInit = {}): Promise<Response> {
@@ -160,6 +163,10 @@ export const aheadMilliseconds = ahead;
 /** Smaller differences come from network delay. Following them would make ages jump. */
 const TOLERANCE_MILLISECONDS = 2_000;
 
+/**
+ * Estimates how far the API's clock is ahead. It assumes that the API read its `time` halfway
+ * through the request, so the estimate can be wrong by half of the request's duration.
+ */
 function syncClock(time: string | null, requestedAt: number): void {
   const respondedAt = Date.now();
   const difference = Date.parse(time ?? "") - (requestedAt + respondedAt) / 2;

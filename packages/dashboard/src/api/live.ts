@@ -96,14 +96,14 @@ function createPolling(
 ): () => Promise<void> {
   const [endedAt, setEndedAt] = createSignal<number>();
   let working: Promise<void> | undefined;
-  let isWanted = false;
+  let isRunRequested = false;
   /** A request in progress may have started before an action, so another one follows it. */
   async function run(): Promise<void> {
-    isWanted = true;
+    isRunRequested = true;
     working ??= (async () => {
       setEndedAt(undefined);
-      while (isWanted) {
-        isWanted = false;
+      while (isRunRequested) {
+        isRunRequested = false;
         await work();
       }
       working = undefined;
@@ -112,6 +112,7 @@ function createPolling(
     return working;
   }
   const seconds = createMemo(() => {
+    // `reach.silent()`: the latest requests have not reached the API.
     if (hasFailed() || reach.silent()) return visible() ? RETRY_SECONDS : undefined;
     if (paused() || everySeconds() === undefined) return undefined;
     return boosted() ? BOOSTED_SECONDS : everySeconds();
@@ -278,8 +279,13 @@ export function createList<Item extends object>(
       loaded: true,
     });
 
-  /** Compares a reloaded page with the rows that are shown. */
-  function compare(index: number, { items: reloaded, next_cursor }: PageOf<Item>): void {
+  /**
+   * Updates the shown rows from a reloaded page, and notes which rows have gone. For the first
+   * page, it also counts or prepends the new rows.
+   *
+   * @param index of the page in `list.pages`
+   */
+  function applyReloadedPage(index: number, { items: reloaded, next_cursor }: PageOf<Item>): void {
     const shownIds = new Set(list.items.map(idOf));
     const reloadedById = new Map(reloaded.map((item) => [idOf(item), item]));
     for (const [at, item] of list.items.entries()) {
@@ -295,8 +301,8 @@ export function createList<Item extends object>(
       const gone = shown
         .slice(0, last < 0 || !next_cursor ? undefined : last)
         .filter((id) => !reloadedById.has(id));
-      const elsewhere = list.gone.filter((id) => !shown.includes(id));
-      setList("gone", [...elsewhere, ...gone]);
+      const goneOnOtherPages = list.gone.filter((id) => !shown.includes(id));
+      setList("gone", [...goneOnOtherPages, ...gone]);
     }
     if (index > 0) return;
     const firstShownIndex = reloaded.findIndex((item) => shownIds.has(idOf(item)));
@@ -320,11 +326,11 @@ export function createList<Item extends object>(
         const isEmpty =
           list.items.length === 0 && (list.pages.length < 2 || first.items.length > 0);
         if (!list.loaded || isEmpty || (options.prepends && !overlaps)) restartList(first);
-        else compare(0, first);
+        else applyReloadedPage(0, first);
         setList("total", first.total);
         const index = list.pages.findLastIndex(({ at }) => at <= (options.seen?.() ?? 0));
         const cursor = list.pages[index]?.cursor;
-        if (cursor) compare(index, await fetchPage(cursor, controller.signal));
+        if (cursor) applyReloadedPage(index, await fetchPage(cursor, controller.signal));
         setList("error", undefined);
       } catch (error) {
         if (!controller.signal.aborted) setList({ error });
