@@ -69,6 +69,7 @@ export function Skeleton(props: { lines?: number }): JSX.Element {
 
 /** An inline error: the cause, the request id for the log, and a retry button. */
 export function ProblemNote(props: { error: unknown; onRetry?: () => void }): JSX.Element {
+  // `Refused`: the API has answered with a problem. `Unanswered`: there was no response.
   const problem = () => (props.error instanceof Refused ? props.error.problem : undefined);
   const cause = () => {
     const { problems } = t();
@@ -112,6 +113,7 @@ export function ProblemNote(props: { error: unknown; onRetry?: () => void }): JS
   );
 }
 
+/** The ids of the mounted `RefreshError` components, oldest first. */
 const [refreshErrors, setRefreshErrors] = createSignal<readonly string[]>([]);
 
 /**

@@ -7,6 +7,7 @@ export function Panel(props: {
   title: string;
   note?: JSX.Element;
   actions?: JSX.Element;
+  /** The body has no padding. */
   flush?: boolean;
   children: JSX.Element;
 }): JSX.Element {
@@ -74,6 +75,7 @@ export function Figure(props: {
 /** A card for one problem or check, with its status and its action. */
 export function Finding(props: {
   tone: Tone;
+  /** The text of the status label. */
   standing: string;
   title: JSX.Element;
   children?: JSX.Element;

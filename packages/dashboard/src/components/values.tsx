@@ -2,7 +2,11 @@ import { createSignal, For, type JSX, onCleanup, Show } from "solid-js";
 import { age, fullMoment, relative, shortMoment, t } from "../text/text.ts";
 import { Icon } from "./icon.tsx";
 
-/** A time in short form. The tooltip has the full time. */
+/**
+ * A time in short form. The tooltip has the full time.
+ *
+ * @param props.as `relative`: "3m 12s ago". `nearly`: the same with one unit. `age`: "3m 12s".
+ */
 export function Moment(props: {
   at: string | undefined;
   as?: "relative" | "nearly" | "age";
