@@ -13,7 +13,8 @@ import { Logo } from "./frame.tsx";
  * Wraps the app, and shows the sign-in form when the API needs a token.
  *
  * The pages are rendered at once, so that their requests run in parallel with `GET /me`. The first
- * sign-in fills the window. A later one is a dialog, so that typed input is kept.
+ * sign-in fills the window. A later one is a dialog, so that typed input is kept. If the API cannot
+ * be reached (`reach.silent`) before `GET /me` has answered, an error fills the window.
  */
 export function Gate(props: { children: JSX.Element }): JSX.Element {
   return (

@@ -39,16 +39,22 @@ export function Toasts(): JSX.Element {
 /** Warnings that appear on every page. */
 export function Banners(): JSX.Element {
   const route = useLocation();
-  const since = () => clock(reach.answeredAt() ?? reach.silent()?.since ?? Date.now());
+  // `reach` says whether requests reach the API. `silent` is set while it does not answer.
+  const lastAnswerTime = () => clock(reach.answeredAt() ?? reach.silent()?.since ?? Date.now());
   // These two pages show the pause in their content.
-  const pause = () => !["/", "/sweeper"].includes(route.pathname) && overview.data?.sweeper.pause;
+  const sweeperPause = () =>
+    !["/", "/sweeper"].includes(route.pathname) && overview.data?.sweeper.pause;
   const consumerState = () => route.pathname !== "/" && overview.data?.consumer?.state;
   return (
     <div class="banners">
       <Show when={reach.offline() || reach.silent()}>
         <div class="banner tone-bad" role="status">
           <Icon name="stop" />
-          <p>{reach.offline() ? t().frame.offline(since()) : t().frame.silent(since())}</p>
+          <p>
+            {reach.offline()
+              ? t().frame.offline(lastAnswerTime())
+              : t().frame.silent(lastAnswerTime())}
+          </p>
           <Button icon="refresh" small onPress={refresh}>
             {t().common.retry}
           </Button>
@@ -65,7 +71,7 @@ export function Banners(): JSX.Element {
           </div>
         )}
       </Show>
-      <Show when={pause()}>
+      <Show when={sweeperPause()}>
         {(pause) => (
           <div class="banner tone-warn" role="status">
             <Icon name="pause" />
