@@ -53,6 +53,7 @@ export const startJob = (json: JobBody, idempotency: IdempotencyHeader): Promise
     }),
   );
 
+/** `watching`: the job has queued all dead letters, and waits for their results. */
 const isOpen = ({ state }: Job): boolean => state === "running" || state === "watching";
 
 type Outcome = Pick<JobResult, "outcome" | "detail">;

@@ -48,6 +48,7 @@ export function createRange(ticked: "all" | "none", initialTimes?: Times) {
   const openedAt = now();
   const yesterday = toDateTimeField(new Date(openedAt - DAY_MILLISECONDS).toISOString());
   const [times, setTimes] = createSignal(initialTimes ?? { from: yesterday, to: "" });
+  // The types that the user has switched from their state at the start.
   const [toggled, setToggled] = createSignal(new Set<string>());
   return {
     times,
@@ -82,6 +83,8 @@ export function createPreview(options: {
   readonly onAnswer?: (response: JobPreview) => void;
 }) {
   const { request, ticks, onAnswer } = options;
+  // `steps` requests the preview's pages one after another. Each item of a page counts the events
+  // of one type with one `forecast`: what the job or a subscriber would do with them.
   const steps = createMemo(() => {
     const json = request();
     if (json === undefined) return undefined;
@@ -131,10 +134,10 @@ export function createPreview(options: {
         job.confirmed = { at: first()?.at ?? "", count: sumCounts(filterJobItems(selected)) };
       if ("subscriber" in job && ticks()) job.events = { ...job.events, event_types };
       if (job.action === "subscriber.rerun" && job.confirmed) {
-        const running = selected.filter(({ forecast }) => forecast === "sent");
+        const itemsToRerun = selected.filter(({ forecast }) => forecast === "sent");
         job.confirmed = {
           ...job.confirmed,
-          event_types: [...new Set(running.map((item) => item.event_type))],
+          event_types: [...new Set(itemsToRerun.map((item) => item.event_type))],
         };
       }
       return job;

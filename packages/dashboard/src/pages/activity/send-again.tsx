@@ -36,7 +36,10 @@ interface Props extends Selection {
 }
 
 const ALL_SUBSCRIBERS = "";
-/** The forecasts with which a subscriber's handler may run. */
+/**
+ * The preview forecasts what each subscriber would do with an event. With these forecasts, its
+ * handler may run.
+ */
 const MAY_BE_HANDLED = ["gets", "unchecked"] as const;
 
 /** For handled events, an admin can go on to Repeat handler with the same selection. */
@@ -68,18 +71,21 @@ function SendForm(
   const exactTotal = toExactCount(total);
   const [isOnlyUndelivered, setOnlyUndelivered] = createSignal(!!letters);
   const [recipients, setRecipients] = createSignal<JobPreview["recipients"]>();
-  const [chosen, setChosen] = createSignal(subscriber);
+  const [chosenRecipient, setChosenRecipient] = createSignal(subscriber);
+  // The operator's consent to publish an event again that is already sent.
   const [force, setForce] = createSignal(false);
-  const [isPending, setPending] = createSignal((event?.state ?? "sent") !== "sent");
+  const [isEventUnsent, setEventUnsent] = createSignal((event?.state ?? "sent") !== "sent");
   const [chosenRate, setRate] = createSignal<Rate>();
   const rate = () => chosenRate() ?? (isOnlyUndelivered() ? 50 : 10);
 
+  /** The dialog was opened for a subscriber, so the operator selects the events by time and type. */
   const isRange = () => !!subscriber && !isOnlyUndelivered();
-  const recipient = createMemo(() => chosen() ?? ALL_SUBSCRIBERS);
-  const names = () =>
-    isOnlyUndelivered() || isPending()
+  const recipient = createMemo(() => chosenRecipient() ?? ALL_SUBSCRIBERS);
+  const recipientOptions = () =>
+    isOnlyUndelivered() || isEventUnsent()
       ? []
       : [ALL_SUBSCRIBERS, ...(recipients() ?? []).map((candidate) => candidate.subscriber)];
+  /** The undelivered notifications to resend. Undefined if the action is a republish or a replay. */
   const undelivered = createMemo(() => {
     const message_ids = recipients()?.find(
       (candidate) => candidate.subscriber === recipient(),
@@ -88,7 +94,7 @@ function SendForm(
   });
   const isToAll = () => !undelivered() && recipient() === ALL_SUBSCRIBERS;
   const isReplay = () => !undelivered() && recipient() !== ALL_SUBSCRIBERS;
-  const asksConsent = () => isToAll() && !isPending();
+  const asksConsent = () => isToAll() && !isEventUnsent();
 
   function request(): JobPreviewBody {
     const undeliveredSelection = undelivered();
@@ -108,15 +114,21 @@ function SendForm(
     ticks: () => (isRange() && isReplay() ? range : undefined),
     onAnswer(response) {
       if (!recipients()) setRecipients(response.recipients);
-      if (chosen() === undefined && !isPending()) setChosen(response.only_undelivered_to);
+      if (chosenRecipient() === undefined && !isEventUnsent())
+        setChosenRecipient(response.only_undelivered_to);
     },
   });
   const { isCounted, countWith } = preview;
+  /**
+   * How many would be sent: from the finished preview, or else from the caller. Undefined if
+   * unknown.
+   */
   const count = () => (isCounted() ? countWith("sent") : isRange() ? undefined : exactTotal);
   const isMany = () => !event && (isRange() || total?.count !== 1);
 
   const hint = () =>
-    isOnlyUndelivered() ? words().fixed : isPending() ? words().pending : undefined;
+    isOnlyUndelivered() ? words().fixed : isEventUnsent() ? words().pending : undefined;
+  /** @returns the warning that no handler would run, or false if one may run */
   function verdict(): string | false {
     if (countWith(...MAY_BE_HANDLED) > 0) return false;
     // A subscriber reports its handlers only when it runs, so any report can be older than its deploy.
@@ -128,8 +140,10 @@ function SendForm(
   // A preview can fail during an outage. Sending the operator's own selection to all subscribers
   // must still work then, and so must resending undelivered notifications.
   const needsCount = () => isReplay() || isRange();
+  /** What the operator must type to confirm. */
   const phrase = () =>
     needsCount() && isMany() && isCounted() && count() ? `send ${count()}` : undefined;
+  /** @returns why the form cannot be submitted, or undefined if it can */
   function refusal(): string | undefined {
     if (count() === 0) return words().nothing;
     if (!isCounted() && needsCount()) return words().noPreview;
@@ -152,7 +166,7 @@ function SendForm(
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // The key depends on the recipient. If a response is lost and the operator then chooses another
     // recipient, the API must not take the new job for a repetition.
-    const key = idempotency.header["idempotency-key"] + names().indexOf(recipient());
+    const key = idempotency.header["idempotency-key"] + recipientOptions().indexOf(recipient());
     await startJob(job, { header: { "idempotency-key": key } });
     props.onSent?.();
     return warning ? { tone: "warn", text: warning } : undefined;
@@ -166,7 +180,7 @@ function SendForm(
       needs="operator"
       refusal={refusal()}
       phrase={phrase()}
-      onRefused={({ problem }) => problem.code === "already_sent" && setPending(false)}
+      onRefused={({ problem }) => problem.code === "already_sent" && setEventUnsent(false)}
       onClose={props.onClose}
       act={send}
     >
@@ -177,17 +191,17 @@ function SendForm(
           label={words().toWhom}
           hint={hint()}
           value={recipient()}
-          options={[...new Set([...names(), recipient()])].map((value) => ({
+          options={[...new Set([...recipientOptions(), recipient()])].map((value) => ({
             value,
             label: value || (isOnlyUndelivered() ? words().own : words().all),
           }))}
-          onChange={setChosen}
+          onChange={setChosenRecipient}
         />
         {subscriber && letters && (
           <Checkbox
             checked={isOnlyUndelivered()}
             onChange={(isOn) => {
-              setChosen(subscriber);
+              setChosenRecipient(subscriber);
               setOnlyUndelivered(isOn);
             }}
           >
@@ -202,7 +216,7 @@ function SendForm(
             checked={force()}
             onChange={(isOn) => {
               // A preview that arrives later must not change the recipient any more.
-              setChosen(ALL_SUBSCRIBERS);
+              setChosenRecipient(ALL_SUBSCRIBERS);
               setForce(isOn);
             }}
           >

@@ -39,22 +39,25 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
   const { message_id, revision, body: stored = "" } = props.of;
   const param = { message_id: encodeURIComponent(message_id) };
 
+  // In a body from SNS, the operator edits either the payload or the whole envelope. `editable` has
+  // the text for that part, and turns the edited text back into a body.
   const [isWhole, setWhole] = createSignal(false);
-  const [opened, setOpened] = createSignal(toEditableBody(stored, "payload"));
-  const [text, setText] = createSignal(opened().text);
-  const body = createMemo(() => opened().toBody(text()));
+  const [editable, setEditable] = createSignal(toEditableBody(stored, "payload"));
+  const [text, setText] = createSignal(editable().text);
+  const body = createMemo(() => editable().toBody(text()));
   const isSns = createMemo(() => splitSnsEnvelope(body()) !== undefined);
   const wasSns = isSns();
   function editWhole(whole: boolean): void {
     const next = toEditableBody(body(), whole ? "whole" : "payload");
     setWhole(whole);
-    setOpened(next);
+    setEditable(next);
     setText(next.text);
   }
 
   const [busy, setBusy] = createSignal(false);
   const [checked, setChecked] = createSignal<CheckedBody>();
-  const result = () => (checked()?.body === body() ? checked() : undefined);
+  /** The last check, unless the body has changed since. */
+  const currentCheck = () => (checked()?.body === body() ? checked() : undefined);
   async function check(): Promise<void> {
     const json = { body: body() };
     setBusy(true);
@@ -62,8 +65,9 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
     setChecked({ ...json, ...(await response.catch((error: unknown) => ({ error }))) });
     setBusy(false);
   }
+  /** Why the body cannot be sent yet. */
   const refusal = () => {
-    const checkedBody = result();
+    const checkedBody = currentCheck();
     if (checkedBody === undefined) return words().checkFirst;
     return checkedBody.isAccepted ? undefined : findWarning(checkedBody);
   };
@@ -104,7 +108,7 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
         </Button>
       </div>
       <div class="stack" role="status">
-        <For each={result()?.events}>
+        <For each={currentCheck()?.events}>
           {({ result: verdict, reason, event_type, event_id, detail, id_taken }) => (
             <p>
               <Pill tone={verdict === "refused" ? "bad" : "good"}>
@@ -114,8 +118,8 @@ export function CorrectDialog(props: { of: DeadLetterDetail; onClose: () => void
             </p>
           )}
         </For>
-        <Show when={result()?.error}>{(error) => <ProblemNote error={error()} />}</Show>
-        <Show when={result()}>
+        <Show when={currentCheck()?.error}>{(error) => <ProblemNote error={error()} />}</Show>
+        <Show when={currentCheck()}>
           {(checkedBody) => (
             <Show when={findWarning(checkedBody())}>
               <div class="stack caution">

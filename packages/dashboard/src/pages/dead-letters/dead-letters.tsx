@@ -185,6 +185,10 @@ function Filters(props: {
   );
 }
 
+/**
+ * The dead letters that match the filter. It polls two routes: their groups, which only open dead
+ * letters have, and their rows. It reports the total and the filter's group to the filter bar.
+ */
 function Matches(props: {
   filter: Filter;
   onTotal: (total: number | undefined) => void;
@@ -213,8 +217,9 @@ function Matches(props: {
   const [firstPage, setFirstPage] = createSignal<DeadLetterPage & { read_at: string }>();
   const newest = () => firstPage()?.items[0];
   /**
-   * Without groups, the API counts rows. With a condition, it also reads the rows that do not
-   * match.
+   * The polling interval of the rows, or undefined for no polling. It grows with the rows that a
+   * request reads. Without groups, the API counts rows. With a condition, it also reads the rows
+   * that do not match.
    */
   const everySeconds = (total: number | undefined) => {
     if (!hasGroups) return isNarrowed(filter) ? undefined : computePollSeconds(total);
@@ -259,6 +264,7 @@ function Matches(props: {
       .filter(({ message_id, sent_at }) => sent_at > oldest && !current.has(message_id))
       .map(({ message_id }) => message_id);
   });
+  // `list.fresh` counts the newer rows that are not shown yet.
   const isOutdated = () => goneIds().length > 0 || list.fresh > 0;
   const countedAt = () => (hasAllGroups() ? groups.data : firstPage())?.read_at;
   createEffect(() => props.onTotal(total()));

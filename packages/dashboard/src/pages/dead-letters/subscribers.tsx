@@ -32,7 +32,8 @@ const classifySubscriber = ({ state, progress }: Subscriber) =>
 
 /**
  * The sort order: subscribers with a problem come first. Idle and flowing have the same rank, so
- * that healthy subscribers keep their order.
+ * that healthy subscribers keep their order. The rank is the index of the first condition that is
+ * true.
  */
 function rankSubscriber(subscriber: Subscriber): number {
   const standing = classifySubscriber(subscriber);

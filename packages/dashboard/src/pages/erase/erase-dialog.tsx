@@ -21,26 +21,28 @@ export function EraseDialog(props: {
 }): JSX.Element {
   const words = () => t().erase;
   const { value, hits, onErased } = props; // Constant while the dialog is open.
+  // An unfinished item, such as a pending event or an open dead letter, is erased only with
+  // `force`. The admin consents to that with the checkbox.
   const items = hits.map(({ kind, id, revision, state }) => {
     return { kind, id, revision, force: state === "unfinished" };
   });
-  const unfinished = items.filter(({ force }) => force).length;
+  const unfinishedCount = items.filter(({ force }) => force).length;
   const [consents, setConsents] = createSignal(false);
 
   async function erase(reason: string): Promise<Toast> {
-    let changed = 0;
+    let notErasedCount = 0;
     for (let start = 0; start < items.length; start += ITEMS_PER_REQUEST) {
       const json = { items: items.slice(start, start + ITEMS_PER_REQUEST), value, reason };
       const response = await sendRequest(api.erase.$post({ json, header: {} }));
-      changed += response.items.filter(({ outcome }) =>
+      notErasedCount += response.items.filter(({ outcome }) =>
         ["unfinished", "queued", "conflict"].includes(outcome),
       ).length;
     }
     onErased();
-    const doneText = words().done(number(items.length - changed));
-    return changed === 0
+    const doneText = words().done(number(items.length - notErasedCount));
+    return notErasedCount === 0
       ? { tone: "good", text: doneText }
-      : { tone: "warn", text: `${doneText} ${words().changed(number(changed))}` };
+      : { tone: "warn", text: `${doneText} ${words().changed(number(notErasedCount))}` };
   }
 
   return (
@@ -50,15 +52,15 @@ export function EraseDialog(props: {
       look="danger"
       needs="admin"
       placeholder={words().reasonExample}
-      refusal={unfinished > 0 && !consents() ? words().consentFirst : undefined}
+      refusal={unfinishedCount > 0 && !consents() ? words().consentFirst : undefined}
       phrase={`erase ${items.length}`}
       act={erase}
       onClose={props.onClose}
     >
       <p>{words().warning}</p>
-      <Show when={unfinished > 0}>
+      <Show when={unfinishedCount > 0}>
         <Checkbox checked={consents()} onChange={setConsents} hint={words().consentHint}>
-          {words().consent(number(unfinished))}
+          {words().consent(number(unfinishedCount))}
         </Checkbox>
       </Show>
     </ActionDialog>

@@ -56,6 +56,7 @@ async function readChanges(
   // No new event appears on a later page.
   if (cursor !== undefined) return unfinished.length === 0 ? previous : undefined;
   const recent = new Date(Date.parse(previous.read_at) - OVERLAP_MILLISECONDS).toISOString();
+  // Read again from the earliest of these times. The events before it are finished, and are kept.
   const [from = recent] = [
     recent,
     ...unfinished.map(({ recorded_at = "" }) => recorded_at),

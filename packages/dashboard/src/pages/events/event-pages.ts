@@ -11,6 +11,7 @@ export interface EventPagesOptions {
   /** The list's address, which has its filter. */
   readonly name: string;
   readonly filter: Filter;
+  /** Lets a poll request only the events that are new or unfinished. */
   readonly changes: ReturnType<typeof createChangeReader>;
   readonly onListed: (firstPage: EventPage) => void;
 }
@@ -21,8 +22,9 @@ export const countSubscriberRetries = (): number =>
   overview.data?.retrying_by?.subscribers?.count ?? 0;
 
 /**
- * A row can be marked as undelivered, or as retried by a subscriber. The API needs four calls for each
- * subscriber to find retries, so the page requests them only if there are some.
+ * The value of the query's `include`. A row can be marked as undelivered, or as retried by a
+ * subscriber. The API needs four calls for each subscriber to find retries, so the page requests
+ * them only if there are some.
  */
 const chooseMarks = () => (countSubscriberRetries() > 0 ? "undelivered,retrying" : "undelivered");
 
@@ -56,8 +58,10 @@ export function createEventPages(
   }
 
   const pages = createList<Event>(`events ${options.name}`, loadPage, ({ event_id }) => event_id, {
+    // Unsent events leave the list when they are sent.
     drains: isUnsent(options.filter),
-    // With a whole page of new events, a poll can change nothing on the first page.
+    // `newCount` is the number of new events that the list does not show yet. With a whole page of
+    // them, a poll can change nothing on the first page.
     everySeconds: (_, newCount) =>
       isPollExpensive(options.filter) || newCount >= 100 ? SLOW_POLL_SECONDS : POLL_SECONDS,
     seen: findFirstVisibleRow,

@@ -62,7 +62,7 @@ function OneEvent(props: { id: string }): JSX.Element {
   const deliveries = createDeliveries(() => detail.data);
   /**
    * The deliveries that subscribers have not finished. "Sent" only says that SNS has the
-   * notification.
+   * notification. The tone `accent` means that a delivery is under way and has not failed.
    */
   const unfinished = () =>
     (deliveries()?.data?.items ?? [])
@@ -75,14 +75,14 @@ function OneEvent(props: { id: string }): JSX.Element {
       : detail.data?.dead_letters.some(
           (deadLetter) => deadLetter.kind === "undelivered" && deadLetter.status === "open",
         );
-  const [acting, setActing] = createSignal<"send" | "restart">();
+  const [openDialog, setOpenDialog] = createSignal<"send" | "restart">();
   const [rerunSubscriber, setRerunSubscriber] = createSignal<string>();
-  const close = () => setActing(undefined);
+  const close = () => setOpenDialog(undefined);
   createShortcuts({
     keys: "r",
     group: "list",
     label: () => t().sendAgain.open,
-    run: () => canSend() && hasRole("operator") && setActing("send"),
+    run: () => canSend() && hasRole("operator") && setOpenDialog("send"),
   });
   const isMissing = () =>
     detail.error instanceof Refused && detail.error.problem.code === "not_found";
@@ -101,6 +101,7 @@ function OneEvent(props: { id: string }): JSX.Element {
           <Show when={detail.data}>
             <Show
               when={event()}
+              // No inbox row: it has expired, or `todoke mark-applied` has stored only a receipt.
               fallback={
                 <Pill tone="idle">
                   {t().event[detail.data?.receipt?.marked ? "marked" : "expired"]}
@@ -123,7 +124,7 @@ function OneEvent(props: { id: string }): JSX.Element {
         actions={
           <Show when={canSend()}>
             <Show when={event()?.state === "parked"}>
-              <Button needs="operator" onPress={() => setActing("restart")}>
+              <Button needs="operator" onPress={() => setOpenDialog("restart")}>
                 {t().event.restart}
               </Button>
             </Show>
@@ -131,7 +132,7 @@ function OneEvent(props: { id: string }): JSX.Element {
               icon="send"
               look={["parked", "stale"].includes(event()?.state ?? "") ? "main" : "plain"}
               needs="operator"
-              onPress={() => setActing("send")}
+              onPress={() => setOpenDialog("send")}
             >
               {t().sendAgain.open}
             </Button>
@@ -172,7 +173,7 @@ function OneEvent(props: { id: string }): JSX.Element {
           <EventChain id={props.id} />
         </Show>
       </Show>
-      <Show when={acting() === "send"}>
+      <Show when={openDialog() === "send"}>
         <SendAgainDialog event={event() ?? { event_id: props.id }} onClose={close} />
       </Show>
       <Show when={rerunSubscriber()}>
@@ -182,7 +183,7 @@ function OneEvent(props: { id: string }): JSX.Element {
           onClose={() => setRerunSubscriber(undefined)}
         />
       </Show>
-      <Show when={acting() === "restart"}>
+      <Show when={openDialog() === "restart"}>
         <ActionDialog
           title={t().event.restarting.title}
           submit={t().event.restarting.submit}

@@ -40,6 +40,7 @@ const describeSender = ({ sent_by }: Filter): string | undefined =>
 export function RecordedTab(): JSX.Element {
   const route = useLocation();
   return (
+    // With `?warning=`, the tab shows the events that a warning about lost work names.
     <Show when={route.query.warning} fallback={<FilteredEvents />}>
       <AffectedEvents />
     </Show>
@@ -54,27 +55,28 @@ function FilteredEvents(): JSX.Element {
     (previous) => (route.pathname === "/events" ? route.search : previous),
     "",
   );
-  const address = createMemo(() => toEventListPath(parseEventFilter(search())));
-  const filter = createMemo(on(address, () => parseEventFilter(search())));
+  const listPath = createMemo(() => toEventListPath(parseEventFilter(search())));
+  const filter = createMemo(on(listPath, () => parseEventFilter(search())));
   const tab = createMemo(() => filter().state ?? "recorded");
   const change = (changes: Filter) =>
     navigate(toEventListPath({ ...filter(), ...changes }), { scroll: false });
   // Counting reads far more than the first page does, so it starts after that page has arrived.
   const [listed, setListed] = createSignal<{ name: string; page: EventPage }>();
-  const firstPage = () => (listed()?.name === address() ? listed()?.page : undefined);
+  const firstPage = () => (listed()?.name === listPath() ? listed()?.page : undefined);
   const filterOfLongList = createMemo(() => (firstPage()?.next_cursor ? filter() : undefined));
   const total = createMemo(() => {
     const countedFilter = filterOfLongList();
     return countedFilter && createEventTotal(countedFilter);
   });
-  const changes = createChangeReader();
-  onRefresh(changes.forget);
+  // Caches the list's pages between polls. After `forget`, the next poll reads them whole.
+  const pageCache = createChangeReader();
+  onRefresh(pageCache.forget);
   // A poll does not read finished events again. If these counts change, one of those has become undelivered
   // or is retried, or no longer is. So the next poll must read all.
   createEffect(
     on(
       createMemo(() => `${overview.data?.undelivered} ${countSubscriberRetries()}`),
-      changes.forget,
+      pageCache.forget,
     ),
   );
   /** A list of one page needs no count. */
@@ -89,6 +91,8 @@ function FilteredEvents(): JSX.Element {
     const at = Date.parse(count()?.read_at ?? "");
     return now() - at > CURRENT_MILLISECONDS && moment(at);
   };
+  // The counts on the tabs and in the summary are polled separately. These two calls have them read
+  // again when this list's total changes.
   recountTabs(() => (isUnsent(filter()) ? firstPage()?.items.length : undefined));
   recountInbox(() => (isNarrowed(filter()) ? undefined : count()?.count));
   const words = () => t().events;
@@ -157,7 +161,7 @@ function FilteredEvents(): JSX.Element {
       <LostWorkNotes filter={filter()} />
       {/* Keyed: a job that has ended on one tab is not shown on the next. */}
       <Show keyed when={tab()}>
-        {(_) => <JobsUnderWay about="event" onProgress={changes.forget} />}
+        {(_) => <JobsUnderWay about="event" onProgress={pageCache.forget} />}
       </Show>
       <Show keyed when={filter()}>
         {(current) => (
@@ -165,7 +169,7 @@ function FilteredEvents(): JSX.Element {
             name={toEventListPath(current)}
             filter={current}
             total={count()}
-            changes={changes}
+            changes={pageCache}
             onListed={(page) => setListed({ name: toEventListPath(current), page })}
             onRecount={() => total()?.recount()}
           />

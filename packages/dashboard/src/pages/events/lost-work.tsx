@@ -21,6 +21,7 @@ export const findLostWorkCauses = (type: string | undefined): Cause[] =>
 /** The note above the list of events, when the user came from a problem's card on the overview. */
 export function LostWorkNotes(props: { filter: Filter }): JSX.Element {
   const causesOfType = () => (props.filter.to ? findLostWorkCauses(props.filter.event_type) : []);
+  /** The problems whose time range is exactly that of the filter, as after a click on their card. */
   const causes = () =>
     causesOfType().filter(
       ({ recorded_from, failed_at }) =>

@@ -21,10 +21,10 @@ export function listHiddenContent({ eventSteps, retrying }: SearchProgress): str
     const count = sum(eventSteps.map(({ unsearched }) => unsearched?.[gap] ?? 0));
     return count > 0 ? words[gap](number(count)) : [];
   });
-  const others = retrying
+  const unmatchedRetrying = retrying
     ? sum(retrying.queues.map((queue) => queue.retrying)) - retrying.total
     : 0;
-  return others > 0 ? [...lines, words.retrying(number(others))] : lines;
+  return unmatchedRetrying > 0 ? [...lines, words.retrying(number(unmatchedRetrying))] : lines;
 }
 
 /** One line for each place that was not read. */

@@ -34,7 +34,10 @@ import {
 
 /**
  * Searches events, dead letters and retrying events for a text. The exact id of an event opens that
- * event.
+ * event, unless the URL has the parameter `all`.
+ *
+ * First, one request looks the text up as an id or a key (`LookUp`). Then three searches go through
+ * the events, the dead letters and the retrying events, one request after another (`Results`).
  */
 export function SearchPage(): JSX.Element {
   const route = useLocation();
@@ -157,7 +160,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
   };
   const scannedEvents = () => eventSearch.answers().at(-1)?.scanned ?? 0;
   const scannedDeadLetters = () => deadLetterSearch.answers().at(-1)?.scanned ?? 0;
-  /** Undefined while unknown, and for more events than one step counts. */
+  /** Undefined while unknown, and if there are too many events to count with one request. */
   const rowsToSearch = () => {
     const counted = eventCount()?.data;
     return counted?.capped === false
@@ -177,6 +180,7 @@ function Results(props: { text: string; found: Found }): JSX.Element {
       (part) => parts[part].state() === "paused",
     ),
   });
+  // A gap is something that the search has not covered.
   const gaps = createMemo(() => listSearchGaps(progress()));
   // The summary never says "complete": receipts are in no index, so expired events cannot be
   // counted.

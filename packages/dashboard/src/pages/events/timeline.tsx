@@ -22,6 +22,7 @@ export function Timeline(props: {
   onRunAgain: (subscriber: string) => void;
 }): JSX.Element {
   const steps = () => props.detail.timeline;
+  /** `todoke mark-applied` has stored the receipt, so the event never had an inbox row. */
   const isMarked = () => props.detail.receipt?.marked;
   const deliveries = () => props.deliveries?.data?.items ?? [];
   const listSkipping = (reason: Delivery["reason"]) =>
@@ -108,6 +109,10 @@ export function Timeline(props: {
   );
 }
 
+/**
+ * By `used_step`, the text that says why a handler cannot be repeated: it has called `once` or
+ * `remember`, or that is unknown.
+ */
 const SKIPS = { once: "used_once", remember: "used_remember", unknown: "steps_unknown" } as const;
 
 /**
@@ -172,7 +177,7 @@ interface StepView {
   readonly note?: string | undefined;
 }
 
-function describeStep(step: Step, isAhead: boolean): StepView {
+function describeStep(step: Step, isInFuture: boolean): StepView {
   const words = t().event.steps;
   const buildView = (
     icon: IconName,
@@ -211,8 +216,8 @@ function describeStep(step: Step, isAhead: boolean): StepView {
       const note = step.attempts && words.attempts(step.attempts);
       return buildView(
         "clock",
-        isAhead ? "idle" : "warn",
-        isAhead ? words.due : words.wasDue,
+        isInFuture ? "idle" : "warn",
+        isInFuture ? words.due : words.wasDue,
         note,
       );
     }
@@ -222,20 +227,20 @@ function describeStep(step: Step, isAhead: boolean): StepView {
       return buildView("person", "accent", t().activity.actionOf(step.action), to, by);
     }
     case "expires":
-      return buildView("clock", "idle", isAhead ? words.expires : words.expired);
+      return buildView("clock", "idle", isInFuture ? words.expires : words.expired);
   }
 }
 
 function StepItem(props: { step: Step; detail: EventDetail }): JSX.Element {
-  const isAhead = () =>
+  const isInFuture = () =>
     ["due", "expires"].includes(props.step.kind) && Date.parse(props.step.at ?? "") > now();
   const error = () => ("last_error" in props.step ? props.step.last_error : undefined);
   const job = () => (props.step.kind === "action" ? props.step.job_id : undefined);
   return (
     <Item
-      {...describeStep(props.step, isAhead())}
+      {...describeStep(props.step, isInFuture())}
       at={props.step.at}
-      ahead={isAhead()}
+      ahead={isInFuture()}
       error={error()}
       {...(props.step.kind === "recorded" && describeLoss(props.detail, undefined))}
     >

@@ -27,33 +27,37 @@ export function createEventTotal(filter: Filter) {
         withAbortSignal(signal),
       ),
     );
-  let latest: (Awaited<ReturnType<typeof fetchStep>> & { readonly at: number }) | undefined;
-  const first = createPolled(
+  let cachedFirstStep:
+    | (Awaited<ReturnType<typeof fetchStep>> & { readonly at: number })
+    | undefined;
+  const firstStep = createPolled(
     `count ${toEventListPath(filter)}`,
     async (signal) => {
-      if (!latest?.capped || Date.now() - latest.at > RECOUNT_MILLISECONDS) {
-        latest = { ...(await fetchStep(undefined, signal)), at: Date.now() };
+      if (!cachedFirstStep?.capped || Date.now() - cachedFirstStep.at > RECOUNT_MILLISECONDS) {
+        cachedFirstStep = { ...(await fetchStep(undefined, signal)), at: Date.now() };
       }
-      return { ...latest };
+      return { ...cachedFirstStep };
     },
     "once",
   );
-  const rest = createMemo(() => {
+  const laterSteps = createMemo(() => {
     // Reading `at` starts the steps again after each recount.
-    const start = first.data?.at && first.data.next_cursor;
-    return start ? createSteps((cursor, signal) => fetchStep(cursor ?? start, signal)) : undefined;
+    const startCursor = firstStep.data?.at && firstStep.data.next_cursor;
+    return startCursor
+      ? createSteps((cursor, signal) => fetchStep(cursor ?? startCursor, signal))
+      : undefined;
   });
   return {
     count(): Total | undefined {
-      if (first.data === undefined) return undefined;
-      const { count, capped } = rest()?.answers().at(-1) ?? first.data;
-      return { count, capped, read_at: first.data.read_at };
+      if (firstStep.data === undefined) return undefined;
+      const { count, capped } = laterSteps()?.answers().at(-1) ?? firstStep.data;
+      return { count, capped, read_at: firstStep.data.read_at };
     },
-    isPaused: () => rest()?.state() === "paused",
-    resume: () => rest()?.resume(),
+    isPaused: () => laterSteps()?.state() === "paused",
+    resume: () => laterSteps()?.resume(),
     recount() {
-      latest = undefined;
-      void first.ask();
+      cachedFirstStep = undefined;
+      void firstStep.ask();
     },
   };
 }

@@ -6,7 +6,11 @@ import { Segments } from "../../forms/fields.tsx";
 import { milliseconds, moment, number, t } from "../../text/text.ts";
 import { type createMetrics, PERIOD_MILLISECONDS, RANGES } from "./ranges.ts";
 
-const flow = [
+/**
+ * The series of the chart of counts: a metric's name and its fill. A number is a shade, and
+ * `behind` is drawn behind the stacked series.
+ */
+const flowSeries = [
   ["recorded", "behind"],
   ["sent_consumer", 1],
   ["sent_redelivery", 2],
@@ -16,7 +20,7 @@ const flow = [
   ["dead_lettered", "bad"],
 ] as const;
 
-const delays = [
+const delaySeries = [
   ["p95_ms", "behind"],
   ["p50_ms", 1],
 ] as const;
@@ -64,15 +68,16 @@ function Charts(props: { metrics: Metrics }): JSX.Element {
     unfinished: points().filter(({ unfinished }) => unfinished).length,
     deploys: props.metrics.deploys.map(({ at }) => Date.parse(at)),
   }));
-  const toSeries = ([name, fill]: (typeof flow | typeof delays)[number]) => ({
+  const toSeries = ([name, fill]: (typeof flowSeries | typeof delaySeries)[number]) => ({
     label: words()[name],
     values: points().map((point) => point[name]),
     fill,
   });
+  // The first two series are shown even without events.
   const counts = createMemo(() =>
-    flow.filter(([name], index) => index < 2 || props.metrics.total[name] > 0).map(toSeries),
+    flowSeries.filter(([name], index) => index < 2 || props.metrics.total[name] > 0).map(toSeries),
   );
-  const times = createMemo(() => delays.map(toSeries));
+  const times = createMemo(() => delaySeries.map(toSeries));
   return (
     <>
       <Chart

@@ -62,6 +62,8 @@ export function OverviewPage(): JSX.Element {
   const tone = (): keyof typeof icons => {
     const [first] = cards();
     if (isHealthy()) return "good";
+    // The verdict takes the colour of the first card, unless the data is old or the heading has a
+    // reason of its own.
     return first && !isOld() && !heading().why ? severityTones[first.cause.severity] : "idle";
   };
   return (

@@ -46,6 +46,7 @@ export interface Parts {
   readonly others: { readonly count: number; readonly mark?: Mark | undefined };
 }
 
+/** The part of the picture at which a cause is shown. */
 function locateCause(
   { code, subscriber }: Cause,
   { subscribers = [] }: Overview,
@@ -57,13 +58,18 @@ function locateCause(
   return causeTable[code].part;
 }
 
-/** @param causes the most urgent first */
+/**
+ * Returns the mark of the first cause that has one.
+ *
+ * @param causes the most urgent first
+ */
 function chooseMark(causes: readonly Cause[]): Mark | undefined {
   return causes.flatMap(({ code, severity, source, error, paused_until }) => {
     const kind = paused_until ? "retrying" : causeTable[code].mark;
     // Without a source or an error, these two codes only say that the part is stalled or behind.
-    const isSilent = (code === "not_recording" || code === "not_announcing") && !source && !error;
-    return kind !== "none" && !isSilent ? [{ kind, severity }] : [];
+    const repeatsState =
+      (code === "not_recording" || code === "not_announcing") && !source && !error;
+    return kind !== "none" && !repeatsState ? [{ kind, severity }] : [];
   })[0];
 }
 
@@ -95,14 +101,14 @@ export function buildPipelineParts(overview: Overview | undefined): Parts {
       ...(statuses?.topic ?? UNKNOWN),
     },
   ];
-  const others = overview?.subscribers?.filter(({ progress }) => !progress) ?? [];
+  const unmonitored = overview?.subscribers?.filter(({ progress }) => !progress) ?? [];
   const causes = overview?.causes.filter((cause) =>
-    others.some((subscriber) => isAbout(cause, subscriber)),
+    unmonitored.some((subscriber) => isAbout(cause, subscriber)),
   );
   return {
     main,
     subscribers: overview ? buildSubscriberParts(overview) : [],
-    others: { count: others.length, mark: chooseMark(causes ?? []) },
+    others: { count: unmonitored.length, mark: chooseMark(causes ?? []) },
   };
 }
 
@@ -164,6 +170,7 @@ const RANKS = {
   flowing: 5,
   idle: 5,
 } as const;
+/** The lowest rank comes first. A part with a mark has this rank, unless its state has a lower one. */
 const MARKED_RANK = 3;
 
 const rankPart = ({ state, mark }: Part): number =>

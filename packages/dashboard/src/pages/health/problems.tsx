@@ -33,6 +33,7 @@ export const isWait = ({ code, severity }: Card["cause"]): boolean =>
 /** A key that stays the same while a problem's title, count, severity and position change. */
 function buildCardKey({ cause, group }: Card): string {
   const { alert } = causeTable[cause.code];
+  // A cause can have one alert for each value of the fields in `per`, such as its `reason`.
   const fields = alert === "never" ? [] : (alert.per ?? []);
   return JSON.stringify([
     cause.code,
@@ -117,7 +118,7 @@ export function Problems(props: { cards: readonly Card[]; folds: Folds }): JSX.E
   );
 }
 
-function formatStanding(cause: Card["cause"]): string {
+function formatPillText(cause: Card["cause"]): string {
   const { code, severity, error } = cause;
   const words = t().overview;
   if (isWait(cause) || (severity === "info" && cause.paused_until)) return words.waiting;
@@ -147,7 +148,7 @@ function CardItem(props: {
   return (
     <li ref={item} class={`problem-card tone-${tone()}`}>
       <div class="problem-line">
-        <Pill tone={tone()}>{formatStanding(cause())}</Pill>
+        <Pill tone={tone()}>{formatPillText(cause())}</Pill>
         <h2>
           <button
             type="button"

@@ -210,6 +210,7 @@ const PAGE_ROWS = 50;
  */
 const ROWS_PER_COUNTED_ROW = 10;
 
+/** The list of the retrying events that match the filter. */
 function Matches(props: {
   filter: Filter;
   firstPage: Answer | undefined;
@@ -225,9 +226,11 @@ function Matches(props: {
     },
     ({ id }) => id,
     {
+      // Rows leave this list when they are resolved. `list.gone` has those that are still shown.
       drains: true,
       everySeconds: () =>
         computePollSeconds((props.firstPage?.scanned ?? 0) / ROWS_PER_COUNTED_ROW),
+      // The index of the first visible row, whose page is polled too.
       seen: () => {
         const rows = [...document.querySelectorAll("[data-row]")];
         return rows.findIndex((row) => row.getBoundingClientRect().bottom > 0);

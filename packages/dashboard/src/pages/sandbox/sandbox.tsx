@@ -32,6 +32,10 @@ export function SandboxPage(): JSX.Element {
   );
 }
 
+/**
+ * The typed client wants `header` with each write. It can hold an idempotency key, which this page
+ * does not send.
+ */
 const header = {};
 
 // One action runs at a time, so all panels share its state.

@@ -27,6 +27,7 @@ export function TypeRow(props: { figures: FiguresOfType; from: string }): JSX.El
     return `${path}?${query}`;
   };
   const lastAt = () => Date.parse(props.figures.last_recorded_at ?? "");
+  /** The type's last event is from before the time range. */
   const isQuiet = () =>
     lastAt() + (props.figures.last_is_rough ? HOUR_MILLISECONDS : 0) < Date.parse(props.from);
   // No index has the event type. Without an end time, the list would first read all later events of
