@@ -60,10 +60,11 @@ function findExternalLink({ event_id = "", sent_to }: ChainEvent): string | unde
 
 function Tree(props: { of: Polled<Chain> }): JSX.Element {
   const items = () => props.of.data?.items ?? [];
-  // Without the panel, the event would seem to have caused nothing.
-  const isUnknown = () => props.of.data?.subscribers_unknown || props.of.error !== undefined;
+  // The panel is also shown if the chain could not be read in full. Without it, the event would
+  // seem to have caused nothing.
+  const mayBeIncomplete = () => props.of.data?.subscribers_unknown || props.of.error !== undefined;
   return (
-    <Show when={items().length > 1 || isUnknown()}>
+    <Show when={items().length > 1 || mayBeIncomplete()}>
       <Panel title={t().chain.title}>
         <Show when={items().length > 1}>
           <div class="chain">
@@ -79,12 +80,18 @@ function Tree(props: { of: Polled<Chain> }): JSX.Element {
   );
 }
 
-/** @returns the positions of the events that the one at `position` has caused directly */
+/**
+ * `items` is the tree as a flat list, in which each event is followed by those that it has caused.
+ *
+ * @returns the positions of the events that the one at `position` has caused directly
+ */
 function findFollowUps(items: readonly ChainEvent[], position: number): number[] {
   const depth = items[position]?.depth ?? 0;
-  const end = items.findIndex((event, index) => index > position && event.depth <= depth);
+  const subtreeEnd = items.findIndex((event, index) => index > position && event.depth <= depth);
   return items.flatMap((event, index) =>
-    index > position && (end < 0 || index < end) && event.depth === depth + 1 ? index : [],
+    index > position && (subtreeEnd < 0 || index < subtreeEnd) && event.depth === depth + 1
+      ? index
+      : [],
   );
 }
 

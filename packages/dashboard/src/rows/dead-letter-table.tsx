@@ -64,6 +64,15 @@ const tones = {
   id_taken: "warn",
 } as const satisfies Record<string, Tone>;
 
+/**
+ * The state that a dead letter's pill shows. It can say more than `status` if an event with the
+ * same id is recorded:
+ * - `meanwhile`: the id was recorded after the failure.
+ * - `other_version`: it was recorded with other content.
+ * - `id_taken`: an event with this id was recorded, and this message was not.
+ *
+ * `state` is the state of that recorded event.
+ */
 function classifyDeadLetter(deadLetter: DeadLetter): keyof typeof tones {
   const { kind, status, queued, recorded, state } = deadLetter;
   if (deadLetter.erased_at) return "erased";

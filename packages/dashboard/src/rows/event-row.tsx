@@ -8,7 +8,7 @@ import { ListTable } from "./list-table.tsx";
 
 /**
  * The tab that a row is in. Only the tabs of unsent events show attempts, because only those events
- * differ in them.
+ * differ in them. `parked` means stopped, and `stale` means overdue.
  */
 interface ListProps {
   readonly state?: EventState | undefined;

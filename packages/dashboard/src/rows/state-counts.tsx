@@ -7,7 +7,10 @@ import { countText, number, t } from "../text/text.ts";
 import type { ListFilter } from "./list-filter.ts";
 import { buildTabPath, formatTabName, type Tab } from "./tabs.ts";
 
-/** The tone of each tab while its count is above 0. */
+/**
+ * The tone of each tab while its count is above 0. `letters` are dead letters, `stale` events are
+ * overdue, and `parked` ones are stopped.
+ */
 const TONES: Readonly<Record<Tab, string>> = {
   retrying: "calm",
   letters: "warn",
@@ -92,6 +95,7 @@ export function StateCounts(props: {
   const counts = createMemo(() => toTabCounts(props.overview, props.summary));
   const isEstimate = (tab: Tab, { count, capped }: Count) => {
     if (capped || tab === "letters" || tab === "undelivered") return false;
+    // The plain tabs get their counts from the summary, and the others from the overview.
     if (TONES[tab] === "plain") return !props.summary?.inbox?.exact;
     // Pending is the difference of two counts. Those can be large estimates although the difference
     // is small.
