@@ -20,6 +20,8 @@ export function splitSnsEnvelope(body: string): SnsEnvelope | undefined {
     return undefined;
   }
   if (typeof payload !== "string") return undefined;
+  // Finds where the value of `Message` stands in the text. The tokens are strings, brackets and
+  // commas, so that value is the token after the key "Message" in the outermost object.
   let depth = 0;
   let previous = "";
   let envelope: SnsEnvelope | undefined;
