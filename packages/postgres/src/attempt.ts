@@ -8,6 +8,7 @@ import type { Gate } from "./gate.ts";
 export interface Attempt {
   /** The open connections of the app's client. All its attempts share this set. */
   readonly sockets: Set<Socket>;
+  /** Checks and tracks each query that the app's function sends through `tx`. */
   readonly gate: Gate;
   readonly warn: Warn;
   /**
@@ -39,4 +40,8 @@ interface Caller {
   readonly inApp: boolean;
 }
 
+/**
+ * `runAs` runs code, and all work that it starts, as a caller. A pool or a socket then asks
+ * `currentCaller` which transaction uses it.
+ */
 export const { runAs, currentCaller } = trackSqlCallers<Caller>();

@@ -1,5 +1,9 @@
 // Asks Postgres whether the transactions that called `send` with `tx` have committed. Such a
 // message carries a stamp: the key of a row that its transaction inserted into `todoke_receipts`.
+// Such rows have `SENT` as their `component`.
+//
+// One query finds the rows that are committed (`findCommitted`). For the stamps that this leaves
+// undecided, `waitForEnd` tells an open transaction from one that was rolled back.
 //
 // Postgres can still lose a commit after its event was handled: with `synchronous_commit = off`, in
 // a failover to an asynchronous replica, or in a restore.
@@ -43,6 +47,7 @@ export const createSenderDatabase = (database: Database): SenderDatabase => ({
   },
 });
 
+/** 25006 is a write in a read-only transaction, and 42501 is a missing privilege. */
 function addAdvice(error: string): string {
   if (error === TABLE_MISSING) return ANOTHER_DATABASE;
   if (error.startsWith("Postgres 25006")) return `${error}. ${PRIMARY}`;
@@ -88,6 +93,7 @@ export function classifyStamp(
   stampRows: StampRows,
 ): TransactionState | undefined {
   if (stampRows.keys.has(key)) return "committed";
+  // `origin` says into which table the row was inserted, and when. Stamps of version 0.4 have none.
   if (origin === undefined) return undefined;
   if (origin.table !== stampRows.table) return "other_table";
   const ageSeconds = (stampRows.now - Date.parse(origin.at)) / 1_000;

@@ -1,3 +1,5 @@
+// Gives each Postgres client of the app one `Database`. It queues the client's transactions, and
+// ends each at its deadline. transaction.ts runs the statements.
 import type { Socket } from "node:net";
 import { type Attempt, runAs } from "./attempt.ts";
 import type { Database, TransactionRequest, Work } from "./database.ts";
@@ -23,9 +25,9 @@ export function getOrCreateDatabase<Tx>(client: object, driver: Driver<Tx>): Dat
 function createDatabase<Tx>(driver: Driver<Tx>): Database {
   const sockets = new Set<Socket>();
   const settingNames = new Set(KNOWN_SETTINGS);
-  // The end of the queue of transactions. It does not start as Promise.resolve(): the first
-  // transaction() runs this code inside the app's write(). There, Todoke takes a new promise for
-  // work that is not awaited, and warns.
+  // The end of the queue of transactions. It starts as undefined, not as Promise.resolve(). The
+  // app's first call of transaction() runs this code inside its write(). Todoke treats a promise
+  // that is created there as work that the app did not await, and would warn.
   let lastTransaction: Promise<TransactionFailure | undefined> | undefined;
 
   async function start(
@@ -57,7 +59,8 @@ const BUSY: TransactionFailure = {
 };
 
 /**
- * Runs a transaction, and closes its sockets if it times out.
+ * Runs a transaction, and closes its sockets if it times out. Returns undefined if it has
+ * committed.
  *
  * A COMMIT that is already on its way may still succeed after the timeout. That is safe: the retry
  * waits for the lock on the receipt, and then finds it.
@@ -70,12 +73,14 @@ async function runWithTimeout<Tx>(
   const timeout = Promise.withResolvers<"timeout">();
   const timer = setTimeout(timeout.resolve, milliseconds, "timeout");
   const abandoned = Promise.withResolvers<void>();
+  // `runAs` lets the pool and the sockets tell which attempt uses them, and that the caller is not
+  // the app's function.
   const running = runAs({ attempt, inApp: false }, () =>
     runTransaction(transaction, abandoned.promise),
   );
   const result = await Promise.race([running, timeout.promise]);
   clearTimeout(timer);
-  const wasWriting = attempt.phase === "write";
+  const wasInAppFunction = attempt.phase === "write";
   attempt.phase = "ended";
   attempt.gate.close();
   if (result === "timeout") await closeSockets(listSockets(), "The transaction has timed out");
@@ -87,7 +92,7 @@ async function runWithTimeout<Tx>(
   attempt.connection?.release();
   if (result !== "timeout") return result;
   const time = `${Math.round(milliseconds / 1_000)} s`;
-  return wasWriting
+  return wasInAppFunction
     ? { kind: "waiting", error: `Postgres transaction did not finish within ${time}` }
     : { kind: "unavailable", error: `Postgres did not answer within ${time}` };
 }

@@ -111,12 +111,15 @@ function gateTransaction(tx: DrizzleTransaction, gate: Gate): DrizzleTransaction
     "unsafe" in client ? gateSql(client, gate, { isLazy: false }) : gateClient(client, gate);
   Object.defineProperty(session, "client", {
     configurable: true,
-    // Todoke's statements and Drizzle's COMMIT use the same session.
+    // Todoke's statements and Drizzle's COMMIT use the same session, but must not pass the gate.
+    // They get the real client, and any other caller gets the gated one.
     get() {
       const caller = currentCaller();
       return caller?.attempt.gate === gate && !caller.inApp ? client : gated;
     },
   });
+  // Drizzle sends a write only when it is awaited. So the gate counts each write that the function
+  // starts to build.
   watchBuilders(tx, ["insert", "update", "delete", "call"], gate);
   intercept(tx, "execute", (build, args) => {
     const query: { getQuery?(): { sql: string } } = asObject(build(...args));

@@ -94,20 +94,26 @@ export function classifySqlError(sqlError: SqlError): TransactionFailure {
   // Data exceptions quote the value, which the definition may have derived from the payload.
   const text = code.startsWith("22") ? message.replace(/".*"|(?<=: ).*/s, "…") : message;
   const error = `Postgres ${code}: ${text}`;
+  // A serialization failure, a deadlock, or a lock that is not available.
   if (/^(40001|40P01|55P03)/.test(code)) return { kind: "conflict", error };
   if (code === "25001" && /isolation/i.test(message)) return toMistakeFailure(mistakes.isolation);
+  // A prepared statement is missing, or already exists.
   if (code === "26000" || code === "42P05")
     return { kind: "waiting", error: `${error}. ${PREPARED_STATEMENT_ADVICE}` };
   if (code === "42P01" && message.includes("todoke_notifications"))
     return { kind: "waiting", error: NOTIFICATIONS_MISSING };
   const refused = { kind: "refused", error, isRule: isRuleOfApp(sqlError) } as const;
+  // A unique violation, and then a foreign key violation.
   if (code === "23505") return { ...refused, reason: "business_conflict" };
   if (code === "23503") return { ...refused, reason: "row_missing" };
-  // Also: several rows where one is allowed, a view's check, a size limit, a trigger's RAISE, and
-  // the abort after a `send` with `tx` that was refused.
+  // 22 is invalid data, and 23 a constraint. Also: several rows where one is allowed, a view's
+  // check, a size limit, a trigger's RAISE, and the abort after a `send` with `tx` that was
+  // refused.
   if (/^(21|22|23|44|54|P0|TD001)/.test(code)) return { ...refused, reason: "write_refused" };
-  // 25006: after a failover, the connection leads to a replica. A new one finds the new primary.
+  // The connection has failed, or the server has ended it. 25006: after a failover, the connection
+  // leads to a replica. A new one finds the new primary.
   if (/^(08|57P|25006|25P03)/.test(code)) return { kind: "unavailable", error, reconnect: true };
+  // The server lacks resources, or has a system error.
   if (/^(53|58)/.test(code)) return { kind: "unavailable", error };
   return { kind: "waiting", error };
 }
@@ -176,7 +182,8 @@ export function classifyDefinitionError(error: unknown): TransactionFailure {
   const { name, code, cause, message } = asObject(error);
   const fault = listCauses(error).find((candidate) => candidate instanceof DefinitionFault);
   // Prisma's messages show the query's arguments before the last line. Drizzle's have the
-  // query instead of the reason, and 0.x also lists the arguments.
+  // query instead of the reason, and 0.x also lists the arguments. So for Drizzle's error, which
+  // has `params`, its cause is used.
   const prismaText =
     String(name).startsWith("PrismaClient") && `${name}: ${lastLine(String(message))}`;
   return {

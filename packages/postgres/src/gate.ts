@@ -23,8 +23,15 @@ export class Gate {
   readonly #running = new Set<Promise<unknown>>();
   /** Errors that fail the event although the function does not throw them. */
   readonly #faults: unknown[] = [];
+  /**
+   * - `open`: the function runs.
+   * - `returned`: it has returned, and the gate waits for the queries that it did not await.
+   * - `finished`: those have ended too.
+   * - `failed`: the gate was closed before that.
+   */
   #state: "open" | "returned" | "finished" | "failed" = "open";
   #hasSent = false;
+  /** Writes that the function has built, minus those that were sent. */
   #unsentWrites = 0;
 
   constructor(warn: Warn) {
@@ -64,6 +71,8 @@ export class Gate {
     const running: Promise<unknown> = query
       .catch((error: unknown) => {
         const sqlError = findSqlError(error);
+        // After one error, every statement fails with ABORTED. That must not replace the first
+        // error.
         if (sqlError && sqlError.code !== ABORTED) this.lastError = sqlError;
       })
       .finally(() => this.#running.delete(running));
@@ -131,6 +140,7 @@ export class Gate {
     if (this.#state !== "finished") return;
     if (!this.#hasSent) this.#warn({ code: "sql_no_statement" });
     else if (this.#unsentWrites > 0) this.#warn({ code: "sql_unsent_write" });
+    // These SQLSTATEs are a conflict (class 40), a lock timeout and a statement timeout.
     if (/^(40|55P03|57014)/.test(this.lastError?.code ?? ""))
       this.#warn({ code: "sql_caught_timeout" });
     if (this.hasChangedSession) this.#warn({ code: "sql_session_state" });

@@ -21,14 +21,22 @@ const RUN_MILLISECONDS = 3_000;
 export interface Cleaner {
   /** Notes that a notification was stored in this database. */
   add(database: Database): void;
-  /** Does nothing for a database without new rows, so an idle one is never woken. */
+  /**
+   * Does nothing for a database without new rows, so an idle one is never woken.
+   *
+   * @returns the text of the error, if the cleaning has failed
+   */
   run(timeLeft: TimeLeft): Promise<string | undefined>;
 }
 
 export function createCleaner(options: SqlOptions): Cleaner {
-  const used = new Set<Database>();
+  const withNewRows = new Set<Database>();
   const dueAt = new Map<Database, number>();
 
+  /**
+   * Finds rows that are older than an hour, looks up their receipts in DynamoDB, and deletes the
+   * rows that have one.
+   */
   async function clean(database: Database, timeLeft: TimeLeft): Promise<string | undefined> {
     dueAt.set(database, performance.now() + INTERVAL_MILLISECONDS);
     const request = {
@@ -36,29 +44,29 @@ export function createCleaner(options: SqlOptions): Cleaner {
       receipt: undefined,
       milliseconds: RUN_MILLISECONDS,
     };
-    let old: readonly string[] = [];
+    let oldEventIds: readonly string[] = [];
     let failure = await database.transact(request, async (_existing, _run, notifications) => {
-      old = await notifications.takeOld(ROWS_PER_RUN);
+      oldEventIds = await notifications.takeOld(ROWS_PER_RUN);
       return undefined;
     });
-    if (failure || old.length === 0) return failure && errorText(failure.error);
+    if (failure || oldEventIds.length === 0) return failure && errorText(failure.error);
     // Without a receipt in DynamoDB, this row is the only copy of the notification.
-    const recorded = await getReceipts(options, old, () => timeLeft() - RUN_MILLISECONDS);
+    const recorded = await getReceipts(options, oldEventIds, () => timeLeft() - RUN_MILLISECONDS);
     failure = await database.transact(request, async (_existing, _run, notifications) => {
       await notifications.delete([...recorded.keys()]);
       return undefined;
     });
-    if (!failure && old.length >= ROWS_OF_A_BACKLOG) dueAt.delete(database);
+    if (!failure && oldEventIds.length >= ROWS_OF_A_BACKLOG) dueAt.delete(database);
     return failure && errorText(failure.error);
   }
 
   return {
-    add: (database) => void used.add(database),
+    add: (database) => void withNewRows.add(database),
     async run(timeLeft) {
-      const database = [...used].find(
+      const database = [...withNewRows].find(
         (candidate) => (dueAt.get(candidate) ?? 0) <= performance.now(),
       );
-      used.clear();
+      withNewRows.clear();
       const hasTime = timeLeft() > 2 * RUN_MILLISECONDS + limits.stopStartingMilliseconds;
       return database && hasTime ? clean(database, timeLeft).catch(errorText) : undefined;
     },

@@ -1,3 +1,4 @@
+// Lets `transaction()` and `database()` work with a pool of `pg`.
 import { DefinitionFault } from "@todoke/core/base/errors";
 import type { Pool, PoolClient } from "pg";
 import { createSenderDatabase, type SenderDatabase } from "./commits.ts";
@@ -8,11 +9,15 @@ import { gateClient } from "./pg-client.ts";
 import { guardPool } from "./pool.ts";
 import { createSqlWrite, type SqlTransaction, type TransactionOptions } from "./write.ts";
 
+/** The connection of one transaction. */
 interface Session {
   readonly client: PoolClient;
   /** BEGIN, until it is sent. It shares a round trip with the first statement. */
   begin: string;
-  /** The function's listeners for a lost connection. */
+  /**
+   * The listeners for a lost connection that the app's function has added. They are removed when
+   * the transaction ends.
+   */
   readonly listeners: [event: "error" | "end", listener: () => void][];
 }
 
@@ -64,17 +69,22 @@ function adaptPool(pool: Pool): Database {
         client.release();
       } catch (error) {
         const { release } = client;
+        // If the rollback fails too, `release` gets that error, and the pool discards the
+        // connection.
         await client.query("rollback").then(() => release(), release);
         throw error;
       } finally {
         for (const [event, listener] of listeners) client.off(event, listener);
       }
     },
+    // Sends a statement of Todoke. With BEGIN in front, `pg` returns a list of results, of which
+    // the last counts.
     async query(session, text) {
       const { begin } = session;
       session.begin = "";
       return [await session.client.query(begin + text)].flat().at(-1)?.rows ?? [];
     },
+    // Builds the `tx` of the app's function: a copy of the client whose queries the `gate` checks.
     gate: ({ client, listeners }, gate) =>
       Object.assign(gateClient(client, gate), {
         // Prisma 8 listens on each new `tx`, and never stops. On the connection that all events

@@ -35,6 +35,9 @@ export function guardPool<AppPool extends Pool>(pool: AppPool): AppPool {
   const connect: Pool["connect"] = pool.connect.bind(pool);
   return Object.assign(pool, {
     connect(callback?: Parameters<Pool["connect"]>[0]) {
+      // `attempt` is the Todoke transaction in which the caller runs, if any. `inApp` is true in
+      // the app's function. If that asks this pool for another connection, it has used `db` instead
+      // of `tx`.
       const { attempt, inApp } = currentCaller() ?? {};
       if (inApp && attempt?.phase === "write" && attempt.connection && attempt.pool === pool) {
         // Warn as well as throw, because the app's function may catch the error.
@@ -42,6 +45,7 @@ export function guardPool<AppPool extends Pool>(pool: AppPool): AppPool {
         throw new DefinitionFault(mistakes.outside);
       }
       if (callback) return connect(callback);
+      // Only the connection for the transaction's BEGIN is observed.
       if (attempt?.phase !== "begin") return connect();
       return connect().then((client) => observe(client, pool, attempt));
     },
@@ -62,12 +66,14 @@ function observe(client: PoolClient, pool: Pool, attempt: Attempt): PoolClient {
 
   const listeners = Object.entries({
     readyForQuery({ status }: { status: string }) {
+      // The status "I" means idle: no transaction is open.
       observed.inTransaction = status !== "I";
     },
     commandComplete({ text }: { text: string }) {
       observed.lastCommand = text;
     },
     errorMessage(error: SqlError) {
+      // Every statement after a failed one has the code `ABORTED`, which would hide the cause.
       if (error.code !== ABORTED) observed.lastError = error;
     },
   });

@@ -19,7 +19,8 @@ export function stopAfterDisconnect<Tx, Result>(
       // A socket reports its error first, and closes in a later turn of the event loop.
       await nextTurn();
       await nextTurn();
-      // begin() has already rejected. A promise that never settles prevents the ROLLBACK.
+      // If postgres.js's begin() has already rejected, the connection is lost. A promise that never
+      // settles then prevents the ROLLBACK.
       if (attempt?.hasReturned) await new Promise(() => undefined);
       throw error;
     });
@@ -47,7 +48,9 @@ const isQuery = (value: unknown): value is Query => value instanceof Promise && 
  * A copy of a transaction's `sql` whose queries pass the gate, which checks each query of the app's
  * function (see gate.ts).
  *
- * @param isLazy false below Drizzle, which builds a query only to send it
+ * @param isLazy a query is sent only when it is awaited, so the gate is told of each write that is
+ * built, and can notice one that is never sent. False below Drizzle, which builds a query only to
+ * send it.
  */
 export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = true } = {}): Sql {
   const watch = (query: unknown, file?: string): unknown => {
@@ -65,6 +68,8 @@ export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = tru
   intercept(gated, "prepare", () => gate.admit("prepare transaction ''"));
   for (const name of ["savepoint", "begin"]) {
     intercept(gated, name, (nest, args) => {
+      // The app passes either a tagged template, or a function after any options. Both get a gated
+      // `sql` too.
       const isTemplate = Array.isArray(args[0]);
       const body = stopAfterDisconnect(async (inner: object) => {
         const tx = gateSql(inner, gate, { isLazy });
@@ -78,6 +83,10 @@ export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = tru
   return gated;
 }
 
+/**
+ * When the query starts, the gate first admits its text or throws, and then keeps the transaction
+ * open until the response.
+ */
 function gateQuery(query: Query, gate: Gate, file?: string): Query {
   query.handler = new Proxy(query.handler, {
     apply(send, _, [started]: [Query]) {

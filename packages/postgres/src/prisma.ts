@@ -76,6 +76,7 @@ function gateMethods(owner: object, gate: Gate, isModel = false): object {
       if (typeof name === "symbol" || name.startsWith("_") || name in Object.prototype)
         return member;
       if (typeof member !== "function") {
+        // A plain object on `tx` is a model, such as `tx.invoice`.
         const isPlain = !isModel && Object.prototype.toString.call(member) === "[object Object]";
         return isPlain && !name.startsWith("$") ? gateMethods(member, gate, true) : member;
       }
@@ -83,6 +84,7 @@ function gateMethods(owner: object, gate: Gate, isModel = false): object {
         const [first, ...rest] = args;
         if (name !== "$transaction" || typeof first !== "function")
           return gateQuery(Reflect.apply(member, owner, args), toStatement(name, args), gate);
+        // A nested $transaction is a savepoint. Its own `tx` must pass the gate too.
         const body = (inner: object) => first(gateMethods(inner, gate));
         return gate.send("savepoint", [], () => member.call(owner, body, ...rest));
       };

@@ -32,8 +32,9 @@ export interface TransactionStart {
   readonly settings: Settings;
   readonly isNew: boolean;
   /**
-   * Also missing if another transaction committed the receipt during the statement. The statement
-   * cannot see that row, but a retry can.
+   * The receipt that was already there. Null if this transaction has inserted it, and also if
+   * another transaction committed the receipt during the statement. The statement cannot see that
+   * row, but a retry can.
    */
   readonly existing: SqlReceipt | null;
 }
@@ -46,6 +47,7 @@ const LOCK_MILLISECONDS = 1_500;
  * The timeouts end with the transaction, so they work behind a pooler. RDS Proxy is not tested: its
  * metric `DatabaseConnectionsCurrentlySessionPinned` shows whether it pins the connection.
  *
+ * @param receipt if undefined, nothing is inserted
  * @param milliseconds after which the client gives up. The server cancels a statement earlier,
  * which keeps the connection usable
  */
@@ -85,8 +87,8 @@ export const buildKeyCondition = (component: string, eventId: string | undefined
   `component = ${toSqlLiteral(component)} and event_id = ${toSqlLiteral(eventId)}`;
 
 /**
- * The statement returns a row only inside that transaction, and fails if the transaction is
- * aborted.
+ * Checks that the transaction is still open. The statement returns a row only inside that
+ * transaction, and fails if the transaction is aborted.
  */
 export const buildOpenCheck = ({ transactionId }: TransactionStart): string =>
   `select 1 as open where txid_current()::text = ${toSqlLiteral(transactionId)}`;

@@ -2,6 +2,14 @@
 // one event of the batch, with its progress. Afterwards the caller records the events in DynamoDB.
 // After a crash in between, SQS redelivers the event. Its receipt exists, so its rows are not
 // written again, but it must still go on to DynamoDB and be published.
+//
+// The caller repeats `commitSql` while slots need Postgres, and each call is one "step":
+// 1. `lookUpInInbox` finds the events that DynamoDB already has. They need no transaction.
+// 2. `commitEvent` takes each other event. After a failure, it decides whether to try again.
+// 3. `transact` runs one transaction: the receipt, the app's function, and COMMIT.
+//
+// "The function" is the one that the app has passed to `transaction()`. To `settle` a slot is to
+// give it its outcome.
 
 import { parseThrownFacts } from "@todoke/core/base/error-facts";
 import { assertNotReturned, NotYet, RetryAfter } from "@todoke/core/base/errors";
@@ -71,8 +79,10 @@ const CONFLICT_BACKOFF = { baseMilliseconds: 20, capMilliseconds: 400 };
 interface Instance {
   readonly inbox: Pick<Recorder, "findDuplicates">;
   readonly options: SqlOptions;
+  /** Databases whose last transaction has failed with an outage. */
   readonly unavailable: Set<Database>;
   readonly cleaner: Cleaner;
+  /** Slots that have passed `lookUpInInbox`. */
   readonly lookedUp: WeakSet<Slot>;
   /** Slots whose function has run at least once. */
   readonly started: WeakSet<Slot>;
@@ -105,8 +115,11 @@ export function createSqlRecorder(inbox: Instance["inbox"], options: SqlOptions)
     async recheckDatabases(timeLeft) {
       if (instance.unavailable.size === 0) return undefined;
       for (const database of instance.unavailable) {
-        const time = Math.max(MIN_TRANSACTION_MILLISECONDS, Math.min(timeLeft() - 1_000, 3_000));
-        const request = { component: options.component, receipt: undefined, milliseconds: time };
+        const milliseconds = Math.max(
+          MIN_TRANSACTION_MILLISECONDS,
+          Math.min(timeLeft() - 1_000, 3_000),
+        );
+        const request = { component: options.component, receipt: undefined, milliseconds };
         const failure = await database.transact(request, async () => undefined);
         if (failure) return { error: String(failure.error) };
         instance.unavailable.delete(database);
@@ -123,9 +136,9 @@ async function commitSql(step: Step): Promise<void> {
 
   const due = selectNext(groups, needsSql);
   // Events without conflicts go first, so that a locked row cannot use up their time.
-  const untried = selectNext(due, (slot) => !step.conflicts.has(slot));
+  const withoutConflicts = selectNext(due, (slot) => !step.conflicts.has(slot));
   let committed = 0;
-  for (const slot of takeOneByOne(untried.length > 0 ? untried : due)) {
+  for (const slot of takeOneByOne(withoutConflicts.length > 0 ? withoutConflicts : due)) {
     await commitEvent(slot, step);
     if (slot.isSqlDone) committed += 1;
     if (committed === EVENTS_PER_STEP) return;
@@ -133,14 +146,17 @@ async function commitSql(step: Step): Promise<void> {
 }
 
 /**
- * Looks the events up in DynamoDB first. An event that is already there gets no SQL transaction.
- * Such an id may have no receipt in Postgres: its definition wrote to DynamoDB at the time, or an
- * event of another type has the same id. And the redelivery of a large message must have its time
- * for the events that are left.
+ * Looks the events up in DynamoDB first. An event that is already there gets no SQL transaction,
+ * for two reasons:
+ *
+ * - Its id may have no receipt in Postgres: its definition wrote to DynamoDB at the time, or an
+ * event of another type has the same id.
+ * - When a large message is redelivered, its time is needed for the events that are left.
  */
 async function lookUpInInbox(slots: readonly PreparedSlot[], step: Step): Promise<void> {
   const { options, lookedUp, timeLeft } = step;
   for (const slot of slots) lookedUp.add(slot);
+  // In a subscriber, the claim has already shown that DynamoDB does not know the event.
   if (options.claimed) return;
   try {
     const ids = slots.map(({ prepared }) => prepared.eventId);
@@ -154,8 +170,9 @@ async function lookUpInInbox(slots: readonly PreparedSlot[], step: Step): Promis
       slot.isSqlDone = true;
       const row = readRow(item);
       if (mismatch({ ...row, eventType: row.event_type })) continue;
-      // Copies in the batch may be compared with this event. Its function does not run, so only the
-      // stored digest has the fields that the function reads.
+      // Other copies of this event in the batch may be compared with its digest. The digest must
+      // cover the fields that the function reads, but the function does not run now. So `resume`
+      // gives the event the stored digest.
       const resumed = sql?.resume?.({ digest: row.digest });
       if (resumed?.kind === "prepared") slot.prepared = resumed.event;
     }
@@ -177,8 +194,9 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
     );
   }
 
-  const errors: string[] = [];
-  let mayBeRace = true;
+  const outageErrors: string[] = [];
+  let isFirstUniqueViolation = true;
+  // Each pass runs one transaction. `continue` runs another at once.
   while (isSqlEvent(slot.prepared)) {
     const { sql } = slot.prepared;
     const { database } = sql.write;
@@ -187,9 +205,10 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
       limits.callTimeoutMilliseconds,
     );
     if (outages.has(slot) || milliseconds < MIN_TRANSACTION_MILLISECONDS) {
-      const error = outages.get(slot) ?? errors.at(-1);
+      const error = outages.get(slot) ?? outageErrors.at(-1);
       return settleSlot(error ? createPostgresRetry(error) : createRetry("out_of_time"));
     }
+    // In a subscriber, a second run would get the body as the function's first run has changed it.
     if (started.has(slot) && sql.hasChangedInput?.())
       return settleSlot(createRetry("transaction_conflict", CHANGED_INPUT));
 
@@ -215,9 +234,11 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
       case "waiting":
         return settleSlot({ ...createPostgresRetry(sql.describeError(failure.error)), thrown });
       case "unavailable":
-        errors.push(failure.error);
-        if (errors.length < FAILURES_OF_AN_OUTAGE && timeLeft() > MIN_RETRY_MILLISECONDS) continue;
-        // One function that always loses its connection must not make the other events wait.
+        outageErrors.push(failure.error);
+        if (outageErrors.length < FAILURES_OF_AN_OUTAGE && timeLeft() > MIN_RETRY_MILLISECONDS)
+          continue;
+        // If the transaction had begun, the function itself may be why the connection is lost. One
+        // such function must not make the other events wait.
         if (!hasBegun) noteOutage(database, failure.error, step);
         return settleSlot(createPostgresRetry(failure.error));
       case "refused": {
@@ -240,19 +261,22 @@ async function commitEvent(slot: PreparedSlot, step: Step): Promise<void> {
           });
         }
         if (reason === "definition_failed" && stopWatching(slot, error)) continue;
-        if (reason !== "business_conflict" || !mayBeRace || sql.hasChangedInput?.()) {
-          const rule = isEndedByRule(failure) && ({ isRule: true } as const);
+        if (reason !== "business_conflict" || !isFirstUniqueViolation || sql.hasChangedInput?.()) {
+          // `isRule`: a rule of the app, such as a constraint, has refused the rows, and not a
+          // wrong statement.
+          const ruleFlag = isEndedByRule(failure) && ({ isRule: true } as const);
           return settleSlot({
             kind: "refused",
             reason,
             detail: sql.describeError(error),
             thrown,
-            ...rule,
+            ...ruleFlag,
           });
         }
-        // Another transaction may have created the row after the function looked for it. A second
-        // run would find that row, so a unique violation counts only the second time.
-        mayBeRace = false;
+        // `business_conflict` is a unique violation. Another transaction may have created the row
+        // after the function looked for it. A second run would find that row, so the violation
+        // counts only the second time.
+        isFirstUniqueViolation = false;
       }
     }
   }
@@ -276,7 +300,8 @@ const CHANGED_INPUT =
   "Postgres needs another run of the function, but the function has changed the notification's body. It runs after the redelivery";
 
 /**
- * The function may have failed only because `message.body` is a proxy, for example in `structuredClone`.
+ * The function gets `message.body` as a proxy, which notes for the digest which fields are read.
+ * The function may have failed only because of that proxy, for example in `structuredClone`.
  *
  * @returns true if the slot now has an attempt with the plain body
  */
@@ -329,6 +354,9 @@ async function transact(
   let hasBegun = false;
   let hasReceipt = false;
   let isInFunction = false;
+  // `database.transact` begins, inserts the receipt, calls `work`, and commits. `existing` is the
+  // receipt of an earlier delivery. `work` returns a new digest for the receipt, if the function
+  // has read more of the message.
   const work: Work = async (existing, run, notifications) => {
     hasBegun = true;
     if (existing) {
@@ -336,6 +364,7 @@ async function transact(
       result = await resumeCommitted(event, existing, notifications);
       return undefined;
     }
+    // An earlier run of the function may have changed the payload, so a later run gets a fresh one.
     const fresh = started.has(slot) ? sql.nextAttempt?.() : event;
     const attempt = isSqlEvent(fresh) ? fresh : event;
     started.add(slot);
@@ -355,8 +384,8 @@ async function transact(
   const request = { component, receipt, milliseconds, isolationLevel, warn: sql.warn };
   const failure = await database.transact(request, work);
 
-  // COMMIT follows the function. A conflict at COMMIT is the server's response, so that is certain
-  // too.
+  // It is certain that nothing is committed if the function has not returned, because COMMIT
+  // follows it. A conflict at COMMIT is the server's response, so that is certain too.
   const isRolledBack = isInFunction || (failure?.kind === "conflict" && !hasReceipt);
   if (hasBegun) slot.sqlEnd = isRolledBack ? "rolled-back" : "unknown";
   if (failure?.kind === "unavailable") unavailable.add(database);
@@ -364,7 +393,9 @@ async function transact(
   if (failure && failure.error !== ROLL_BACK) return { kind: "failed", failure, hasBegun };
   if (result.kind === "prepared" && sql.storesNotification) cleaner.add(database);
   if (result.kind === "refused" && result.reason === "payload_mismatch" && !options.claimed) {
-    // The first copy may be in this batch, or another consumer may have recorded it since our lookup.
+    // Postgres has a receipt with this id and other content. If the inbox does not know the id
+    // either, the detail says so. But the first copy may be in this batch, or another consumer may
+    // have recorded it since our lookup.
     if (groups.flat().some((other) => other.isSqlDone && other.prepared.eventId === eventId))
       return result;
     const [duplicate] = await inbox.findDuplicates([event], timeLeft);

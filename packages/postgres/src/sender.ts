@@ -20,6 +20,9 @@ import {
 } from "./stamps.ts";
 
 /**
+ * Wraps the app's `tx`. `insertStamp` inserts the stamp in that transaction. `abort` makes the
+ * transaction fail after an error of `send`, so that it can only roll back.
+ *
  * `tx` can outlive its transaction. In a `Promise.all`, one item throws, the client rolls back, and
  * the other items go on. Their statements then commit alone, or run in the transaction of the next
  * request on that connection. So the insert and the abort both check where they run.
@@ -32,6 +35,10 @@ export function createSenderTransaction(candidate: unknown): SenderTransaction {
   let transaction: string | undefined;
   let canCommit = true;
 
+  /**
+   * @returns undefined if no row was inserted, because the statement ran outside the app's
+   * transaction, or that had no id yet
+   */
   async function insert(key: string, eventType: string): Promise<StampOrigin | undefined> {
     const rows = await query(
       begin + buildInsertStamp(key, eventType, buildInTransactionCheck(transaction)),
@@ -46,7 +53,8 @@ export function createSenderTransaction(candidate: unknown): SenderTransaction {
   return {
     async insertStamp(key, eventType) {
       try {
-        // The second try is for a transaction that had written nothing, and so had no id.
+        // The insert needs a transaction that has an id. One that has written nothing has none, and
+        // gets it from the first try. So there is a second try.
         const origin = (await insert(key, eventType)) ?? (await insert(key, eventType));
         if (origin !== undefined) return origin;
         canCommit = false;
@@ -66,7 +74,8 @@ export function createSenderTransaction(candidate: unknown): SenderTransaction {
       const statement = `do $$ begin if ${transaction === undefined ? "true" : buildInTransactionCheck(transaction)} then
   raise 'send() has failed, so this transaction cannot commit' using errcode = '${code}'; end if; end $$`;
       // Suppose that the insert waits for a lock, and the client gives up on it. The insert still
-      // runs. This statement waits behind it in the client, which drops it after its own timeout.
+      // runs. The abort then waits behind it in the client, which drops the abort after its own
+      // timeout. So the abort is sent again after each such timeout.
       const end = performance.now() + ABORT_MILLISECONDS;
       for (let isDropped = true; isDropped && performance.now() < end; )
         isDropped = await query(statement).then(() => false, isClientTimeout);
@@ -85,8 +94,9 @@ const buildInTransactionCheck = (transaction: string | undefined): string =>
   `txid_current_if_assigned() ${transaction === undefined ? "is not null" : `= ${transaction}`}`;
 
 /**
- * The statement returns `COUNT TRANSACTION TIME TABLE`, and gives the transaction an id. It is one
- * plain text, because plugins of the clients rename columns and parse JSON.
+ * The statement gives the transaction an id. It returns the number of inserted rows, that id, the
+ * time and the table's identity, with spaces between them. That is one plain text, because plugins
+ * of the clients rename columns and parse JSON.
  */
 const buildInsertStamp = (key: string, eventType: string, condition: string): string =>
   `with inserted as (
@@ -102,6 +112,7 @@ const NO_TRANSACTION =
 
 const PRISMA_8 = `tx comes from Prisma 8, so nothing was sent. Pass the client of pg on which you have run BEGIN. ${PRISMA_8_RECIPE}`;
 
+/** By SQLSTATE. */
 const ADVICE: Readonly<Record<string, string>> = {
   "25P01": NO_TRANSACTION,
   "42P01":

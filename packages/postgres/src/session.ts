@@ -1,5 +1,6 @@
-// Keeps the settings of the app's function away from Todoke's statements and from the next event.
-// RESET ALL would be simpler, but it would also remove what the app sets when it connects.
+// The app's function, which it passes to `transaction()`, can change settings of the session with
+// `SET`. This file keeps them away from Todoke's statements and from the next event. RESET ALL
+// would be simpler, but it would also remove what the app sets when it connects.
 import type { Query } from "./database.ts";
 import type { Gate } from "./gate.ts";
 import { parseFirstValue, type Settings, toSqlLiteral } from "./receipts.ts";
@@ -8,8 +9,9 @@ import { parseFirstValue, type Settings, toSqlLiteral } from "./receipts.ts";
 const ACCESS_SETTINGS = ["role", "search_path"];
 
 /**
- * Every transaction reads these at its start. For any other setting, the first function that changes
- * it runs twice. Prisma 8 sets DateStyle in each transaction.
+ * To restore a setting, Todoke needs its old value. So every transaction reads these at its start.
+ * For any other setting, the first function that changes it runs twice. Prisma 8 sets DateStyle in
+ * each transaction.
  */
 export const KNOWN_SETTINGS = [...ACCESS_SETTINGS, "datestyle"];
 
@@ -24,6 +26,10 @@ export async function withOriginalAccess(
   original: Settings,
   text: string,
 ): Promise<void> {
+  /**
+   * Sets them for the rest of the transaction. @returns the previous values of those that changed,
+   * or null
+   */
   const switchTo = async (settings: Settings): Promise<Settings | null> =>
     parseFirstValue(
       await query(`with changed as (
@@ -37,7 +43,10 @@ export async function withOriginalAccess(
   if (changed) await switchTo(changed);
 }
 
-/** A cursor, a deferred constraint or another role can prevent it. The event must still commit. */
+/**
+ * A cursor, a deferred constraint or another role can prevent the drop. The event must still
+ * commit, so those errors are ignored.
+ */
 const dropTemporary = (table: string): string => `do $$ begin
   execute ${toSqlLiteral(`drop table pg_temp.${table} cascade`)};
 exception when undefined_table or invalid_schema_name or object_in_use or insufficient_privilege then null;
@@ -55,7 +64,9 @@ export async function restoreSession(
 ): Promise<boolean> {
   for (const table of temporaryTables) await query(dropTemporary(table));
   if (settings.size === 0) return temporaryTables.size > 0;
-  // The session gets its old value. The transaction keeps the new one, for deferred triggers.
+  // The session gets its old value. The transaction keeps the new one, for deferred triggers. In
+  // the SQL, `value` is the old value and `own` the function's. The last argument of `set_config`
+  // is false for the session, and true for the transaction.
   const rows = await query(`with restored as (
   select key, value, current_setting(key, true) as own, set_config(key, value, false)
   from ${asRows(original, settings)}

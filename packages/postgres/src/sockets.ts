@@ -9,11 +9,16 @@ import type { Socket } from "node:net";
 import { onNewSocket } from "@todoke/core/hooks/sql-caller";
 import { currentCaller } from "./attempt.ts";
 
-/** Sockets that were opened outside a transaction, for example by a query at start-up. */
+/**
+ * Sockets that the client has not opened for a transaction of Todoke, for example those of a query
+ * at start-up.
+ */
 const otherSockets = new Set<Socket>();
 
 onNewSocket((socket) => {
   const caller = currentCaller();
+  // `attempt` is one try of a transaction. With `inApp`, the app's function inside it has opened
+  // the socket, and not the client that begins the transaction.
   addSocket(caller && !caller.inApp ? caller.attempt.sockets : otherSockets, socket);
 });
 

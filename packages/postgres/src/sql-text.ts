@@ -16,7 +16,8 @@ export interface Effects {
 export function readEffects(text: string, values: readonly unknown[] = []): Effects {
   const statements = splitStatements(text);
   const words = statements.flat();
-  // The body of such a function has semicolons, and closes with END.
+  // A function that is defined with `BEGIN ATOMIC` has semicolons in its body, and closes with END.
+  // That END is not the one that commits.
   const hasBody = words.some((word, index) => word === "begin" && words[index + 1] === "atomic");
   return {
     endsTransaction: statements.some((statement) =>
@@ -28,13 +29,19 @@ export function readEffects(text: string, values: readonly unknown[] = []): Effe
   };
 }
 
+/** Whether the query begins as a write, or is a `WITH` that contains one. */
 export const isWrite = (text: string): boolean =>
   /^\s*(insert|update(?!\s+set\b)|delete|merge|call|with)\b/i.test(text) &&
   readEffects(text).writes > 0;
 
 type Words = readonly string[];
 
-/** @see https://www.postgresql.org/docs/current/sql-syntax-lexical.html */
+/**
+ * Matches, in this order: a line comment, the start of a block comment, an `E'…'` string, a plain
+ * string, a quoted identifier, a dollar-quoted string, a word, or any other character.
+ *
+ * @see https://www.postgresql.org/docs/current/sql-syntax-lexical.html
+ */
 const TOKEN =
   /--[^\r\n]*|\/\*|e'[^'\\]*(?:(?:\\.|'')[^'\\]*)*'|'[^']*'|(?:"[^"]*")+|(\$(?!\d)[\w\x80-\uffff]*\$).*?\1|[\w$.\x80-\uffff]+|\S/gis;
 
@@ -67,7 +74,11 @@ const joinFirstWords = (words: Words): string => `${words.slice(0, 10).join(" ")
 const endsTransaction = (words: Words): boolean =>
   /^(commit |abort |prepare transaction '|rollback (?!(\w+ )?to ))/.test(joinFirstWords(words));
 
-/** SET has special forms, whose first word is not the name of the setting. */
+/**
+ * SET has special forms, whose first word is not the name of the setting. An empty list means that
+ * the form changes nothing beyond the transaction. `undefined` stands for settings that cannot be
+ * named.
+ */
 const SPECIAL_FORMS = new Map<string, Effects["settings"]>([
   ["local", []],
   ["transaction", []],
@@ -87,7 +98,9 @@ function findSetTargets(words: Words): Effects["settings"] {
   return name === undefined ? [] : (SPECIAL_FORMS.get(name) ?? [toName(name.replaceAll('"', ""))]);
 }
 
+/** The settings that calls of `set_config(name, value, is_local)` change for the session. */
 function findSetConfigTargets(words: Words, values: readonly unknown[]): Effects["settings"] {
+  /** @returns the value of a parameter such as `$1`, of `true` or of a string. Otherwise undefined. */
   const parseConstant = ([word = "", next = ":"]: Words = []): unknown => {
     // Only a cast may follow.
     if (next !== ":") return undefined;

@@ -1,5 +1,12 @@
 // Runs one SQL transaction for an event: inserts the receipt, calls the app's function, makes sure
 // that the commit is real, and classifies any failure. Each client library supplies a `Driver`.
+//
+// - The "gate" checks each query that the app's function sends through `tx` (see gate.ts).
+// - A "guarded pool" is a `pg` pool that Todoke watches (see pool.ts). Only with one is
+// `attempt.connection` set, which shows the connection's last command and its last error.
+// - `db` is the app's client. A query through it, and not through `tx`, is a mistake.
+// - `attempt.phase` is "begin", then "write" while the app's function runs, then "commit".
+// - After a failed statement, Postgres refuses each further one with the code `ABORTED`.
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import {
@@ -119,6 +126,7 @@ export async function runTransaction<Tx>(
         throw error;
       }
     }, request.isolationLevel);
+    // Postgres has answered COMMIT with ROLLBACK: the function has caught an SQL error.
     if (attempt.connection?.lastCommand === "ROLLBACK") return classifyCaughtError(attempt);
   } catch (error) {
     if (!hasCommitted) return failure ?? classifyOwnError(error, attempt);
@@ -146,12 +154,14 @@ async function runSteps<Tx>(
   // Another transaction committed this receipt while the insert waited for it. The statement could
   // neither insert the row nor see it. A retry sees it.
   if (receipt && !start.isNew && !start.existing) throw new Rollback(OVERLAP);
-  const afterFunction = (text: string) => withOriginalAccess(query, start.settings, text);
+  // The function may change the role or the search path. Todoke's later statements use the earlier
+  // ones.
+  const queryWithOriginalAccess = (text: string) => withOriginalAccess(query, start.settings, text);
   const digest = await Promise.race([
     work(
       start.existing ?? undefined,
       (writeRows) => runAppFunction(writeRows, tx, transaction),
-      createNotificationStore(component, query, afterFunction),
+      createNotificationStore(component, query, queryWithOriginalAccess),
       query,
     ),
     abandoned,
@@ -159,6 +169,7 @@ async function runSteps<Tx>(
 
   enterPhase("commit", attempt);
   const { connection, gate } = attempt;
+  // The app's function has ended the transaction, and the gate did not see that.
   if (connection?.inTransaction === false)
     throw new Rollback(toMistakeFailure(mistakes.endedUnseen));
   const newNames = [...gate.settings].filter((name) => !settingNames.has(name));
@@ -166,7 +177,8 @@ async function runSteps<Tx>(
     for (const name of newNames) settingNames.add(name);
     throw new Rollback(NEW_SETTINGS);
   }
-  if (receipt && digest) await afterFunction(buildUpdateDigest(component, receipt.eventId, digest));
+  if (receipt && digest)
+    await queryWithOriginalAccess(buildUpdateDigest(component, receipt.eventId, digest));
   gate.hasChangedSession = await restoreSession(query, start.settings, gate);
 
   // If the function has caught an SQL error, the transaction is aborted. Postgres then answers
@@ -238,6 +250,7 @@ function classifyOwnError(error: unknown, attempt: Attempt): TransactionFailure 
   return sqlError.code === ABORTED ? classifyCaughtError(attempt) : classifySqlError(sqlError);
 }
 
+/** For an error of the app's function. */
 async function classifyWriteError<Tx>(
   error: unknown,
   tx: Tx,
@@ -248,12 +261,14 @@ async function classifyWriteError<Tx>(
   // The same holds for RetryAfter.
   if (error instanceof NotYet || error instanceof RetryAfter) return classifyDefinitionError(error);
   const failure = await findCause(error, tx, transaction);
-  // The function may catch a violated constraint, and refuse in its own way. If that error has the
-  // violation as its cause, the reason stays, so that a missing parent row is still awaited.
+  // The function may catch a violated constraint, and throw its own refusal instead. If that
+  // refusal has the violation as its cause, the violation's reason stays, so that a missing parent
+  // row is still awaited. Otherwise the app's error gives the reason. A "rule" is a deliberate
+  // refusal of the rows, as opposed to a mistake in a statement.
   const isRule = isRefusalOfApp(error);
-  const hidden =
+  const hiddenFailure =
     (isRule || error instanceof WriteRefused) && findHiddenFailure(transaction.attempt);
-  if (failure.kind === "refused" && hidden && isEndedByRule(hidden))
+  if (failure.kind === "refused" && hiddenFailure && isEndedByRule(hiddenFailure))
     return findSqlError(error) ? { ...failure, isRule } : classifyDefinitionError(error);
   // The function may turn every error into GiveUp. A deadlock or an outage is still retried.
   return error instanceof GiveUp && failure.kind === "refused"
@@ -277,6 +292,7 @@ async function findCause<Tx>(
     await sendStatement(PING, tx, transaction);
     return classifyDefinitionError(error);
   } catch (pingError) {
+    // The ping has failed. With ABORTED, the function has caught an SQL error before it threw.
     if (findSqlError(pingError)?.code !== ABORTED) return toConnectionFailure(pingError);
     const failureOfSend = findSendFailure(attempt, { error });
     if (failureOfSend) return failureOfSend;

@@ -53,6 +53,7 @@ export function createSqlWrite<Result>(
   if (isolationLevel !== undefined && !ISOLATION_LEVELS.includes(isolationLevel))
     throw new DefinitionFault(`isolationLevel must be one of: ${ISOLATION_LEVELS.join(", ")}`);
   const caller = currentCaller();
+  // The app has called `transaction()` inside the function of another one, which is still running.
   if (caller?.inApp && !caller.attempt.gate.isClosed)
     caller.attempt.warn({ code: "sql_nested_transaction" });
   const write: PostgresWrite = {
@@ -72,6 +73,7 @@ export function createSqlWrite<Result>(
       throw new DefinitionFault("transaction() is not a DynamoDB write. Return it unchanged");
     },
   };
+  // These two calls let Todoke warn if the app awaits the transaction, and never hands it over.
   noteTransactionBuilt(write);
   return watchAwait([write] as const);
 }
