@@ -70,6 +70,8 @@ export function addArgs(first: AddedArgs, added: AddedArgs, whenResolved: WhenRe
   };
   const merge = (both: unknown[]) => Object.assign({}, ...both);
   const join = (both: unknown[]) => both.flatMap((list) => list ?? []);
+  // A function's own `transform` has one transform for each of its resources. If both have one for
+  // a resource, both run.
   const inner: Record<string, unknown> = { ...first.transform };
   for (const [name, transform] of Object.entries(added.transform ?? {}))
     inner[name] = inner[name] === undefined ? transform : chainTransforms(inner[name], transform);
@@ -84,7 +86,9 @@ export function addArgs(first: AddedArgs, added: AddedArgs, whenResolved: WhenRe
 }
 
 /**
- * Applies `transform.consumer`, `transform.sweeper` or `transform.api`.
+ * Applies `transform.consumer`, `transform.sweeper` or `transform.api`. The transform gets empty
+ * values for the `AddedArgs`. What it puts there is then added to Todoke's own values, so it cannot
+ * remove those.
  *
  * @param opts a function may change it
  */

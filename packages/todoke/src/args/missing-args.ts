@@ -65,6 +65,7 @@ const isEmpty = (value: unknown): boolean =>
 
 function createMissingArg(args: object, name: string, empty: object, host: Host): MissingArg {
   function readBy(line: CallingLine | undefined): object | undefined {
+    // An earlier transform has put something into the value, so the argument is no longer missing.
     if (!isEmpty(empty)) return empty;
     // Undefined is what any other function would have. If that is wrong, the deploy fails and says so.
     if (line === undefined) return undefined;

@@ -1,6 +1,9 @@
-// A part is one table, queue or topic of the component. This file wraps the app's transform of a
-// part, as a `$transform` finds it in `args.transform`. It notices when the app's transform or the
-// `$transform` has no effect.
+// A part is one table, queue or topic of the component. An app can change a part in two ways: with
+// a transform that it passes to Todoke, and with SST's global `$transform`, which finds the first
+// in `args.transform`. One can cancel the other without an error:
+//
+// - `createPartTransform` wraps the app's transform, and notices if a `$transform` replaces it.
+// - `watchForLostDefault` notices if a `$transform` tries to set a default there, without effect.
 import { asObject } from "@todoke/core/base/object";
 import { chainTransforms, isPlain } from "./function-args.ts";
 
@@ -10,7 +13,10 @@ export interface PartTransform {
    * properties of the app's object.
    */
   readonly shown: (args: object, opts: unknown, name: string) => undefined;
-  /** The arguments that a `$transform` has copied, if it has not called the function. */
+  /**
+   * The names of the arguments that a `$transform` has read from `shown`, as a spread does. Empty
+   * if the function was called.
+   */
   copied(): string[];
   /**
    * A warning if a `$transform` has replaced the app's transform. Call it after the resource has
@@ -29,7 +35,7 @@ export function createPartTransform(
   defaults?: object,
 ): PartTransform {
   let isCalled = false;
-  const read = new Set<string>();
+  const readKeys = new Set<string>();
   const shown: PartTransform["shown"] = (args, opts, name) => {
     isCalled = true;
     chainTransforms(defaults, transform)(args, opts, name);
@@ -40,7 +46,7 @@ export function createPartTransform(
     Object.defineProperty(shown, key, {
       enumerable: true,
       get() {
-        read.add(key);
+        readKeys.add(key);
         return value;
       },
       set(changed) {
@@ -51,20 +57,22 @@ export function createPartTransform(
   const hasEffect = typeof transform === "function" || entries.length > 0;
   return {
     shown,
-    copied: () => (isCalled ? [] : [...read]),
+    copied: () => (isCalled ? [] : [...readKeys]),
     warning: () =>
-      hasEffect && !isCalled && read.size === 0
+      hasEffect && !isCalled && readKeys.size === 0
         ? `${part} does not get the transform that you pass to Todoke, because a $transform replaces it. Let the $transform change the provider's resource instead, such as aws.dynamodb.Table. If the stage is deployed, first remove any name, key or FIFO setting from the transform that you pass, and read sst diff. Such a setting would replace the resource, and lose its content.`
         : undefined,
   };
 }
 
 /**
- * `args.transform.queue ??= { … }` finds Todoke's function, and has no effect. With undefined, the default
- * would reach resources that are deployed without it. A new key for a queue can make SNS drop messages.
+ * A `$transform` may set a default with `args.transform.queue ??= { … }`. That has no effect,
+ * because Todoke's function `shown` is already there. Todoke cannot leave it undefined instead: the
+ * default would then reach resources that are deployed without it, and a new key for a queue can
+ * make SNS drop messages.
  *
  * @returns a function to call after each `$transform` has run. It returns a warning if one has read
- *   `args.transform`, and none has changed it.
+ * `args.transform`, and none has changed it.
  */
 export function watchForLostDefault(
   part: string,
