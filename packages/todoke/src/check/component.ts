@@ -91,6 +91,7 @@ async function checkConsumer(component: DeployedComponent, clients: Clients) {
   const queue = readQueue(component.queue, sqs);
   const queueReader = queue.then((queueInfo) => readQueueReader(queueInfo, lambda));
   const probe = async () => {
+    // An app's wrapper around the handler may reject an empty batch. The probe then needs a record.
     const withRecord = await needsRecord(dynamodb, ops);
     return probeReader(consumer, await queueReader.catch(() => undefined), { withRecord }, clients);
   };
@@ -113,7 +114,10 @@ async function checkConsumer(component: DeployedComponent, clients: Clients) {
   return { checks, answer: (await probed.catch(() => undefined))?.answer };
 }
 
-/** Under `sst dev`, the relay in front of the function must work too. */
+/**
+ * Probes the consumer or a subscriber. Under `sst dev`, the queue is mapped to a relay in front of
+ * that function. The relay must work too, so it is probed next.
+ */
 async function probeReader(
   name: string,
   queueReader: QueueReader | undefined,
@@ -121,9 +125,12 @@ async function probeReader(
   { lambda }: Clients,
 ): Promise<Probed> {
   const probed = await probeFunction(name, options, lambda);
-  const mapped = queueReader?.mapped?.FunctionName;
-  const hasRelay = queueReader?.functionName === name && mapped !== undefined && mapped !== name;
-  return probed.answer && hasRelay ? probeFunction(mapped, options, lambda) : probed;
+  const mappedFunctionName = queueReader?.mapped?.FunctionName;
+  const hasRelay =
+    queueReader?.functionName === name &&
+    mappedFunctionName !== undefined &&
+    mappedFunctionName !== name;
+  return probed.answer && hasRelay ? probeFunction(mappedFunctionName, options, lambda) : probed;
 }
 
 /** The sweeper also runs the checks of the System page. Unlike the API, it always exists. */
@@ -211,7 +218,8 @@ async function checkSubscriber(
       return combineFindings(
         checkConcurrency(name, lambda),
         probed.then(async ({ findings, answer } = { findings: [] }) =>
-          // Another handler may need less time.
+          // Without an answer, the handler may not be Todoke's, and may need less time. So its
+          // timeout is not checked.
           answer
             ? [
                 ...checkTimeout(await readFunction(name, lambda)),

@@ -60,6 +60,8 @@ export async function compareWithPublished(component: Answers, components: reado
  */
 function collectDefinitions(onTopic: readonly Answers[]): DefinedType[] | undefined {
   const lists = onTopic.map(({ consumer }) => consumer?.definitions);
+  // `topicUse` is "supplied" if the component has not created the topic, and "shared" if it has
+  // passed it on to another component.
   const hasOwner = onTopic.some(({ consumer }) => consumer?.topicUse !== "supplied");
   const isSharerMissing = onTopic.length === 1 && onTopic[0]?.consumer?.topicUse === "shared";
   const queues = onTopic.flatMap(({ subscribers }) =>

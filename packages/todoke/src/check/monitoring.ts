@@ -9,6 +9,8 @@ import { type Findings, failure, note, ok, toSentence, warning } from "./finding
 // dashboard.
 
 /**
+ * Lists the problems of the alarms' topic. The `ok` at the end is shown only if there are none.
+ *
  * An unconfirmed address is only a warning: right after the first deploy, the confirmation mails
  * are still unread.
  */

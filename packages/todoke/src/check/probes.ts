@@ -38,8 +38,9 @@ export interface Probed {
  * permissions before it refuses that, so a missing permission may go unnoticed. A KMS key is never
  * tried.
  *
- * @param options.withRecord only for the consumer. A subscriber can be any handler, and would act
- *   on a record.
+ * @param options.withRecord whether the probe has an invented SQS record, for a wrapper that fails
+ * on an empty batch. It is only for the consumer. A subscriber can be any handler, and would act on
+ * a record, so it keeps `never`.
  */
 export async function probeFunction(
   name: string,
@@ -51,7 +52,11 @@ export async function probeFunction(
 ): Promise<Probed> {
   const abortSignal = AbortSignal.timeout(TIMEOUT_MILLISECONDS);
   const send = (probe: Probe) => sendProbe({ lambda, name }, { probe, withRecord, abortSignal });
-  /** The consumer is always Todoke's handler. A subscriber may be any handler. */
+  /**
+   * The consumer is always Todoke's handler. A subscriber may be any handler, so it gets the probe
+   * `identify`. Todoke's handler answers that by throwing `PROBE_REACHED`, which also passes a
+   * wrapper that drops the result.
+   */
   async function isTodokeHandler(): Promise<boolean> {
     if (withRecord !== "never") return true;
     const invoked = await send({ identify: true });
@@ -98,6 +103,8 @@ async function interpretProbeResult(
   }
   const answer: NonNullable<Probed["answer"]> = asObject(invoked.answer);
   const { reach, postgres } = answer;
+  // Todoke's handler answers with `reach`: its result for each resource. If that handler has run,
+  // and the answer has neither this nor a batch response, a wrapper has dropped it.
   if (reach === undefined && !("batchItemFailures" in answer) && (await isTodokeHandler())) {
     return toResult(
       failure("Its wrapper drops the result, so Lambda deletes failed messages.", WRAPPER_REMEDY),
