@@ -107,11 +107,13 @@ async function readComponent(
     ...(await resolveConcurrency(args.maximumConcurrency, component.resource, declarations)),
   };
   await warnOfCycle(component, consumer, declarations);
+  // `running` has the components that the local system runs, in their order.
   const earlier = declarations.running.slice(0, declarations.running.indexOf(component));
   const subscribers: Record<string, AppFunction> = {};
   for (const [name, subscriber] of component.subscribers) {
     // A name that is used twice has a warning already.
     if (earlier.some((other) => other.subscribers.has(name))) continue;
+    // A text is the error message for invalid options.
     const delivery = parseDeliveryOptions(subscriber.given);
     subscribers[name] =
       typeof delivery === "string"
@@ -138,8 +140,8 @@ async function readComponent(
   return {
     identity: toAppIdentity(app, stage, componentName),
     consumer,
-    // The sweeper is Todoke's own code, and reads none of the app's links. So `late` is empty, and
-    // no missing value is reported for it.
+    // The sweeper is Todoke's own code, and reads none of the app's links. So its list of late
+    // values is empty, and no missing value is reported for it.
     sweeper: {
       ...sweeper,
       late: [],
@@ -170,6 +172,8 @@ export async function toApp(
   const [first, ...others] = await chooseComponents(declarations, choice);
   warnOfEqualNames(declarations, root);
   const reader = createFunctionReader(configuration);
+  // The reader fills both sets of tables as it reads functions. The system cannot start without
+  // those in `needed`. `reached` has each table that a function links, or names in a variable.
   const { readCode, readSettings, needed, reached } = reader;
   const component = await readComponent(first, configuration, reader);
   const otherComponents: LocalComponent[] = [];

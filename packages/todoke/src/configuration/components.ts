@@ -1,5 +1,8 @@
 // The values of SST's components on this machine: what is known from their arguments, and what the
-// local system provides instead.
+// local system provides instead. `describeComponent`, at the end, is the entry.
+//
+// A value that is not known yet is an `Unknown`. Its `template` says how the local system fills it
+// in after its start. If that is not possible, a function gets its `placeholder`.
 
 import { asObject } from "@todoke/core/base/object";
 import { OWN_LINKS } from "@todoke/functions/variables";
@@ -109,6 +112,7 @@ function createSecretProperties(
   return { value: outputs.lazy(compute, typeof value === "string" ? value : undefined) };
 }
 
+/** A table from `get` has no `args`, and its name is unknown. */
 function createTableProperties({ name, args }: Resource, { outputs }: Declarations): Args {
   const local = localTableName(name);
   return { name: outputs.lazy(() => (args ? local : new Unknown({ placeholder: name })), local) };

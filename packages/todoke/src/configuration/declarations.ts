@@ -73,7 +73,7 @@ export function createDeclarations(locate: (at: unknown) => string | undefined) 
     /** By instance. */
     resources,
     components,
-    /** The components that run. Each is added before its functions are read. */
+    /** The components that the local system runs. Each is added before its functions are read. */
     running,
     /** The callbacks of `$transform`, by class, such as `sst.aws.Function`. */
     transforms: new Map<string, unknown[]>(),

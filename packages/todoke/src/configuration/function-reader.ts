@@ -10,7 +10,10 @@ import type { Configuration } from "./run.ts";
 
 const isTable = ({ type }: Resource): boolean => type === "sst.aws.Dynamo";
 
-/** The tables that the app declares with their keys. */
+/**
+ * The tables that the app declares with their keys. A table from `get` has no `args`, and one with
+ * `isOwn` is Todoke's.
+ */
 export const listDeclaredTables = ({ resources }: Declarations): Resource[] =>
   [...resources.values()].filter(
     (resource) => isTable(resource) && resource.args && !resource.isOwn,
@@ -34,6 +37,7 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
   const needed = new Set<Resource>();
   const reached = new Set<Resource>();
 
+  /** @returns the function's code, or an error message */
   async function readCode(resource: Resource) {
     const warn = (text: string) => declarations.warn(`${resource.name}: ${text}`, resource.at);
     const ignored = NOT_APPLIED.filter((name) => {
@@ -42,9 +46,11 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     });
     if (ignored.length > 0) warn(`the local system does not apply ${ignored.join(", ")}`);
     const code = findFunctionCode(root, await resolveArgs(resource, CODE_ARGS, declarations), warn);
+    // `givenArgs` are the arguments before any `$transform`, and `args` those after it.
     const { handler } = resource.givenArgs ?? {};
     if (typeof code !== "string" || handler === resource.args?.handler) return code;
-    // A transform may wrap the handler with that of a layer.
+    // A transform has changed the handler, and the new one was not found. It may be that of a
+    // layer, which wraps the app's handler.
     const withOriginalHandler = {
       ...(await resolveArgs(resource, CODE_ARGS, declarations)),
       handler,
@@ -67,7 +73,11 @@ export function createFunctionReader({ root, stage, declarations }: Configuratio
     return settings;
   }
 
-  /** Reads a function that reads a queue: the consumer or a subscriber. */
+  /**
+   * Reads a function that reads a queue: the consumer or a subscriber.
+   *
+   * @param ownLinks the names of Todoke's links, which no resource that the app links may have
+   */
   async function toReader(
     { resource, given: options }: OwnFunction,
     ownLinks: readonly string[],

@@ -11,7 +11,11 @@ import { type Environment, resolveLink, toEnvironment } from "./links.ts";
 import { Unknown } from "./outputs.ts";
 import { createStandIn } from "./stand-ins.ts";
 
-/** Resolves some arguments of a function. Outputs in the others never run. */
+/**
+ * Resolves some arguments of a function. Outputs in the others never run. If only AWS knows a value
+ * (`Unknown`), this warns, and takes the value from before the app's `$transform`, if that is
+ * known.
+ */
 export async function resolveArgs(
   { name, args = {}, givenArgs = {}, at }: Resource,
   names: readonly string[],
@@ -80,11 +84,12 @@ export async function resolveFunctionSettings(
       return !ownLinks.includes(target.name);
     },
   );
-  const components = running
+  // `running` has the Todoke components that the local system runs.
+  const linkedComponents = running
     .map((component) => component.resource)
     .filter((component) => linked.includes(component));
-  const others = linked.filter((target) => !components.includes(target));
-  const links = await Promise.all(others.map((target) => resolveLink(target, declarations)));
+  const otherLinked = linked.filter((target) => !linkedComponents.includes(target));
+  const links = await Promise.all(otherLinked.map((target) => resolveLink(target, declarations)));
   const values: Args = Object.assign({}, args.environment, ...links);
 
   const lambda = await transformLambda(resource, values, declarations);
@@ -99,13 +104,14 @@ export async function resolveFunctionSettings(
     warn("NODE_OPTIONS may load a file of a layer, and is not set here");
     delete environment.NODE_OPTIONS;
   }
+  // For a function that Todoke creates (`isOwn`), a Node version that is too old is raised.
   const isCorrected = resource.isOwn && typeof lambda.runtime === "string";
   const runtime = isCorrected ? chooseUsableRuntime(String(lambda.runtime)) : lambda.runtime;
   return {
     environment,
     late,
     runtime: runtime === undefined || typeof runtime === "string" ? runtime : "unknown",
-    linkedComponents: components.map((component) => component.name),
+    linkedComponents: linkedComponents.map((component) => component.name),
     linked,
   };
 }

@@ -1,6 +1,9 @@
 // Replaces SST's globals (`sst`, `aws`, `$transform` and others), so that `sst.config.ts` runs
 // without AWS. Their constructors create nothing: they only add their arguments to the
 // declarations.
+//
+// Each global is a stand-in in which any member exists. A member is known by its path, such as
+// `sst.aws.Queue`. `members` says what a path does, and each `new` ends in `declare`.
 
 import { asObject } from "@todoke/core/base/object";
 import { COMPONENT_TYPE } from "@todoke/functions/linked-queue";
@@ -56,9 +59,14 @@ export interface Globals {
 
 export function createGlobals(declarations: Declarations, root: string): Globals {
   const { resources, transforms, outputs, warn } = declarations;
-  const definitions = new WeakMap<object, LinkDefinition>();
-  const paths = new WeakMap<object, string>();
+  const linkDefinitions = new WeakMap<object, LinkDefinition>();
+  const pathsByPrototype = new WeakMap<object, string>();
 
+  /**
+   * Runs the app's `$transform`s on a copy of the arguments.
+   *
+   * @param isOwn Todoke has created the resource, and not the app
+   */
   function applyTransforms(path: string, name: string, givenArgs: Args, isOwn: boolean): Args {
     // In a deploy, a transform of the component gets none of its arguments.
     const args = path === TODOKE ? {} : deepCopy(givenArgs);
@@ -66,19 +74,23 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       whenResolved: outputs.whenResolved,
       warn: (text: string) => warn(text, undefined),
     };
+    // Notes whether a transform chooses the function's architecture, and lets it read arguments
+    // that are not set. The result makes those ordinary properties again.
     const prepareForTransform = (functionName: string, functionArgs: Args) => {
       watchArchitecture(functionArgs, () => declarations.withChosenArchitecture.add(functionName));
       return provideMissingArgs(functionArgs, host);
     };
-    let settle: (() => void) | undefined;
-    if (isOwn && path === "sst.aws.Function") settle = prepareForTransform(name, args);
+    let restoreMissingArgs: (() => void) | undefined;
+    if (isOwn && path === "sst.aws.Function") restoreMissingArgs = prepareForTransform(name, args);
     if (isOwn && path === "sst.aws.CronV2")
-      settle = prepareForTransform(`${name}Handler`, asObject(args.function));
-    const isPart = isOwn && settle === undefined;
+      restoreMissingArgs = prepareForTransform(`${name}Handler`, asObject(args.function));
+    // One of Todoke's other resources, such as a queue. It already has `args.transform`, so a
+    // default that a `$transform` gives for that is lost, and gets a warning.
+    const isPart = isOwn && restoreMissingArgs === undefined;
     const checkLostDefault = isPart ? watchForLostDefault(name, args) : undefined;
     try {
       chainTransforms(...(transforms.get(path) ?? []))(args, {}, name);
-      settle?.();
+      restoreMissingArgs?.();
       const warning = checkLostDefault?.();
       if (warning) host.warn(warning);
       if (path !== TODOKE) return args;
@@ -90,6 +102,10 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     }
   }
 
+  /**
+   * Adds a resource to the declarations. With `isExisting`, the call was the class's `get`, and not
+   * `new`.
+   */
   function declare(
     path: string,
     instance: object,
@@ -114,9 +130,9 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     };
     resources.set(instance, resource);
     if (path === TODOKE)
-      definitions.set(instance, declareTodoke(resource, declarations, declareOwn));
+      linkDefinitions.set(instance, declareTodoke(resource, declarations, declareOwn));
     else if (path.startsWith("sst."))
-      definitions.set(instance, describeComponent(resource, declarations));
+      linkDefinitions.set(instance, describeComponent(resource, declarations));
     else if (!path.startsWith("$util.")) {
       // A provider's resource has each of its arguments as an output.
       const scalarArgs = Object.entries(args ?? {}).filter(
@@ -133,6 +149,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     return declare(`sst.aws.${kind}`, instance, [name, args, { parent }], { isOwn: true });
   }
 
+  /** As SST's `Linkable.wrap`: `define` says what a link to an instance of the class holds. */
   function wrap(wrapped: { prototype: object }, define: (resource: object) => LinkDefinition) {
     Object.assign(wrapped.prototype, {
       getSSTLink(this: object) {
@@ -160,9 +177,9 @@ export function createGlobals(declarations: Declarations, root: string): Globals
     find: (path) => realMembers[path],
     create: (path, instance, call, isExisting) => declare(path, instance, call, { isExisting }),
     prepare(path, prototype) {
-      paths.set(prototype, path);
+      pathsByPrototype.set(prototype, path);
       if (path.startsWith("sst.") || path === TODOKE)
-        wrap({ prototype }, (instance) => definitions.get(instance) ?? {});
+        wrap({ prototype }, (instance) => linkDefinitions.get(instance) ?? {});
       if (path === TODOKE) Object.assign(prototype, todokeMethods);
       if (path !== "sst.aws.Function") return;
       Object.assign(prototype, {
@@ -197,7 +214,7 @@ export function createGlobals(declarations: Declarations, root: string): Globals
       $util: providerOf("$util"),
       $config: (config: unknown) => config,
       $transform(component: unknown, transform: unknown) {
-        const path = paths.get(asObject(asObject(component).prototype));
+        const path = pathsByPrototype.get(asObject(asObject(component).prototype));
         if (path) transforms.set(path, [...(transforms.get(path) ?? []), transform]);
       },
       $dev: true,

@@ -10,7 +10,10 @@ import { isPlain, type WhenResolved } from "../args/function-args.ts";
 import { isStandIn, UNKNOWN_TEXT } from "./stand-ins.ts";
 
 interface UnknownFacts {
-  /** How the local system can make the value when it runs. */
+  /**
+   * The parts from which the local system can make the value when it runs: texts, and sources such
+   * as `{ source: "database.url" }`.
+   */
   readonly template?: Template | undefined;
   /** What a function gets if no template can be filled in. */
   readonly placeholder?: unknown;
@@ -78,12 +81,16 @@ function joinTexts(parts: readonly unknown[]): string | Unknown {
       return findUnknowns(part).length === 0 ? [String(part)] : undefined;
     });
   const isComplete = templates.every((template) => template !== undefined);
-  // A template with only one part keeps that part's type. The empty text makes a number a text.
+  // If a template's only part is a source, the value keeps that source's type, such as number. The
+  // empty first part makes sure that the result is a text.
   const joined = isComplete ? ["", ...templates.flat()] : undefined;
   return new Unknown({ template: findDatabaseTemplate(templates[0]?.[0]) ?? joined });
 }
 
-/** If the app has put a stand-in into a text, that has left an invisible mark, and the text is unknown. */
+/**
+ * A stand-in that the app has put into a text leaves the invisible character `UNKNOWN_TEXT` there.
+ * Such a text is unknown.
+ */
 function resolveText(text: string): string | Unknown {
   const knownPart = text
     .replaceAll(UNKNOWN_TEXT, "")
@@ -174,8 +181,9 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
         const result = await withTimeout(
           Promise.resolve(callback(guardUnknowns(value))).then(resolve),
         );
-        // `(others) => ({ ...others, STAGE })` only passes unknown values on. If one is missing in the
-        // result, the callback may have decided something by it.
+        // A callback such as `(others) => ({ ...others, STAGE })` only passes unknown values on, so
+        // its result can be used. If an unknown value is missing in the result, the callback may
+        // have based a decision on it. Then the whole result is unknown.
         const passedOn = findUnknowns(result);
         return unknowns.every((unknown) => passedOn.includes(unknown)) ? result : new Unknown();
       } catch (error) {

@@ -23,7 +23,8 @@ export function writeResourceTypes({ root, app, declarations }: Configuration): 
       : stored;
   const isDeclared = (name: string) =>
     new RegExp(`[\\s{;]["']?${RegExp.escape(name)}["']?\\??:`).test(base);
-  // Of the resources that Todoke creates, SST declares only the inboxes of subscribers.
+  // `isOwn` means that Todoke has created the resource. Of those, SST declares only the inboxes of
+  // subscribers, which have no parent.
   const links = [...declarations.resources.values()].filter(
     (resource) => isLinkable(resource) && (!resource.isOwn || !resource.hasParent),
   );
@@ -47,17 +48,26 @@ export function writeResourceTypes({ root, app, declarations }: Configuration): 
   }
 }
 
+/**
+ * @returns an object with the names and types of a link's properties, or undefined if they are not
+ * known
+ */
 function createExampleProperties({ type, instance }: Resource): object | undefined {
-  const names = findLinkProperties(type);
+  const standardNames = findLinkProperties(type);
   let properties: unknown;
   try {
     ({ properties } = getLinkDefinition(instance));
   } catch {
     // The error is reported elsewhere: a function that links this resource gets a warning.
   }
-  // `Linkable.wrap` may have given a component other properties.
-  if (isPlain(properties) && Object.keys(properties).join() !== names?.join()) return properties;
-  return names && Object.fromEntries(names.map((name) => [name, name === "port" ? 0 : ""]));
+  // If `Linkable.wrap` has given the component other properties than SST's standard ones, those
+  // count. Otherwise the example has a number for `port`, and a text for each other name.
+  if (isPlain(properties) && Object.keys(properties).join() !== standardNames?.join())
+    return properties;
+  return (
+    standardNames &&
+    Object.fromEntries(standardNames.map((name) => [name, name === "port" ? 0 : ""]))
+  );
 }
 
 function formatLinkType(resource: Resource): string | undefined {

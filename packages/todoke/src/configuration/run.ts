@@ -64,9 +64,19 @@ export async function runInFolder<Result>(
   return work().finally(() => process.chdir(before));
 }
 
-const MODULES = "$todokeModules";
+/**
+ * The name of the global function from which the bundle gets the stand-ins for `todoke/sst` and
+ * `@pulumi/…`.
+ */
+const MODULES_GLOBAL = "$todokeModules";
 
-/** @param undefinedNames the globals that were not defined in earlier runs, each with its error */
+/**
+ * Runs `app()` and `run()` of the bundled configuration. SST gives each provider a global, whose
+ * name only SST knows. So if the configuration fails on a global that is not defined, it runs again
+ * with a stand-in for that name.
+ *
+ * @param undefinedNames the globals that were not defined in earlier runs, each with its error
+ */
 async function runBundle(
   bundle: Bundle,
   root: string,
@@ -77,7 +87,7 @@ async function runBundle(
   for (const warning of bundle.warnings) declarations.warnings.add(warning);
   const { variables, moduleOf, providerOf } = createGlobals(declarations, root);
   const provide = (name: string) => Object.assign(globalThis, { [name]: providerOf(name) });
-  Object.assign(globalThis, variables, { [MODULES]: moduleOf });
+  Object.assign(globalThis, variables, { [MODULES_GLOBAL]: moduleOf });
   for (const name of undefinedNames.keys()) provide(name);
   const awaitedBefore = countAwaitedCalls();
   try {
@@ -97,7 +107,7 @@ async function runBundle(
     const files = [...bundle.sources, ...listEnvFiles(root, stage)];
     return { root, stage, app, files, declarations };
   } catch (error) {
-    // Only SST knows the global name of a provider. Learn it from the error, and run again.
+    // The missing global may be a provider's. Learn its name from the error, and run again.
     const name = /^(\S+) is not defined$/.exec(String(asObject(error).message))?.[1];
     if (error instanceof ReferenceError && name && !undefinedNames.has(name))
       return runBundle(bundle, root, stage, new Map([...undefinedNames, [name, error]]));
@@ -145,7 +155,7 @@ const standIn: Plugin = {
       namespace: "stand-in",
     }));
     build.onLoad({ filter: /./, namespace: "stand-in" }, ({ path }) => ({
-      contents: `module.exports = ${MODULES}(${JSON.stringify(path)});`,
+      contents: `module.exports = ${MODULES_GLOBAL}(${JSON.stringify(path)});`,
     }));
   },
 };
@@ -193,6 +203,7 @@ async function bundleConfiguration(root: string) {
   );
 
   let map: SourceMap | undefined;
+  /** Finds the place in the app's sources that an error's stack points to. */
   const locate = (at: unknown) => {
     if (!(at instanceof Error)) return undefined;
     map ??= new SourceMap(JSON.parse(findOutput(".map") ?? ""));

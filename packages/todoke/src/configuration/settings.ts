@@ -49,11 +49,17 @@ export async function checkSettings(
     if (fault) throw new UsageError(fault);
   };
 
-  /** @returns the arguments of the provider's resource, or undefined if they are not known here */
-  function plan(resource: Resource | undefined, defaults: Args): Args | undefined {
+  /**
+   * Computes the arguments of the AWS resource inside one of SST's components. It applies the
+   * component's `transform` and the app's `$transform` callbacks to `defaults`.
+   *
+   * @returns undefined if the arguments are not known here
+   */
+  function planArgs(resource: Resource | undefined, defaults: Args): Args | undefined {
     if (resource?.args === undefined) return undefined;
     const [key = "", path = ""] = RESOURCES[resource.type] ?? [];
-    // A child has the transforms that existed when its component was declared.
+    // A resource that Todoke has created (`isOwn`) has the transforms that existed when its
+    // component was declared.
     const { transforms } = resource.isOwn ? component.resource : resource;
     const callbacks = [asObject(resource.args.transform)[key], ...(transforms.get(path) ?? [])];
     const planned = { ...defaults };
@@ -66,16 +72,20 @@ export async function checkSettings(
     }
   }
 
+  /** @returns true if `fifo` is an object with settings, and otherwise its value */
   async function isFifo(resource: Resource | undefined): Promise<unknown> {
     const fifo = (await resolve(resource?.args?.fifo)) ?? false;
     return isPlain(fifo) || fifo;
   }
 
-  /** @param inheritedFifo whether a subscriber's queue is FIFO, unless a transform sets that */
+  /**
+   * @param inheritedFifo whether the topic is FIFO. A subscriber's queue is declared with the
+   * placeholder `anything` as its `fifo`, and gets this value unless a transform sets another.
+   */
   async function planQueue(queue: unknown, inheritedFifo?: unknown) {
     const resource = resources.get(queue);
     const { fifo, dlq, visibilityTimeout = "30 seconds" } = resource?.args ?? {};
-    const planned = plan(resource, {
+    const planned = planArgs(resource, {
       fifoQueue: fifo === anything ? inheritedFifo : await isFifo(resource),
       visibilityTimeoutSeconds: parseDurationSeconds(await resolve(visibilityTimeout)),
       redrivePolicy: dlq,
@@ -92,7 +102,8 @@ export async function checkSettings(
   }
   type Queue = Awaited<ReturnType<typeof planQueue>>;
 
-  function checkTypes(queue: Queue, { isFifo: other }: Queue): void {
+  /** Refuses a queue if only one of it and its dead-letter queue is FIFO. */
+  function checkFifoMatches(queue: Queue, { isFifo: other }: Queue): void {
     if (
       queue.keepsDeadLetterQueue &&
       typeof queue.isFifo === "boolean" &&
@@ -101,15 +112,26 @@ export async function checkSettings(
       refuse(findQueueTypeFault(queue.name, queue.isFifo, other));
   }
 
+  /**
+   * The timeout after each `$transform`. If that is too short, the function keeps its original one,
+   * with a warning.
+   */
   async function resolveTimeoutSeconds({ name, args, givenArgs }: Resource): Promise<number> {
-    const [changed, original] = [await resolve(args?.timeout), await resolve(givenArgs?.timeout)];
-    const isKnown = changed === undefined || typeof changed === "string";
-    if (changed === original || !isKnown || !isTimeoutTooShort(changed))
-      return parseDurationSeconds(changed);
+    const [transformed, original] = [
+      await resolve(args?.timeout),
+      await resolve(givenArgs?.timeout),
+    ];
+    const isKnown = transformed === undefined || typeof transformed === "string";
+    if (transformed === original || !isKnown || !isTimeoutTooShort(transformed))
+      return parseDurationSeconds(transformed);
     warn(formatShortTimeoutWarning(name, original));
     return parseDurationSeconds(original);
   }
 
+  /**
+   * @param queue the queue that the function reads, if any
+   * @param keepsRuntime the app has set the runtime in `subscribe`, so Todoke keeps it
+   */
   async function checkFunction(
     resource: Resource,
     queue?: Queue,
@@ -117,7 +139,7 @@ export async function checkSettings(
   ): Promise<void> {
     const { name, args = {} } = resource;
     const architectures = [args.architecture];
-    const planned = plan(resource, {
+    const planned = planArgs(resource, {
       runtime: args.runtime ?? "nodejs24.x",
       timeout: await resolveTimeoutSeconds(resource),
       layers: args.layers,
@@ -126,8 +148,9 @@ export async function checkSettings(
     });
     const runtime = await resolve(planned?.runtime);
     if (typeof runtime === "string") warn(findRuntimeWarning(name, runtime, keepsRuntime));
-    const isChosen = withChosenArchitecture.has(name) || planned?.architectures !== architectures;
-    if (!isChosen && args.architecture === "arm64") {
+    const hasAppChosenArchitecture =
+      withChosenArchitecture.has(name) || planned?.architectures !== architectures;
+    if (!hasAppChosenArchitecture && args.architecture === "arm64") {
       warn(findLayerWarning(name, [(await resolve(planned?.layers)) ?? []].flat()));
     }
     const seconds = Number(await resolve(planned?.timeout));
@@ -143,26 +166,29 @@ export async function checkSettings(
   const queue = await planQueue(parts.queue);
   const undelivered = await planQueue(asObject(parts.nodes).undelivered);
   const topic = resources.get(parts.topic);
-  const { fifoTopic } = plan(topic, { fifoTopic: await isFifo(topic) }) ?? {};
-  if (componentArgs.queue === undefined) checkTypes(queue, await planQueue(parts.deadLetterQueue));
+  const { fifoTopic } = planArgs(topic, { fifoTopic: await isFifo(topic) }) ?? {};
+  if (componentArgs.queue === undefined)
+    checkFifoMatches(queue, await planQueue(parts.deadLetterQueue));
   refuse(findKeyForSnsFault(name, undelivered.key));
   // Not refused here, because the local queue has its own settings.
-  const tooShort = findEventQueueFault(name, queue.visibilitySeconds);
-  warn(tooShort && `${tooShort} A deploy refuses a shorter time.`);
-  await checkFunction(component.consumer.resource, tooShort ? undefined : queue);
+  const visibilityFault = findEventQueueFault(name, queue.visibilitySeconds);
+  warn(visibilityFault && `${visibilityFault} A deploy refuses a shorter time.`);
+  await checkFunction(component.consumer.resource, visibilityFault ? undefined : queue);
   await checkFunction(component.sweeper.resource);
   if (component.api) await checkFunction(component.api.resource);
   for (const [subscriber, declared] of component.subscribers) {
     const subscriberQueue = await planQueue(declared.queue, fifoTopic);
-    checkTypes(subscriberQueue, undelivered);
+    checkFifoMatches(subscriberQueue, undelivered);
     refuse(findKeyForSnsFault(subscriber, subscriberQueue.key));
     await checkFunction(declared.resource, subscriberQueue, declared.given.runtime !== undefined);
   }
 
   const { schedule } = component;
   const state = (await resolve(schedule.args?.enabled)) === false ? "DISABLED" : "ENABLED";
-  if ((await resolve(plan(schedule, { state })?.state)) === "DISABLED")
+  if ((await resolve(planArgs(schedule, { state })?.state)) === "DISABLED")
     warn(formatScheduleWarning(schedule.name));
+  // These are the component's tables, queues and topic. Planning one runs the `$transform`
+  // callbacks on it.
   for (const [part, transform] of component.partTransforms)
-    if (plan(part, {})) warn(transform.warning());
+    if (planArgs(part, {})) warn(transform.warning());
 }

@@ -41,6 +41,10 @@ export const anything: object = new Proxy(nothing, {
 /** Not an arrow function, because it must be constructible. */
 function nothing(): void {}
 
+/**
+ * The `then` of `anything`. It resolves to a derived object, which has no `then`, so that `await`
+ * ends.
+ */
 function resolveToStandIn(next?: (value: object) => unknown): object {
   awaitedCalls += 1;
   next?.(Object.create(anything));

@@ -9,6 +9,10 @@ import type { Choice } from "./choose.ts";
 import { writeResourceTypes } from "./resource-types.ts";
 import { type Configuration, runConfiguration } from "./run.ts";
 
+/**
+ * Says which components run. With `flagForOne`, that flag needs a single component, so the user
+ * must name one if the app has several.
+ */
 function createChoice(names: Choice["names"], flags: Flags): Choice {
   if (!flags.once) return { names, flagForOne: flags.fifo ? "--fifo" : undefined };
   // With `--once`, the name says which component gets the input. Its events may lead to events of
@@ -21,13 +25,17 @@ function createChoice(names: Choice["names"], flags: Flags): Choice {
   };
 }
 
-/** The app is read again for each component that is left out. Its warnings must not be repeated. */
+/**
+ * If a linked component cannot run, the start reads the app again without it. The warnings must not
+ * be repeated then.
+ */
 const printed = new Set<string>();
 
 /**
  * Also prints the warnings of the configuration.
  *
  * @param names the components to run, by default all
+ * @param leftOut linked components that must not run
  * @throws UsageError
  */
 export async function readApp(

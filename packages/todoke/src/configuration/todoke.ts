@@ -29,7 +29,11 @@ import type {
 import { Unknown } from "./outputs.ts";
 import { anything, createStandIn } from "./stand-ins.ts";
 
-/** @param kind the name in `sst.aws` */
+/**
+ * Declares a resource that Todoke creates, and applies each `$transform` to it.
+ *
+ * @param kind the name in `sst.aws`
+ */
 type DeclareOwn = (kind: string, name: string, args: Args, parent?: object) => Resource;
 
 /** The key of its resource in a component's `transform`. */
@@ -62,22 +66,26 @@ export function declareTodoke(
     if (fault) throw new UsageError(located(`${subject}: ${fault}`, at));
   }
 
+  /**
+   * @returns a function's arguments, with Todoke's defaults and after the transform that the app
+   * has passed to Todoke
+   */
   function transformFunction(
     functionName: string,
     givenArgs: Args,
-    seconds: number,
+    timeoutSeconds: number,
     transform?: unknown,
   ): Args {
-    const onChoice = () => declarations.withChosenArchitecture.add(functionName);
-    if (givenArgs.architecture) onChoice();
+    const noteChosenArchitecture = () => declarations.withChosenArchitecture.add(functionName);
+    if (givenArgs.architecture) noteChosenArchitecture();
     const withDefaults = {
       logging: {},
       architecture: "arm64",
       ...givenArgs,
-      timeout: `${seconds} seconds`,
+      timeout: `${timeoutSeconds} seconds`,
     };
     const watched = chainTransforms(
-      (functionArgs: Args) => watchArchitecture(functionArgs, onChoice),
+      (functionArgs: Args) => watchArchitecture(functionArgs, noteChosenArchitecture),
       transform,
     );
     try {
@@ -91,10 +99,10 @@ export function declareTodoke(
   function declareFunction(
     functionName: string,
     appArgs: Args,
-    seconds: number,
+    timeoutSeconds: number,
     transform?: unknown,
   ): OwnFunction {
-    const changed = transformFunction(functionName, appArgs, seconds, transform);
+    const changed = transformFunction(functionName, appArgs, timeoutSeconds, transform);
     return { resource: declareOwn("Function", functionName, changed, instance), given: appArgs };
   }
 
@@ -148,6 +156,8 @@ export function declareTodoke(
     dlq: { queue: asObject(deadLetterQueue).arn, retry },
   });
 
+  // With the helpers above, the declaration follows: the checks, the functions, the queues, the
+  // topic, the tables, and `subscribe`.
   const isTaken = components.some((other) => other.resource.name === name);
   report(
     name,
@@ -208,12 +218,13 @@ export function declareTodoke(
       ...(isRepeated ? [NAME_TAKEN] : []),
     ];
     report(subscriber, warnings, findSubscriberFault(subscriberArgs));
-    // Invalid options are refused later, if the component runs.
+    // A string is the error of invalid options. They are refused later, if the component runs.
     const options = parseDeliveryOptions(subscriberArgs);
     const delivery = toDeliverySettings(typeof options === "string" ? {} : options);
     const declared = declareFunction(subscriber, subscriberArgs, delivery.timeoutSeconds);
     const transforms = asObject(subscriberArgs.transform);
-    // The queue is FIFO if the topic is. `checkSettings` finds that out later.
+    // The queue is FIFO if the topic is, which `checkSettings` finds out later. Until then, `fifo`
+    // is the stand-in `anything`.
     const queueArgs = {
       fifo: anything,
       ...buildRetryArgs(delivery.visibilitySeconds, undelivered, delivery.maxAttempts),

@@ -33,6 +33,7 @@ function findFunctionName({ type, name, args }: Resource): string | undefined {
  */
 export function warnOfEqualNames(declarations: Declarations, root: string): void {
   const { resources, components, warn } = declarations;
+  // `isOwn` is true for the resources that Todoke has created.
   const appResources = [...resources.values()].filter(({ isOwn }) => !isOwn);
   /** For the folder of each of Todoke's functions, the name of its component or subscriber. */
   const ownerByFolder = new Map<string, string>();
@@ -50,6 +51,8 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
     for (const name of listFunctionNames(resource.name, dashboard !== false))
       reserve(name, resource);
     const router = asObject(asObject(dashboard).router).instance;
+    // A router finds a site by its name, so the app's site must not have that of the dashboard's
+    // function.
     const site = appResources.find(
       ({ name, args }) =>
         name === `${resource.name}Api` && router && asObject(args?.router).instance === router,
@@ -71,6 +74,7 @@ export function warnOfEqualNames(declarations: Declarations, root: string): void
   }
 }
 
+/** Warns if a subscriber has the name of a component that creates its own queue. */
 function warnOfQueueName({ name, at }: Resource, { components, warn }: Declarations): void {
   // Pulumi keeps the names of components with different kinds of parents apart.
   const topLevel = components.filter(({ resource }) => !resource.hasParent);
@@ -116,15 +120,16 @@ export async function warnOfCycle(
   { resources, outputs, warn }: Declarations,
 ): Promise<void> {
   for (const { type, name, args, at } of resources.values()) {
-    const uses = late.filter(({ template = [] }) =>
+    // The consumer's late values that contain this function's URL.
+    const urlUses = late.filter(({ template = [] }) =>
       template.some((part) => asObject(part).source === `route.${name}`),
     );
-    if (type !== "sst.aws.Function" || uses.length === 0) continue;
+    if (type !== "sst.aws.Function" || urlUses.length === 0) continue;
     const { link, url } = asObject(await outputs.resolve({ link: args?.link, url: args?.url }));
     // The URL of a function behind a router is that of the router.
-    const waits =
-      !asObject(url).router || uses.some(({ variable }) => variable.startsWith(LINK_PREFIX));
-    if (!waits || ![link].flat().includes(component.instance)) continue;
+    const consumerWaits =
+      !asObject(url).router || urlUses.some(({ variable }) => variable.startsWith(LINK_PREFIX));
+    if (!consumerWaits || ![link].flat().includes(component.instance)) continue;
     warn(
       `${FAILS} ${name} links ${component.name}, whose consumer uses ${name}, so each waits for the other. Put ${name} behind a Router, and give the consumer the router's URL.`,
       at,
