@@ -49,18 +49,18 @@ export async function exec(args: readonly string[]): Promise<number> {
       `There is no sst.config.ts in ${process.cwd()}. Run this in your app's folder.`,
     );
   }
-  // Copy the variables before the configuration loads the .env files. The command reads those files
-  // by its own rules.
-  const shell = withoutAccount(process.env);
+  // Copy the shell's variables, without those that lead to a real AWS account, before the
+  // configuration loads the .env files. The command reads those files by its own rules.
+  const shellVariables = withoutAccount(process.env);
   const stateDirectory = state === undefined ? join(root, ".todoke/state") : resolve(state);
-  const local = await runInFolder(root, () => prepareLocalVariables(root, stateDirectory));
+  const localVariables = await runInFolder(root, () => prepareLocalVariables(root, stateDirectory));
   const appFolders = folders.slice(0, folders.indexOf(root) + 1);
   const overrides = createAccountOverrides(
-    local.AWS_ENDPOINT_URL ?? "",
+    localVariables.AWS_ENDPOINT_URL ?? "",
     appFolders,
     stateDirectory,
   );
-  const variables = { ...shell, ...overrides, ...withShellProofLinks(local) };
+  const variables = { ...shellVariables, ...overrides, ...withShellProofLinks(localVariables) };
   const binFolders = folders.map((folder) => join(folder, "node_modules/.bin"));
   return runChild(command, commandArgs, variables, binFolders);
 }

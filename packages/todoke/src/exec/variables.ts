@@ -36,26 +36,29 @@ export async function prepareLocalVariables(
   stateDirectory: string,
 ): Promise<Variables> {
   const database = readDatabase(stateDirectory);
-  const system = database && readEnvironment(stateDirectory);
-  if (database === undefined || system === undefined) {
+  const systemVariables = database && readEnvironment(stateDirectory);
+  if (database === undefined || systemVariables === undefined) {
     throw new UsageError(
       `No local system is running in ${stateDirectory}. Run npx todoke start in another terminal, and wait until it is running. If it has --state DIR, add that before the two dashes.`,
     );
   }
-  const { stage }: { stage: string } = JSON.parse(system.SST_RESOURCE_App ?? "");
-  const running = findLinkedComponents(system).map(({ name }) => name);
+  const { stage }: { stage: string } = JSON.parse(systemVariables.SST_RESOURCE_App ?? "");
+  const running = findLinkedComponents(systemVariables).map(({ name }) => name);
   const configuration = await runConfiguration(root, stage).finally(stopBundler);
   const { declarations } = configuration;
+  // `false`: the app's routes are not read.
   const url = findDatabaseUrl(database, await toApp(configuration, { names: running }, false));
 
   const tables = listDeclaredTables(declarations);
-  const missing = tables.filter(({ name }) => !isSystemTable(name, system));
+  const missing = tables.filter(({ name }) => !isSystemTable(name, systemVariables));
   await createMissingTables(
     await resolveTables(missing, declarations),
-    system.AWS_ENDPOINT_URL ?? "",
+    systemVariables.AWS_ENDPOINT_URL ?? "",
   );
 
-  // The system has the links of its components, and of each subscriber's inbox.
+  // The system already has the links of its components, and of each subscriber's inbox, so those
+  // are left out. `isOwn` means that Todoke has created the resource. Those without a parent are
+  // the inboxes.
   const resources = [...declarations.resources.values()];
   const inboxes = resources
     .filter((resource) => resource.isOwn && !resource.hasParent)
@@ -74,24 +77,29 @@ export async function prepareLocalVariables(
   );
   const connected = url === undefined ? filled : withDatabaseUrl(url, filled);
 
-  // Many components, such as a Cron, have no link on AWS.
+  // `late` has the late values that could not be filled in. Many of SST's components, such as a
+  // Cron, have no link on AWS, so their values need no warning.
   const withoutLink = links
     .filter(({ type }) => /^sst\.(?!sst\.)/.test(type) && !findLinkProperties(type))
     .map(({ name }) => LINK_PREFIX + name);
   const late = connected.late.filter(({ variable }) => !withoutLink.includes(variable));
-  const unknown = describeLateValues([{ late }]);
-  if (unknown) warn(unknown);
+  const lateWarning = describeLateValues([{ late }]);
+  if (lateWarning) warn(lateWarning);
 
   // `links` includes the Todoke components that do not run. Their links lose their type here.
   // Otherwise `send` would ask to choose between a component that runs and one that does not.
-  const others = links
+  const idleComponentLinks = links
     .filter(({ type }) => type === COMPONENT_TYPE)
     .map(({ name }) => [
       name,
       { ...JSON.parse(connected.environment[LINK_PREFIX + name] ?? "{}"), type: undefined },
     ]);
   // A name such as Notifications means the app's resource here, and not Todoke's own.
-  return { ...system, ...connected.environment, ...toLinkVariables(Object.fromEntries(others)) };
+  return {
+    ...systemVariables,
+    ...connected.environment,
+    ...toLinkVariables(Object.fromEntries(idleComponentLinks)),
+  };
 }
 
 const isSystemTable = (link: string, system: Variables): boolean =>
