@@ -42,8 +42,10 @@ export function parseList(text: string, name: string, options: ListOptions): IdL
 }
 
 /**
- * The addition to the advice to use `--exact`. A user who adds that flag for one id does not expect
- * that it also keeps the spaces and quotes around other ids.
+ * A `Doubt` is a value that only looks damaged, so its message advises `--exact`. A user who adds
+ * that flag for one id does not expect that it also keeps the spaces and quotes around other ids.
+ *
+ * @returns a sentence that says so, or "" if the file has no such id
  */
 function describeExactCaution(text: string, options: ListOptions): string {
   try {
@@ -114,9 +116,9 @@ function findDoubt(value: string, prefix: string): string | undefined {
  */
 function refuseRounded(cells: readonly Cell[]): void {
   const long = cells.filter(({ text }) => /^[1-9]\d{15,}$/.test(text.trim()));
-  const ends = long.map(({ text }) => text.trim().slice(15)).join("");
+  const digitsAfter15 = long.map(({ text }) => text.trim().slice(15)).join("");
   const [first] = long;
-  if (first === undefined || ends.length < 3 || /[1-9]/.test(ends)) return;
+  if (first === undefined || digitsAfter15.length < 3 || /[1-9]/.test(digitsAfter15)) return;
   throw new Doubt(
     first.line,
     `${quoteForMessage(first.text.trim())} and every other long number has only zeros after 15 digits, so a spreadsheet has rounded them. ${EXPORT_AGAIN}. If these are the ids, add --exact`,

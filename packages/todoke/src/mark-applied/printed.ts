@@ -1,5 +1,9 @@
 // For `todoke mark-applied`: parses the tables that psql and mysql print. Only their rows hold ids.
 // A table that is cut off is refused.
+//
+// The text is split into sections at each footer, such as `(3 rows)`. A rule is a line of dashes. A
+// section has a table with a rule below its header, a table without a rule, or tables in frames.
+// The footer's count must match the rows of the table before it.
 import { LineFault, quoteForMessage, type Row } from "./cell.ts";
 
 /** `-----+-----`, below a header or around a table. */
@@ -117,22 +121,22 @@ function assertCount(actual: number, stated: number, { line, text }: Line): void
 
 /** @param lines those before a footer, or after the last one */
 function parseSection(lines: readonly Line[], hasFooter: boolean): PrintedTable[] {
-  const at = lines.findIndex(({ text }) => RULE.test(text));
-  const [first, rule] = [lines[0], lines[at]];
+  const ruleIndex = lines.findIndex(({ text }) => RULE.test(text));
+  const [first, rule] = [lines[0], lines[ruleIndex]];
   if (first === undefined) return [];
   // psql -A has no rule, and -F chooses its delimiter.
   if (rule === undefined && hasFooter)
     return [toTable(first, lines.slice(1), ["|", "\t", ",", ";"])];
   if (rule === undefined) throw createOutsideTableFault(first);
-  if (rule.text.trim().startsWith("+")) return parseFramedTables(lines, at);
+  if (rule.text.trim().startsWith("+")) return parseFramedTables(lines, ruleIndex);
 
-  const header = lines[at - 1];
+  const header = lines[ruleIndex - 1];
   if (header === undefined)
     throw new LineFault(rule.line, `the header is missing. ${EXPORT_AGAIN}`);
-  assertTitle(lines.slice(0, at - 1));
+  assertTitle(lines.slice(0, ruleIndex - 1));
   // If the header is indented, each row is too. So a line such as `COMMIT` is no id.
   const isIndented = header.text.startsWith(" ");
-  const rows = lines.slice(at + 1).filter(({ text }) => !(isIndented && isChatter(text)));
+  const rows = lines.slice(ruleIndex + 1).filter(({ text }) => !(isIndented && isChatter(text)));
   const second = rows.find(({ text }) => RULE.test(text));
   if (second) throw createOutsideTableFault(second);
   return [toTable(header, rows)];
@@ -147,7 +151,7 @@ function parseFramedTables(lines: readonly Line[], firstRule: number): PrintedTa
   const tables: PrintedTable[] = [];
   /** For the table that is being read: the lines after each of its rules. */
   let parts: Line[][] = [];
-  const close = () => {
+  const closeTable = () => {
     const [top = [], body] = parts.slice(0, -1);
     // One line alone is a header whose rows are missing.
     const hasHeader = top.length === 1;
@@ -160,23 +164,26 @@ function parseFramedTables(lines: readonly Line[], firstRule: number): PrintedTa
     const isAfterRule = parts.length > 1 && parts.at(-1)?.length === 0;
     if (RULE.test(line.text)) {
       // Two rules in a row: the next table begins.
-      if (isAfterRule) close();
+      if (isAfterRule) closeTable();
       parts.push([]);
     } else if (line.text.trim().startsWith("|")) parts.at(-1)?.push(line);
     else if (!isChatter(line.text)) throw createOutsideTableFault(line);
   }
-  const open = parts.length < 2 ? lines.at(-1) : parts.at(-1)?.at(-1);
-  if (open) {
+  const lineWithoutBorder = parts.length < 2 ? lines.at(-1) : parts.at(-1)?.at(-1);
+  if (lineWithoutBorder) {
     throw new LineFault(
-      open.line,
+      lineWithoutBorder.line,
       `the table has no last border, so it is cut off. ${EXPORT_AGAIN}`,
     );
   }
-  close();
+  closeTable();
   return tables;
 }
 
-/** A title has several words. Any other line may be an id, or a row whose header is cut off. */
+/**
+ * Checks the lines above a table: each must be a title, which has several words. Any other line may
+ * be an id, or a row whose header is cut off.
+ */
 function assertTitle(lines: readonly Line[]): void {
   const other = lines.find(({ text }) => !/\S\s+\S/.test(text) || text.includes("|"));
   if (other) throw createOutsideTableFault(other);

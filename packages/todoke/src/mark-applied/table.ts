@@ -1,11 +1,15 @@
 // For `todoke mark-applied`: finds the event ids in a plain list, in CSV or TSV, or in a table as
-// psql or mysql prints it.
+// psql or mysql prints it. A printed table is tried first. Otherwise the text is CSV if the user
+// has named a column, and else a plain list.
+//
+// A line that may be misread is refused with a `LineFault`. A `Doubt` is such an error that
+// `--exact` avoids.
 import { CsvError, type Options, parse } from "csv-parse/sync";
 import { type Cell, Doubt, LineFault, quoteForMessage, type Row } from "./cell.ts";
 import { isClientText, type PrintedTable, parsePrintedTables } from "./printed.ts";
 
 const FORMATS: readonly Options[] = [",", "\t", ";", "|"].map((delimiter) => ({ delimiter }));
-/** A title can stand above the header. */
+/** The header is looked for in this many lines, because a title can stand above it. */
 const HEADER_LINES = 20;
 
 const NAME_THE_COLUMN = "Name the one with the ids, as in its header: --column NAME";
@@ -62,6 +66,7 @@ function parseListCells(lines: readonly string[], exact: boolean): Cell[] {
   return cells;
 }
 
+/** A header has no digit. It also ends in "id", or each of the other lines has a digit. */
 const looksLikeHeader = (text: string, others: readonly Cell[]): boolean =>
   !/\d/.test(text) &&
   (/id$/i.test(text) || (others.length > 0 && others.every((cell) => /\d/.test(cell.text))));
@@ -88,15 +93,15 @@ function parseWholeLines(lines: readonly string[]): Cell[] {
 }
 
 function parseSingleValues(lines: readonly string[]): Cell[] {
-  const whole = "If the whole line is an id, add --exact";
-  const first = lines.findIndex((line) => line.trim() !== "");
-  const names = parseHeaderCandidates(lines, first)[0]?.names ?? [];
+  const exactAdvice = "If the whole line is an id, add --exact";
+  const firstLineIndex = lines.findIndex((line) => line.trim() !== "");
+  const names = parseHeaderCandidates(lines, firstLineIndex)[0]?.names ?? [];
   if (names.filter(Boolean).length > 1) {
-    throw new Doubt(first + 1, `${describeSeveralColumns(names)}. ${whole}`);
+    throw new Doubt(firstLineIndex + 1, `${describeSeveralColumns(names)}. ${exactAdvice}`);
   }
   return parseRows(lines, 0, { delimiter: "," }).map(({ line, values: [text = "", ...others] }) => {
     if (others.some((value) => value.trim() !== "") || /[;|\t]/.test(text.trim())) {
-      throw new Doubt(line, `this line has several columns. ${NAME_THE_COLUMN}. ${whole}`);
+      throw new Doubt(line, `this line has several columns. ${NAME_THE_COLUMN}. ${exactAdvice}`);
     }
     return { line, text };
   });
@@ -125,7 +130,11 @@ function parseCsvCells(lines: readonly string[], column: string): Cell[] {
   return selectColumn({ line: at + 1, values: names }, rows, column);
 }
 
-/** `sort` moves the header between the rows. Those above it must not be skipped as a title. */
+/**
+ * Whether a line above the header is a row, and not a title. `sort` moves the header between the
+ * rows, and those above it must not be skipped. A row has enough columns, and an id without spaces.
+ * Also, none of its values is empty, or its id has a digit. Excel's line `sep=,` is no row.
+ */
 function looksLikeRow(values: readonly string[], names: readonly string[], column: string) {
   const id = values[names.findIndex(isNamed(column))] ?? "";
   const isFull = values.length === names.length && values.every(Boolean);
@@ -172,7 +181,10 @@ function selectColumn(header: Row, rows: readonly Row[], column: string): Cell[]
   });
 }
 
-/** The ways to read one line as a header. The one with the most columns comes first. */
+/**
+ * The ways to read the line with the index `at` as a header, one for each delimiter. The one with
+ * the most columns comes first.
+ */
 function parseHeaderCandidates(lines: readonly string[], at: number) {
   if (!lines[at]?.trim()) return [];
   // A quoted name can have a line break.
