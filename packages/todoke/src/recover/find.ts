@@ -1,5 +1,7 @@
-// `todoke recover find`: lists the events that have a receipt in DynamoDB and none in Postgres. A
-// receipt is the permanent record that an event was applied.
+// `todoke recover find`: lists the events that have a receipt in DynamoDB and none in Postgres,
+// which means that Postgres has probably lost their rows. It scans the inbox's receipts, and looks
+// each page up in Postgres. It then reads the inbox rows of the missing events, to tell which
+// losses are certain.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { isoTime, sleep } from "@todoke/core/base/time";
 import { scanItems } from "@todoke/core/dynamodb/pages";
@@ -29,6 +31,7 @@ export interface LostEventReport {
   readonly lost: readonly LostEvent[];
   /** How many events have a receipt in both databases. */
   readonly confirmed: number;
+  /** The types that were found in DynamoDB, but were not searched for. */
   readonly uncheckedTypes: readonly string[];
 }
 
@@ -53,7 +56,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   const component = subscriber ? `${search.component}/subscribers` : search.component;
   const table = subscriber?.inbox ?? inbox;
   const prefix = subscriber ? `${subscriber.name}/` : "";
-  const types = new Set(search.types ?? (await postgres.types(component, prefix)));
+  const searchedTypes = new Set(search.types ?? (await postgres.types(component, prefix)));
   const seenTypes = new Set<string>();
   const periods = new Map<string, Period>();
   const missing: LostEvent[] = [];
@@ -69,7 +72,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
         confirmed += 1;
         const { first = time, last = time } = periods.get(type) ?? {};
         periods.set(type, { first: Math.min(first, time), last: Math.max(last, time) });
-      } else if (types.has(type)) missing.push({ ...event, table, component });
+      } else if (searchedTypes.has(type)) missing.push({ ...event, table, component });
     }
   }
   if (confirmed === 0) {
@@ -77,8 +80,9 @@ export async function findLost(search: Search): Promise<LostEventReport> {
       `No event of ${table} has a receipt of "${component}" in Postgres. Check the names and DATABASE_URL. If they are right, wait until a new event is recorded`,
     );
   }
-  const unknown = search.types?.find((type) => !seenTypes.has(type));
-  if (unknown !== undefined) throw new UsageError(`${table} has no event of type "${unknown}"`);
+  const unknownType = search.types?.find((type) => !seenTypes.has(type));
+  if (unknownType !== undefined)
+    throw new UsageError(`${table} has no event of type "${unknownType}"`);
 
   const rows = await fetchItems(
     inbox,
@@ -88,6 +92,7 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   const lost = missing.flatMap((event): LostEvent | [] => {
     const item = rows.get(event.event_id);
     const row = item && readRow(item);
+    // `wrote` lists the event's business rows in DynamoDB. Such an event did not write to Postgres.
     if (subscriber === undefined && row?.wrote.length) return [];
     const unsure = findUnsureReason(event, row, periods.get(event.event_type));
     return { ...event, unsure, notification: row?.notification };
@@ -95,13 +100,14 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   return {
     lost: lost.sort((a, b) => timeOf(a) - timeOf(b)),
     confirmed,
-    uncheckedTypes: [...seenTypes].filter((type) => !types.has(type)).sort(),
+    uncheckedTypes: [...seenTypes].filter((type) => !searchedTypes.has(type)).sort(),
   };
 }
 
 /**
- * The events that have a receipt in Postgres. A subscriber's receipt can be under either of its two
- * keys.
+ * The events that have a receipt in Postgres. A subscriber's receipt can be under either of two
+ * keys: `NAME/EVENT_ID`, or that with the type added, if an event of another type has taken the
+ * first.
  */
 export async function queryAppliedEvents(
   events: readonly Recorded[],
@@ -110,14 +116,17 @@ export async function queryAppliedEvents(
 ): Promise<ReadonlySet<Recorded>> {
   const listKeys = ({ subscriber, event_id: eventId, event_type: eventType }: Recorded) =>
     subscriber === undefined ? [eventId] : buildSubscriberKeys(subscriber, { eventId, eventType });
-  const types = await postgres.existing(component, events.flatMap(listKeys));
+  const typesByKey = await postgres.existing(component, events.flatMap(listKeys));
   const isApplied = (event: Recorded) =>
     listKeys(event).some((key) =>
-      event.subscriber === undefined ? types.has(key) : types.get(key) === event.event_type,
+      event.subscriber === undefined
+        ? typesByKey.has(key)
+        : typesByKey.get(key) === event.event_type,
     );
   return new Set(events.filter(isApplied));
 }
 
+/** @returns why the event may have been applied after all, or undefined if its loss is certain */
 function findUnsureReason(event: Recorded, row?: InboxRow, period?: Period): LostEvent["unsure"] {
   // Outside the period, the type may have used another database or component name.
   if (period === undefined || timeOf(event) < period.first) return "before_first";
@@ -134,6 +143,7 @@ function findUnsureReason(event: Recorded, row?: InboxRow, period?: Period): Los
 async function* scanRecordedEvents(search: Search): AsyncGenerator<readonly Recorded[]> {
   for await (const items of scanItems({ dynamodb: search.dynamodb, tableName: search.inbox })) {
     const events = items.flatMap((item): Recorded | [] => {
+      // A superseded event has a receipt, but has written nothing.
       if (!isReceiptKey(item.event_id?.S ?? "") || item.superseded?.BOOL) return [];
       const { event_id, event_type, recorded_at, digest } = readReceipt(item);
       // Receipts that 0.1 wrote have no digest. That version could not write to Postgres.
@@ -162,6 +172,7 @@ async function keepHandledEvents(
       const receipt = receipts.get(key);
       if (!receipt?.done_at || !isOfType(receipt, event.event_type)) return [];
       const recorded_at = isoTime(Number(receipt.done_at.N));
+      // `key` is set only for the second key, which has the type added.
       return { ...event, subscriber: subscriber.name, recorded_at, ...(index > 0 && { key }) };
     }),
   );

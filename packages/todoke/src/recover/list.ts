@@ -11,7 +11,14 @@ const LostEvent = z.strictObject({
   event_type: z.string(),
   /** From the receipt in DynamoDB. It changes when the event is applied again. */
   recorded_at: z.iso.datetime(),
-  /** Why the event may have been applied after all. */
+  /**
+   * Why the event may have been applied after all.
+   *
+   * - `expired`, `erased`: only its inbox row could show that it wrote nothing to DynamoDB.
+   * - `before_first`, `after_last`: it is outside the period in which Postgres has receipts of its
+   * type.
+   * - `subscriber`: a subscriber's receipt does not show to which database it has written.
+   */
   unsure: z.enum(["expired", "erased", "before_first", "after_last", "subscriber"]).optional(),
   subscriber: z.string().optional(),
   /** In the subscriber's inbox, if it is not `SUBSCRIBER/EVENT_ID`. */

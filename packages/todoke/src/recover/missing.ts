@@ -18,6 +18,7 @@ interface Proof {
   readonly eventId: string;
   /** In epoch milliseconds. */
   readonly time: number;
+  /** `todoke mark-applied` has stored this receipt, for an event that another program has applied. */
   readonly marked?: true | undefined;
 }
 
