@@ -152,6 +152,7 @@ function checkNotBoth<Key extends string>(
 export function checkHandler(name: string, { handler, bundle }: ReaderArgs): void {
   if (typeof handler !== "string" || bundle) return;
   const found = findHandler($cli.paths.root, handler);
+  // A string is the reason why the handler was not found.
   if (typeof found === "string") throw new VisibleError(`${name}: ${found}`);
 }
 

@@ -29,7 +29,7 @@ import { transformLast } from "./tree.ts";
 import { type OwnVariables, placeVariables } from "./variables.ts";
 
 type Args = sst.aws.FunctionArgs;
-type Placed = ReturnType<typeof placeVariables>;
+type PlacedVariables = ReturnType<typeof placeVariables>;
 type Opts = $util.ComponentResourceOptions;
 
 /** What a function cannot work without. The app's settings are added to it. */
@@ -44,7 +44,10 @@ export interface Needs
   readonly complete?: (lambda: aws.lambda.FunctionArgs) => aws.lambda.FunctionArgs;
 }
 
-/** The names of the functions for which the app has set an architecture. */
+/**
+ * The names of the functions for which the app has set an architecture. For the others, Todoke
+ * warns if their layers may not run on arm64.
+ */
 const withChosenArchitecture = new Set<string>();
 
 export const noteChosenArchitecture = (name: string): void => void withChosenArchitecture.add(name);
@@ -77,10 +80,14 @@ export function createFunction(
 ): sst.aws.Function {
   const args = deepCopy(original);
   watchArchitectureChoice(name, args);
-  const settle = provideMissingArgs(args, { whenResolved, warn });
-  let placed: Placed | undefined;
+  // During the transforms, a missing argument is undefined for code that tests it, and empty for
+  // other code. Afterwards it is an ordinary property again.
+  const restorePlainArgs = provideMissingArgs(args, { whenResolved, warn });
+  // Which of Todoke's links are variables, and which go into the file that SST puts beside the
+  // code.
+  let placed: PlacedVariables | undefined;
   afterGlobalTransforms(sst.aws.Function, args, () => {
-    settle();
+    restorePlainArgs();
     placed = placeVariables(name, needs, args);
     Object.assign(args, withNeeds(name, args, needs, placed), correctTimeout(name, args, original));
   });
@@ -90,6 +97,7 @@ export function createFunction(
   transformLast<aws.lambda.FunctionArgs>(created, "aws:lambda/function:Function", (lambda) => {
     isCorrected = true;
     if (!withChosenArchitecture.has(name)) warnOfLayers(name, lambda);
+    // `fit` removes the variables that the function can do without, if they exceed Lambda's 4 KB.
     const fitted = placed?.fit(lambda) ?? lambda;
     return withUsableRuntime(name, needs.complete?.(fitted) ?? fitted, needs.keepsRuntime);
   });
@@ -120,12 +128,12 @@ export function createScheduledFunction(
   let args = original;
   const cronFunctionArgs = deepCopy(original);
   watchArchitectureChoice(`${name}Handler`, cronFunctionArgs);
-  const settle = provideMissingArgs(cronFunctionArgs, { whenResolved, warn });
+  const restorePlainArgs = provideMissingArgs(cronFunctionArgs, { whenResolved, warn });
   const cron: sst.aws.CronV2Args = { schedule: "rate(1 minute)", function: cronFunctionArgs };
   // `CronV2` would create the function from a copy of its arguments, which `createFunction` cannot
   // reach. So `CronV2` only gets an ARN, and the function is created below as its child.
   afterGlobalTransforms(sst.aws.CronV2, cron, () => {
-    settle();
+    restorePlainArgs();
     if (isPlain(cron.function)) args = { ...cronFunctionArgs, ...asObject(cron.function) };
     else
       warn(
@@ -141,7 +149,8 @@ export function createScheduledFunction(
   return $output(created);
 }
 
-function withNeeds(name: string, args: Args, needs: Needs, placed: Placed): object {
+/** Joins Todoke's needs with the app's arguments, after all transforms. */
+function withNeeds(name: string, args: Args, needs: Needs, placed: PlacedVariables): object {
   const link = args.link && withoutHidingLinks(name, args.link, needs.ownLinks);
   const nodejs = $output([needs.nodejs, args.nodejs]).apply(([needed, fromApp]) => {
     const esbuild = fromApp?.esbuild ?? needed?.esbuild;

@@ -65,7 +65,8 @@ export const resolveOwnPage = (): string => dirname(resolveOwnFile("#page/index.
  */
 function resolveOwnFile(specifier: string): string {
   const { root } = $cli.paths;
-  // From inside node_modules: at the root of a clone, "todoke" means the build and not the sources.
+  // The search starts inside node_modules, because at the root of a clone of this repository,
+  // "todoke" would resolve to the build and not to the sources.
   const home = createRequire(join(root, "node_modules/")).resolve("todoke/package.json");
   return relative(root, createRequire(home).resolve(specifier));
 }

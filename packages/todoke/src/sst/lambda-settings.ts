@@ -14,6 +14,7 @@ import { readDeployed } from "./state.ts";
 
 type Args = aws.lambda.FunctionArgs;
 
+/** @param isKept a runtime that is too old only gets a warning, and is not replaced */
 export function withUsableRuntime(name: string, lambda: Args, isKept = false): Args {
   // A function from a container image has no runtime.
   if (lambda.runtime === undefined) return lambda;
@@ -35,9 +36,10 @@ export function warnOfLayers(name: string, { layers, architectures }: Args): voi
 
 /** Shortens a timeout that is longer than the visibility timeout of the function's queue. */
 export function limitTimeoutToVisibility(queue: sst.aws.Queue, name: string, lambda: Args): Args {
-  const both = { seconds: lambda.timeout, most: queue.nodes.queue.visibilityTimeoutSeconds };
-  // These defaults are AWS's.
-  const timeout = $output(both).apply(({ seconds = 3, most = 30 }) => {
+  const timeouts = { seconds: lambda.timeout, most: queue.nodes.queue.visibilityTimeoutSeconds };
+  // `seconds` is the function's timeout, and `most` is the queue's visibility timeout. These
+  // defaults are AWS's.
+  const timeout = $output(timeouts).apply(({ seconds = 3, most = 30 }) => {
     if (seconds <= most) return seconds;
     const isKept = isDeployedWithTimeout(name, seconds);
     if (!isKept) throwIfFault(findVisibilityFault(name, most));

@@ -41,7 +41,8 @@ export function createPartOptions(
     );
   }
   // If the app gives the component another provider, the parts that had the old one move with it.
-  // The schedule depends on nearly everything, so it also has the old one after a failed deploy.
+  // The old one is read from the sweeper's schedule in the stage's state. The schedule depends on
+  // nearly everything, so it still has the old one after a failed deploy.
   const schedule = deployed.find((resource) =>
     resource.urn.endsWith(`${SCHEDULE}::${name}SweeperSchedule`),
   );

@@ -70,6 +70,7 @@ export function createReader(
     // settings of its own may need the modules that `appCode` leaves out.
     nodejs: { sourcemap: true, minify: true, ...(appArgs.nodejs === undefined && appCode.nodejs) },
     transform: appArgs.transform?.role ? undefined : appCode.transform,
+    // Under `sst dev`, the deployed function is only a stub, so it gets less memory.
     lastTransform: live ? { function: shrinkStub } : undefined,
     complete: (lambda) => limitTimeoutToVisibility(queue, name, lambda),
   });

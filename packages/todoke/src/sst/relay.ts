@@ -19,13 +19,16 @@ const MAX_TIMEOUT_SECONDS = 900;
 export const LIVE_CONCURRENCY = 2;
 
 /**
- * The result can be wrongly true if `dev` is an output, or is set by `$transform`. A needless relay
- * does no harm.
+ * Whether `sst dev` runs the function on the developer's machine. The result can be wrongly true if
+ * `dev` is an output, or is set by `$transform`. A needless relay does no harm.
  */
 export const isLive = ({ dev, live }: sst.aws.FunctionArgs): boolean =>
   $dev && dev !== false && live !== false;
 
-/** The stub's memory has no effect on the code, which runs on the developer's machine. */
+/**
+ * Gives a stub, whose handler is `bootstrap`, the least memory. That has no effect on the code,
+ * which runs on the developer's machine.
+ */
 export function shrinkStub(lambda: aws.lambda.FunctionArgs): undefined {
   const { handler, memorySize = MEMORY_MB } = lambda;
   lambda.memorySize = $output({ handler, memorySize }).apply((deployed) =>

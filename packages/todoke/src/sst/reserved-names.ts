@@ -33,6 +33,7 @@ export function reserveName(name: string, resource: $util.Resource): void {
   reserved.set(toBuildFolder(name), false);
 }
 
+/** SST calls this for each function. The first one with a reserved name is Todoke's own. */
 function refuseSecondUse(_args: unknown, _opts: unknown, name: string): void {
   const isCreated = reserved.get(toBuildFolder(name));
   if (isCreated) throw new VisibleError(formatSharedNameFault(name));

@@ -14,7 +14,10 @@ interface Route {
   readonly entry: $util.Input<string>;
 }
 
-/** SST adds a dashboard's route late, so two dashboards would not find each other in Pulumi's tree. */
+/**
+ * SST adds a dashboard's route late, so two dashboards would not find each other in Pulumi's tree
+ * of resources. This list has the routes of all dashboards so far.
+ */
 const dashboards: Route[] = [];
 
 const describeUnreadRoutes = (name: string): string =>
@@ -38,6 +41,7 @@ export function checkRoute(
   const others = declared.apply(() => $output([...earlier, ...listDeclaredRoutes(instance)]));
   return $output({ store: ownRoute.store, host: domain, routes: others }).apply(
     ({ store, host, routes }) => {
+      // A route is named after its function, and the dashboard's function is `${name}Api`.
       if (routes.some((route) => route.store === store && route.name === `${name}Api`))
         throw new VisibleError(formatSharedRouteFault(`${name}Api`));
       const taken = routes.find((route) => route.store === store && isRootRoute(host, route.entry));

@@ -68,6 +68,7 @@ function parseResources(state: unknown): StoredResource[] | undefined {
   const awsResources = resources.filter(
     ({ urn, external }) => !external && /(::|\$)aws:\w+\//.test(urn),
   );
+  // If there are AWS resources and none names its provider, the state has another form.
   return awsResources.length === 0 || awsResources.some(({ provider }) => provider)
     ? resources
     : undefined;

@@ -27,6 +27,7 @@ export type Resources = Readonly<
 /** What the sweeper and the API use besides the component's own resources. */
 export interface Operated {
   readonly consumer: Target;
+  /** The event source mapping from the event queue to the consumer. */
   readonly mapping: Target;
   readonly subscribers: readonly { readonly queue: Target; readonly inbox: Target }[];
 }
@@ -172,10 +173,10 @@ function buildActionGrants(own: Resources, operated: Operated): Grant[] {
 }
 
 /**
- * What the sweeper and the API may already do through the tag of the subscribers' queues and the
- * policies of their inboxes. It is listed here to get the permissions for the KMS keys. The queues'
- * keys are also needed to read undelivered notifications: a message that SQS has moved keeps its
- * key.
+ * The sweeper and the API already have these actions: through the tag of the subscribers' queues,
+ * and through the policies of their inboxes. But they also need those resources' KMS keys, so the
+ * actions are passed to `toStatements` as `grantedElsewhere`. The queues' keys are also needed to
+ * read undelivered notifications: a message that SQS has moved keeps its key.
  */
 const listSubscriberGrants = ({ subscribers }: Operated): Grant[] =>
   subscribers.flatMap(({ queue, inbox }) => [

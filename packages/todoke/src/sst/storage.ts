@@ -1,4 +1,9 @@
 // The tables, queues and topic that the component creates, with the app's transforms.
+//
+// An app can change each of them in two ways: with the `transform` that it passes to Todoke, and
+// with a global `$transform`. A `$transform` sees the former in `args.transform`, and can call it,
+// copy its properties, or replace it. `setTransform` puts Todoke's own settings before and after
+// the result.
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
 import type { Table } from "@todoke/core/dynamodb/tables";
@@ -49,15 +54,17 @@ function setTransform<Args extends { transform?: object }, Inner extends object>
   transform: Transform<Inner> | undefined,
   { defaults, first, after }: OwnTransforms<Inner> = {},
 ): void {
-  const part = createPartTransform(name, transform, defaults);
+  const appTransform = createPartTransform(name, transform, defaults);
   const last: Transform<Inner> = (_, opts) => {
-    warn(part.warning());
-    // A stage that 0.6 has deployed has its resources without the copied arguments. Those that
-    // would replace a resource are ignored, so that the stage keeps it.
-    const ignored = part.copied().filter((argument) => REPLACING_ARGS.test(argument));
+    warn(appTransform.warning());
+    // A `$transform` may copy the properties of the app's transform, instead of calling it. A stage
+    // that 0.6 has deployed has its resources without these copied arguments. Those that would
+    // replace a resource are ignored, so that the stage keeps it.
+    const ignored = appTransform.copied().filter((argument) => REPLACING_ARGS.test(argument));
     if (ignored.length > 0) opts.ignoreChanges = [...(opts.ignoreChanges ?? []), ...ignored];
   };
-  args.transform = { [key]: part.shown };
+  // `shown` is the app's transform in the form that a `$transform` sees.
+  args.transform = { [key]: appTransform.shown };
   const checkLostDefault = watchForLostDefault(name, args);
   afterGlobalTransforms(component, args, () => {
     warn(checkLostDefault());
@@ -77,6 +84,7 @@ interface QueueOptions extends Omit<sst.aws.QueueArgs, "transform"> {
 interface QueuePlan {
   /** No transform has changed its type or its dead-letter queue. */
   readonly isAsGiven: boolean;
+  /** Its KMS key, after all transforms. */
   readonly key: unknown;
 }
 
@@ -88,7 +96,9 @@ export function createQueue(
   getPartOptions: GetPartOptions,
 ): sst.aws.Queue {
   const args: sst.aws.QueueArgs = { ...queueArgs };
-  const target = asObject(queueArgs.dlq).queue;
+  const givenDeadLetterQueue = asObject(queueArgs.dlq).queue;
+  // `transformLast` changes the provider's queue after each `$transform`, using an internal of
+  // Pulumi. If that is missing, this stays false, and `after` sets the tags instead.
   let canCompleteLast = false;
   const first: Transform<aws.sqs.QueueArgs> = (sqsArgs, { parent }) => {
     sqsArgs.messageRetentionSeconds = daysToSeconds(limits.queueRetentionDays);
@@ -98,7 +108,7 @@ export function createQueue(
     canCompleteLast = transformLast<aws.sqs.QueueArgs>(parent, "aws:sqs/queue:Queue", (queue) => {
       const keepsType = args.fifo === queueArgs.fifo && queue.fifoQueue === fifoQueue;
       const keepsTarget =
-        asObject(args.dlq).queue === target && queue.redrivePolicy === redrivePolicy;
+        asObject(args.dlq).queue === givenDeadLetterQueue && queue.redrivePolicy === redrivePolicy;
       if (parent)
         plans.set(parent, { isAsGiven: keepsType && keepsTarget, key: queue.kmsMasterKeyId });
       parent?.urn.apply(() => checkTransformedTypes(name, queue));

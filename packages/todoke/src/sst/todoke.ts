@@ -120,6 +120,7 @@ export class Todoke extends $util.ComponentResource {
   private readonly quickRetries: boolean;
   private readonly fifo: boolean;
   private readonly suppliedTopic: sst.aws.SnsTopic | undefined;
+  /** Makes the component's resources wait until all its settings are checked. */
   private readonly preflight: Preflight;
   private readonly partOptions: PartOptions;
   /** Undefined without `onCall`. */
@@ -129,21 +130,27 @@ export class Todoke extends $util.ComponentResource {
   private readonly subscriptions: aws.sns.TopicSubscription[] = [];
   private readonly subscriberStorage: SubscriberStorage[] = [];
 
+  // The first overload also accepts undefined for optional arguments.
   constructor(name: string, args: TodokeArgs<undefined>, opts?: $util.ComponentResourceOptions);
   constructor(name: string, args: TodokeArgs, opts?: $util.ComponentResourceOptions);
   constructor(name: string, args: TodokeArgs<undefined>, opts?: $util.ComponentResourceOptions) {
     checkArgs(name, args);
     const transformations = [...(opts?.transformations ?? []), createChildTransformation()];
     const preflight = createPreflight();
-    // Only a `$transform(Todoke)` of the app adds to these inputs, and that changes no argument.
+    // Pulumi passes these inputs to the app's `$transform(Todoke)`, which has no effect on the
+    // component's arguments. If the inputs are no longer empty afterwards, the app has such a
+    // transform, and is warned.
     const inputs = {};
     super(Todoke.__pulumiType, name, inputs, preflight.hold({ ...opts, transformations }));
     if (Object.keys(inputs).length > 0) warn(`${name}: ${TRANSFORM_OF_COMPONENT}`);
+    // Lets a subscriber, which is a child of this component, link the component.
     removeDependenciesOfUrn(this);
 
     const { fifo = false, quickRetries = true, dashboard = {}, onCall = [] } = args;
     const hasOnCall = !Array.isArray(onCall) || onCall.length > 0;
     const receiptScope = `${$app.name}/${name}`;
+    // Todoke applies its settings after the app's `$transform`. The deploy is refused if SST skips
+    // that.
     const findSkippedTransform = watchGlobalTransforms();
     const partOptions = createPartOptions(name, this, opts);
     const component = { name, args, parent: this, partOptions, preflight };

@@ -38,9 +38,14 @@ const omitVariables = (variables: object, names: readonly string[]): Variables =
 const bundles: unknown[] = [];
 
 /**
- * The function's role waits for its links, and a variable of the app may wait for that role. So only the
- * app's plain variables decide what goes into the file. If little room is left for the others, the
- * tables are in both places, until `fit` knows the final size.
+ * Chooses the function's variables, and the links that go into the file.
+ *
+ * The links must be chosen before all variables are known: the function's role waits for its links,
+ * and a variable of the app may wait for that role. So only the app's plain variables, which are no
+ * outputs, decide what goes into the file. If little room is left for its outputs, the links of the
+ * app's tables are both variables and in the file, until `fit` knows the final size.
+ *
+ * @returns `environment` and `link` for the function's arguments, and `fit` for its Lambda function
  */
 export function placeVariables(
   name: string,
@@ -57,6 +62,7 @@ export function placeVariables(
     const links = Object.keys(todokeVariables).filter(
       (variable) => variable.startsWith(LINK_PREFIX) && !(variable in plainVariables),
     );
+    // Lambda would refuse these, for the total size or for a character in the name.
     const moved = links.filter((variable) => bytes > MAX_BYTES || /\W/.test(variable));
     // SST writes its file into the bundle's folder. So functions with the same bundle would all get
     // the links of one of them.
@@ -72,6 +78,10 @@ export function placeVariables(
     };
   });
 
+  /**
+   * If the final variables exceed Lambda's limit, removes the optional ones and those that are in
+   * the file too.
+   */
   function fit(lambda: Lambda): Lambda {
     const current = $output(lambda.environment).apply(
       (environment) => environment?.variables ?? {},
