@@ -31,6 +31,10 @@ interface Engine {
 const DECLARE_TABLE_ADVICE =
   "The test does not know the table's keys and indexes. Declare the table in the option tables.";
 
+/**
+ * Builds the settings that connect an app's client to the local engine. Its handler creates the
+ * tables that a request needs, and then passes the request on.
+ */
 export function createConnection(engine: Engine): Connection {
   const { url, dynamodb, declared, hasTable, createTablesFor } = engine;
   const { region, credentials, signer, requestHandler } = dynamodb.config;
@@ -44,6 +48,8 @@ export function createConnection(engine: Engine): Connection {
     // A PartiQL statement can use any of the declared tables, so all of them are created.
     await createTablesFor(Object.keys(declared).map((table) => ({ table })));
     const uses = findTableUses(input);
+    // A Query or a Scan shows no key, so it cannot create its table. A table that does not exist
+    // yet is empty.
     const isSearch = /\.(Query|Scan)$/.test(request.headers["x-amz-target"]);
     if (isSearch && uses.some(({ table }) => !hasTable(table)))
       return createResponse(200, { Items: [], Count: 0, ScannedCount: 0 });
@@ -53,6 +59,8 @@ export function createConnection(engine: Engine): Connection {
     const { protocol, hostname, port } = new URL(url);
     Object.assign(request, { protocol, hostname, port: Number(port), path: "/" });
     const { response } = await requestHandler.handle(request, options);
+    // A table that is not declared has a guessed key and no index. If the engine refuses a request
+    // for that reason, its error gets advice.
     const isDeclared = uses.every(({ table }) => Object.hasOwn(declared, table));
     if (response.statusCode !== 400 || isDeclared) return { response };
     const error = asObject(await json(response.body));

@@ -16,6 +16,10 @@ import { collectWarnings } from "./test-warnings.ts";
 
 type HeaderValues = Readonly<Record<string, string>>;
 
+/**
+ * `Missing` is `undefined` if an option may be passed as undefined, and otherwise `never`. That
+ * matters with `exactOptionalPropertyTypes`.
+ */
 interface RequestOptions<Missing = undefined> {
   /** A text or bytes are sent as they are, anything else as JSON. */
   readonly body: unknown;
@@ -111,19 +115,19 @@ export function signedRequest<Use extends string = "call">(
   );
   const endpoint = toEndpoint(name, options);
   const { url = "http://localhost/", id = randomUUID(), type, now = new Date(), headers } = options;
-  const chosen = options.provider ?? name;
+  const chosenProvider = options.provider ?? name;
   if (
     endpoint.kind === "signature" &&
-    typeof chosen !== "string" &&
+    typeof chosenProvider !== "string" &&
     typeof headers !== "function"
   ) {
     throw new TypeError("For a provider object, pass headers: (signature) => ({ … }).");
   }
-  const [, providersHeaders] =
-    Object.entries(headersByProvider).find(([known]) => known === chosen) ?? [];
+  const [, buildProviderHeaders] =
+    Object.entries(headersByProvider).find(([known]) => known === chosenProvider) ?? [];
   const seconds = String(Math.floor(now.getTime() / 1_000));
   const buildHeaders = (signature: string) => {
-    const standardHeaders = providersHeaders?.({ signature, seconds, id, type });
+    const standardHeaders = buildProviderHeaders?.({ signature, seconds, id, type });
     const result = new Headers({ "content-type": "application/json", ...standardHeaders });
     if (endpoint.kind === "token") result.set(endpoint.provider.tokenHeader, endpoint.tokens[0]);
     const further = typeof headers === "function" ? headers(signature) : headers;
@@ -135,7 +139,8 @@ export function signedRequest<Use extends string = "call">(
   if (endpoint.kind === "token")
     return new Request(url, { method: "POST", headers: unsigned, body });
   const { provider, keys } = endpoint;
-  // What is signed before the body comes from the other headers.
+  // Some providers sign the values of other headers too, such as the time. So the headers were
+  // first built without a signature, and those values are read from them.
   const signed = provider.signed((header) => unsigned.get(header) ?? "");
   const signature = computeWebhookSignature(provider, keys[0], signed, body);
   return new Request(url, { method: "POST", headers: buildHeaders(signature), body });

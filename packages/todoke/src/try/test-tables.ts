@@ -97,7 +97,10 @@ async function startTestTables(
   const written: Write[] = [];
   /** The app's own requests can come at the same time, and each must wait for its table. */
   const creations: Promise<unknown>[] = [];
-  /** A plain Put does not show its key. Another write to its table may. */
+  /**
+   * Creates the tables that do not exist yet. An undeclared table gets its key from a use. A plain
+   * Put does not show its key, so the uses that show one go first.
+   */
   const createTablesFor = async (uses: readonly TableUse[]) => {
     for (const use of uses.toSorted((a, b) => Number(!a.key) - Number(!b.key))) {
       if (!created.has(use.table)) {
@@ -108,6 +111,10 @@ async function startTestTables(
       await Promise.all(creations);
     }
   };
+  /**
+   * Gives a plain Put its key, now that its table is known. Writes of one row then have the same
+   * `rowId`.
+   */
   const withKey = (write: Write): Write => {
     const table = created.get(write.table);
     if (write.key || table === undefined) return write;
@@ -171,9 +178,9 @@ async function startTestTables(
       };
     },
     async rows() {
-      const others = hasAppClients ? await scanRows() : [];
+      const scannedRows = hasAppClients ? await scanRows() : [];
       const distinct = new Map(
-        [...written, ...seeded, ...others].map(withKey).map((write) => [write.rowId, write]),
+        [...written, ...seeded, ...scannedRows].map(withKey).map((write) => [write.rowId, write]),
       );
       return (await Promise.all([...distinct.values()].map(readRow))).flat();
     },

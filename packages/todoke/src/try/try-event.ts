@@ -1,3 +1,6 @@
+// `tryEvent` and `tryConsumer` of `todoke/test`. Both turn their input into SQS records, prepare
+// them as the consumer does, and record one event after another in in-memory tables. They publish
+// nothing, and store no dead letter.
 import { randomUUID } from "node:crypto";
 import { type DeadLetterReason, errorName, type Refusal } from "@todoke/core/base/errors";
 import type { AllowUndefined, OrInCall } from "@todoke/core/base/in-call";
@@ -285,6 +288,11 @@ const tolerateMissingTables = (content: Unloaded): Unloaded => ({
     ),
 });
 
+/**
+ * Records one prepared event, and converts the consumer's outcome to the test's result.
+ *
+ * @param earlier the results of the events before it in this call
+ */
 async function recordEvent(
   received: ReceivedEvent,
   context: LoopContext,
@@ -296,6 +304,8 @@ async function recordEvent(
   const { content } = received;
   if (content.kind === "ignored") return { outcome: "ignored" };
   if (content.kind === "refused") {
+    // A refused event is a duplicate after all, if an earlier one with its id and content is
+    // recorded.
     const { identified } = content;
     const first = findEarlier(identified?.eventId);
     const duplicate =
@@ -311,6 +321,7 @@ async function recordEvent(
   const { eventId, eventType } = content.event;
   const valid = content.kind === "unloaded" ? tolerateMissingTables(content) : content;
   const entry = toEntry({ ...received, content: valid });
+  // It sets `entry.outcome`. The last argument would store dead letters.
   await recordAll([[entry]], context, async () => undefined);
   // Nothing stores a dead letter here, and a valid event is not ignored.
   const outcome = entry.outcome as RecordOutcome;

@@ -117,6 +117,7 @@ export async function trySubscriber<
   if (subscriberOptions === undefined) {
     throw new TypeError("Pass the result of createSubscriber without a wrapper, or its options.");
   }
+  // Cancels the warning that the subscriber has no name and no inbox, which a test does not need.
   optionsOfHandlers.get(subscriber)?.onTried?.();
   const call = { name: "trySubscriber", callee: trySubscriber };
   const { warn, warnings } = collectWarnings([
