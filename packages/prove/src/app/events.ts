@@ -29,6 +29,7 @@ async function causeFault(payload: Payload): Promise<null> {
   return null;
 }
 
+/** Its condition fails, because the command has stored this row before it sends the events. */
 const failingWrite = {
   Put: { TableName, Item: { pk: keys.wide }, ConditionExpression: "attribute_not_exists(pk)" },
 };
@@ -79,6 +80,7 @@ const stale = defineEvent({
   notify,
 });
 
+/** Reads a row with the most attributes that `get` accepts, to see whether DynamoDB takes its guard. */
 const wide = defineEvent({
   type: types.wide,
   schema: Payload,
@@ -92,6 +94,7 @@ const wide = defineEvent({
   notify,
 });
 
+/** The options for the events of a numbered series: orders, labels, loops and sales. */
 const inSeries = {
   schema: Payload,
   eventId,
@@ -99,7 +102,10 @@ const inSeries = {
   notify,
 };
 
-/** An idle consumer gets each message alone. While it waits, orders and labels gather for one batch. */
+/**
+ * Each order's `load` waits this long. An idle consumer gets each message alone. While it waits,
+ * more orders gather for one batch, with the labels that the subscriber sends for earlier orders.
+ */
 const ORDER_MILLISECONDS = 1_000;
 
 const order = defineEvent({
