@@ -1,6 +1,11 @@
 // The judges of what Todoke expects of AWS, for `npm run prove`. Each judge reads the evidence of a
 // run, and gives the verdict of one line of the report. The local stand-ins were built on the same
 // assumptions, so only a run on AWS can confirm them.
+//
+// The evidence has snapshots of the stage: `beforeActions` from before the operator acted, and
+// `end`. `hasSettled` is false if messages or pending rows were left when the time was over. A
+// fault has "struck" an event if it has really happened. The table of all lines is at the end of
+// this file.
 import { asObject } from "@todoke/core/base/object";
 import type { Invocation } from "./app/note.ts";
 import {
@@ -180,17 +185,19 @@ function judgeMergedTotal({ end, hasSettled }: Evidence): Verdict {
   });
 }
 
+/** Each message that an invocation has failed must be in a later invocation of the same reader. */
 function judgeRedelivery(evidence: Evidence): Verdict {
   const { invocations } = evidence.end;
   const hasMessage = ({ deliveries }: Invocation, id: string) =>
     deliveries.some(({ messageId }) => messageId === id);
-  // A later invocation without an answer may still be running.
-  const { startedAt: latest = 0 } = evidence.beforeActions.invocations.at(-1) ?? {};
+  // Only invocations from before the operator's actions are judged. A later one without an answer
+  // may still be running.
+  const { startedAt: lastJudgedStart = 0 } = evidence.beforeActions.invocations.at(-1) ?? {};
   const lost = invocations.flatMap(({ reader, deliveries, startedAt, failed: ids }, index) => {
     const later = invocations.slice(index + 1).filter((invocation) => invocation.reader === reader);
     // After a kill, there is no answer, and every message has failed.
     return deliveries
-      .filter(({ messageId }) => startedAt <= latest && (ids?.includes(messageId) ?? true))
+      .filter(({ messageId }) => startedAt <= lastJudgedStart && (ids?.includes(messageId) ?? true))
       .filter(({ messageId }) => !later.some((invocation) => hasMessage(invocation, messageId)))
       .map(({ eventId }) => eventId);
   });
@@ -219,21 +226,21 @@ function findFateInFilter(evidence: Evidence, type: string): "passed" | "dropped
 const FILTER_DELAY = "A new filter can take 15 minutes";
 
 function judgeFilterTypes(evidence: Evidence): Verdict {
-  const strays = planned.filter(
+  const wronglyPassed = planned.filter(
     (event) => !filteredTypes.includes(event.type) && hasPassedFilter(evidence, event),
   );
   // This event is sent last. If its type has passed before, the filter was not in effect then.
   const last = plan.resent.find(({ component }) => component === "standard");
-  const wasLate =
+  const wasFilterLate =
     last !== undefined &&
-    strays.some(({ type }) => type === last.type) &&
+    wronglyPassed.some(({ type }) => type === last.type) &&
     isPublished(evidence, last) &&
     !hasPassedFilter(evidence, last);
-  if (wasLate) return notTried(`other types have passed, but only at first. ${FILTER_DELAY}`);
+  if (wasFilterLate) return notTried(`other types have passed, but only at first. ${FILTER_DELAY}`);
   const fate = findFateInFilter(evidence, types.picked);
   return decideVerdict({
     violations: [
-      formatFinding("another type has passed", strays),
+      formatFinding("another type has passed", wronglyPassed),
       fate === "dropped" && `${types.picked} has not passed its filter. ${FILTER_DELAY}`,
     ],
     untried: [fate === "unknown" && `no notification of ${types.picked} has arrived`],
@@ -241,7 +248,11 @@ function judgeFilterTypes(evidence: Evidence): Verdict {
   });
 }
 
-/** An experiment. Todoke lists a type with single backslashes in both spellings, so either is right. */
+/**
+ * An experiment: does a filter need a backslash escaped once or twice? Todoke lists a type with
+ * single backslashes in both spellings, so either result is right. The type with two backslashes
+ * shows which one SNS uses.
+ */
 function judgeFilterBackslash(evidence: Evidence): Verdict {
   const inBothSpellings = findFateInFilter(evidence, types.backslash);
   const escapedTwice = findFateInFilter(evidence, types.twoBackslashes);

@@ -1,5 +1,7 @@
 // For `npm run prove`: judges chains of follow-ups, the events that a subscriber sends. Steady
-// traffic must not be stopped as a loop, and a real loop must end in a dead letter.
+// traffic must not be stopped as a loop, and a real loop must end in a dead letter. In a verdict,
+// `violations` fail the proof, `untried` says what did not happen although the test needs it, and
+// `held` is the text of a success.
 
 import { types } from "./app/payload.ts";
 import { CONVINCING_COUNT, computeInheritedCount } from "./inherited-count.ts";
@@ -7,6 +9,7 @@ import { LONGEST_CHAIN, type Loop, ORDERS_PER_SECOND, type Shipment } from "./pl
 import { findPlannedDeadLetter, type Snapshot, timesHandled, timesWritten } from "./snapshot.ts";
 import { decideVerdict, formatFinding, type Verdict } from "./verdict.ts";
 
+/** @param traffic orders, each with the `label` event that a subscriber sends as its follow-up */
 export function judgeSteadyFollowUps(end: Snapshot, traffic: readonly Shipment[]): Verdict {
   const events = traffic.flatMap(({ order, label }) => [order, label]);
   const refused = events.filter(({ id }) =>
@@ -19,7 +22,9 @@ export function judgeSteadyFollowUps(end: Snapshot, traffic: readonly Shipment[]
   const doubled = events.filter(
     (event) => timesWritten(end, event) > 1 || timesHandled(end, event) > 1,
   );
-  const count = computeInheritedCount(end, traffic);
+  // Lambda counts the invocations of a chain. The traffic proves something only if that count would
+  // have passed Lambda's limit, had each label inherited it from its order's batch.
+  const inheritedCount = computeInheritedCount(end, traffic);
   return decideVerdict({
     violations: [
       formatFinding("a dead letter", refused),
@@ -27,13 +32,14 @@ export function judgeSteadyFollowUps(end: Snapshot, traffic: readonly Shipment[]
       formatFinding("applied more than once", doubled),
     ],
     untried: [
-      count < CONVINCING_COUNT &&
-        `too few batches were shared: an inherited count would have reached only ${count}`,
+      inheritedCount < CONVINCING_COUNT &&
+        `too few batches were shared: an inherited count would have reached only ${inheritedCount}`,
     ],
-    held: `${traffic.length} orders in ${Math.round(traffic.length / ORDERS_PER_SECOND)} seconds each got their follow-up; an inherited count would have reached ${count}`,
+    held: `${traffic.length} orders in ${Math.round(traffic.length / ORDERS_PER_SECOND)} seconds each got their follow-up; an inherited count would have reached ${inheritedCount}`,
   });
 }
 
+/** @param hasSettled nothing more is expected, so what is missing is a violation */
 export function judgeLoopEnd(
   { recorded, refused }: Loop,
   snapshot: Snapshot,

@@ -17,9 +17,11 @@ const Report = z.object({
 
 /** @returns the line, and the paragraphs that the report quotes for it */
 export function judgeCheck({ status, output }: Ended): { verdict: Verdict; quotes: string[] } {
+  // `findings` is undefined if the output holds no valid report.
   const findings = Report.safeParse(extractJson(output))
     .data?.checks.filter(({ result }) => result !== "ok" && result !== "note")
-    // The app has alarms without a recipient on purpose, and a line of its own says so.
+    // The proof's app has alarms without a recipient on purpose. Another line of the report says
+    // so.
     .filter(({ id, result }) => !(id === "alarms" && result === "warning"))
     .map(({ result, component, id, subject, message }) => {
       const name = [component, id, subject].filter(Boolean).join(" ");
@@ -32,7 +34,8 @@ export function judgeCheck({ status, output }: Ended): { verdict: Verdict; quote
   const quotes = [
     `todoke check says:\n${takeLastLines(findings?.join("\n") ?? output, ERROR_LINES)}`,
   ];
-  // A warning can say that a function's access was not checked.
+  // The command has succeeded, so the findings are warnings. They are quoted, because one can say
+  // that a function's access was not checked.
   if (status === 0 && findings)
     return { verdict: held("but with warnings, which are below"), quotes };
   return { verdict: (status === 1 ? failed : notTried)("its findings are below"), quotes };

@@ -56,6 +56,10 @@ async function isConfirmed(): Promise<boolean> {
   return false;
 }
 
+/**
+ * `stop` ends the run, and starts the removal of the stage. `leave`, on the second Ctrl-C, also
+ * ends that removal.
+ */
 function listenForSignals(): Signals {
   const [stop, leave] = [new AbortController(), new AbortController()];
   let hadCtrlC = false;
@@ -78,8 +82,8 @@ async function main(): Promise<number> {
     process.stdout.write(usage);
     return 0;
   }
-  for (const earlier of readOpenStages())
-    print(`An earlier run may have left its stage. To remove it:\n\n  ${earlier}\n`);
+  for (const earlierRemovalCommand of readOpenStages())
+    print(`An earlier run may have left its stage. To remove it:\n\n  ${earlierRemovalCommand}\n`);
   refuseWindows(process.platform);
   refuseAmbiguousSettings(process.env, appFolder);
   refuseShortKeys(process.env, Date.now());
@@ -93,13 +97,13 @@ async function main(): Promise<number> {
   }
 
   const version = buildVersion(repository);
-  const removal = addOpenStage(account, stage);
+  const removalCommand = addOpenStage(account, stage);
   const signals = listenForSignals();
-  print(`If this process is killed, remove the stage with:\n\n  ${removal}\n`);
+  print(`If this process is killed, remove the stage with:\n\n  ${removalCommand}\n`);
   const findings = await prove(session, stage, signals);
   // This warning is set up before the report is built, so that an error in the report cannot hide
   // it.
-  const warning = `The stage ${stage} may still exist, and cost money. Remove it with:\n\n  ${removal}`;
+  const warning = `The stage ${stage} may still exist, and cost money. Remove it with:\n\n  ${removalCommand}`;
   if (findings.mayExist) process.once("exit", () => print(`\n${warning}`));
   else forgetStage(stage);
 

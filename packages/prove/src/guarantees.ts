@@ -1,5 +1,12 @@
 // For `npm run prove`: one judge for each guarantee of docs/guarantees.md, with the same name. A
 // judge reads the evidence of a run, and gives the verdict of one line of the report.
+//
+// A judge lists `violations`, and in `untried` what did not happen but is needed to test the
+// guarantee. A violation gives "failed", else an untried entry gives "not tried", else the verdict
+// is "held". An entry that is false or undefined does not count.
+//
+// `end`, `beforeActions` (before the operator acted) and `history` are snapshots of the stage.
+// `unlessLate` turns "failed" into "not tried" if work was still waiting when the time was over.
 import { isDeepStrictEqual } from "node:util";
 import { daysToSeconds, limits } from "@todoke/core/base/limits";
 import { asObject } from "@todoke/core/base/object";
@@ -50,7 +57,10 @@ const refused = planned.filter(({ refusal }) => refusal);
 /** The refused events that the proof never redrives. */
 const invalid = refused.filter(({ fault }) => fault !== "give-up");
 
-/** If DynamoDB refuses the widest guard, that says nothing about the events around it. */
+/**
+ * The `wide` event has the largest guard that Todoke allows. If DynamoDB refuses it, that says
+ * nothing about the events around it.
+ */
 const ordinary = valid.filter(({ type }) => type !== types.wide);
 
 const hasAnyEvent = ({ deliveries }: Invocation, events: readonly PlannedEvent[]): boolean =>
@@ -144,13 +154,15 @@ function judgeFewDuplicates(evidence: Evidence): Verdict {
   const cutOff = listEventsWithFault("sns-down");
   function computeMaxCopies(event: PlannedEvent): number {
     const invocations = findInvocations(snapshot, event);
-    const causes = invocations.filter((invocation, index) => {
+    // An invocation can cause a copy if it overlaps the one before, was killed, or lost its calls
+    // to SNS.
+    const causesOfCopies = invocations.filter((invocation, index) => {
       const { endedAt = 0 } = invocations[index - 1] ?? {};
       const overlaps = invocation.startedAt < endedAt + CLOCK_MILLISECONDS;
       return overlaps || invocation.endedAt === undefined || hasAnyEvent(invocation, cutOff);
     });
     // After a kill, the sweeper and the redelivery can both publish.
-    return 1 + 2 * causes.length;
+    return 1 + 2 * causesOfCopies.length;
   }
   // A failure to mark a row as sent also causes a duplicate. Another line of the report judges
   // that, so only marked rows count here.
@@ -175,7 +187,7 @@ function judgeFewDuplicates(evidence: Evidence): Verdict {
   });
 }
 
-function isolation(evidence: Evidence): Verdict {
+function judgeIsolation(evidence: Evidence): Verdict {
   const { beforeActions: snapshot } = evidence;
   const groups = Map.groupBy(
     valid.filter(({ group }) => group !== undefined),
@@ -192,6 +204,8 @@ function isolation(evidence: Evidence): Verdict {
   };
   const findDisorderedGroups = (writer: string) =>
     [...groups].flatMap(([group, events]) => (isInOrder(writer, group, events) ? [] : group));
+  // The followers must wait for a disrupted event before them. One that was not applied tests
+  // nothing.
   const unlisted = plan.followers.filter(({ id, group = "" }) =>
     [CONSUMER, subscriberOf.fifo].some(
       (writer) => !snapshot.rows.get(keys.order(writer, group))?.ids?.includes(id),
@@ -224,7 +238,7 @@ function isolation(evidence: Evidence): Verdict {
   });
 }
 
-function audit({ actions, activity }: Evidence): Verdict {
+function judgeAudit({ actions, activity }: Evidence): Verdict {
   const reasons = activity.flatMap(({ body: { items } }) =>
     Array.isArray(items) ? items.map((item) => asObject(item).reason) : [],
   );
@@ -383,8 +397,8 @@ export const guarantees: Judges = {
   },
 
   "few duplicates": judgeFewDuplicates,
-  isolation,
-  audit,
+  isolation: judgeIsolation,
+  audit: judgeAudit,
 
   "nothing changes silently"({ end }) {
     const rows = planned.flatMap(({ id, component }) =>
@@ -467,6 +481,7 @@ export const guarantees: Judges = {
     const written = listEventsStruckBy(evidence, "row-changes").filter(
       (event) => timesWritten(end, event) === 1,
     );
+    // Another writer adds 1 after the first read, and the event adds 10. A stale read gives 10.
     const stale = written.filter(({ id }) => end.rows.get(keys.changing(id))?.n !== 11);
     return decideVerdict({
       violations: [formatFinding("committed with an old value", stale)],

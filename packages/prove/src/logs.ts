@@ -8,7 +8,10 @@ import type { Stage } from "./stage.ts";
 const LINES_PER_SOURCE = 8;
 const LINE_LENGTH = 500;
 
-/** The app's own errors, and the warning that its `load` writes notes. */
+/**
+ * Log lines that the proof causes on purpose: the errors that its app throws, and the warning that
+ * the app's `load` writes notes.
+ */
 const ON_PURPOSE = /The proof has|RetryAfter|load_writes/;
 
 /** It does not throw. @returns a paragraph for each function or table that has errors */
@@ -31,12 +34,18 @@ export async function collectErrors(stage: Stage): Promise<string[]> {
 
 async function readTables(stage: Stage): Promise<string[]> {
   const { inbox, deadLetters } = await takeSnapshot(stage);
-  const expected = [...planned, ...plan.mismatches, plan.loop.refused, plan.redrivenLoop.refused];
+  const plannedEvents = [
+    ...planned,
+    ...plan.mismatches,
+    plan.loop.refused,
+    plan.redrivenLoop.refused,
+  ];
   return [
+    // Dead letters that the proof has not planned, and pending rows with an error.
     ...deadLetters
       .filter(
         (deadLetter) =>
-          !expected.some(
+          !plannedEvents.some(
             (event) => event.id === deadLetter.event_id && event.refusal === deadLetter.reason,
           ),
       )

@@ -68,13 +68,19 @@ const alone = onBoth((component) =>
   disruptions.map((fault) => planEvent(component, fault, { fault })),
 );
 
-/** Both followers arrive in the batch of the redelivery. If the first fails, the second must wait. */
+/**
+ * The fault of the first follower, by the disruption before it. Both followers arrive in the batch
+ * of the redelivery. If the first fails, the second must wait.
+ */
 const faultOfFollower: Partial<Record<Fault, Fault>> = {
   "die-after-commit": "throw",
   "subscriber-dies-after-commit": "subscriber-throws",
 };
 
-/** On FIFO, these must wait for the event before them. */
+/**
+ * On FIFO, two followers come after each event of `alone`, in its message group. They must wait for
+ * it.
+ */
 const followers = disruptions.flatMap((group) => [
   planEvent("fifo", `after-${group}-1`, { group, fault: faultOfFollower[group] }),
   planEvent("fifo", `after-${group}-2`, { group }),
@@ -82,7 +88,7 @@ const followers = disruptions.flatMap((group) => [
 
 const GROUP_COUNT = 5;
 
-/** By their position among the healthy events. */
+/** The events of `many` that have a fault or a special type, by their index. */
 const unusual: Readonly<Record<number, Partial<PlannedEvent>>> = {
   11: { fault: "throw" },
   14: { fault: "subscriber-throws" },
@@ -124,6 +130,7 @@ const retriedWhenIdle = onBoth((component) =>
   ),
 );
 
+/** A series is a run of numbered events of one type, such as `sale-1`, `sale-2` and so on. */
 const planInSeries = (series: Series, number: number): PlannedEvent => ({
   component: "standard",
   id: formatSeriesId(series, number),
@@ -134,7 +141,7 @@ const planInSeries = (series: Series, number: number): PlannedEvent => ({
 
 export const ORDERS_PER_SECOND = 3;
 
-/** The command sends the order, and the subscriber its label. */
+/** The command sends the order. The subscriber then sends the shipping label as a follow-up. */
 export const planShipment = (number: number) => ({
   order: planInSeries("order", number),
   label: planInSeries("label", number),
@@ -144,6 +151,7 @@ export type Shipment = ReturnType<typeof planShipment>;
 /** Todoke records at most this many events of one chain. Lambda allows about as many invocations. */
 export const LONGEST_CHAIN = 16;
 
+/** The subscriber answers each event of a loop with the next, until the consumer refuses the chain. */
 const planLoopFrom = (number: number) => ({
   recorded: times(LONGEST_CHAIN, (index) => planInSeries("loop", number + index)),
   refused: { ...planInSeries("loop", number + LONGEST_CHAIN), refusal: "chain_too_long" },

@@ -8,28 +8,28 @@ export type Removal =
   | { readonly kind: "failed"; readonly ended: Ended };
 
 /**
- * @param leave ends the removal
+ * @param abortSignal ends the removal
  * @param known.hasCreated SST has said that it creates a resource
  */
 export async function removeStage(
   runProgram: RunProgram,
   stage: string,
-  leave: AbortSignal,
+  abortSignal: AbortSignal,
   known: { readonly hasCreated: boolean },
 ): Promise<Removal> {
   const runSst = (...command: readonly string[]) =>
-    runProgram(SST, [...command, "--stage", stage], leave);
+    runProgram(SST, [...command, "--stage", stage], abortSignal);
 
   /** Reads SST's state, because its exit status is also 0 after a Ctrl-C, when resources are left. */
   async function isEmpty(): Promise<boolean> {
-    if (leave.aborted) return false;
+    if (abortSignal.aborted) return false;
     const { output } = await runSst("state", "export");
     const state = asObject(extractJson(output));
     const { resources = [] } = asObject(state.latest);
     return "stack" in state && Array.isArray(resources) && resources.length === 0;
   }
 
-  for (let attempt = 1; !leave.aborted; attempt += 1) {
+  for (let attempt = 1; !abortSignal.aborted; attempt += 1) {
     say(attempt === 1 ? "Removing the stage. SST takes a few minutes" : "Trying the removal again");
     // A deploy that was interrupted can leave its lock. No one else uses this stage.
     if (attempt === 2) await runSst("unlock");
@@ -37,7 +37,7 @@ export async function removeStage(
     // If SST has created something and could not save its state, the stage is not gone.
     if (!known.hasCreated && ended.output.includes("Stage not found")) return { kind: "not-found" };
     if (ended.succeeded && (await isEmpty())) return { kind: "removed" };
-    if (attempt === 2 && !leave.aborted) return { kind: "failed", ended };
+    if (attempt === 2 && !abortSignal.aborted) return { kind: "failed", ended };
   }
   return { kind: "interrupted" };
 }

@@ -26,6 +26,7 @@ async function main(stage: string): Promise<number> {
   process.on("SIGINT", () => leave.abort());
   // A run that was killed in its deploy has left a lock.
   await runProgram(SST, ["unlock", "--stage", stage], leave.signal);
+  // This command has deployed nothing, so SST's "Stage not found" counts as `not-found`.
   const removal = await removeStage(runProgram, stage, leave.signal, { hasCreated: false });
   switch (removal.kind) {
     case "interrupted":

@@ -1,5 +1,9 @@
-// The scenario of `npm run prove`: sends the events, acts as an operator, and collects the evidence
-// of what the stage did. It judges nothing.
+// The scenario of `npm run prove`: sends the events of plan.ts, acts as an operator, and collects
+// the evidence of what the stage did. It judges nothing.
+//
+// `start` checks that a first event gets through. `run` then causes the faults, waits until the
+// queues are empty, sends again, replays and redrives through the API, and waits once more. A
+// snapshot is one reading of the stage's tables.
 import { randomBytes } from "node:crypto";
 import { setTimeout as wait } from "node:timers/promises";
 import { errorText } from "@todoke/core/base/errors";
@@ -67,10 +71,16 @@ export interface Evidence {
   readonly waits: Waits;
 }
 
-/** The most attributes that a row of `get` may have: its guard then has 299 operators. */
+/**
+ * The attributes of the widest row that `get` accepts. One planned event reads such a row, and its
+ * guard then has 299 operators.
+ */
 const WIDE_ATTRIBUTES = 150;
 
-/** On AWS, the killed batches wait longer, so the orders add no time. */
+/**
+ * How long orders are sent at most. On AWS, the redelivery of the killed batches takes longer than
+ * this, so the orders add no time to the run.
+ */
 const MOST_STEADY_SECONDS = 180;
 
 /** SQS's maximum. */
@@ -152,6 +162,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
   /** @returns whether an event has reached the subscriber of each component */
   async function start(): Promise<boolean> {
     say("Sending a first event to each queue");
+    // Two messages are left waiting, one of them delayed. `readMetrics` later reads their ages.
     await stage.sendDelayed(outputs.plainQueue, 0);
     await stage.sendDelayed(outputs.delayedQueue, DELAY_SECONDS);
     const attributes = Array.from({ length: WIDE_ATTRIBUTES - 1 }, (_, at) => [`a${at}`, 1]);
@@ -164,8 +175,9 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
   }
 
   /**
-   * Sends orders for `steadySeconds`, and then until enough batches had both orders and labels. A
-   * slow stage has fewer such batches.
+   * Sends orders for `steadySeconds`. A subscriber answers each with a follow-up, its "label". To
+   * test Lambda's loop detection, enough batches must hold both orders and labels, so the sending
+   * continues until they have. A slow stage has fewer such batches.
    */
   async function sendOrders(): Promise<void> {
     const sends: Promise<void>[] = [];
@@ -187,11 +199,14 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     await Promise.all(sends);
   }
 
+  /** @returns `seconds` is the time limit for later waits. It is short if the stage has not settled. */
   async function causeFaults() {
     // First, while a new account still has a free function for it.
     say("Posting a signed webhook, and one with a wrong signature");
     const signed = await stage.postWebhook(plan.webhook);
     const forged = await stage.postWebhook(plan.forged, randomBytes(24).toString("base64"));
+    // These faults hit a whole batch, so each is sent alone. `struck` has the events whose fault
+    // has happened.
     for (const [fault, events] of Map.groupBy(plan.alone, (event) => event.fault)) {
       say(`Causing the fault ${fault}`);
       await stage.send(events);
@@ -208,8 +223,9 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     say(
       `Waiting for the sweeper. A killed batch is delivered again after ${waits.visibilitySeconds} seconds`,
     );
-    const last = [...plan.resent, ...plan.retriedWhenIdle];
-    const sent = valid.filter((event) => !last.includes(event));
+    // These events are sent only when the queues are empty.
+    const lastEvents = [...plan.resent, ...plan.retriedWhenIdle];
+    const sent = valid.filter((event) => !lastEvents.includes(event));
     const refused = [
       ...planned.filter(({ refusal }) => refusal),
       ...plan.mismatches,
@@ -229,11 +245,11 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     );
     // If something is stuck, each further wait would take its whole time.
     const seconds = hasSettled ? waits.mostSeconds / 2 : waits.faultSeconds;
-    await stage.send(last);
+    await stage.send(lastEvents);
     await pollUntil(seconds, (snapshot) => {
       sayNowAndThen("Waiting for the last events");
-      const isSent = last.every(({ id }) => snapshot.inbox.get(id)?.status === "sent");
-      return isSent && areHandled(last)(snapshot);
+      const isSent = lastEvents.every(({ id }) => snapshot.inbox.get(id)?.status === "sent");
+      return isSent && areHandled(lastEvents)(snapshot);
     });
     return { hasSettled, seconds, webhook: { signed, forged } };
   }
@@ -304,6 +320,7 @@ export function createScenario(stage: Stage, waits: Waits, signal: AbortSignal) 
     const earlier = [...history];
 
     say("Sending again, replaying and redriving through the API");
+    // This row tells the app to end the faults `give-up` and `subscriber-gives-up`.
     await callWithRetries(() => stage.put(outputs.notes, { pk: FIXED, kind: "fixed" }));
     const actions = await Promise.all(components.map((name) => actAsOperator(name, beforeActions)));
     const hasSettledAgain = await settle(

@@ -10,6 +10,7 @@ import { CONSUMER, keys } from "./app/payload.ts";
 import { components, type PlannedEvent, subscriberOf } from "./plan.ts";
 import type { Stage } from "./stage.ts";
 
+/** A business row of the proof's app. In an event's row, `n` counts how often the event was applied. */
 const Row = z.object({
   pk: z.string(),
   n: z.number().optional(),
@@ -32,7 +33,7 @@ type DeadLetter = z.infer<typeof DeadLetter>;
 export interface Snapshot {
   /** The business rows, by their key. */
   readonly rows: ReadonlyMap<string, Row>;
-  /** Of both components, by event id. */
+  /** The inbox rows of both components (standard and FIFO), by event id. */
   readonly inbox: ReadonlyMap<string, InboxRow>;
   /** The names of each receipt's attributes, by event id. */
   readonly receipts: ReadonlyMap<string, readonly string[]>;
@@ -53,6 +54,7 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
     scanBoth("inbox"),
     scanBoth("deadLetters"),
   ]);
+  // In these notes, the app has recorded its own invocations and faults.
   const notes = noteItems.map((item) => Note.parse(toPlain(item)));
   const { receipt = [], row = [] } = Object.groupBy(inbox, ({ event_id }) =>
     isReceiptKey(event_id?.S ?? "") ? "receipt" : "row",
@@ -66,6 +68,7 @@ export async function takeSnapshot({ outputs, scan }: Stage): Promise<Snapshot> 
     inbox: new Map(row.map(readRow).map((inboxRow) => [inboxRow.event_id, inboxRow])),
     receipts: new Map(receipt.map((item) => [readReceipt(item).event_id, Object.keys(item)])),
     deadLetters: deadLetters
+      // The table also holds other items, such as the bodies of dead letters.
       .filter(({ sk }) => sk?.S === "row")
       .map((item) => DeadLetter.parse(toPlain(item)))
       .filter(({ kind }) => kind === "dead_letter"),

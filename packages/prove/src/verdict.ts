@@ -50,7 +50,10 @@ export function formatFinding(
   return ids.length > 0 ? `${label}: ${ids.slice(0, 3).join(", ")}${suffix}` : undefined;
 }
 
-/** The events with one of these faults, if the app has caused it. */
+/**
+ * The events that were planned with one of these faults, and whose fault has really happened. `end`
+ * is the run's last snapshot.
+ */
 export const listEventsStruckBy = (
   { end }: Evidence,
   ...faults: readonly Fault[]
