@@ -28,7 +28,7 @@ export function withExample(app: App): App {
   const routes = Object.entries(app.routes ?? {});
   return {
     ...app,
-    ...nameSubscriber(app),
+    ...renameExampleSubscriber(app),
     storedAs: defaultIdentity.component,
     demo: domain.demo,
     // The first route gets `--route-port`.
@@ -39,19 +39,26 @@ export function withExample(app: App): App {
   };
 }
 
-function nameSubscriber(app: App): Partial<App> {
+/**
+ * Moves the example's subscriber to the key `Subscriber`, whatever name `infra/` gives it.
+ * `shownAs` is its name in the dashboard and the terminal.
+ */
+function renameExampleSubscriber(app: App): Partial<App> {
   const { module, shownAs: domainName } = domain.subscribers.Subscriber;
   const declared = listDeclaredComponents(app);
   const allNames = Object.values(declared).flat();
-  const name = allNames.includes(SUBSCRIBER)
+  const declaredName = allNames.includes(SUBSCRIBER)
     ? SUBSCRIBER
     : Object.keys(app.subscribers).find((key) => app.subscribers[key]?.module === module);
-  const { [name ?? SUBSCRIBER]: subscriber, ...others } = app.subscribers;
-  if (name === undefined || subscriber === undefined) return {};
+  const { [declaredName ?? SUBSCRIBER]: subscriber, ...others } = app.subscribers;
+  if (declaredName === undefined || subscriber === undefined) return {};
 
   // The subscriber's code may read its inbox from the link with its declared name.
-  const inbox = toLinkVariables({ [toInboxLinkName(name)]: { name: toInboxLinkName(SUBSCRIBER) } });
-  const shownAs = domainName === undefined || allNames.includes(domainName) ? name : domainName;
+  const inbox = toLinkVariables({
+    [toInboxLinkName(declaredName)]: { name: toInboxLinkName(SUBSCRIBER) },
+  });
+  const shownAs =
+    domainName === undefined || allNames.includes(domainName) ? declaredName : domainName;
   const subscribers = {
     [SUBSCRIBER]: { ...subscriber, shownAs, environment: { ...inbox, ...subscriber.environment } },
     ...others,

@@ -12,7 +12,10 @@ import { domain } from "./domain.ts";
 import { listExampleFirst, withExample } from "./example.ts";
 import { provideWebhookSecret, routes } from "./webhooks.ts";
 
-/** @throws OtherComponentFailed with `--once`. The caller then starts without that component. */
+/**
+ * @param leftOut linked components that must not run
+ * @throws OtherComponentFailed with `--once`. The caller then starts without that component.
+ */
 export async function readRepository(
   root: string,
   flags: Flags,
@@ -58,6 +61,7 @@ async function readDeclared(root: string, flags: Flags, leftOut: readonly string
 /** @throws if the configuration calls `process.exit`, or awaits something that never comes */
 async function withoutExit<Result>(load: () => Promise<Result>): Promise<Result> {
   const stuck = Promise.withResolvers<never>();
+  // Node emits `beforeExit` when it has no work left, so nothing could resolve the awaited promise.
   const onStuck = () => stuck.reject(new Error("It awaits a value that only a deploy has."));
   const { exit } = process;
   process.once("beforeExit", onStuck);
