@@ -72,6 +72,8 @@ async function runStryker(patterns: readonly string[]): Promise<Result[]> {
   return new Stryker({
     mutate: [...patterns, "!**/*.test.ts"],
     plugins: [resolvePackageUrl("vitest-runner"), join(import.meta.dirname, "plugins.ts")],
+    // plugins.ts defines these two. "messages" skips the mutations of message texts. "sample"
+    // reports each mutation outside the sample as a compile error, so that it is not run.
     ignorers: ["messages"],
     checkers: ["sample"],
     testRunner: "vitest",
