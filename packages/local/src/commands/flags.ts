@@ -65,7 +65,7 @@ const options = {
   help: { type: "boolean", default: false },
 } as const;
 
-const onlyOnce = [
+const flagsThatNeedOnce = [
   "input",
   "with-attributes",
   "rows",
@@ -74,7 +74,7 @@ const onlyOnce = [
   "deliveries",
   "sns-down",
 ] as const;
-const onlyLive = ["dashboard-port", "route-port", "auth"] as const;
+const flagsThatExcludeOnce = ["dashboard-port", "route-port", "auth"] as const;
 
 /** npm passes on only the flags after two dashes. */
 const withFlags = (command: string): string =>
@@ -85,12 +85,14 @@ export type Flags = ReturnType<typeof parseFlags>;
 /** @throws UsageError with one line for the first thing that is wrong */
 export function parseFlags(args: readonly string[], command: string) {
   const values = parse(args, command);
-  const stray = (values.once ? onlyLive : onlyOnce).find((name) => values[name]);
-  if (stray !== undefined) {
+  const misplacedFlag = (values.once ? flagsThatExcludeOnce : flagsThatNeedOnce).find(
+    (name) => values[name],
+  );
+  if (misplacedFlag !== undefined) {
     throw new UsageError(
       values.once
-        ? `--${stray} is for ${stray === "route-port" ? "the routes" : "the dashboard"}, which --once does not serve; leave one out`
-        : `--${stray} works with --once only; add --once, or leave it out`,
+        ? `--${misplacedFlag} is for ${misplacedFlag === "route-port" ? "the routes" : "the dashboard"}, which --once does not serve; leave one out`
+        : `--${misplacedFlag} works with --once only; add --once, or leave it out`,
     );
   }
   if (values["with-attributes"] && values.input === undefined) {

@@ -61,6 +61,8 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
   const describeExpected = (other: string) =>
     text[offset] === '"' ? "a string with a closing quote, valid escapes and no tabs" : other;
 
+  // Each pass either closes the innermost object or array, or reads the next value, with the comma
+  // and the field name before it.
   for (;;) {
     const parent = open.at(-1);
     let name = "";
@@ -74,6 +76,7 @@ export function findJsonValues(text: string): readonly Span[] | JsonFault {
         open.pop();
         continue;
       }
+      // Each member but the first needs a comma before it.
       if (offset > parent.start + 1 && !takeMark(",")) return createFault(`"," or "${closing}"`);
       take(SPACE);
       if (!parent.elements) {

@@ -69,6 +69,7 @@ export async function runOnce(
   const started = performance.now();
   const parts = systems.map((system) => ({ system, ledger: startLedger(system) }));
 
+  // How many calls of SNS the fault refuses.
   const times = snsDownSeconds > 0 ? Infinity : 0;
   const outages = systems.map(({ faults }) =>
     faults.add({ service: "sns", times, fault: { kind: "refuse" } }),
@@ -93,11 +94,11 @@ export async function runOnce(
   for (const outage of outages) outage.remove();
   const watch = { parts, progress, stalled: createStallTimer() };
   // A component that gets its events from a subscriber has an empty queue until that subscriber has
-  // run.
+  // run. So for the other components, the wait includes all that can send.
   for (const { system } of parts) {
     await waitForConsumer(system, watch, system === target ? [] : parts);
     system.faults.clear();
-    await redriveEnded(system, progress);
+    await redriveCrashed(system, progress);
   }
   await waitUntilQuiet(target, watch);
   // When Lambda stops a chain of events as a loop, SQS only moves the message to the dead-letter
@@ -125,7 +126,9 @@ interface Part {
 
 interface Watch {
   readonly parts: readonly Part[];
+  /** Shows a line of progress in the terminal. */
   readonly progress: Progress;
+  /** Gives the seconds for which the queues have shown no progress. */
   readonly stalled: ReturnType<typeof createStallTimer>;
 }
 
@@ -207,16 +210,16 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
   for (;;) {
     await skipDelay(target);
     const before = readQueues(watch);
-    const waiting = await Promise.all(parts.map(({ system }) => scanWaitingEvents(system)));
-    const pending = waiting
+    const unsent = await Promise.all(parts.map(({ system }) => scanWaitingEvents(system)));
+    const pending = unsent
       .flatMap((events) => [...events.values()])
       .filter((status) => status === "pending").length;
     const { subscribers, state, consuming } = readQueues(watch);
-    const [first] = subscribers;
+    const [firstBacklog] = subscribers;
     // An event that was recorded during the scan may be pending although the scan missed it.
-    const isOver = consuming.length === 0 && pending === 0 && state === before.state;
-    if (isOver && !first) return;
-    if (isOver && subscribers.every(cannotStart))
+    const areEventsDone = consuming.length === 0 && pending === 0 && state === before.state;
+    if (areEventsDone && !firstBacklog) return;
+    if (areEventsDone && subscribers.every(cannotStart))
       throw new Stuck(subscribers.map(explainSubscriber).join("\n"));
 
     const isBusy =
@@ -224,12 +227,14 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
       parts.some(({ ledger }) => performance.now() - ledger.claimSeenAt < CLAIM_RETRY_MILLISECONDS);
     const { seconds, idleSeconds } = watch.stalled(state + (pending || ""), isBusy);
     // The claim of a killed subscriber lasts for its timeout, and the next attempt as long again.
-    const isSlow = (backlog: Backlog) =>
+    const mayStillFinish = (backlog: Backlog) =>
       !cannotStart(backlog) &&
       idleSeconds < SUBSCRIBER_STALL_SECONDS &&
       seconds < SUBSCRIBER_STALL_SECONDS + 2 * timeoutSecondsOf(backlog);
     const isSweepExpected = pending > 0 && seconds < 3 * limits.sweepLeaseSeconds;
-    if (seconds > CONSUMER_STALL_SECONDS && !isSweepExpected && !subscribers.some(isSlow)) {
+    // Gives up after a stall, unless a sweep or a subscriber can still be expected to make
+    // progress.
+    if (seconds > CONSUMER_STALL_SECONDS && !isSweepExpected && !subscribers.some(mayStillFinish)) {
       const problems = [
         ...consuming.flatMap(explainRetries),
         ...subscribers.map(explainSubscriber),
@@ -238,9 +243,9 @@ async function waitUntilQuiet(target: System, watch: Watch): Promise<void> {
       return;
     }
 
-    if (first)
+    if (firstBacklog)
       progress(
-        `${formatCount(first.left, "notification")} left for the subscriber ${displayNameOf(first)}`,
+        `${formatCount(firstBacklog.left, "notification")} left for the subscriber ${displayNameOf(firstBacklog)}`,
       );
     else if (pending > 0) {
       progress(
@@ -359,7 +364,8 @@ function createStallTimer() {
 }
 
 /**
- * Kills the consumer before or after one of its three calls.
+ * Kills the consumer before or after one of its three calls: record, publish and mark. With
+ * `refuse` the call is not executed, and with `drop-response` it is.
  *
  * @param share the share of batches that crash, from 0 to 1
  */
@@ -381,7 +387,7 @@ function addCrashes({ faults, kill }: System, share: number): void {
 }
 
 /** Redrives the dead letters with the reason `ended_process`, with the same job as the dashboard. */
-async function redriveEnded(system: System, progress: Progress): Promise<void> {
+async function redriveCrashed(system: System, progress: Progress): Promise<void> {
   const reason = "ended_process";
   const deadLetters = await readDeadLetters(system);
   if (!deadLetters.some((deadLetter) => deadLetter.isOpen && deadLetter.reason === reason)) return;

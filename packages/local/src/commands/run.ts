@@ -60,12 +60,12 @@ process.on("SIGHUP", () => endRun(129));
 for (const stream of [process.stdout, process.stderr]) stream.on("error", () => endRun(141));
 // `packages/tools/src/run.mjs` forwards signals, but cannot if it is killed itself.
 const parent = process.ppid;
-const watch = setInterval(() => {
+const parentWatch = setInterval(() => {
   if (process.env.npm_lifecycle_event === undefined || process.ppid === parent) return;
-  clearInterval(watch);
+  clearInterval(parentWatch);
   endRun(143);
 }, 500);
-watch.unref();
+parentWatch.unref();
 
 /** An app, and the command that runs it locally. */
 export interface Program extends Pick<SystemSettings, "bundler"> {
@@ -162,19 +162,23 @@ function withChosenSubscribers(app: App, flags: Flags): App {
 function buildAppRows(app: App, { components }: System): readonly Row[] {
   const { identity = defaultIdentity, crons = [] } = app;
   const subscribers = collectSubscribers(app);
-  const running = components.flatMap((component) => Object.keys(component.subscribers));
-  const skipped = Object.keys(subscribers).filter((name) => !running.includes(name));
+  const runningSubscribers = components.flatMap((component) => Object.keys(component.subscribers));
+  const skipped = Object.keys(subscribers).filter((name) => !runningSubscribers.includes(name));
   const formatNames = (names: string[]) =>
     names.map((name) => subscribers[name]?.shownAs ?? name).join(", ");
   const warning = "(real code with real effects; see --skip-subscribers and --no-subscribers)";
   const declared = Object.keys(listDeclaredComponents(app));
   const names = listComponents(app).map(componentNameOf);
-  const others = declared.filter((name) => !names.includes(name));
-  const notRunningNote = others.length > 0 ? `  (not running: ${others.join(", ")})` : "";
+  const componentsNotRunning = declared.filter((name) => !names.includes(name));
+  const notRunningNote =
+    componentsNotRunning.length > 0 ? `  (not running: ${componentsNotRunning.join(", ")})` : "";
   return [
     ["App", `${identity.name}, stage ${identity.stage}, region ${identity.region}`],
     ...(declared.length > 1 ? [["Components", names.join(", ") + notRunningNote] as const] : []),
-    ["Subscribers", running.length > 0 ? `${formatNames(running)}  ${warning}` : "none"],
+    [
+      "Subscribers",
+      runningSubscribers.length > 0 ? `${formatNames(runningSubscribers)}  ${warning}` : "none",
+    ],
     ...(skipped.length > 0 ? [["Not running", formatNames(skipped)] as const] : []),
     ...(crons.length > 0 ? [["Crons", `${crons.join(", ")}  (not run locally)`] as const] : []),
   ];
@@ -335,6 +339,7 @@ async function startDashboards(
       auth,
       tokensOf: dashboards[0],
       crashShare: crash,
+      // A port that the user has chosen must be free. Otherwise 0 falls back to any free port.
       ports: port === dashboardPort ? [port] : [port, 0],
       page,
     });

@@ -78,7 +78,8 @@ export function createFailurePrinter(logFile: string): (outcome: EventOutcome) =
     ]);
     const heading = headings.get(outcome);
     const isRolledBack = outcome === "rolled-back";
-    // Waiting for another process is routine.
+    // A retry that only waits for another process is routine: a row has changed, another process
+    // has claimed the notification, or two transactions have conflicted.
     const isFailure =
       why !== "row_changed" && error && !line.claimed && !error.includes("TransactionConflict");
     if (heading === undefined || (outcome === "given-back" && !isFailure)) return;
@@ -151,8 +152,8 @@ export function createWarningPrinter(logFile: string): (warning: LoggedWarning) 
     if (printed.has(key) || printed.size > MAX_WARNINGS) return;
     printed.add(key);
     if (printed.size > MAX_WARNINGS) return print(`More warnings are in ${logFile}`);
-    const other = from !== "consumer" && toDeclaredName(from);
-    const source = isSubscriber(from) ? `subscriber ${service}` : other;
+    const functionLabel = from !== "consumer" && toDeclaredName(from);
+    const source = isSubscriber(from) ? `subscriber ${service}` : functionLabel;
     const parts = ["Warning", source, event_id && `${event_type} ${event_id}`, warning];
     printLogged(parts.filter(Boolean).join(": ") + (warning_code ? ` [${warning_code}]` : ""));
   };
