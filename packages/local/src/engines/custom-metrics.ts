@@ -16,9 +16,10 @@ const asArray = (value: unknown): unknown[] => (Array.isArray(value) ? value : [
 
 /**
  * Sums up lines in CloudWatch's embedded metric format, in memory. It sums by second, where AWS sums
- * by minute: on a laptop, a refusal and its fix are often in the same minute.
+ * by minute: on a laptop, a refused webhook request and its fix are often in the same minute.
  *
- * @param now a line gets this time, because a route does not have the moved clock
+ * @param now the local system's clock, which can be moved. A line gets this time and not its own,
+ * because the function of a route does not have that clock.
  */
 export function createCustomMetrics(now: Clock) {
   const seriesByKey = new Map<string, Series>();

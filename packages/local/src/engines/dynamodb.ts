@@ -123,6 +123,8 @@ export async function startDynamoDb(
   if (plan.kind === "external") {
     return { kind: "external", url: plan.url, pid: undefined, stop: async () => {} };
   }
+  // A "hidden" address is a random loopback address, which a web page cannot guess: see
+  // `freeAddress`.
   let isHidden = plan.kind === "dynoxide";
   let address = await freeAddress(isHidden);
   if (directory !== undefined) await mkdir(directory, { recursive: true });

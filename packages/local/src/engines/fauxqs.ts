@@ -277,26 +277,28 @@ function handOutWholeGroups(queue: SqsQueue): void {
     changeVisibility(receiptHandle, seconds);
     sort();
   };
-  // Dequeues repeatedly, ignoring the group locks that this same receive has taken.
+  // The original `dequeue` locks the group of the message that it returns. So it is called once for
+  // each message, each time with the locks from before this receive. The new locks are summed up,
+  // and set at the end.
   queue.dequeue = (max, ...others) => {
     queue.processTimers();
-    const before = queue.fifoLockedGroups;
-    const locks = new Map(before);
+    const locksBeforeReceive = queue.fifoLockedGroups;
+    const locksAfterReceive = new Map(locksBeforeReceive);
     const taken: ReturnType<typeof dequeue> = [];
     // No timers during a receive: with a visibility timeout of 0 it would take a message twice.
     queue.processTimers = () => {};
     while (taken.length < max) {
-      queue.fifoLockedGroups = new Map(before);
+      queue.fifoLockedGroups = new Map(locksBeforeReceive);
       const next = dequeue(1, ...others);
       for (const [group, count] of queue.fifoLockedGroups) {
-        const added = count - (before.get(group) ?? 0);
-        locks.set(group, (locks.get(group) ?? 0) + added);
+        const added = count - (locksBeforeReceive.get(group) ?? 0);
+        locksAfterReceive.set(group, (locksAfterReceive.get(group) ?? 0) + added);
       }
       if (next.length === 0) break;
       taken.push(...next);
     }
     queue.processTimers = processAndSort;
-    queue.fifoLockedGroups = locks;
+    queue.fifoLockedGroups = locksAfterReceive;
     return taken;
   };
 }

@@ -56,9 +56,16 @@ export async function servePglite(pglite: PGlite, port = 0): Promise<EmbeddedPos
 // https://www.postgresql.org/docs/current/protocol-message-formats.html
 const PROTOCOL_VERSION = 3;
 const CANCEL_REQUEST = 80_877_102;
+/** The message ReadyForQuery with the status "idle": no transaction is open. */
 const READY_AND_IDLE = Buffer.from("Z\0\0\0\x05I");
 
-/** @param takeTurn waits for the session, and returns the function that frees it */
+/**
+ * Passes one connection's messages to PGlite, and rolls back if the connection ends inside a
+ * transaction.
+ *
+ * @param prefix for the names of this connection's prepared statements
+ * @param takeTurn waits for the session, and returns the function that frees it
+ */
 async function serve(
   socket: Socket,
   prefix: string,
@@ -80,6 +87,7 @@ async function serve(
     }
   } finally {
     if (endTurn) {
+      // Sync, and then a Query.
       const rollback = Buffer.concat([encode("S", ""), encode("Q", "rollback\0")]);
       await pglite.execProtocolRaw(rollback).finally(endTurn);
     }
@@ -103,6 +111,7 @@ async function* readMessages(socket: Socket): AsyncGenerator<Buffer> {
         typeBytes = 1;
         yield message;
       } else if (message.readUInt32BE(4) === CANCEL_REQUEST) return;
+      // It asks for encryption, and "N" declines.
       else socket.write("N");
     }
   }

@@ -48,7 +48,8 @@ export interface LocalPostgres {
  */
 export async function providePostgres(options: PostgresOptions): Promise<LocalPostgres> {
   const { app, files, directory, migrate, onProblem } = options;
-  // Only the code behind transaction() and database() reads this table. `send` only inserts.
+  // Searches the bundles for a piece of SQL. Only the code behind transaction() and database()
+  // reads this table. `send` only inserts.
   const isUsed = files.some((file) => readFileSync(file).includes("from todoke_receipts"));
   if (!isUsed && migrate === undefined) {
     return { app, database: { kind: "none" }, stop: async () => undefined };
@@ -188,7 +189,9 @@ export function withDatabaseUrl<Target extends WithLateValues>(
 /** @returns the exit status or the signal */
 async function runShell(command: string, environment: Variables): Promise<unknown> {
   const PATH = [resolve("node_modules/.bin"), process.env.PATH].join(delimiter);
-  // SST reads SST_RESOURCES_JSON last. Under `sst shell`, it would migrate the stage's database.
+  // Under `sst shell`, SST_RESOURCES_JSON has the links of a deployed stage, and overrides the
+  // variables of single links. The command would then migrate the stage's database. So that JSON is
+  // first split into variables, which `environment` can replace.
   const env = withShellProofLinks({ ...withLinkVariables(process.env), PATH, ...environment });
   // Standard output is reserved for the summary of --json.
   const child = spawnOwn(command, [], { shell: true, env, stdio: ["ignore", 2, 2] });

@@ -173,7 +173,8 @@ async function createForComponent(
       [TIMEOUT_TAG]: String(delivery.timeoutSeconds),
       ...(types && { [TYPES_TAG]: computeTypesTag(types) }),
       ...(sharedTopic && { [OPS_TAG]: sharedTopic.ops }),
-      // In an existing state folder, the subscriber keeps the name that the API has answered so far.
+      // Only a new queue gets this tag. So in an existing state folder, the subscriber keeps the
+      // name that the API has shown so far.
       ...(isNew && shownAs && { [NAME_TAG]: shownAs }),
     };
     await sqs.send(new TagQueueCommand({ QueueUrl, Tags }));

@@ -55,7 +55,7 @@ export async function storeRows(
       onNote(`--rows: ${stored + existing} of ${rows.length}`);
   }
   if (rows.length === 0) return;
-  const others =
+  const existingNote =
     existing > 0 ? `, ${existing} left as an earlier run stored them; --fresh starts empty` : "";
-  onNote(`--rows: ${stored} stored${others}.`);
+  onNote(`--rows: ${stored} stored${existingNote}.`);
 }

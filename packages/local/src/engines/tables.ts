@@ -97,7 +97,9 @@ async function describeTable(
 async function createTable(client: DynamoDBClient, TableName: string, table: Table) {
   const { primary, global, local } = buildIndexes(table);
   const simple = global.filter((index) => !isComposite(index));
-  // A field that no index uses stays in, so that it is refused here as it is on AWS.
+  // DynamoDB refuses the definition of a field that no key uses. So a field that only a composite
+  // index uses is left out for now. A field that no index uses stays in, so that it is refused here
+  // as it is on AWS.
   const isNeededLater = (attribute: AttributeDefinition) =>
     global.some((index) => usesAsKey(index, attribute)) &&
     ![primary, ...simple, ...local].some((index) => usesAsKey(index, attribute));
