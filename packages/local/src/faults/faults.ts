@@ -174,9 +174,9 @@ function cancelTransaction(
   code: CancellationCode,
   choose: ItemChoice = ({ index }) => index === 0,
 ): GatewayVerdict | undefined {
-  const blamed = parseTransactItems(call).map(choose);
-  return blamed.includes(true)
-    ? { kind: "answer", answer: createCancelledResponse(blamed, code) }
+  const isItemChosen = parseTransactItems(call).map(choose);
+  return isItemChosen.includes(true)
+    ? { kind: "answer", answer: createCancelledResponse(isItemChosen, code) }
     : undefined;
 }
 
@@ -184,11 +184,11 @@ function cancelTransaction(
 // engine, and both results are merged into one answer. If all entries fail, the engine is not
 // called, because it would refuse an empty batch.
 
-type Chosen<Kind extends Fault["kind"]> = Extract<Fault, { kind: Kind }>;
+type FaultOfKind<Kind extends Fault["kind"]> = Extract<Fault, { kind: Kind }>;
 
 function failQueueEntries(
   call: RequestCall,
-  fault: Chosen<"fail-entries"> & EntryFailure,
+  fault: FaultOfKind<"fail-entries"> & EntryFailure,
 ): GatewayVerdict | undefined {
   if (!["SendMessageBatch", "ChangeMessageVisibilityBatch"].includes(call.operation))
     return undefined;
@@ -228,25 +228,25 @@ function toBatchEntry({
 /** Keeps the order, because responses are matched to statements by position. */
 function failStatements(
   call: RequestCall,
-  fault: Chosen<"fail-statements">,
+  fault: FaultOfKind<"fail-statements">,
 ): GatewayVerdict | undefined {
   if (call.operation !== "BatchExecuteStatement") return undefined;
   const statements = asRecords(call.parsed.Statements);
-  const blamed = statements.map(({ Statement, Parameters }, index) =>
+  const isStatementChosen = statements.map(({ Statement, Parameters }, index) =>
     fault.statements({
       index,
       statement: String(Statement),
       parameters: Array.isArray(Parameters) ? Parameters : [],
     }),
   );
-  const others = statements.filter((_, index) => !blamed[index]);
-  const count = statements.length - others.length;
-  return forwardRemainingEntries(call, "Statements", others, count, (response) => {
+  const others = statements.filter((_, index) => !isStatementChosen[index]);
+  const failedCount = statements.length - others.length;
+  return forwardRemainingEntries(call, "Statements", others, failedCount, (response) => {
     const responses = asRecords(response.Responses).values();
     const failed = { Error: { Code: "ThrottlingError", Message: "Rate exceeded" } };
     return {
       ...response,
-      Responses: blamed.map((isBlamed) => (isBlamed ? failed : responses.next().value)),
+      Responses: isStatementChosen.map((isChosen) => (isChosen ? failed : responses.next().value)),
     };
   });
 }
@@ -278,7 +278,7 @@ function forwardRemainingEntries(
 /** Like `failQueueEntries`, but for SNS, whose request is a form and whose response is XML. */
 function failPublishEntries(
   call: RequestCall,
-  { entries: choose, code, message, senderFault }: Chosen<"fail-entries"> & EntryFailure,
+  { entries: choose, code, message, senderFault }: FaultOfKind<"fail-entries"> & EntryFailure,
 ): GatewayVerdict | undefined {
   const allEntries = parseEntryFields(call);
   const failed = allEntries.filter((fields) => choose(toPublishEntry(fields)));

@@ -51,7 +51,10 @@ export type CallerFilter = string | ((caller: string) => boolean);
 export const includesCaller = (filter: CallerFilter | undefined, caller: string): boolean =>
   typeof filter === "function" ? filter(caller) : filter === undefined || filter === caller;
 
-/** Routes post their metric lines here. On AWS, CloudWatch finds them in the log. */
+/**
+ * The app's routes (its functions with a URL) post their metric lines here. On AWS, CloudWatch
+ * finds them in the log.
+ */
 export const METRICS_PATH = "/metrics";
 
 export interface GatewayOptions {
@@ -80,7 +83,7 @@ export async function startGateway(options: GatewayOptions) {
   const metricsListeners: ((lines: string) => void)[] = [];
   const listenerErrors: unknown[] = [];
   const stopping = new AbortController();
-  const byCaller = new Map<string, Map<string, number>>();
+  const countsByCaller = new Map<string, Map<string, number>>();
   const agent = new Agent({ keepAlive: true, timeout: IDLE_MILLISECONDS });
   const sendRequest = withAwsStrictness(
     createEngineSender(options.engines, agent),
@@ -123,7 +126,8 @@ export async function startGateway(options: GatewayOptions) {
       responseBody: engineResponse.body,
     } as const;
     let decision: GatewayVerdict | undefined;
-    // Every listener runs, whatever the earlier ones decided, so that the ledger misses no write.
+    // Every listener runs, whatever the earlier ones decided, so that a listener that records the
+    // writes misses none.
     for (const listener of listeners) {
       const verdict = await consult(listener, responseCall);
       if (verdict.kind === "dropConnection" || verdict.kind === "answer") decision ??= verdict;
@@ -148,8 +152,8 @@ export async function startGateway(options: GatewayOptions) {
     // `/caller/consumer-3/` is consumer-3.
     const name = /^\/caller\/([^/?]+)/.exec(request.url ?? "/")?.[1];
     const caller = name === undefined ? "direct" : decodeURIComponent(name);
-    const operations = byCaller.get(caller) ?? new Map<string, number>();
-    byCaller.set(caller, operations);
+    const operations = countsByCaller.get(caller) ?? new Map<string, number>();
+    countsByCaller.set(caller, operations);
     operations.set(subject.operation, (operations.get(subject.operation) ?? 0) + 1);
     calls += 1;
     const parsed = parseBody(subject.service, body);
@@ -186,13 +190,13 @@ export async function startGateway(options: GatewayOptions) {
     /** Counts requests by operation, successful or not. @param callers all by default */
     counts: (callers?: CallerFilter) => {
       const total: Record<string, number> = {};
-      for (const [caller, operations] of byCaller) {
+      for (const [caller, operations] of countsByCaller) {
         if (!includesCaller(callers, caller)) continue;
         for (const [name, count] of operations) total[name] = (total[name] ?? 0) + count;
       }
       return total;
     },
-    resetCounts: () => byCaller.clear(),
+    resetCounts: () => countsByCaller.clear(),
     /**
      * Closes all connections and frees the port.
      * @throws AggregateError if listeners threw, so that a broken check cannot pass

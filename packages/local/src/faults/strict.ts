@@ -27,6 +27,7 @@ export type SendRequest = (request: Request) => Promise<AwsResponse>;
 /** See {@link toCommaClauses}. */
 export type PartiqlDialect = "documented" | "commas";
 
+/** @param hasRegions whether a call to a queue's URL is refused if it is signed for another region */
 export function withAwsStrictness(
   sendRequest: SendRequest,
   partiql: PartiqlDialect,
@@ -229,8 +230,8 @@ function withTransactionConflicts(sendRequest: SendRequest): SendRequest {
     const items = await Promise.all(
       parseTransactItems(request).map((item) => identifyItem(request, item)),
     );
-    const taken = items.map((item) => (inProgress.get(item) ?? token) !== token);
-    if (taken.includes(true)) return createCancelledResponse(taken, "TransactionConflict");
+    const conflicts = items.map((item) => (inProgress.get(item) ?? token) !== token);
+    if (conflicts.includes(true)) return createCancelledResponse(conflicts, "TransactionConflict");
     for (const item of items) inProgress.set(item, token);
     try {
       return await sendRequest(request);
