@@ -1,3 +1,7 @@
+// The local system's version of Lambda's event source mapping for SQS. In a loop, `poll` waits
+// until the pool has room, gathers a batch, and starts it without awaiting it. The batch invokes
+// the function, and deletes the messages that succeeded. With `redeliverySeconds`, it then shortens
+// the pause of the other messages.
 import { setTimeout as wait } from "node:timers/promises";
 import {
   ChangeMessageVisibilityBatchCommand,
@@ -129,11 +133,12 @@ export function startEventSource(options: EventSourceOptions) {
     carriedOver = [];
     while (!isEnding() && batch.length < batchSize && Date.now() < closesAt) {
       if (received.length === 0) {
-        const left = Math.floor((closesAt - Date.now()) / 1_000);
-        const seconds = Math.min(LONG_POLL_SECONDS, left);
+        const secondsLeft = Math.floor((closesAt - Date.now()) / 1_000);
+        const seconds = Math.min(LONG_POLL_SECONDS, secondsLeft);
         received = await receive(batchSize - batch.length, seconds);
         if (received.length === 0 && batch.length === 0) break;
-        // A long poll takes whole seconds, and less than one is left of the window.
+        // Less than a second is left of the window, so this receive could not wait: a long poll
+        // takes whole seconds. Without a pause, the loop would spin.
         if (received.length === 0 && seconds === 0) await wait(50);
       }
       if (batch.length === 0) closesAt = Date.now() + batchWindowSeconds * 1_000;
@@ -269,8 +274,8 @@ async function invokeAndDelete(batch: BatchUnderWay, options: BatchHooks & Setti
 async function redeliver(left: readonly LambdaRecord[], options: Settings): Promise<void> {
   const { sqs, queueUrl: QueueUrl, redeliverySeconds: VisibilityTimeout } = options;
   if (VisibilityTimeout === undefined) return;
-  const others = left.filter((record) => !options.hasOwnPause?.(record));
-  for (const slice of inBatches(others, { maxEntries: 10 })) {
+  const withoutOwnPause = left.filter((record) => !options.hasOwnPause?.(record));
+  for (const slice of inBatches(withoutOwnPause, { maxEntries: 10 })) {
     const Entries = toEntries(slice).map((entry) => ({ ...entry, VisibilityTimeout }));
     // If this call fails, the messages are still redelivered, only later.
     await sqs
@@ -320,6 +325,7 @@ async function deleteMessages(
     let Entries = toEntries(slice);
     for (let attempt = 1; Entries.length > 0; attempt += 1) {
       const command = new DeleteMessageBatchCommand({ QueueUrl: queueUrl, Entries });
+      // If the whole call fails, `response` is the error's text, and all entries are tried again.
       const response = await sqs.send(command).catch((error: unknown) => String(error));
       const failed = typeof response === "string" ? [] : (response.Failed ?? []);
       const retryIds = failed.filter(({ SenderFault }) => !SenderFault).map(({ Id }) => Id);

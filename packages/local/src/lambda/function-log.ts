@@ -80,7 +80,7 @@ export type FunctionLog = ReturnType<typeof openFunctionLog>;
 /** Replaces the file of the previous run, so that logs do not fill the disk over time. */
 export function openFunctionLog(path: string) {
   const file = createWriteStream(path);
-  const listeners = new Set<(outcome: EventOutcome) => void>();
+  const outcomeListeners = new Set<(outcome: EventOutcome) => void>();
   const warningListeners: ((warning: LoggedWarning) => void)[] = [];
   const alertListeners: AlertListener[] = [];
   const startListeners: ((started: Started) => void)[] = [];
@@ -94,7 +94,7 @@ export function openFunctionLog(path: string) {
       file.write(`${line}\n`);
       const json: unknown = line.startsWith("{") ? parseJson(line) : undefined;
       const parsed = isJsonObject(json) ? { ...json, from } : undefined;
-      if (isOutcome(parsed)) for (const listener of listeners) listener(parsed);
+      if (isOutcome(parsed)) for (const listener of outcomeListeners) listener(parsed);
       if (isWarning(parsed)) for (const listener of warningListeners) listener(parsed);
       if (isAlert(parsed)) for (const listener of alertListeners) listener(parsed.alert, from);
       if (isStart(parsed)) for (const listener of startListeners) listener(parsed);
@@ -113,8 +113,8 @@ export function openFunctionLog(path: string) {
     onWarning: (listener: (warning: LoggedWarning) => void) => warningListeners.push(listener),
     /** @returns a function that removes the listener */
     onOutcome(listener: (outcome: EventOutcome) => void): () => void {
-      listeners.add(listener);
-      return () => listeners.delete(listener);
+      outcomeListeners.add(listener);
+      return () => outcomeListeners.delete(listener);
     },
     stop: () => new Promise<void>((closed) => file.end(closed)),
   };
@@ -123,6 +123,7 @@ export function openFunctionLog(path: string) {
 /** @returns the app's own line, why a webhook was not accepted, or undefined for Todoke's other lines */
 function extractOutput(line: string, json: unknown): string | undefined {
   if (!isJsonObject(json)) return line;
+  // `_aws` marks a metric line. A line of Todoke has its version and a `service`.
   if ("_aws" in json) return undefined;
   if (json.version !== version || typeof json.service !== "string") return line;
   const { webhook, message, why, error, advice, uncounted } = json;

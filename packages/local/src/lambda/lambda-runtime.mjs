@@ -126,6 +126,8 @@ async function invoke({ requestId, event, traceHeader, deadline, aheadMillisecon
   const context = createContext(requestId, deadline);
   const { result: outcome, findOpen } = await trackRequests(() => tryHandler(event, context));
   const used = process.cpuUsage(before);
+  // After an answer through the callback, Lambda waits for open requests. Otherwise it would freeze
+  // them, so the parent is told.
   const lambdaWaits = calledBack.has(context) && context.callbackWaitsForEmptyEventLoop;
   // Do not look for open requests at once: a library takes a few promises to start a request, or to
   // pass an abort on.

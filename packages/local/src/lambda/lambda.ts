@@ -135,7 +135,7 @@ export function createWorker(options: WorkerOptions): Worker {
   ready.promise.catch(() => {});
   let child: ChildProcess | undefined;
   let ending: "killed" | "timed-out" | "stopped" | undefined;
-  let current: PromiseWithResolvers<InvocationOutcome> | undefined;
+  let pendingOutcome: PromiseWithResolvers<InvocationOutcome> | undefined;
   /** The log lines of the latest invocation. */
   let lines: string[] = [];
 
@@ -161,8 +161,8 @@ export function createWorker(options: WorkerOptions): Worker {
     else if (report.kind === "open-request") setImmediate(reportOpenRequest, report.request, lines);
     // Ignore an answer that raced with `kill()`, which guarantees a crash.
     else if (ending !== undefined) return;
-    else if (report.kind === "threw") current?.resolve(report);
-    else current?.resolve({ ...report, value: JSON.parse(report.json) });
+    else if (report.kind === "threw") pendingOutcome?.resolve(report);
+    else pendingOutcome?.resolve({ ...report, value: JSON.parse(report.json) });
   };
 
   return {
@@ -183,7 +183,7 @@ export function createWorker(options: WorkerOptions): Worker {
         child.once("exit", () => {
           const timedOut = ending === "timed-out";
           ending ??= "stopped";
-          current?.resolve({ kind: timedOut ? "timed-out" : "crashed" });
+          pendingOutcome?.resolve({ kind: timedOut ? "timed-out" : "crashed" });
           if (ending === "killed") ready.reject(new StartInterrupted(`${name} was killed`));
           else fail("Runtime.ExitError", "its process ended before it was ready");
           ended.resolve();
@@ -200,9 +200,9 @@ export function createWorker(options: WorkerOptions): Worker {
       }
     },
     async invoke(event, traceHeader) {
-      if (current) throw new Error("An execution environment runs one invocation at a time");
+      if (pendingOutcome) throw new Error("An execution environment runs one invocation at a time");
       if (ending !== undefined || child === undefined) return { kind: "crashed" };
-      current = Promise.withResolvers();
+      pendingOutcome = Promise.withResolvers();
       lines = [];
       const requestId = randomUUID();
       const timer = setTimeout(() => {
@@ -216,10 +216,10 @@ export function createWorker(options: WorkerOptions): Worker {
       // Sending fails if the process has just died. The "exit" handler reports that.
       child.send({ requestId, event, traceHeader, deadline, aheadMilliseconds: ahead }, () => {});
       try {
-        return await current.promise;
+        return await pendingOutcome.promise;
       } finally {
         clearTimeout(timer);
-        current = undefined;
+        pendingOutcome = undefined;
       }
     },
     kill: () => end("killed"),
@@ -331,19 +331,20 @@ export function createPool(options: PoolOptions) {
   const { size, spare = 0, staysWarm = false, create, onProblem = () => {} } = options;
   const stopping = new AbortController();
   const workers = new Set<Worker>();
+  /** Each idle worker, with the timer that stops it. */
   const idle = new Map<Worker, NodeJS.Timeout | undefined>();
-  const waiting = new Set<(worker: Worker) => void>();
+  const waitingCallers = new Set<(worker: Worker) => void>();
   /** Direct invocations that wait. As on Lambda, they fail if the function cannot start. */
-  const invocations = new Set<AbortController>();
-  let starting = 0;
+  const directInvocations = new Set<AbortController>();
+  let startsInProgress = 0;
   let failedStarts: readonly unknown[] = [];
 
   /** Hands the worker to a waiting caller, or marks it as idle. */
   const release = (worker: Worker) => {
     if (worker.hasEnded) return;
-    const [next] = waiting;
+    const [next] = waitingCallers;
     if (next) {
-      waiting.delete(next);
+      waitingCallers.delete(next);
       next(worker);
     } else {
       const stopIdle = () => {
@@ -374,16 +375,21 @@ export function createPool(options: PoolOptions) {
   const serve = async () => {
     // Takes the most recently used one, as Lambda does, so that the others can be stopped.
     const lastUsed = [...idle].at(-1);
-    if (lastUsed && waiting.size > 0) {
+    if (lastUsed && waitingCallers.size > 0) {
       const [worker, idleTimer] = lastUsed;
       clearTimeout(idleTimer);
       idle.delete(worker);
       return release(worker);
     }
-    if (starting >= waiting.size || workers.size >= size + Math.min(spare, invocations.size))
+    // Start none if enough are starting already, or the pool is full. Direct invocations may use
+    // the spare places.
+    if (
+      startsInProgress >= waitingCallers.size ||
+      workers.size >= size + Math.min(spare, directInvocations.size)
+    )
       return;
-    starting += 1;
-    for (let failures = 1; waiting.size > 0 && !stopping.signal.aborted; failures += 1) {
+    startsInProgress += 1;
+    for (let failures = 1; waitingCallers.size > 0 && !stopping.signal.aborted; failures += 1) {
       try {
         await startWorker();
         break;
@@ -392,29 +398,29 @@ export function createPool(options: PoolOptions) {
         if (error instanceof StartInterrupted) continue;
         failedStarts = [...failedStarts.slice(-9), error];
         onProblem(String(error), error);
-        for (const invocation of invocations) invocation.abort(error);
+        for (const invocation of directInvocations) invocation.abort(error);
         const pause = backoffMilliseconds(RETRY, failures, Math.random);
         await wait(pause, undefined, { signal: stopping.signal }).catch(() => {});
       }
     }
-    starting -= 1;
+    startsInProgress -= 1;
   };
 
   const acquire = async (signal = stopping.signal) => {
-    const refused = AbortSignal.any([signal, stopping.signal]);
-    refused.throwIfAborted();
-    const turn = Promise.withResolvers<Worker>();
-    waiting.add(turn.resolve);
-    const refuse = () => {
-      waiting.delete(turn.resolve);
-      turn.reject(refused.reason);
+    const cancelSignal = AbortSignal.any([signal, stopping.signal]);
+    cancelSignal.throwIfAborted();
+    const handover = Promise.withResolvers<Worker>();
+    waitingCallers.add(handover.resolve);
+    const cancel = () => {
+      waitingCallers.delete(handover.resolve);
+      handover.reject(cancelSignal.reason);
     };
-    refused.addEventListener("abort", refuse);
+    cancelSignal.addEventListener("abort", cancel);
     const isAnyBusy = workers.size > idle.size;
     const scaleUp = setTimeout(serve, isAnyBusy ? SCALE_UP_MILLISECONDS : 0);
-    return turn.promise.finally(() => {
+    return handover.promise.finally(() => {
       clearTimeout(scaleUp);
-      refused.removeEventListener("abort", refuse);
+      cancelSignal.removeEventListener("abort", cancel);
     });
   };
 
@@ -440,8 +446,10 @@ export function createPool(options: PoolOptions) {
     /** Invokes the function once, directly. @throws InitFailed */
     async invoke(event: unknown): Promise<InvocationOutcome> {
       const invocation = new AbortController();
-      invocations.add(invocation);
-      const worker = await acquire(invocation.signal).finally(() => invocations.delete(invocation));
+      directInvocations.add(invocation);
+      const worker = await acquire(invocation.signal).finally(() =>
+        directInvocations.delete(invocation),
+      );
       return worker.invoke(event).finally(() => release(worker));
     },
     /** Stops every process, and rejects the callers that wait in `acquire`. */
