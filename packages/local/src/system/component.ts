@@ -1,4 +1,7 @@
 // One component of the running system: its consumer, its subscribers and its sweeper.
+//
+// It starts in two steps. `prepareComponent` registers the subscribers and starts the local Lambda
+// API. Its `start` then gives each function a pool of processes, and connects it to its queue.
 import { TagQueueCommand } from "@aws-sdk/client-sqs";
 import { limits } from "@todoke/core/base/limits";
 import type { Tables } from "@todoke/core/dynamodb/tables";
@@ -104,6 +107,8 @@ export async function prepareComponent(parts: ComponentParts, shared: Shared) {
   if (state.hasRun || aws.dynamodb.kind === "external")
     await restartMissedChecks(aws, names, clock.now);
   await registerSubscriberInboxes(parts);
+  // The local system counts notifications with a queue of its own. The tag says that it is no part
+  // of the app.
   const Tags = { [HIDDEN_TAG]: "true" };
   await clients.sqs.send(new TagQueueCommand({ QueueUrl: messaging.notifications.url, Tags }));
   const handlers = watchHandlers(functionNames.consumer, component.subscribers, (line) =>
@@ -182,10 +187,10 @@ async function startFunctions(
     beforeRedelivery?: EventSourceOptions["beforeRedelivery"],
   ) => {
     const isConsumer = name === functionNames.consumer;
-    let processes = 0;
+    let processCount = 0;
     const create = () => {
-      processes += 1;
-      return functions.createProcess(name, `${name}-${processes}`, timeoutSeconds, environment);
+      processCount += 1;
+      return functions.createProcess(name, `${name}-${processCount}`, timeoutSeconds, environment);
     };
     const { concurrency, staysWarm = false } = settings;
     const size = Math.min(concurrency, maximumConcurrency);
@@ -224,10 +229,10 @@ async function startFunctions(
             stoppedChains.stop(messages, retries.maxAttempts, name, chain);
           },
         },
-        // A move of the clock must not count as latency, so a message's sent time moves with the
-        // clock. The exception is a subscriber's standard queue, where only the sent time shows the
-        // age of a retrying notification. If that time moved too, the notification would look
-        // missed.
+        // The functions' clock can be moved ahead of SQS's. A move must not count as latency, so a
+        // message's sent time moves with the clock. The exception is a subscriber's standard queue,
+        // where only the sent time shows the age of a retrying notification. If that time moved
+        // too, the notification would look missed.
         toFunctionTime: (sentAt) =>
           isConsumer || component.fifo ? sentAt + clock.aheadMilliseconds : clock.timeOf(sentAt),
         startPaused: isConsumer && lambdaApi.isPaused,
@@ -253,8 +258,10 @@ async function startFunctions(
       },
       retries,
       variables.subscriber(name, retries),
-      // SQS must not redeliver a copy of a notification while the same claim still blocks it,
-      // because that would use up an attempt.
+      // Runs before failed messages are redelivered. SQS must not redeliver a copy of a
+      // notification while the same claim still blocks it, because that would use up an attempt. So
+      // this waits for the running batches. If the invocation has not returned, it also releases
+      // the claims that no process owns.
       ({ kind }, runningHaveEnded) =>
         kind === "returned"
           ? runningHaveEnded()

@@ -1,5 +1,8 @@
 // What a state folder knows from its earlier runs: which component has which names, and what has
 // vanished from the app since.
+//
+// The "plain names" are the names of tables and queues without a component's name in them. `owners`
+// says which component has them. `declared` lists the subscribers of each component of the app.
 import type { DynamoDBClient } from "@aws-sdk/client-dynamodb";
 import { localTableNames, ownTables } from "@todoke/core/dynamodb/tables";
 import { copyReceipts } from "@todoke/core/upgrades/shared-inbox";
@@ -55,12 +58,16 @@ export function readEarlierRuns(state: State, running: readonly NamedComponent[]
   };
 }
 
-/** Reads and writes the state folder's components, with the names that the app has for them. */
+/**
+ * Reads and writes the state folder's components. The folder may store the app's first component
+ * under another name, `storedAs`. Reading and writing then translate between the two names.
+ */
 function readComponents(state: State, app: App) {
   const stored = state.readComponents();
   const name = componentNameOf(app);
   const { storedAs = name } = app;
-  // Two components that have run side by side each keep their own data.
+  // If the app has a component called `storedAs`, or the folder has one called `name`, these are
+  // two components, and each keeps its own data.
   if (
     Object.hasOwn(listDeclaredComponents(app), storedAs) ||
     Object.hasOwn(stored?.declared ?? {}, name)

@@ -30,7 +30,8 @@ export function watchHandlers(
       if (hasTwoConsumers) return;
       started.set(line.from, line);
       const { definitions, topicUse } = started.get(consumer) ?? {};
-      // Others publish to the topic too, so these definitions are not all that a subscriber can get.
+      // With `topicUse`, others can publish to the topic too, so these definitions are not all that
+      // a subscriber can get.
       if (definitions === undefined || topicUse !== undefined) return;
       for (const [name, { types, shownAs = name }] of Object.entries(subscribers)) {
         const { handlers } = started.get(toSubscriberFunctionName(name)) ?? {};

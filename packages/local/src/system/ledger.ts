@@ -1,5 +1,8 @@
 // The ledger counts what happens to the messages of a local run: recorded, written twice,
 // published, lost. `--once` prints these counts as its summary.
+//
+// During the run it watches the calls at the gateway, and the log line that a function writes for
+// each event. At the end, `close` compares them with the tables and with what the topic delivered.
 import { paginateScan, type ScanCommandInput } from "@aws-sdk/client-dynamodb";
 import { isJsonObject } from "@todoke/core/base/json";
 import { sleep } from "@todoke/core/base/time";
@@ -70,7 +73,8 @@ export type Ledger = ReturnType<typeof startLedger>;
 
 /**
  * Counts, from now on, what SQS accepted, what DynamoDB committed and what the topic delivered. The
- * consumer's log says which events a message held; each claim in it is checked against those counts.
+ * consumer's log says which events a message held; each statement in it is checked against those
+ * counts.
  *
  * An event whose business rows are in Postgres is counted by its inbox row. Its SQL does not pass
  * the gateway.
@@ -104,21 +108,23 @@ export function startLedger(system: System) {
         new Set(withOutcome(...kinds).map(({ event_id = "" }) => event_id));
       const topic = system.messaging.topicArn;
       const published = await system.notifications.byEvent(topic, writes.types);
-      const waiting = await scanWaitingEvents(system);
+      const unsentById = await scanWaitingEvents(system);
       const deadLetters = await readDeadLetters(system);
 
       const recorded = [...writes.recorded];
       const recordedIds = writes.recorded.union(
         idsWithOutcome("sent", "published-only", "left-pending", "recorded"),
       );
-      // An external engine may know events from a run whose notifications this state folder lacks.
-      const events = [
+      // The events that should have a notification. Duplicates count too, except with an external
+      // DynamoDB: that may know events from a run whose notifications this state folder lacks.
+      const expectedIds = [
         ...(system.dynamodb.kind === "external"
           ? recordedIds
           : recordedIds.union(idsWithOutcome("skipped"))),
       ];
-      const missing = events.filter((id) => !published.has(id) && !waiting.has(id));
-      // An earlier run may have published a duplicate on another topic, for example with --fifo.
+      const missing = expectedIds.filter((id) => !published.has(id) && !unsentById.has(id));
+      // For a duplicate, any topic counts: an earlier run may have published it on another one, for
+      // example with --fifo.
       const publishedOnAnyTopic =
         missing.length > 0 ? await system.notifications.byEvent() : published;
       const unpublished = missing.filter(
@@ -128,10 +134,10 @@ export function startLedger(system: System) {
       const hasNoNotification = (id: string) =>
         [id, receiptKey(id)].some((key) => stored.get(key)?.no_notification?.BOOL);
       const lostEvents = unpublished.filter((id) => !hasNoNotification(id));
-      const open = deadLetters.filter(
+      const openDeadLetters = deadLetters.filter(
         (deadLetter) => deadLetter.isOpen && deadLetter.messageIds.some((id) => messages.has(id)),
       );
-      const reasons = [...Map.groupBy(open, ({ reason }) => reason)]
+      const reasons = [...Map.groupBy(openDeadLetters, ({ reason }) => reason)]
         .map(([reason, sameReason]) => [reason, sameReason.length] as const)
         .toSorted(([, a], [, b]) => b - a);
       return {
@@ -144,14 +150,14 @@ export function startLedger(system: System) {
         handled: deliveries.handled.size,
         handledTwice: writes.handledTwice.size,
         subscribers: countSubscribers(),
-        pending: events.filter((id) => waiting.get(id) === "pending").length,
-        parked: events.filter((id) => waiting.get(id) === "parked").length,
+        pending: expectedIds.filter((id) => unsentById.get(id) === "pending").length,
+        parked: expectedIds.filter((id) => unsentById.get(id) === "parked").length,
         skipped: withOutcome("skipped").length,
         superseded: idsWithOutcome("superseded").difference(writes.recorded).size,
         ignored: withOutcome("ignored").length,
         rolledBack: withOutcome("rolled-back").length,
         deadLetters: Object.fromEntries(reasons),
-        letters: open.length,
+        letters: openDeadLetters.length,
         redriven: deliveries.redriven,
         lost: lostEvents.length + countLostMessages(messages, deadLetters),
       };
@@ -182,6 +188,7 @@ function watchWrites(system: System) {
   const written = new Set<string>();
   const tokens = new Set<unknown>();
   onAccepted(system, (call) => {
+    // The gateway also has the calls of the app's other components.
     if (!system.owns(call.caller)) return;
     const token = call.parsed.ClientRequestToken ?? call.id;
     // The SDK's retry of a request has the same token, and no second effect.
@@ -220,7 +227,7 @@ function watchDeliveries(system: System) {
   const messages: Messages = new Map();
   /** Like `messages`, but also with those that an earlier run left in the queue. */
   const retries: Messages = new Map();
-  const seen = {
+  const deliveries = {
     messages,
     retries,
     handled: new Set<string>(),
@@ -235,23 +242,24 @@ function watchDeliveries(system: System) {
     const response = parseBody("sqs", responseBody);
     const sent = operation === "SendMessage" ? [response] : asRecords(response.Successful);
     for (const { MessageId } of sent) messages.set(String(MessageId), []);
-    if (isSubscriber(caller)) seen.sentBySubscribers += sent.length;
+    if (isSubscriber(caller)) deliveries.sentBySubscribers += sent.length;
     // A consumer can send too, for example in `load`.
-    else if (caller !== "local" && !isConsumer(caller)) seen.redriven += sent.length;
+    else if (caller !== "local" && !isConsumer(caller)) deliveries.redriven += sent.length;
   });
   system.onOutcome((line) => {
     const { service, outcome, why, error, message_id } = line;
     const functionKind = service === "consumer" ? "consumer" : "subscriber";
-    if (isRetry(line)) seen.lastFailure[functionKind] = [why, error].filter(Boolean).join(": ");
+    if (isRetry(line))
+      deliveries.lastFailure[functionKind] = [why, error].filter(Boolean).join(": ");
     if (functionKind === "subscriber" && (outcome === "done" || outcome === "skipped")) {
-      seen.handled.add(`${line.from} ${line.event_type} ${line.event_id}`);
+      deliveries.handled.add(`${line.from} ${line.event_type} ${line.event_id}`);
     }
-    if (line.claimed) seen.claimSeenAt = performance.now();
+    if (line.claimed) deliveries.claimSeenAt = performance.now();
     if (messages.has(message_id)) addOutcome(messages, line);
     if (functionKind === "consumer" && (isRetry(line) || retries.has(message_id)))
       addOutcome(retries, line);
   });
-  return seen;
+  return deliveries;
 }
 
 function watchSubscribers(system: System): () => Account["subscribers"] {
@@ -278,6 +286,7 @@ function watchSubscribers(system: System): () => Account["subscribers"] {
 
 const isRetry = ({ outcome }: EventOutcome): boolean => outcome === "given-back";
 
+/** Keeps only the outcomes of a message's latest delivery. */
 function addOutcome(messages: Messages, line: EventOutcome): void {
   const earlier = messages.get(line.message_id) ?? [];
   const latest = earlier[0]?.receive_count ?? 0;

@@ -1,5 +1,6 @@
-// A subscriber that a run leaves out gets none of that run's notifications. That is intended, so
-// the sweeper's check for missed notifications must not report them in a later run.
+// A run of the local system can leave out a subscriber, which then gets none of that run's
+// notifications. That is intended, so the sweeper's check for missed notifications must not report
+// them in a later run.
 import { ListQueueTagsCommand } from "@aws-sdk/client-sqs";
 import type { Clock } from "@todoke/core/base/time";
 import { saveMissedCheck } from "@todoke/core/ops/missed-checks";

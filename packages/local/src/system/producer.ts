@@ -103,7 +103,7 @@ export function startDemo({
     },
     async stop() {
       stopping.abort();
-      await running;
+      await sendingLoop;
     },
   };
   const stopped = once(stopping.signal, "abort");
@@ -121,6 +121,6 @@ export function startDemo({
         await demo.send({ count: 1, duplicate_share, malformed_share: 0 }).catch(() => {});
     }
   };
-  const running = run();
+  const sendingLoop = run();
   return demo;
 }

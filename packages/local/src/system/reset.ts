@@ -23,7 +23,9 @@ interface SystemParts {
 /** Deletes expired rows, as DynamoDB's TTL does. @returns the number of rows */
 export async function expireRows({ aws, components, tables, clock }: SystemParts): Promise<number> {
   const { dynamodb } = aws.clients;
-  // On AWS the migration has weeks before a row expires. A moved clock must not overtake it.
+  // The sweeper's migration writes the receipts that old inbox rows lack. On AWS it has weeks
+  // before such a row expires. With a moved clock the row could expire first, so the migration runs
+  // now.
   for (const { names } of components) {
     const { error } = await migrateReceipts(
       {
@@ -46,11 +48,11 @@ export async function expireRows({ aws, components, tables, clock }: SystemParts
 export async function resetSystem(system: SystemParts): Promise<void> {
   const { components, tables } = system;
   const { clients, messaging } = system.aws;
-  const sources = components.flatMap((component) => [
+  const queueReaders = components.flatMap((component) => [
     component.consumer,
     ...Object.values(component.subscribers),
   ]);
-  for (const source of sources) await messaging.withShortPolls(source.pause());
+  for (const reader of queueReaders) await messaging.withShortPolls(reader.pause());
   for (const { sweeper } of components) await sweeper.idle();
   const queues = components.flatMap(({ aws }) => {
     const { events, deadLetters, undelivered, notifications, subscriberQueues } = aws.messaging;
@@ -72,5 +74,5 @@ export async function resetSystem(system: SystemParts): Promise<void> {
   // The processes hold counters of the deleted events in memory.
   system.killAll();
   for (const { lambdaApi } of components) lambdaApi.reset();
-  for (const source of sources) source.resume();
+  for (const reader of queueReaders) reader.resume();
 }

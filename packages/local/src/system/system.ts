@@ -1,3 +1,9 @@
+// Starts the local system. `startSystem` takes these steps: open the state folder, start the
+// engines while the functions are bundled, create the tables, prepare each component, open the
+// app's HTTP routes, start Postgres, and start the functions.
+//
+// The `App` is also its own first component. `owners` says which components have the tables and
+// queues without a component's name in their names (see base/names.ts).
 import { relative } from "node:path";
 import { limits } from "@todoke/core/base/limits";
 import { ownTables, subscriberInbox, type Tables } from "@todoke/core/dynamodb/tables";
@@ -117,6 +123,7 @@ export async function startSystem(settings: SystemSettings): Promise<System> {
   const app: App = { ...settings.app, fifo: settings.fifo };
   const components = listComponents(app);
   await using cleanup = new AsyncDisposableStack();
+  /** Registers something that has started, so that it stops with the system. */
   const own: Shared["own"] = (started) => cleanup.adopt(started, () => started.stop());
 
   const state = await openState(settings.stateDirectory, settings.fresh);
@@ -286,6 +293,7 @@ async function prepareComponents(
   const byTopic = new Map<string, Notifications>();
   const prepared: PreparedComponent[] = [];
   for (const [index, component] of listComponents(app).entries()) {
+    // `messaging` has the queues of the first component, and `others` those of the rest.
     const ownQueues = { ...messaging, ...messaging.others[index - 1] };
     const file = state.path("announcements.jsonl");
     const notifications =
@@ -330,6 +338,7 @@ async function throwIfOtherFails(app: App, bundle: (app: App) => Promise<Bundles
   }
 }
 
+/** What fills in the app's late values: the routes' URLs, and each component's queues and topic. */
 const collectSources = (urls: System["routes"], prepared: readonly PreparedComponent[]): Sources =>
   Object.assign(
     Object.fromEntries(Object.entries(urls).map(([name, url]) => [`route.${name}`, url])),
@@ -394,8 +403,10 @@ function checkAndWatch(
   running: readonly RunningComponent[],
   functions: Functions,
 ): void {
-  // `--once` checks the other subscribers at its end. Scripts read its log, and a subscriber that is
-  // already running could log the first event before the consumer does.
+  // With `watch` and `onMismatch`, all subscribers are checked now. Otherwise only those with
+  // `types` are, and `--once` checks the others at its end. A check starts the subscriber. Scripts
+  // read the log of `--once`, and a running subscriber could log the first event before the
+  // consumer does.
   const checkAtStart = () => {
     for (const { component, checkHandlers } of running) {
       const names = Object.keys(component.subscribers);
@@ -461,6 +472,7 @@ function buildQueueOptions(
     visibilitySeconds: limits.visibilitySeconds,
     maxReceives: limits.maxReceives,
     subscribers: component.subscribers,
+    // Set if at least two components are on this topic. It then has the name of the first.
     sharedTopic: first &&
       second && { prefix: buildLocalNames(first, owners).prefix, ops: tables.Ops },
   };
