@@ -155,22 +155,23 @@ export async function sweepWhenDue(
 ): Promise<"busy" | undefined> {
   if (due_at === undefined || parked_at !== undefined) return undefined;
   const secondsLeft = () => Math.ceil((Date.parse(due_at) - system.clock.now()) / 1_000);
+  // The event sources of all functions that read a queue. `underWay` counts their running batches.
   const sources = system.components.flatMap((component) => [
     component.consumer,
     ...Object.values(component.subscribers),
   ]);
-  const others = system.components.filter((component) => component !== system);
-  const end = resolveAfter(SWEEP_MILLISECONDS).then(() => "late" as const);
+  const otherComponents = system.components.filter((component) => component !== system);
+  const timeout = resolveAfter(SWEEP_MILLISECONDS).then(() => "late" as const);
   for (;;) {
     while (secondsLeft() > 0 && sources.some(({ underWay }) => underWay > 0)) {
-      if ((await Promise.race([resolveAfter(20), end])) === "late") return "busy";
+      if ((await Promise.race([resolveAfter(20), timeout])) === "late") return "busy";
     }
     if (secondsLeft() > 0) system.moveClock(Math.min(secondsLeft(), STEP_SECONDS));
     const isDue = secondsLeft() <= 0;
     // The other components share the clock, so without a run their sweepers would look late.
-    for (const { sweeper } of others) sweeper.run().catch(() => {});
+    for (const { sweeper } of otherComponents) sweeper.run().catch(() => {});
     // A failed run leaves the row pending, and the API's response shows that.
-    const run = await Promise.race([system.sweeper.run().catch(() => undefined), end]);
+    const run = await Promise.race([system.sweeper.run().catch(() => undefined), timeout]);
     if (isDue || run === "late" || run?.kind !== "returned") return undefined;
   }
 }

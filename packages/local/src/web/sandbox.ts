@@ -27,8 +27,11 @@ const healthy: Omit<SandboxSettings, "demo_events"> = {
 };
 
 /**
- * What the dashboard's Sandbox page controls. Its faults reach one component. The clock and the reset
- * reach all.
+ * What the dashboard's Sandbox page controls. Its faults reach one component. The clock and the
+ * reset reach all.
+ *
+ * @param demo the producer of demo events, if the app has any
+ * @param crashShare the share of the consumer's transactions after which its process is killed
  */
 export function createSandbox(
   system: System,
@@ -49,6 +52,7 @@ export function createSandbox(
   /** What would keep the sweeper from sending, or SNS from refusing only one notification. */
   const findObstacle = async () => {
     if (buildFaultRules(settings, system).length > 0) return "faults";
+    // The function gives the time left for the call, in milliseconds.
     const { paused } = await context.runs.readFlags(() => 10_000, clock.now());
     return paused ? "sweeper_paused" : undefined;
   };
@@ -85,6 +89,7 @@ export function createSandbox(
       const rows_deleted = await system.expire();
       return { clock_ahead_seconds: clockAheadSeconds(), rows_deleted };
     },
+    /** Leaves a new demo event pending, and stops its retries. `name` is the actor. */
     async stopEvent(name) {
       const by = { name, reason: "Create a stopped event in the sandbox" };
       const eventId = await refuseDemoEvent(requireDemo(), by, system, context);
@@ -96,6 +101,10 @@ export function createSandbox(
       );
       return eventId;
     },
+    /**
+     * The first step of the recovery demo: SNS refuses one notification, so its event is pending.
+     * Without demo events, a sent event is republished for that.
+     */
     async refuse(name) {
       const obstacle = await findObstacle();
       if (obstacle) return { obstacle };
@@ -110,6 +119,7 @@ export function createSandbox(
       await refuseSentEvent(eventId, by, system, context);
       return { event: await readEventView(eventId) };
     },
+    /** The second step of the recovery demo: the sweeper publishes that notification. */
     async recover(eventId) {
       const row = await readEvent(eventId, context);
       const settingsObstacle = row.status === "pending" ? await findObstacle() : undefined;

@@ -63,6 +63,7 @@ export async function startWeb(options: WebOptions) {
   const { system, demo, auth, ports, page, tokensOf, crashShare } = options;
   const { component, settings, clock } = system;
   const context = createOperationsContext(system);
+  // The tokens that this dashboard accepts: one for each role, or none without authentication.
   const made: readonly Token[] =
     tokensOf?.made ??
     (auth === "none" ? [] : roles.map((role) => createToken({ name: role, role })));
