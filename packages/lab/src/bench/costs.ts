@@ -37,6 +37,7 @@ export async function* measureCosts({
   await using cleanup = new AsyncDisposableStack();
   const system = await startCountedSystem("todoke", folder);
   cleanup.defer(system.stop);
+  // Only the API is measured, so the dashboard's page is a promise that never resolves.
   const page = new Promise<string>(() => {});
   const web = await startWeb({ system, demo: undefined, auth: "none", ports: [0], page });
   cleanup.defer(web.stop);
@@ -50,6 +51,8 @@ export async function* measureCosts({
     system.moveClock(limits.sweepIntervalSeconds);
   }
   const sweep = await countCalls(system, () => system.sweeper.run());
+  // The usage that the gateway cannot count. `estimateLambdaUsage` takes the invocations, and the
+  // seconds and log lines of each.
   const idle = {
     ...estimateLambdaUsage(1, SECONDS.sweep, 3),
     schedules: 1,
@@ -57,23 +60,30 @@ export async function* measureCosts({
   };
 
   let events = 0;
-  const consume = async (size: number) => {
-    const Records = Array.from({ length: size }, () => createCounterMessage(`event-${++events}`));
+  const consume = async (eventCount: number) => {
+    const Records = Array.from({ length: eventCount }, () =>
+      createCounterMessage(`event-${++events}`),
+    );
     const outcome = await system.consumer.pool.invoke({ Records });
     if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
   };
-  const buildPerMillionRow = (name: string, counted: Counted, size: number, seconds: number) =>
-    buildCostRow(name, counted, 1e6 / size, {
-      ...estimateLambdaUsage(1, seconds, size + 1),
+  const buildPerMillionRow = (
+    name: string,
+    counted: Counted,
+    eventCount: number,
+    seconds: number,
+  ) =>
+    buildCostRow(name, counted, 1e6 / eventCount, {
+      ...estimateLambdaUsage(1, seconds, eventCount + 1),
       // The producer sends, and Lambda receives and deletes. Later the sweeper reads each receipt.
       sqsCalls: 3,
-      readUnits: size,
+      readUnits: eventCount,
     });
   await consume(1);
   const single = await countCalls(system, () => consume(1));
   const batch = await countCalls(system, () => consume(limits.batchSize));
-  // The case "one event, every second" starts with one event's share of the counters' writes. Each
-  // of these writes takes one unit.
+  // The case "one event, every second" starts with one event's share of the counters' writes, of
+  // which each takes one unit. The calls of one invocation are added, except those on Ops.
   const share = await countCounterWritesPerEvent();
   const steady = { ...createEmptyCounts(), calls: share, writeUnits: share };
   await countCalls(system, () => consume(1), 1, steady, isOnOps);
@@ -102,11 +112,11 @@ export async function* measureCosts({
       await countCalls(system, request, times, total);
     }
     const requests = Object.values(polls).reduce((sum, times) => sum + times);
-    const others = {
+    const uncountedUsage = {
       ...estimateLambdaUsage(requests, SECONDS.request, 1),
       cloudFrontRequests: requests,
     };
-    return buildCostRow(name, total, MINUTES_A_MONTH, others);
+    return buildCostRow(name, total, MINUTES_A_MONTH, uncountedUsage);
   };
   yield buildCostTable("one minute", "dollars a month", [
     buildCostRow("an idle stage", sweep, MINUTES_A_MONTH, idle),

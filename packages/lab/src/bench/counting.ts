@@ -64,7 +64,11 @@ export const createEmptyCounts = (): Counted => ({
 
 export const isOnOps = ({ parsed }: Call): boolean => parsed.TableName === "Ops";
 
-/** Adds the calls of `work` to `total`. The DynamoDB engine reports the units, as AWS does. */
+/**
+ * Adds the calls of `work` to `total`. The DynamoDB engine reports the units, as AWS does.
+ *
+ * @param times `work` runs once, and each of its calls counts this many times
+ */
 export async function countCalls(
   { gateway }: System,
   work: () => Promise<unknown>,
@@ -97,7 +101,10 @@ export async function countCalls(
 
 const round = (average: number): number => Number(average.toFixed(2));
 
-/** @param others what the gateway cannot see */
+/**
+ * @param times how often the counted work happens, for the price
+ * @param others what the gateway cannot see, such as Lambda's time
+ */
 export function buildCostRow(name: string, counted: Counted, times: number, others: Usage) {
   const { calls, readUnits, writeUnits } = counted;
   const dollars = (times * (computeDollars(counted) + computeDollars(others))).toFixed(2);
@@ -106,10 +113,10 @@ export function buildCostRow(name: string, counted: Counted, times: number, othe
 
 export const buildCostTable = (
   title: string,
-  dollars: string,
+  dollarsHeading: string,
   figures: ResultTable["figures"],
 ): ResultTable => ({
   title,
-  headings: ["calls", "read units", "write units", dollars],
+  headings: ["calls", "read units", "write units", dollarsHeading],
   figures,
 });

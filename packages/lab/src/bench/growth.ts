@@ -128,6 +128,7 @@ async function measureCost(
     const outcome = await worker.invoke({ Records: [createQueueRecord(body, options)] });
     if (outcome.kind !== "returned") throw new Error(`The consumer ${outcome.kind}`);
     cpuMilliseconds += outcome.cpuMicroseconds / 1_000;
+    // The response names the message if SQS must deliver it again.
     if (JSON.stringify(outcome.value).includes(messageId)) continue;
     stopCounting();
     return { calls, cpuMilliseconds };

@@ -45,14 +45,17 @@ export async function measureOutageCosts(folder: string): Promise<ResultTable> {
       for (let attemptIndex = 0; attemptIndex < attempts; attemptIndex += 1) {
         await countCalls(system, () => runAttempt(system), 1, total, isPerProcessCall);
       }
-      // Each attempt is also one receive.
-      const others = { ...estimateLambdaUsage(attempts, seconds, size + 1), sqsCalls: attempts };
-      return buildCostRow(`${name}: ${title}`, total, EVENTS / size, others);
+      // Each attempt is also one receive. `size + 1` is the number of its log lines.
+      const lambdaAndSqsUsage = {
+        ...estimateLambdaUsage(attempts, seconds, size + 1),
+        sqsCalls: attempts,
+      };
+      return buildCostRow(`${name}: ${title}`, total, EVENTS / size, lambdaAndSqsUsage);
     };
-    const quick = QUICK_PAUSES_SECONDS.length;
-    const anHour = 3_600 / limits.visibilitySeconds;
-    rows.push(await measurePhase(`the first ${quick} attempts`, quick));
-    rows.push(await measurePhase(`${anHour} attempts in each hour`, anHour));
+    const quickAttempts = QUICK_PAUSES_SECONDS.length;
+    const attemptsPerHour = 3_600 / limits.visibilitySeconds;
+    rows.push(await measurePhase(`the first ${quickAttempts} attempts`, quickAttempts));
+    rows.push(await measurePhase(`${attemptsPerHour} attempts in each hour`, attemptsPerHour));
     await clients.sqs.send(new PurgeQueueCommand({ QueueUrl: messaging.events.url }));
   }
   return buildCostTable("an outage", "dollars for 10,000 events", rows);

@@ -51,7 +51,7 @@ export async function* measureSendWithTx({
   const producer = await startWorker("bench-send-producer");
   const consumer = await startWorker("bench-send-consumer");
 
-  async function count(work: () => Promise<unknown>) {
+  async function countRoundTrips(work: () => Promise<unknown>) {
     const calls: Call[] = [];
     const stop = services.gateway.onCall((call) => {
       if (call.phase === "request") calls.push(call);
@@ -64,7 +64,7 @@ export async function* measureSendWithTx({
 
   /** Measures one transaction of the producer, and then the consumer's batch with its events. */
   async function measure(order: Order) {
-    const sent = await count(async () => {
+    const sent = await countRoundTrips(async () => {
       const outcome = await producer.invoke(order);
       if (outcome.kind !== "returned")
         throw new Error(`The producer has failed: ${JSON.stringify(outcome)}`);
@@ -75,7 +75,7 @@ export async function* measureSendWithTx({
         ...createCounterMessage(randomUUID()),
         body: String(MessageBody),
       }));
-    const received = await count(() => timeBatch(consumer, records));
+    const received = await countRoundTrips(() => timeBatch(consumer, records));
     return {
       producerSql: sent.sql,
       producerAws: sent.calls.length,
@@ -86,6 +86,8 @@ export async function* measureSendWithTx({
 
   const startedAt = performance.now();
   let commitWrites = 0;
+  // Counts the writes with which the consumer notes in Ops that it has found a commit. See core's
+  // telemetry/rollbacks.ts.
   services.gateway.onCall(({ phase, parsed }) => {
     // A batch with only rollbacks updates the same row, and adds its stamps.
     const isCommitWrite =

@@ -42,13 +42,15 @@ const computeReadUnits = (bytes: number, isConsistent = false): number =>
 export function createModelledDynamoDb(eventsPerSecond: number, clock: VirtualClock) {
   const start = clock.now();
   const used = { calls: 0, readUnits: 0, writeUnits: 0, receipts: 0, ownCpuMilliseconds: 0 };
+  /** The rows that the check has stored in Ops, by id. */
   const checks = new Map<string | undefined, Item>();
   const computeEventTime = (event: number) => start + Math.floor((event * 1_000) / eventsPerSecond);
   const eventsBefore = (at: number) =>
     Math.max(0, Math.ceil(((at - start) * eventsPerSecond) / 1_000));
 
   function queryTimeline({ ExpressionAttributeValues = {}, Limit, ConsistentRead }: QueryInput) {
-    // A shard's name sorts before any time.
+    // The query has three values: the shard, and the two ends of the time range. They are told
+    // apart by sorting, because a shard's name sorts before any time.
     const values = Object.values(ExpressionAttributeValues).map(({ S }) => S);
     const [shard = "", from = "", to = ""] = values.toSorted();
     const end = eventsBefore(Date.parse(to) + 1);

@@ -13,7 +13,8 @@ import { createVirtualClock } from "../busy-row/clock.ts";
 import { createModelledDynamoDb, EVENT_TYPE, readCpuMilliseconds } from "./dynamodb.ts";
 
 const MINUTE = 60_000;
-const SETTLE = limits.missedAfterSeconds * 1_000;
+/** The check leaves out events that are newer than this. */
+const MISSED_AFTER = limits.missedAfterSeconds * 1_000;
 /**
  * The sweeper has SST's default memory, and a function gets a whole vCPU at 1,769 MB.
  * https://docs.aws.amazon.com/lambda/latest/dg/configuration-memory.html
@@ -48,18 +49,19 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
   const start = clock.now();
   const { client, used, eventsBefore } = createModelledDynamoDb(traffic.eventsPerSecond, clock);
   const host = { dynamodb: client, tables: localTableNames, clock: clock.now, sleep: clock.sleep };
-  const checkCpu = () => readCpuMilliseconds() - used().ownCpuMilliseconds;
+  /** The CPU time of this process, without that of the modelled DynamoDB. */
+  const readCpuOfCheck = () => readCpuMilliseconds() - used().ownCpuMilliseconds;
 
   async function runAt(startedAt: number): Promise<Figures> {
     await clock.sleep(startedAt - clock.now());
-    const [before, cpuBefore] = [used(), checkCpu()];
+    const [before, cpuBefore] = [used(), readCpuOfCheck()];
     // On Lambda, the process also computes while it waits. So the sum is the worst case.
-    const elapsed = () => clock.now() - startedAt + (checkCpu() - cpuBefore) / VCPU_SHARE;
+    const elapsed = () => clock.now() - startedAt + (readCpuOfCheck() - cpuBefore) / VCPU_SHARE;
     const timeLeft = () => (limits.sweeperTimeoutSeconds - SWEEP_SECONDS) * 1_000 - elapsed();
     const run: Partial<Run> = { ...host, startedAt, timeLeft };
     // While nothing is missed, the check needs only DynamoDB.
     await findMissedNotifications(buildHealthyReading(traffic, startedAt), run as Run);
-    const [after, cpuAfter, milliseconds] = [used(), checkCpu(), elapsed()];
+    const [after, cpuAfter, milliseconds] = [used(), readCpuOfCheck(), elapsed()];
 
     const checkedTo = [...(await readMissedChecks(host)).values()].map((check) => check.checked_to);
     const passed = checkedTo.reduce((sum, at) => sum + eventsBefore(at), 0);
@@ -72,7 +74,7 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
       writeUnits: after.writeUnits - before.writeUnits,
       lambdaSeconds: milliseconds / 1_000,
       cpuSeconds: (cpuAfter - cpuBefore) / 1_000,
-      behindMinutes: Math.max(0, startedAt - SETTLE - Math.min(...checkedTo)) / MINUTE,
+      behindMinutes: Math.max(0, startedAt - MISSED_AFTER - Math.min(...checkedTo)) / MINUTE,
     };
   }
 
@@ -81,7 +83,7 @@ export async function playMissedCheck(traffic: Traffic): Promise<Figures[]> {
     // This run only starts each subscriber's check.
     await runAt(start);
     for (let run = 1; run <= traffic.runs; run++)
-      figures.push(await runAt(start + SETTLE + (traffic.behindMinutes + run) * MINUTE));
+      figures.push(await runAt(start + MISSED_AFTER + (traffic.behindMinutes + run) * MINUTE));
   }
   await clock.run(runAll());
   return figures;
