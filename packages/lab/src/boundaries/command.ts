@@ -115,7 +115,12 @@ function describeDifferences(
   );
 }
 
-/** How one count changed during a case, such as `0 → 1 → 1`. */
+/**
+ * How one count changed during a case, such as `0 → 1 → 1`.
+ *
+ * @param figure 0 for the rows of `processed`, 1 for the sum of `effects`, and 2 for the lines
+ * written outside the database
+ */
 export const formatCountChanges = ({ counts }: CaseRecord, figure: 0 | 1 | 2): string =>
   counts.map((snapshot) => snapshot[figure]).join(" → ");
 

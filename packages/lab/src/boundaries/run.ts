@@ -13,12 +13,15 @@ import { startGateway } from "@todoke/local/faults/gateway";
 import type { Translated } from "../cli.ts";
 import type { Point, Strategy, WorkerInput, WorkerOutcome, WorkerReport } from "./worker.ts";
 
-/** Rows of `processed`, sum of `effects`, and lines written outside the database. */
+/**
+ * The number of receipts (the table `processed`), the sum of the amounts that workers have written
+ * (the table `effects`), and the lines written outside the database.
+ */
 export type Counts = readonly [processed: number, effects: number, outside: number];
 
 /** An experiment and its expected results, which are the same on SQLite and DynamoDB. */
 export interface Case {
-  /** Its name in the article. */
+  /** Its name in the article that the cases come from (see `cases.ts`). */
   readonly name: string;
   readonly title: Translated;
   /** Explains the counts. */

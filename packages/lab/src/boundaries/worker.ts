@@ -34,7 +34,10 @@ export type WorkerReport =
   | { readonly kind: "reached"; readonly point: Point }
   | { readonly kind: "ended"; readonly outcome: WorkerOutcome };
 
-/** The fixed input of the article: the same for every case and every delivery. */
+/**
+ * The same for every case and every delivery. The cases come from an article, which `cases.ts`
+ * names.
+ */
 const EVENT = { id: "demo-event-001", amount: 1 };
 
 interface Database {
