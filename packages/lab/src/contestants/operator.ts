@@ -24,10 +24,12 @@ export async function startJob(
     else await context.sleep(milliseconds);
   };
   const caller = { name: "lab", role: "admin" } as const;
+  // `undefined`: the request has no idempotency key.
   await createJob(job, caller, undefined, () => (isPolling ? 0 : timeLeft()), {
     ...context,
     sleep,
   });
 }
 
+/** A sleep of at least this length is taken for a poll. */
 const POLL_MILLISECONDS = 500;
