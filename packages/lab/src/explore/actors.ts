@@ -87,6 +87,7 @@ function adaptRegistry(process: Process, registry: Registry): Registry {
   };
 }
 
+/** Starts a process that runs `body` on Todoke's parts, with the planted bug if there is one. */
 function start(
   world: World,
   kind: ProcessKind,
@@ -123,8 +124,8 @@ export const startProducer = (
     "producer",
     `plans a ${end} with ${event.eventId}${table === "other" ? ", in another table" : ""}`,
     {},
-    async (system, by, registry) => {
-      world.judge.sendings.set(event, { by, table });
+    async (system, producer, registry) => {
+      world.judge.sendings.set(event, { by: producer, table });
       const { type, ...data } = event.payload;
       const definition = registry.find(type);
       if (definition === undefined) throw new TypeError(`${type} is not registered`);
@@ -132,7 +133,7 @@ export const startProducer = (
       await system.producer
         .send(
           tx,
-          deriveStampKey(by.name),
+          deriveStampKey(producer.name),
           () => toOutgoingEvents(definition, data, { group: "g1" }),
           (events) => {
             const until = system.clock() + SEND_MILLISECONDS;
@@ -141,7 +142,8 @@ export const startProducer = (
           },
         )
         .catch((error: unknown) => {
-          if (by.lastFaultAt === 0) throw error;
+          // `lastFaultAt` is 0 if no call of the process has failed. The error is then a bug.
+          if (producer.lastFaultAt === 0) throw error;
         });
       await tx.end(end);
     },
@@ -169,8 +171,9 @@ export async function startConsumer(
 }
 
 /**
- * Delivers a notification to a subscriber, which counts it in the table `Handled`. For a parcel, it
- * first buys a label and sends an event with it.
+ * Delivers a notification to a subscriber, which counts it in the table `Handled`. For an event
+ * `parcel.packed`, it first buys a shipping label from the simulated shop, and sends an event with
+ * it.
  */
 export const startSubscriber = (
   world: World,
@@ -183,7 +186,7 @@ export const startSubscriber = (
     `receives the notification of ${eventId}`,
     options,
     async (system, process) => {
-      const count = {
+      const countWrite = {
         params: () => Thing.update({ id: eventId }).add({ total: 1 }).params({ table: "Handled" }),
       };
       const on: Handler = async (_, { remember, send, once }) => {
@@ -191,14 +194,14 @@ export const startSubscriber = (
           const label = await remember(() => world.call(process, "shop", eventId));
           await send(thingCreated, { id: toLabelEventId(eventId), note: String(label) });
         }
-        await once([count]);
+        await once([countWrite]);
       };
-      let kind = "nothing";
+      let outcomeKind = "nothing";
       const handle = createBatchHandler({
         ...createLabSubscriber(system, system.queues.events),
         on,
         log({ outcome }) {
-          kind = outcome.kind;
+          outcomeKind = outcome.kind;
         },
         sqs: system.sqs,
         opsTable: system.tables.Ops,
@@ -206,11 +209,12 @@ export const startSubscriber = (
       });
       const receives = world.processes.filter((other) => other.kind === "subscriber").length;
       const { failed } = await handle([toNotificationRecord(eventId, receives)], system);
-      // SQS deletes the message after this answer. The redelivery in `drain` would hide the loss.
+      // After this answer, SQS would delete the message. At the end of a history, drain.ts delivers
+      // the notification again, which would hide the loss. So it is checked here.
       if (failed.length === 0 && !world.store.rows("Handled").has(eventId))
         world.judge.violate(
           "no loss",
-          `the subscriber answers ${kind}, but has not handled ${eventId}`,
+          `the subscriber answers ${outcomeKind}, but has not handled ${eventId}`,
         );
     },
   );
@@ -227,7 +231,8 @@ export const startSweeper = (
 export const startJobs = (world: World): Promise<void> =>
   start(world, "jobs", "starts", {}, (system, process) =>
     runJobs(system, system.timeLeft).catch((error: unknown) => {
-      // The sweeper function logs the error of an AWS service.
+      // After a failed call, the error is expected: the sweeper function logs the error of an AWS
+      // service.
       if (process.lastFaultAt === 0) throw error;
     }),
   );
@@ -247,7 +252,8 @@ export const startOperator = (world: World, action: Action): Promise<void> =>
     world.judge.actions.set(process, action);
     const answer = await act(action, system).catch((error: unknown) => {
       if (error instanceof ApiProblem) return error.code;
-      // This is the API's answer to any error of an AWS service.
+      // If a call of the process has failed, this is the API's answer to any error of an AWS
+      // service.
       if (process.lastFaultAt > 0) return "unavailable";
       throw error;
     });

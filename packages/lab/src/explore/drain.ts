@@ -1,3 +1,5 @@
+// The last phase of each history of the explorer. Without further faults, each step runs one part
+// of the system or an operator until its work is done. Work that is left then breaks a guarantee.
 import { limits } from "@todoke/core/base/limits";
 import {
   startConsumer,
@@ -29,8 +31,10 @@ const ROUNDS_FOR_COMMIT = Math.ceil(limits.defaultWaitSeconds / limits.visibilit
 export async function drain(world: World): Promise<void> {
   world.log("world", () => "recovers: no more faults, crashes or delays");
   world.down.clear();
+  // `refused` holds the events whose notifications the simulated SNS refuses.
   for (const [eventId, refusal] of world.refused) {
-    // A permanent refusal lasts until the row is stopped. On FIFO it would block its group, by design.
+    // A permanent refusal stays until the row is stopped, and `sweepAll` then removes it. On FIFO
+    // it is removed now, because it would block its group, by design.
     if (refusal === "transient" || refusal === "throttled" || world.queue.fifo)
       world.refused.delete(eventId);
   }
@@ -55,17 +59,23 @@ async function resumeSweeper(world: World): Promise<void> {
   await world.finish();
 }
 
+/**
+ * Runs the consumer in rounds until the queue is empty. The valid events get `roundsForValid`
+ * rounds, and the events that crash the consumer get more.
+ */
 async function deliverAll(world: World): Promise<void> {
   const events = world.queue.messages.flatMap((message) => message.events);
-  const crashing = events.filter(({ kind }) => kind === "crashing").length;
-  // On FIFO, an event that waits holds back its group until it becomes a dead letter.
-  const waits =
+  const crashingCount = events.filter(({ kind }) => kind === "crashing").length;
+  // On FIFO, an event that waits holds back its group until it becomes a dead letter. It can wait
+  // for the row that it `needs`, or for a commit that the consumer cannot see.
+  const roundsForWaits =
     events.filter(({ payload }) => "needs" in payload).length * (limits.missingRowMaxReceives + 1) +
     events.filter((event) => world.judge.isInOtherTable(event)).length * ROUNDS_FOR_COMMIT;
   const roundsForValid =
-    limits.trackCrashesFromReceive + crashing + waits + Math.max(3, events.length);
-  for (let round = 0; round < roundsForValid + crashing * limits.maxCrashes; round++) {
+    limits.trackCrashesFromReceive + crashingCount + roundsForWaits + Math.max(3, events.length);
+  for (let round = 0; round < roundsForValid + crashingCount * limits.maxCrashes; round++) {
     if (world.queue.queued().length === 0 || world.judge.violation) break;
+    // By now, only crashing messages and their FIFO groups may be left.
     if (round === roundsForValid) checkQuarantine(world.judge);
     await world.pass(limits.visibilitySeconds + 1, "visibility timeouts end");
     await startConsumer(world, world.queue.visible(world.now).slice(0, limits.batchSize));
@@ -73,6 +83,7 @@ async function deliverAll(world: World): Promise<void> {
   }
 }
 
+/** Runs the import, which gives each message in the dead-letter queue a dead letter's row. */
 async function importAll(world: World): Promise<void> {
   for (let run = 0; run < MAX_RUNS && listMessagesWithoutOpenRow(world.judge).length > 0; run++) {
     await world.pass(3_600, "the dead-letter queue is read again");

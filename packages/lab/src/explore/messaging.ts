@@ -26,6 +26,12 @@ const SNS_CODES: Readonly<Record<SnsRefusal, string>> = {
   request: "InvalidParameter",
 };
 
+/**
+ * Answers one call to SNS.
+ *
+ * @param response what the explorer has chosen for this call. `partial` fails one entry of the
+ * batch.
+ */
 export function callSns(judge: Judge, command: unknown, by: Process, response: Response): unknown {
   const { notifications, refused, topicMaxBytes } = judge.state;
   if (command instanceof GetTopicAttributesCommand)
@@ -41,6 +47,8 @@ export function callSns(judge: Judge, command: unknown, by: Process, response: R
     recording.refusals += 1;
     recording.isRefusedPermanently ||= code === SNS_CODES.permanent;
   };
+  // `refused` says how SNS refuses each event. `request` fails the whole request, and names no
+  // entry.
   if (entries.some(({ eventId }) => refused.get(eventId) === "request")) {
     if (entries.length === 1) countRefusal(entries[0]?.eventId ?? "", SNS_CODES.request);
     const message = "Invalid parameter: Message attribute value";
@@ -128,11 +136,12 @@ function sendEvent(
     MessageGroupId: group,
     MessageDeduplicationId: deduplicationId,
   } = entry;
+  // `eventOf` knows the event of a producer. Any other sender is the subscriber.
   const event = judge.eventOf(by) ?? readLabelEvent(judge, body);
   return target.send({ body, group, deduplicationId, events: [event] }, judge.state.now).id;
 }
 
-/** The subscriber sends one type of event. Its note is the label. */
+/** The subscriber sends one type of event. Its note is the label that it has bought from the shop. */
 function readLabelEvent(judge: Judge, body: string): SentEvent {
   const { id, note } = JSON.parse(body).data;
   const event = toSentEvent(buildThingCreated(id, note));

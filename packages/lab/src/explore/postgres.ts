@@ -207,13 +207,14 @@ export const createStampOrigin = (table: StampTable): StampOrigin => ({
 export const createSimulatedAppDatabase = (call: CallPostgres, clock: Clock): AppDatabase => ({
   begin(table) {
     const transaction = createTransaction(clock() + PRODUCER_SECONDS * 1_000);
-    let hasFailed = false;
-    // An error aborts the transaction, and a statement without an answer closes the connection.
+    let isAborted = false;
+    // An error aborts the transaction, and a statement without an answer closes the connection. So
+    // the flag is set before the call, and stays set if the call throws.
     async function send(sql: Sql): Promise<void> {
-      if (hasFailed) return;
-      hasFailed = true;
+      if (isAborted) return;
+      isAborted = true;
       await call(new Statement(transaction, sql));
-      hasFailed = sql.verb === "rollback";
+      isAborted = sql.verb === "rollback";
     }
     return {
       async insertStamp(key) {
@@ -224,6 +225,10 @@ export const createSimulatedAppDatabase = (call: CallPostgres, clock: Clock): Ap
       end: (verb) => send({ verb }).catch(() => undefined),
     };
   },
+  /**
+   * The consumer's check: for each stamp, whether its transaction is committed, open or rolled
+   * back.
+   */
   async readStates(requested, milliseconds) {
     const stamps = requested.map(({ key }) => key);
     const transaction = createTransaction(clock() + milliseconds);

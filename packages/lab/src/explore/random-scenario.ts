@@ -46,6 +46,10 @@ import {
   visibilityEnds,
 } from "./turns.ts";
 
+/**
+ * Which events a scenario has. Tickets and sales compete for one row, and `upgrade` also runs
+ * version 0.1.
+ */
 type Theme = "upgrade" | "simple" | "mixed" | "tickets" | "sales";
 
 /** Builds a scenario from a seed. The same seed gives the same scenario. */
@@ -83,7 +87,10 @@ export function createRandomScenario(seed: number): Scenario {
   return { ...scenario, turns: withProducers(random, scenario.turns) };
 }
 
-/** Adds transactions at any place. Two of them are attempts with one id and different content. */
+/**
+ * Adds up to three producers that send with `tx`, at random places. Two of them are attempts with
+ * one id and different content.
+ */
 function withProducers(random: Random, turns: readonly Turn[]): readonly Turn[] {
   const pickPayload = (id: string) =>
     pick(
@@ -123,16 +130,19 @@ function createRandomTurns(
     skewMilliseconds: pick(random, 0, skew, -skew),
     version: pick(random, "current", "next", isUpgrading ? "0.1" : "current"),
   });
+  /** @param chance from 0 to 1. It decides the kind of turn, and 0 gives a delivery. */
   const pickNextTurns = (chance: number): readonly Turn[] => {
-    const omitted = pickUpTo(7);
+    const omittedSequence = pickUpTo(7);
     // Tickets and sales collide only if consumers have different messages.
     if (chance < 0.2 && theme === "tickets" && !fifo)
       return [deliverOnly(1, 3, 5), deliverOnly(2, 4, 6)];
     if (chance < 0.2 && theme === "sales" && !fifo && random() < 0.5)
       return [startTogether(deliverOnly(1, 3, 5, 7), deliverOnly(2, 4, 6, 8))];
+    // `notify` delivers a notification to the subscriber. For a parcel, the handler buys a label
+    // and sends an event.
     if (chance > 0.3 && chance < 0.6 && hasParcel) return [notify(pickOptions())];
     if (chance < 0.36)
-      return [deliver(pickOptions(), ({ sequence }) => fifo || sequence !== omitted)];
+      return [deliver(pickOptions(), ({ sequence }) => fifo || sequence !== omittedSequence)];
     if (chance < 0.48) return [sweep(pickOptions())];
     if (chance < 0.58) return [createOperatorTurn(pickUpTo(1_000_000))];
     if (chance < 0.68)
@@ -253,7 +263,7 @@ function createRandomMessages(
   });
   const pair = [withId(`${id}x`), withId(`${id}y`)];
   const pairEvents = pair.map((member) => toSentEvent(member));
-  const second = pick(
+  const difficultMessage = pick(
     random,
     toMessage(payload),
     toMessage(payload),
@@ -280,7 +290,7 @@ function createRandomMessages(
   );
   // The first event waits for an event that comes after it.
   const needs = `${id}-needed`;
-  const early = pick(
+  const outOfOrderMessages = pick(
     random,
     toMessages(buildTicketDrawn(`${id}-`, { needs }), buildThingCreated(needs)),
     toMessages(buildOrderPlaced(`${id}-`, { needs }), buildPaymentReceived(needs)),
@@ -289,8 +299,10 @@ function createRandomMessages(
     buildSaleMade(`r${index}`, 64, { slip: pick(random, "taken", EMPTY_KEY) }),
     INVALID,
   );
-  const themeMessages = theme === "mixed" ? early : theme === "sales" ? [refusedSale] : undefined;
-  const others = themeMessages && random() < 0.2 ? themeMessages : random() < 0.6 ? [second] : [];
+  const themeMessages =
+    theme === "mixed" ? outOfOrderMessages : theme === "sales" ? [refusedSale] : undefined;
+  const others =
+    themeMessages && random() < 0.2 ? themeMessages : random() < 0.6 ? [difficultMessage] : [];
   const group = pick(random, "g1", undefined, "g2");
   return [toMessage(payload), ...others].map((newMessage) => ({ ...newMessage, group }));
 }

@@ -1,6 +1,10 @@
 // The explorer's fixed scenarios, grouped by subject. Each has messages, and a list of "turns" such
 // as a delivery or a sweep (see `turns.ts`). The explorer plays each scenario with crashes and
 // faults at every step.
+//
+// The events are those of ../domain.ts. `notify` delivers a notification to the subscriber, and
+// `operate` is an operator's action. `expire(35)` lets 35 days pass, and deletes the expired rows.
+// The version `next` builds different notifications.
 import { EMPTY_KEY } from "../domain.ts";
 import { CRASHING, startImport, startJobs, startMigration } from "./actors.ts";
 import {
@@ -53,13 +57,14 @@ import {
 const repeat = (times: number, ...turns: readonly Turn[]) =>
   Array.from({ length: times }, () => turns).flat();
 
-const OLD = { version: "0.1" } as const;
+const WITHOUT_RECEIPTS = { version: "0.1" } as const;
 const twoEvents = toMessages(buildThingCreated("e1"), buildCounterRaised("e2"));
 // e4 is in an earlier shard than the others, so the index does not have them in their order.
 const threeEvents = ["e1", "e4", "e2"].map((id) => buildThingCreated(id));
 const twoConsumers = [deliver(), deliver({ version: "next" }), rowsBecomeDue, sweep()];
 const sweepThenRedeliver = [deliver(), rowsBecomeDue, sweep(), visibilityEnds, deliver()];
-// Without the migration, which would add a receipt that the consumer failed to write.
+// Todoke's migration of old rows does not run here, because it would add a receipt that the
+// consumer failed to write.
 const monthsLater = [expire(35), sendAgain, deliver(), expire(400), deliver()];
 const leftToSweeper = [startOutage("sns"), deliver(), endOutages, rowsBecomeDue];
 const manySweeps = repeat(6, wait(800, "all leases end"), sweep());
@@ -243,10 +248,10 @@ const receipts = {
   upgrade: {
     messages: toMessages(buildThingsReplaced("e1", "price"), buildThingsReplaced("e2", "price")),
     turns: [
-      deliverFirst(OLD),
+      deliverFirst(WITHOUT_RECEIPTS),
       wait(3_600, "the deploy starts"),
       startMigration,
-      deliver(OLD),
+      deliver(WITHOUT_RECEIPTS),
       deliver(),
       passDays(35),
       deliver(),
@@ -254,7 +259,7 @@ const receipts = {
   },
   "expired before the upgrade": {
     messages: toMessages(buildThingCreated("e1")),
-    turns: [deliver(OLD), expire(35), sendAgain, deliver()],
+    turns: [deliver(WITHOUT_RECEIPTS), expire(35), sendAgain, deliver()],
   },
   subscriber: {
     messages: toMessages(buildDocumentAdded("e1")),
@@ -269,7 +274,7 @@ const receipts = {
   },
   "subscriber upgrade": {
     messages: toMessages(buildDocumentAdded("e1")),
-    turns: [deliver(), notify(OLD), startMigration, passDays(402), notify()],
+    turns: [deliver(), notify(WITHOUT_RECEIPTS), startMigration, passDays(402), notify()],
   },
 } satisfies Record<string, Scenario>;
 
@@ -316,7 +321,7 @@ const postgres = {
   },
 } satisfies Record<string, Scenario>;
 
-const NEVER = { ...INVALID, explanation: "is missing" };
+const NEVER_GETS_WHAT_IT_NEEDS = { ...INVALID, explanation: "is missing" };
 
 const decisions = {
   // The third event finds no ticket, so it has no notification.
@@ -356,7 +361,7 @@ const decisions = {
     messages: [
       toMessage(buildTicketDrawn("e1", { needs: "e2" })),
       toMessage(buildThingCreated("e2")),
-      toMessage(buildTicketDrawn("e3", { needs: "never" }), NEVER),
+      toMessage(buildTicketDrawn("e3", { needs: "never" }), NEVER_GETS_WHAT_IT_NEEDS),
     ],
     turns: [deliverOnly(1, 3), deliverOnly(2)],
   },
@@ -478,6 +483,8 @@ const merging = {
   },
 } satisfies Record<string, Scenario>;
 
+// Notifications and follow-ups that carry a result: of Postgres, of `load`, or of `remember`. For a
+// parcel, the subscriber buys a label from a simulated shop.
 const results = {
   "generated number": {
     messages: toMessages(buildOrderPlaced("e1"), buildOrderPlaced("e2", { isSilent: true })),
@@ -517,6 +524,7 @@ const results = {
   },
 } satisfies Record<string, Scenario>;
 
+// Events that a producer sends with `tx`, inside its own Postgres transaction.
 const transactions = {
   committed: { turns: [produce(buildCounterRaised("e1")), deliver(), quickPausesEnd, deliver()] },
   // The redrive asks Postgres about the same stamp again.
@@ -695,7 +703,10 @@ export type ScenarioName<Kind extends ScenarioKind = ScenarioKind> = {
   [Group in Kind]: keyof (typeof kinds)[Group];
 }[Kind];
 
-/** Each scenario is small enough to play every history with one or two surprises. */
+/**
+ * Each scenario is small enough to play every history with one or two surprises, such as a crash or
+ * a failed call.
+ */
 export const scenarios: Readonly<Record<ScenarioName, Scenario>> = Object.assign(
   {},
   ...Object.values(kinds),

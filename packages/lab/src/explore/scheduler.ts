@@ -32,7 +32,9 @@ const CONTENTION_MILLISECONDS = 3_000;
 export class Scheduler {
   readonly #world: World;
   readonly #turns: Scenario["turns"];
+  /** How many more crashes and faults this history may have. */
   readonly #left: { crashes: number; faults: number };
+  /** The index of the scenario's next turn. */
   #turn = 0;
   /** The process that was started or answered last. */
   #current: Call["process"] | undefined;
@@ -59,10 +61,10 @@ export class Scheduler {
 
   async #begin(turn: Turn): Promise<void> {
     this.#turn += 1;
-    const before = this.#world.processes.length;
+    const newProcessIndex = this.#world.processes.length;
     await turn(this.#world);
     // The new process runs first. Otherwise an early start would change nothing.
-    this.#current = this.#world.processes[before] ?? this.#current;
+    this.#current = this.#world.processes[newProcessIndex] ?? this.#current;
   }
 
   #answer(call: Call, response: Response, weight: number): Option {
@@ -76,17 +78,22 @@ export class Scheduler {
     };
   }
 
+  /** @param share this call's part of all waiting calls, from 0 to 1. It scales the weights. */
   #surprises(call: Call, share: number): Option[] {
     const { store, now } = this.#world;
+    // A lag is the number of changes that a read of an index misses. The first lag is 0: the normal
+    // answer.
     const lags = call.service === "dynamodb" ? store.distinctLags(call.command, now).slice(1) : [];
     const stale = lags.map((lag): Response => ({ kind: "stale", lag }));
-    const contended = [...stale, ...this.#conflicts(call)];
-    const options = contended.map((response) =>
-      this.#answer(call, response, (30 * share) / contended.length),
+    const staleOrConflicting = [...stale, ...this.#conflicts(call)];
+    const options = staleOrConflicting.map((response) =>
+      this.#answer(call, response, (30 * share) / staleOrConflicting.length),
     );
     const faults = this.#left.faults > 0 ? listFaults(call) : [];
     options.push(...faults.map((fault) => this.#answer(call, fault, (20 * share) / faults.length)));
     if (this.#left.crashes > 0 && call.service !== "sleep") {
+      // If the call `arrives`, the service still executes it, and the process dies before the
+      // answer.
       const crash = (arrives: boolean): Option => ({
         weight: 3 * share,
         run: () => {
@@ -94,7 +101,8 @@ export class Scheduler {
           this.#world.crash(call, arrives);
         },
       });
-      // All crashes between two writes look the same to other processes, so one is enough.
+      // All crashes between two writes look the same to other processes. So it is enough to crash
+      // before a process's first answer, and right after each write.
       if (call.process.answered === 0) options.push(crash(false));
       if (isWrite(call)) options.push(crash(true));
     }
@@ -105,7 +113,7 @@ export class Scheduler {
   #conflicts({ command, process }: Call): readonly Response[] {
     const { store } = this.#world;
     const ownTargets = store.targetsOf(command);
-    const others = new Set(
+    const targetsOfOthers = new Set(
       this.#world
         .running()
         .filter((other) => other !== process)
@@ -115,11 +123,14 @@ export class Scheduler {
       const positions = ownTargets.flatMap((target, index) => (held.has(target) ? index : []));
       return positions.length > 0 ? [{ kind: "conflict", positions, milliseconds }] : [];
     };
-    return [...findConflicts(others, 0), ...findConflicts(SHARED, CONTENTION_MILLISECONDS)];
+    return [
+      ...findConflicts(targetsOfOthers, 0),
+      ...findConflicts(SHARED, CONTENTION_MILLISECONDS),
+    ];
   }
 }
 
-/** Business rows that many events change. */
+/** Business rows that many events change. As in `targetsOf`, each is a table's name and a key. */
 const SHARED = new Set(["Things counter", "Things named"]);
 
 const READS = [GetItemCommand, BatchGetItemCommand, QueryCommand, ScanCommand];

@@ -11,7 +11,10 @@ import {
 } from "./search.ts";
 import { prepareSimulation } from "./world.ts";
 
-/** One search. `until` is its deadline in epoch milliseconds. */
+/**
+ * One search. `until` is its deadline in epoch milliseconds. `surprises` limits how many steps of a
+ * history differ from the normal order, such as a crash or a failed call.
+ */
 export type Task = { readonly until: number } & (
   | { readonly scenario: ScenarioName; readonly surprises: number }
   | { readonly seed: number; readonly histories: number }

@@ -18,7 +18,8 @@ export interface History {
 }
 
 /**
- * Plays one history, then drains the system.
+ * Plays one history. Then `drain` ends all faults, lets the system finish its work, and checks that
+ * none is left.
  *
  * @param choose overrides the history's choices if it returns a number
  */
@@ -65,7 +66,12 @@ export async function searchAll(
 ): Promise<SearchResult> {
   let [histories, steps] = [0, 0];
   let found: Found | undefined;
-  /** @returns whether to continue */
+  /**
+   * Plays these choices, with the normal option at all later steps. Then it visits each history
+   * that has one more surprise at one of those steps.
+   *
+   * @returns whether to continue
+   */
   const visit = async (choices: readonly number[], surprisesLeft: number): Promise<boolean> => {
     if (isOver?.()) return false;
     const optionCounts: number[] = [];
@@ -159,6 +165,7 @@ function* generateSmallerHistories(history: History): Generator<History, undefin
       yield { ...history, scenario: { ...scenario, [list]: scenario[list]?.toSpliced(index, 1) } };
     }
   }
+  // Removes runs of choices: first all of them, then halves, quarters and so on.
   for (let length = choices.length; length >= 1; length >>= 1) {
     for (let start = choices.length - length; start >= 0; start -= length) {
       yield { ...history, choices: choices.toSpliced(start, length) };

@@ -41,17 +41,19 @@ export interface Circumstances {
 }
 
 /** The longest that an index is assumed to lag, in changes and in milliseconds. */
-const VIEWS = 6;
-const LAG_MILLISECONDS = 30_000;
+const MAX_INDEX_VIEWS = 6;
+const MAX_LAG_MILLISECONDS = 30_000;
+/** How long DynamoDB remembers a transaction's `ClientRequestToken`. */
 const TOKEN_MILLISECONDS = 10 * 60 * 1_000;
 
+/** One state of an index. A read that lags gets an earlier view. */
 interface View {
   readonly since: number;
   /** The keys of the index's rows, in index order. */
   readonly items: readonly Row[];
 }
 
-interface Stored {
+interface StoredTable {
   readonly name: string;
   readonly table: Table;
   readonly rows: Map<string, Row>;
@@ -59,6 +61,7 @@ interface Stored {
   readonly views: Map<string, View[]>;
 }
 
+/** One write whose condition is evaluated, and which is not applied yet. */
 interface Plan {
   readonly name: string;
   readonly key: string;
@@ -66,6 +69,7 @@ interface Plan {
   readonly returnsOld: boolean;
   /** DynamoDB names an item whose key is missing. For an empty key it refuses the whole request. */
   readonly isEmpty: boolean;
+  /** Whether the write's condition is true. */
   readonly holds: boolean;
   after(): Row | undefined;
 }
@@ -76,11 +80,11 @@ interface Plan {
  * the SDK would throw.
  */
 export class Store {
-  readonly #tables: ReadonlyMap<string, Stored>;
+  readonly #tables: ReadonlyMap<string, StoredTable>;
   readonly #tokens = new Map<string, { readonly until: number; readonly request: string }>();
 
   constructor(tables: Tables) {
-    const stored = Object.entries(tables).map(([name, table]): [string, Stored] => {
+    const stored = Object.entries(tables).map(([name, table]): [string, StoredTable] => {
       const views = Object.keys(table.globalIndexes ?? {}).map((index): [string, View[]] => [
         index,
         [{ since: Number.NEGATIVE_INFINITY, items: [] }],
@@ -109,7 +113,10 @@ export class Store {
         .filter((indexedRow) => indexedRow[hashKey] && indexedRow[rangeKey])
         .map((indexedRow) => pick(indexedRow, listed))
         .sort((a, b) => (toText(a[rangeKey]) < toText(b[rangeKey]) ? -1 : 1));
-      views.set(index, [...(views.get(index) ?? []).slice(1 - VIEWS), { since: now, items }]);
+      views.set(index, [
+        ...(views.get(index) ?? []).slice(1 - MAX_INDEX_VIEWS),
+        { since: now, items },
+      ]);
     }
   }
 
@@ -122,14 +129,15 @@ export class Store {
     });
   }
 
+  /** Runs one command of the SDK. @returns what the SDK would return */
   execute(command: unknown, circumstances: Circumstances): unknown {
     const { now, lag, forced, onChange } = circumstances;
     if (command instanceof TransactWriteItemsCommand) {
       const { TransactItems = [], ClientRequestToken: token = "" } = command.input;
       const request = JSON.stringify(TransactItems);
-      const first = this.#tokens.get(token);
-      if (first && first.until >= now) {
-        if (first.request === request) return {};
+      const earlierRequest = this.#tokens.get(token);
+      if (earlierRequest && earlierRequest.until >= now) {
+        if (earlierRequest.request === request) return {};
         throw new IdempotentParameterMismatchException({ $metadata, message: "another request" });
       }
       if (new Set(this.targetsOf(command)).size < TransactItems.length)
@@ -160,6 +168,7 @@ export class Store {
     if (command instanceof BatchGetItemCommand) return this.#batchGet(command.input, circumstances);
     if (command instanceof BatchWriteItemCommand)
       return this.#batchPut(command.input, circumstances);
+    // What is left is a single Put, Update or Delete.
     const plan = this.#plan(toTransactItem(command));
     const message = "The conditional request failed";
     if (!plan.holds)
@@ -180,14 +189,16 @@ export class Store {
     if (!(command instanceof QueryCommand)) return [0];
     const { TableName = "", IndexName = "" } = command.input;
     const views = this.#stored(TableName).views.get(IndexName) ?? [];
-    const depth = views.filter(({ since }, at) => at > 0 && since >= now - LAG_MILLISECONDS).length;
-    const answers = Array.from({ length: depth + 1 }, (_, lag) =>
+    const maxLag = views.filter(
+      ({ since }, at) => at > 0 && since >= now - MAX_LAG_MILLISECONDS,
+    ).length;
+    const answers = Array.from({ length: maxLag + 1 }, (_, lag) =>
       JSON.stringify(this.#query({ ...command.input, Limit: undefined }, lag)),
     );
     return [...answers.keys()].filter((lag) => answers.indexOf(answers[lag] ?? "") === lag);
   }
 
-  #stored(name: string): Stored {
+  #stored(name: string): StoredTable {
     const stored = this.#tables.get(name);
     if (stored === undefined) throw new TypeError(`There is no table ${name}`);
     return stored;
@@ -252,6 +263,7 @@ export class Store {
     { now, onChange }: Circumstances,
   ) {
     const { name, table, rows } = this.#stored(/^UPDATE "(\w+)"/.exec(statement)?.[1] ?? "");
+    // The row's key is the parameter at the position of the key's `?` in the statement.
     const placeholders =
       statement.split(`${table.primaryIndex.hashKey}=?`)[0]?.split("?").length ?? 0;
     const key = toText(parameters[placeholders - 1]);
@@ -282,9 +294,9 @@ export class Store {
 
   #locate({ Put, Update, Delete, ConditionCheck }: TransactWriteItem) {
     const write = Put ?? Update ?? Delete ?? ConditionCheck;
-    const own: Row = Put?.Item ?? Update?.Key ?? Delete?.Key ?? ConditionCheck?.Key ?? {};
+    const itemOrKey: Row = Put?.Item ?? Update?.Key ?? Delete?.Key ?? ConditionCheck?.Key ?? {};
     const { name, table, rows } = this.#stored(write?.TableName ?? "");
-    return { name, key: formatKey(table, own), own, rows, write };
+    return { name, key: formatKey(table, itemOrKey), own: itemOrKey, rows, write };
   }
 
   #plan(item: TransactWriteItem): Plan {

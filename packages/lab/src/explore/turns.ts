@@ -71,8 +71,8 @@ export const operate =
     startOperator(world, action);
 
 /**
- * Delivers the latest notification to the subscriber. If a parcel has a notification, it takes the
- * latest of those instead.
+ * Delivers the latest notification to the subscriber. It prefers that of a `parcel.packed` event,
+ * for which the handler does more: it buys a label, and sends an event.
  */
 export const notify =
   (options: ProcessOptions = {}): Turn =>
@@ -96,6 +96,7 @@ export const startTogether =
 
 export const startTwice = (turn: Turn): Turn => startTogether(turn, turn);
 
+/** @param why what the time is for */
 export const wait =
   (seconds: number, why: string): Turn =>
   (world) =>
@@ -118,7 +119,10 @@ export const endOutages: Turn = (world) => {
   world.down.clear();
 };
 
-/** Days pass in which the migration does not run, as before an upgrade. */
+/**
+ * Days pass, and TTL deletes the expired rows. The migration, which writes the receipts that
+ * version 0.1 lacks, does not run, as before an upgrade.
+ */
 export const expire =
   (days: number): Turn =>
   async (world) => {
@@ -126,7 +130,10 @@ export const expire =
     world.deleteExpired();
   };
 
-/** Days pass. The sweeper function runs every minute, so one migration without faults is assumed. */
+/**
+ * Days pass, and TTL deletes the expired rows. The sweeper function runs every minute, so one
+ * migration of receipts without faults is assumed.
+ */
 export const passDays =
   (days: number): Turn =>
   async (world) => {

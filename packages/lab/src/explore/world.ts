@@ -61,6 +61,12 @@ const CHECKS_OF_WRITES = [
 /**
  * The explorer's simulation. It runs processes against the simulated services, one call at a time,
  * in simulated time. The judge checks each write against the guarantees.
+ *
+ * 1. `start` runs a process until it waits for a call.
+ * 2. The scheduler chooses a waiting call and its response, and calls `answer` or `crash`.
+ * 3. The process runs on until its next call, or its end.
+ *
+ * state.ts has the services' data, and explains `Process`, `Call` and `Response`.
  */
 export class World extends State {
   readonly judge = new Judge(this);
@@ -158,23 +164,26 @@ export class World extends State {
     const { process, service, command } = call;
     call.isUnderWay = true;
     const timesOut = call.until - this.now < SHORTEST_CALL_MILLISECONDS && service !== "sleep";
-    const actual = timesOut || this.down.has(service) ? NOT_ARRIVED : response;
-    const answer = this.#respond(call, actual);
-    if (service === "sleep" || (actual.kind === "lost" && actual.arrives))
+    const actualResponse = timesOut || this.down.has(service) ? NOT_ARRIVED : response;
+    const answer = this.#respond(call, actualResponse);
+    // A sleep takes its time. So does a call whose answer is lost: the process waits until its
+    // timeout.
+    if (service === "sleep" || (actualResponse.kind === "lost" && actualResponse.arrives))
       await this.#passTo(call.until);
     this.log(
       process.name,
-      () => `${describeCall(service, command)} → ${describeAnswer(answer, actual)}`,
+      () => `${describeCall(service, command)} → ${describeAnswer(answer, actualResponse)}`,
     );
     if (process.state !== "running") return;
     process.calls.splice(process.calls.indexOf(call), 1);
     process.answered += 1;
-    if (actual.kind === "lost" || actual.kind === "partial") {
+    if (actualResponse.kind === "lost" || actualResponse.kind === "partial") {
       process.lastFaultAt = process.answered;
       if (service === "dynamodb") process.hadStorageFault = true;
     }
     if (answer instanceof Error) call.reject(answer);
     else {
+      // If SNS has accepted notifications in this call, the process now learns that.
       for (const notification of this.notifications) {
         if (notification.by === process && notification.call === process.answered)
           notification.isAnswered = true;
@@ -287,7 +296,8 @@ export class World extends State {
     process.state = "ended";
     process.endedAt = this.step;
     this.log(process.name, () => (error === undefined ? "ends" : `throws ${String(error)}`));
-    // The sweeper throws after a fault, so that its alarm fires.
+    // The sweeper throws after a fault, so that its alarm fires. `lastFaultAt` is 0 if no call has
+    // failed.
     if (error === undefined || (process.kind === "sweeper" && process.lastFaultAt > 0)) return;
     this.judge.violate("isolation", `${process.name} throws ${String(error)}`);
   }
@@ -351,13 +361,17 @@ export class World extends State {
     }
   }
 
+  /**
+   * The error codes that DynamoDB must give, by the position of the item in the call. A row stays
+   * contended for the conflict's time, so later calls fail on it too.
+   */
   #forcedCodes(command: unknown, response: Response): ReadonlyMap<number, string> {
     const forced = new Map<number, string>();
     for (const [index, target] of this.store.targetsOf(command).entries()) {
-      const isNew = response.kind === "conflict" && response.positions.includes(index);
-      if (isNew && response.milliseconds > 0)
+      const startsConflict = response.kind === "conflict" && response.positions.includes(index);
+      if (startsConflict && response.milliseconds > 0)
         this.#contended.set(target, this.now + response.milliseconds);
-      if (isNew || (this.#contended.get(target) ?? 0) > this.now)
+      if (startsConflict || (this.#contended.get(target) ?? 0) > this.now)
         forced.set(index, "TransactionConflict");
     }
     if (response.kind === "partial") forced.set(response.position, response.code);

@@ -14,12 +14,14 @@ import { type DeadLetter, type Judge, runsOverlap, SKEW_MILLISECONDS } from "./j
 /** Checks the dead letters that one write has stored, updated or closed. */
 export function checkDeadLetters(judge: Judge, changes: readonly Change[], by: Process): void {
   for (const { table, before, after } of changes) {
+    // The consumer counts a crash of a message in advance, and clears the count if it survives.
     if (table === "Ops" && after?.kind?.S === "crash") {
       const messageId = after.id?.S ?? "";
       judge.crashCounters.set(messageId, [...(judge.crashCounters.get(messageId) ?? []), by]);
     }
     if (!after || !isDeadLetterRow(after)) continue;
-    const deadLetter = judge.deadLetters.get(after.message_id?.S ?? "") ?? checkNew(judge, after);
+    const deadLetter =
+      judge.deadLetters.get(after.message_id?.S ?? "") ?? checkNewDeadLetter(judge, after);
     const isNewFailure = before?.last_message_id?.S !== after.last_message_id?.S;
     if (isNewFailure && by.kind === "consumer") checkReason(judge, deadLetter, after, by);
     if (before?.status?.S !== after.status?.S) checkClosing(judge, deadLetter, after);
@@ -32,7 +34,7 @@ const listDeadLetterItems = ({ state }: Judge): readonly Row[] => [
 ];
 
 /** Checks and remembers a new dead letter. It counts only for the events that its stored body holds. */
-function checkNew(judge: Judge, { pk, message_id, source_message_id }: Row): DeadLetter {
+function checkNewDeadLetter(judge: Judge, { pk, message_id, source_message_id }: Row): DeadLetter {
   const chunks = listDeadLetterItems(judge).flatMap((item) =>
     item.pk?.S === pk?.S && item.chunk?.B ? [item.chunk.B] : [],
   );
@@ -64,6 +66,7 @@ function checkReason(judge: Judge, { originId, events }: DeadLetter, row: Row, b
   );
   if (valid.length > 0 && !events.some(({ kind }) => kind === "crashing")) {
     const guarantee =
+      // `lastFaultAt` is 0 if the process was not killed, and none of its calls failed.
       isCrash || by.lastFaultAt > 0
         ? "outages are not the event's fault"
         : "valid events are accepted";
@@ -146,6 +149,7 @@ export function checkRedriveOrder(judge: Judge, sent: Message, id: string): void
   const rows = judge.state.deadLetterRows();
   const ownRow = rows.get(id);
   for (const [otherId, { job, message_group_id, position }] of queue.fifo ? rows : []) {
+    // The outcome `moved` means that the same job has taken the other dead letter too.
     const isEarlier =
       job?.M?.id?.S === ownRow?.job?.M?.id?.S &&
       job?.M?.outcome?.S === "moved" &&

@@ -1,5 +1,6 @@
 // The explorer's checks of what an event decides from the rows that it reads, and of the order of
-// commits.
+// commits. In the lab's app, a "ticket.drawn" event takes a counter's next number, up to `last`,
+// and copies the name of the row that `needs` names.
 import { isDeepStrictEqual } from "node:util";
 import type { Payload } from "../../domain.ts";
 import type { Row } from "../expression.ts";
@@ -38,6 +39,7 @@ export function checkDecision(
       : (["no loss", "without its"] as const);
     judge.violate(guarantee, `${eventId} was recorded ${how} notification`);
   } else if ((payload.type === "order.placed" || payload.type === "price.quoted") && body) {
+    // These events write to Postgres. `judge.paid` has what their transactions have committed.
     const paid = judge.paid.get(eventId);
     const recorded = `number ${number} by version ${attributes?.M?.version?.S}`;
     const committed = `number ${paid?.number} by version ${paid?.by.version ?? "current"}`;
@@ -49,6 +51,7 @@ export function checkDecision(
   }
 }
 
+/** Whether the event has no notification. */
 const isSilent = (payload: Payload): boolean =>
   payload.type === "visit.counted" ||
   (payload.type === "order.placed" && payload.isSilent === true);
@@ -97,7 +100,10 @@ export function checkCommitOrder(judge: Judge, ownMessage: Message, { eventId }:
   }
 }
 
-/** Whether this consumer may have missed what the event needs, and so may get `NotYet`. */
+/**
+ * Whether the row that the event `needs` may not have existed yet when this consumer read it. The
+ * consumer may then get `NotYet`.
+ */
 export function mayLackNeeded(judge: Judge, { payload }: SentEvent, consumer: Process): boolean {
   const needs = "needs" in payload ? payload.needs : undefined;
   if (needs === undefined) return false;

@@ -44,6 +44,7 @@ function checkPending(judge: Judge, change: RowChange): void {
   }
   if (after.ttl) judge.violate("pending never expires", `${key} is pending and has a TTL`);
   const partition = after.pending_shard?.S;
+  // The sweeper adds up to a quarter to its longest pause, hence 1,250 milliseconds for a second.
   const latestDue = judge.state.now + limits.sweepBackoffCapSeconds * 1_250 + SKEW_MILLISECONDS;
   if (partition === stoppedPartition(shardOf(key))) {
     if (before?.parked_at === undefined) checkStopped(judge, change);
@@ -62,6 +63,7 @@ function checkStopped(judge: Judge, { key, after, recording }: RowChange): void 
   if (!after.last_error || !after.parked_at)
     judge.violate("always findable", `${key} is stopped without a reason`);
   if (recording.isRefusedPermanently) return;
+  // The judge counts the attempts that may be held against the row. An outage of SNS adds none.
   const published = judge.state.notifications.filter(({ eventId }) => eventId === key).length;
   const interrupted = [...recording.claimedBy].filter(
     (process) => process.hadStorageFault || process.isCrashing,
@@ -100,9 +102,11 @@ function checkSent(judge: Judge, change: RowChange): void {
 
 function checkTtl(judge: Judge, { key, after: { ttl }, recording }: RowChange): void {
   const { payload } = recording.event;
-  // 99 writes leave no room for a receipt. Sending the event again shows whether it is remembered.
+  // With 99 writes, the transaction has no room for a receipt, so the inbox row must serve as one.
+  // Its TTL is not checked here: sending the event again shows whether it is remembered.
   if (payload.type === "things.replaced" && payload.things.length === 99) return;
   const days = ttl ? Math.round((Number(ttl.N) - judge.state.now / 1_000) / 86_400) : Infinity;
+  // The definition of `document.added` has `keepForever`.
   const expected = payload.type === "document.added" ? Infinity : RETENTION_DAYS;
   if (days !== expected || ttl?.N?.includes(".")) {
     judge.violate(

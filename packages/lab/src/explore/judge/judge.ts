@@ -22,14 +22,14 @@ export interface Recording {
   operatorResends: number;
 }
 
-/** A row that Postgres has committed. */
+/** The business row of a payment event, which Postgres has committed. */
 export interface Paid {
   readonly note: string;
   readonly number: number;
   readonly by: Process;
 }
 
-/** A label that the shop has sold. */
+/** A label that a subscriber has bought from the test shop, which stands for an outside API. */
 export interface Label {
   readonly eventId: string;
   readonly text: string;
@@ -78,6 +78,7 @@ export class Judge {
   readonly deadLetters = new Map<string, DeadLetter>();
   /** The processes that counted a crash in advance, by message id. */
   readonly crashCounters = new Map<string, readonly Process[]>();
+  /** What each operator's process was asked to do. */
   readonly actions = new Map<Process, Action>();
   /** The operators that wrote an audit row. */
   readonly audited = new Set<Process>();
@@ -133,6 +134,7 @@ export class Judge {
     return recording !== undefined && recording.notification === undefined;
   }
 
+  /** For a parcel, the subscriber also buys a label and sends a follow-up. */
   isParcel(eventId: string): boolean {
     return this.recordings.get(eventId)?.event.payload.type === "parcel.packed";
   }
@@ -144,10 +146,12 @@ export class Judge {
   /** The event needs no further delivery: it is recorded, superseded or unwanted. */
   isProcessed(event: SentEvent): boolean {
     const recorded = this.recordings.get(event.eventId)?.event;
+    // A payload's `note` tells two events with the same id apart.
     const isRecorded = recorded !== undefined && recorded.payload.note === event.payload.note;
     return isRecorded || event.kind === "unwanted" || this.isSuperseded(event);
   }
 
+  /** Whether the thing's row already has a name from this time or a later one. */
   isSuperseded({ payload }: SentEvent): boolean {
     if (payload.type !== "thing.renamed") return false;
     return Number(this.state.store.rows("Things").get(payload.thing)?.named_at?.N) >= payload.at;

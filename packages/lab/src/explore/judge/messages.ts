@@ -29,15 +29,18 @@ export function checkBatch(
   if (result.events.some(({ outcome, eventId }) => outcome.kind === "superseded" && !eventId)) {
     judge.violate("nothing changes silently", "a superseded event is reported without its id");
   }
+  // `lastFaultAt` is 0 if no call of this consumer has failed, and it was not killed.
   if (consumer.lastFaultAt > 0 || consumer.wasShortOfTime) return;
   const { queue, refused, store } = judge.state;
   const mayWait = ({ eventId, payload }: SentEvent) =>
+    // The scenario makes SNS refuse this event's notification.
     refused.has(eventId) ||
     // On a standard queue, the event that creates the row may arrive later.
     (!queue.fifo && payload.type === "thing.renamed" && !store.rows("Things").has(payload.thing));
   for (const message of batch) {
     const group = queue.fifo ? batch.filter(({ group }) => group === message.group) : [message];
     const events = group.flatMap((member) => member.events);
+    // A group may also wait after `NotYet`, or for its producer's commit.
     if (events.some((event) => mayWait(event) || mayLackNeeded(judge, event, consumer))) continue;
     if (events.some((event) => mayLackCommit(judge, event, consumer))) continue;
     if (result.failedMessageIds.includes(message.id)) {
@@ -104,6 +107,7 @@ export function listMessagesWithoutOpenRow({ state, deadLetters }: Judge): reado
 export function checkRedrives(judge: Judge): void {
   for (const [id, { job }] of judge.state.deadLetterRows()) {
     const isDone = judge.state.store.rows("Ops").get(`job|${job?.M?.id?.S}`)?.state?.S === "done";
+    // `moved`: the job has sent the dead letter to the queue, and still waits for its result.
     if (isDone && job?.M?.outcome?.S === "moved")
       judge.violate("no loss", `the redrive of ${id} has no result`);
   }

@@ -49,13 +49,21 @@ export function checkNotification(
     checkOrder(judge, message, eventId);
 }
 
-/** A second notification is allowed if the first may not have been marked, or deliveries overlapped. */
+/**
+ * Whether a published copy excuses one more. It does if its process may not have marked the row: a
+ * call failed from the publish on, the process was killed, or it was short of time. It also does if
+ * its process overlapped with that of a later copy, and one of them is a consumer that has not
+ * recorded the event.
+ *
+ * `by` is the process that published the copy. `call` and `lastFaultAt` are numbers of calls within
+ * that process.
+ */
 const mayBeRepeated = (
-  { by, call }: Notification,
+  { by, call: publishCallNumber }: Notification,
   later: readonly Notification[],
   recording: Recording,
 ): boolean =>
-  by.lastFaultAt >= call ||
+  by.lastFaultAt >= publishCallNumber ||
   by.wasShortOfTime ||
   later.some(
     (copy) =>
@@ -65,6 +73,7 @@ const mayBeRepeated = (
         (copy.by.kind === "operator" && later.some((laterCopy) => laterCopy.by === by))),
   );
 
+/** Checks that no earlier event of the message group still waits for its notification. */
 function checkOrder(judge: Judge, ownMessage: Message, eventId: string): void {
   for (const message of judge.state.queue.messages) {
     if (message.group !== ownMessage.group) continue;
@@ -80,6 +89,7 @@ function checkOrder(judge: Judge, ownMessage: Message, eventId: string): void {
   }
 }
 
+/** Whether the event's notification is still to come. A silent event is one without a notification. */
 const isWaiting = (judge: Judge, message: Message, event: SentEvent): boolean =>
   event.kind === "valid" &&
   !judge.isPublished(event.eventId) &&

@@ -13,6 +13,7 @@ export const toLabelEventId = (eventId: string): string => `${eventId}-label`;
  * Answers a call to the shop. A call may be repeated only if its result never reached the store,
  * and a crash or a failed call explains that.
  *
+ * @param isAnswered false if the shop's response is lost
  * @returns a new label
  */
 export function sellLabel(judge: Judge, eventId: string, by: Process, isAnswered: boolean): string {
