@@ -1,5 +1,9 @@
 // Runs one "cell" of the crash matrix: one system on one kind of queue, interrupted at one point by
-// one fault.
+// one fault. A point is the request or the response of one call. Its `task` is the work that is
+// interrupted, such as a batch or a sweep, and its `step` is the kind of call.
+//
+// Each test event raises a counter row of its own by 1, so a total above 1 shows a second write. In
+// some systems the row also gets a number, which the event's notification repeats.
 import { setTimeout as sleep } from "node:timers/promises";
 import { receiptKey } from "@todoke/core/inbox/receipt";
 import { describeViolation, toViolations } from "../guarantees.ts";
@@ -59,7 +63,7 @@ export async function runCell(cell: Cell, deployment: Deployment): Promise<CellR
   using run = new CellRun(cell, deployment);
   await prepare(run);
   const isReached = await interrupt(run);
-  await drain(run);
+  await runUntilRecovered(run);
   // Counted before the events are sent again, which could hide a loss.
   const { lost } = await countEvents(run);
   await sendAgain(run);
@@ -74,9 +78,10 @@ async function prepare(run: CellRun): Promise<void> {
   const { task, step } = run.cell.point;
   const isMovedBySqs = FINAL_STATUS[task] === "resolved";
   await run.send(isMovedBySqs ? "deadLetters" : "events", hasValidEvents(run.cell) ? 1 : "invalid");
-  // A failed publish leaves pending rows. A failed deletion leaves the copies of a redrive.
-  const failing = task === "sweep" ? "PublishBatch" : "DeleteMessageBatch";
-  run.fault = async ({ operation }) => (operation === failing ? "drop" : "pass");
+  // A sweep needs pending rows, so publishing fails during the preparation. For the other tasks,
+  // deletions from a queue fail, so the copies of redriven dead letters stay in their queue.
+  const failingOperation = task === "sweep" ? "PublishBatch" : "DeleteMessageBatch";
+  run.fault = async ({ operation }) => (operation === failingOperation ? "drop" : "pass");
   if (task === "sweep" || task === "discard" || task === "migration") await run.deliver();
   if (task === "redrive" || task === "resolve" || step === "delete") await run.invoke("sweeper-1");
   if (task === "resolve" || step === "delete") await run.startJob("redrive");
@@ -90,12 +95,16 @@ async function prepare(run: CellRun): Promise<void> {
   if (tasks[task].actor === "sweeper") run.letTimePass(task === "migration" ? 60 : 15);
 }
 
-/** Recognises the exchange at the cell's point. The SDK's retries have the same request. */
+/**
+ * Recognises the exchange (the request or the response of a call) at the cell's point. The point is
+ * at the `nth` call of its step. The SDK's retries have the same request, so they do not count as
+ * further calls.
+ */
 function createPointMatcher({
   system,
   point: { step, phase, nth },
 }: Cell): (exchange: Exchange) => boolean {
-  const requests: string[] = [];
+  const distinctRequests: string[] = [];
   let lastWrite = "";
   return (exchange) => {
     if (step === "answer") return exchange.operation === ANSWER;
@@ -103,8 +112,8 @@ function createPointMatcher({
     if (!system.steps[step]?.(exchange)) return false;
     // Every COMMIT has the same text. The write before it tells which event it belongs to.
     const request = step === "sql-commit" ? lastWrite : exchange.request;
-    if (!requests.includes(request)) requests.push(request);
-    return exchange.phase === phase && request === requests[nth - 1];
+    if (!distinctRequests.includes(request)) distinctRequests.push(request);
+    return exchange.phase === phase && request === distinctRequests[nth - 1];
   };
 }
 
@@ -122,9 +131,10 @@ async function interrupt(run: CellRun): Promise<boolean> {
   const isAtPoint = createPointMatcher(run.cell);
   const mayHoldLocks = step.startsWith("sql");
   const secondIsWaiting = Promise.withResolvers<void>();
-  let second: Promise<unknown> | undefined;
+  let secondProcessRun: Promise<unknown> | undefined;
   let isReached = false;
 
+  /** The fault `overtaken`: the victim's call is held, while a second process does the same work. */
   async function overtake(): Promise<void> {
     run.note(victim, { en: "is paused", ja: "一時停止" });
     await run.endVisibilityTimeouts();
@@ -142,18 +152,18 @@ async function interrupt(run: CellRun): Promise<boolean> {
       run.note(victim, { en: "SIGKILL", ja: "SIGKILL" });
     }
     if (fault !== "overtaken") return "drop";
-    second ??= overtake();
-    await Promise.race([second, secondIsWaiting.promise]);
+    secondProcessRun ??= overtake();
+    await Promise.race([secondProcessRun, secondIsWaiting.promise]);
     return "pass";
   };
   await work(victim);
-  await second;
+  await secondProcessRun;
   run.fault = undefined;
   return isReached;
 }
 
 /** Without further faults, the consumer, the sweeper and an operator work until nothing is left. */
-async function drain(run: CellRun): Promise<void> {
+async function runUntilRecovered(run: CellRun): Promise<void> {
   const { cell, deployment, ids } = run;
   const { messaging } = deployment;
   const finalStatus = FINAL_STATUS[cell.point.task];
@@ -169,7 +179,8 @@ async function drain(run: CellRun): Promise<void> {
     await run.endVisibilityTimeouts();
     await deliverAll(run);
     if (cell.point.task !== "batch" || (await isPending())) await sweepAndDeliver(run);
-    // A job that has taken a dead letter must finish it without a second request.
+    // An operator starts a job only if a dead letter has none yet. A job that has taken a dead
+    // letter must finish it without a second request.
     const needsOperator =
       finalStatus !== undefined &&
       finalStatus !== "open" &&
@@ -217,6 +228,7 @@ async function countEvents(run: CellRun): Promise<Counts> {
   const isUnfinished = (id: string) =>
     !counters.has(id) ||
     (!cell.system.isSubscriber && countNotifications(id) === 0) ||
+    // In a system that sends a follow-up, AWS must have accepted that event too.
     (cell.system.steps["send-event"] !== undefined && !deployment.passedOn.has(id));
   // Without a row or a number it is NaN, which equals no other number.
   const getRowNumber = (id: string) => counters.get(id)?.number ?? Number.NaN;
@@ -248,13 +260,14 @@ const BETWEEN_PUBLISH_AND_MARK = /(after-publish|-next|before-mark)$/;
 
 /**
  * Every system must avoid losses and ghosts (notifications published before their commit). Only
- * Todoke and the pattern guarantee one effect.
+ * Todoke and the hand-written pattern (the system `published`) guarantee one effect.
  */
 function listBrokenGuarantees({ system, point, fault }: Cell, counts: Counts): readonly string[] {
   const guaranteesOneEffect = system.isTodoke || system.key === "published";
   const mayRepeat =
     !system.isTodoke || fault === "overtaken" || BETWEEN_PUBLISH_AND_MARK.test(point.key);
-  // A copy that arrives during the call must start no second one.
+  // With `overtaken`, a second delivery arrives during the outside call, and must not repeat it.
+  // After the other faults, the call may be repeated unless its result was stored.
   const calledAgain = fault === "overtaken" ? counts.calledTwice : counts.calledAfterStore;
   const events = `of ${counts.accepted} events`;
   return toViolations([

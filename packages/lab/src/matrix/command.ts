@@ -1,3 +1,5 @@
+// The command `npm run lab -- matrix`. A "cell" is one experiment: a system (Todoke or an
+// alternative), a kind of queue, a point at which a process is interrupted, and a fault.
 import { rmSync, writeFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
 import { join, matchesGlob } from "node:path";
@@ -91,13 +93,13 @@ export async function runMatrix(
   const startedAt = new Date().toISOString();
   const begun = performance.now();
   const bundleFolder = join(folder, "bundles");
-  const names = chosen.flatMap(({ system }) => {
+  const processNames = chosen.flatMap(({ system }) => {
     if (bug !== undefined && canBePlanted(system)) return ["planted"];
     return system.isTodoke && !system.isSubscriber
       ? [system.key, "sweeper", "operator"]
       : [system.key];
   });
-  const bundles = await bundleProcesses(new Set(names), bundleFolder);
+  const bundles = await bundleProcesses(new Set(processNames), bundleFolder);
   const results = new Map<Cell, CellResult>();
   const runGroup = async (group: readonly Cell[]) => {
     if (group[0] === undefined) return;
@@ -108,6 +110,7 @@ export async function runMatrix(
         process.stderr.write(`${results.size} of ${chosen.length} cells\n`);
     }
   };
+  // The cells of one system and one kind of queue share a deployment.
   const groups = Map.groupBy(chosen, ({ system, fifo }) => `${system.key} ${fifo}`);
   // PGlite runs in this process, and blocks it for seconds when it starts. The calls of other
   // deployments would time out meanwhile, so a deployment with PGlite runs alone.
@@ -155,11 +158,14 @@ export function printMatrix(
       ]),
     );
   }
-  const calling = filterResults(({ system }) => system.steps.call !== undefined);
-  if (calling.length > 0) {
-    const [accepted, twice] = [sumCount(calling, "accepted"), sumCount(calling, "calledTwice")];
+  const withOutsideCall = filterResults(({ system }) => system.steps.call !== undefined);
+  if (withOutsideCall.length > 0) {
+    const [accepted, twice] = [
+      sumCount(withOutsideCall, "accepted"),
+      sumCount(withOutsideCall, "calledTwice"),
+    ];
     print(
-      `${twice} of ${accepted} events repeated their outside call, ${sumCount(calling, "calledAfterStore")} after its result was stored`,
+      `${twice} of ${accepted} events repeated their outside call, ${sumCount(withOutsideCall, "calledAfterStore")} after its result was stored`,
     );
   }
   print(`${results.length} ${results.length === 1 ? "cell" : "cells"} in ${seconds} s`);

@@ -1,5 +1,6 @@
 // Starts what the crash matrix needs to test one system: local engines, proxies that can interrupt
-// each call, and real processes. A "cell" is one experiment of the matrix.
+// each call, and real processes. A "cell" is one experiment of the matrix. The "shop" is an outside
+// service from which a subscriber buys shipping labels.
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
@@ -25,7 +26,10 @@ export interface Deployment extends Services {
   readonly passedOn: ReadonlyMap<string, readonly number[]>;
   /** The outside calls of a subscriber. */
   readonly sales: readonly Sale[];
-  /** Set by the running cell. */
+  /**
+   * Gets each call to AWS, Postgres or the shop, and decides whether it passes or is dropped. Set
+   * by the running cell.
+   */
   onExchange: OnExchange;
   /** How far the processes' clocks are ahead. Raising it ends leases without waiting. */
   aheadMilliseconds: number;
@@ -130,6 +134,7 @@ export async function startDeployment(
       await services[Symbol.asyncDispose]();
     },
   };
+  // Watches the calls to AWS: it fills `ghosts` and `passedOn`, and then asks the running cell.
   services.gateway.onCall(async (call) => {
     const published = call.phase === "request" ? listPublishedIds(call) : [];
     const written = published.length > 0 ? await deployment.counters(published) : undefined;

@@ -57,7 +57,8 @@ export class CellRun {
       (_, index) => `cell-${cellNumber}-${index + 1}`,
     );
     deployment.onExchange = (exchange) => this.#onExchange(exchange);
-    // Lambda receives from the event queue, so a process can only receive dead letters.
+    // The event queue is read by `deliver`, in Lambda's place. So a receipt handle in a response to
+    // a process belongs to the dead-letter queue.
     this.#stopListening = deployment.gateway.onCall((call) => {
       const responseText = call.phase === "response" ? call.responseBody.toString() : "";
       for (const [, handle = ""] of responseText.matchAll(/"ReceiptHandle":"([^"]+)"/g)) {
@@ -89,7 +90,11 @@ export class CellRun {
     return verdict;
   }
 
-  /** Sends one new message per event. On FIFO they form two message groups. */
+  /**
+   * Sends one new message per event. On FIFO they form two message groups.
+   *
+   * @param by what each event adds to its counter. "invalid" makes the event invalid.
+   */
   async send(queue: "events" | "deadLetters", by: 1 | "invalid" = 1): Promise<void> {
     const { clients, messaging } = this.deployment;
     const Entries = this.ids.map((id, index) => ({

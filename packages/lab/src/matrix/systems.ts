@@ -2,6 +2,7 @@ import type { Translated } from "../cli.ts";
 import type { Exchange } from "./exchange.ts";
 import { BUY_LABEL } from "./shop.ts";
 
+/** A call that a process makes. The matrix interrupts the process before or after it. */
 export type Step =
   | "lookup"
   | "read"
