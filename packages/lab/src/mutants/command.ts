@@ -33,10 +33,10 @@ export async function runMutantsCommand(args: readonly string[]): Promise<number
     const { name, breaks } = bug;
     const { found, histories } = await search(bug, maxHistories);
     // If the same history also fails without the bug, the explorer has found a fault of Todoke.
-    const withoutBug = found && (await playHistory({ ...found, bug: {} })).judge.violation;
-    const isCaught = found !== undefined && withoutBug === undefined;
-    const verdict = withoutBug
-      ? `FAILS WITHOUT THE BUG: ${describeViolation(withoutBug)}`
+    const violationWithoutBug = found && (await playHistory({ ...found, bug: {} })).judge.violation;
+    const isCaught = found !== undefined && violationWithoutBug === undefined;
+    const verdict = violationWithoutBug
+      ? `FAILS WITHOUT THE BUG: ${describeViolation(violationWithoutBug)}`
       : found
         ? describeViolation(found.violation)
         : `NOT FOUND: "${breaks}" held`;

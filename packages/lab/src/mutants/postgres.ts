@@ -66,7 +66,11 @@ const skipExisting: Decorators = {
   },
 };
 
-/** Planted bugs in recording events whose business rows are in Postgres. */
+/**
+ * Planted bugs in recording events whose business rows are in Postgres. Each has a name, the
+ * guarantee that it breaks, the scenario in which the explorer searches for it, and the decorators
+ * that plant it.
+ */
 export const postgresBugs: readonly Bug[] = [
   // After a crash between the two commits, only Postgres knows the event. It must still be published.
   defineBug("skips every event whose Postgres receipt exists", "no loss", "postgres", skipExisting),
@@ -102,7 +106,8 @@ export const postgresBugs: readonly Bug[] = [
         async commitSql(groups, timeLeft) {
           for (const slot of groups.flat()) {
             const { sql } = slot.prepared;
-            // The function does not run again, so there is no result.
+            // After an earlier commit, `resume` restores the stored notification. This bug builds a
+            // new one instead. The app's function does not run again, so 0 stands for its result.
             const built = sql?.storesNotification && (await sql.finish?.(0));
             if (built) slot.prepared = { ...slot.prepared, sql: { ...sql, resume: () => built } };
           }
