@@ -51,7 +51,7 @@ document.querySelector("button").onclick = () => { root.lang = root.lang === "ja
   const legend = [...outcomes, CLEAN].map(
     ({ key, mark, title }) => html`<span><i class="${key}">${mark}</i> ${translate(title)}</span>`,
   );
-  const ways = faults.map(
+  const faultDescriptions = faults.map(
     (fault) =>
       html`<li><b>${translate(faultTexts[fault].title)}</b>: ${translate(faultTexts[fault].meaning)}</li>`,
   );
@@ -64,7 +64,7 @@ document.querySelector("button").onclick = () => { root.lang = root.lang === "ja
     "実際のプロセスを処理の各段階で中断し、メッセージを再配信します。キューが空になった後に、失われた件数と重複した件数を数えます。",
   )}</p><p class="quiet">${startedAt} · ${seconds} s · Node ${process.versions.node}</p>
 <h2>${inBothLanguages("Consumers", "コンシューマー")}</h2><div class="cards">${consumers.map((system) => renderCard(system, cells))}</div>
-<ul>${ways}</ul><p class="legend">${legend}</p>${renderGrid(consumers, cells)}
+<ul>${faultDescriptions}</ul><p class="legend">${legend}</p>${renderGrid(consumers, cells)}
 <h2>${inBothLanguages("Subscribers", "サブスクライバー")}</h2><p>${inBothLanguages(
     "Each notification arrives twice, in two different messages, as it does when the sweeper republishes it.",
     "通知は2回届きます。2回目は、スイーパーが再送したときと同じく別のメッセージです。",
@@ -96,24 +96,26 @@ function renderCard(
 /** One row per point, and one column per system, queue and fault. */
 function renderGrid(shown: readonly System[], cells: readonly CellResult[]): Html {
   const byName = new Map(cells.map((cell) => [cell.name, cell]));
-  const ways = ["standard", "fifo"].flatMap((queue) => faults.map((fault) => ({ queue, fault })));
-  const heads = shown.map(
-    ({ title }) => html`<th colspan="${ways.length}">${translate(title)}</th>`,
+  const columns = ["standard", "fifo"].flatMap((queue) =>
+    faults.map((fault) => ({ queue, fault })),
   );
-  const kinds = shown.flatMap(() =>
-    ways.map(
+  const systemHeads = shown.map(
+    ({ title }) => html`<th colspan="${columns.length}">${translate(title)}</th>`,
+  );
+  const columnHeads = shown.flatMap(() =>
+    columns.map(
       ({ queue, fault }) =>
         html`<th class="kind">${queue} ${translate(faultTexts[fault].title)}</th>`,
     ),
   );
-  const steps = points.filter((point) =>
+  const shownPoints = points.filter((point) =>
     shown.some(({ key }) =>
       cells.some(({ name }) => name.startsWith(`${key}/`) && name.includes(`/${point.key}/`)),
     ),
   );
-  const rows = steps.map((point) => {
+  const rows = shownPoints.map((point) => {
     const squares = shown.flatMap(({ key }) =>
-      ways.map(({ queue, fault }) => {
+      columns.map(({ queue, fault }) => {
         const cell = byName.get([key, queue, point.key, fault].join("/"));
         if (cell === undefined) return html`<td></td>`;
         const { mark, key: kind, title } = findWorstOutcome(cell);
@@ -123,7 +125,7 @@ function renderGrid(shown: readonly System[], cells: readonly CellResult[]): Htm
     );
     return html`<tr><th scope="row">${translate(point.title)}</th>${squares}</tr>`;
   });
-  return html`<div class="scroll" tabindex="0"><table class="grid"><thead><tr><th></th>${heads}</tr><tr><th></th>${kinds}</tr></thead><tbody>${rows}</tbody></table></div>`;
+  return html`<div class="scroll" tabindex="0"><table class="grid"><thead><tr><th></th>${systemHeads}</tr><tr><th></th>${columnHeads}</tr></thead><tbody>${rows}</tbody></table></div>`;
 }
 
 /** A cell's timeline. It is shown when the URL's fragment names the cell, so it can be linked. */
