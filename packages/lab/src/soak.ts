@@ -60,7 +60,7 @@ const MAX_WAITING = 100;
  */
 const computeSweeperAheadMilliseconds = (fifo: boolean) =>
   fifo ? (limits.sweepGraceSeconds - 5) * 1_000 : 90_000;
-const ROUNDS = 20;
+const RECOVERY_ROUNDS = 20;
 /**
  * The consumer changes the visibility of failed messages, and those calls meet faults too. The event
  * source then shortens each pause to a second: longer ones would leave the workers idle.
@@ -157,7 +157,7 @@ async function runSoak(
   // End the faults, and let the consumers and the sweeper finish.
   faults.clear();
   endKills();
-  for (let round = 0; round < ROUNDS; round++) {
+  for (let round = 0; round < RECOVERY_ROUNDS; round++) {
     const deadline = performance.now() + 60_000;
     while (countWaiting() + source.underWay > 0 && performance.now() < deadline) await sleep(50);
     aheadMilliseconds += 15 * 60_000;
@@ -244,7 +244,7 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
         const by = payload.type === "counter.raised" ? Number(payload.by) : 1;
         if (counter) totals.set(counter, (totals.get(counter) ?? 0) + by);
       }
-      const firstPositions = new Map(
+      const firstPublishPositions = new Map(
         [...new Set(published)].map((eventId, place) => [eventId, place]),
       );
       const idOf = ({ payload }: (typeof sent)[number]) => String(payload.id);
@@ -254,7 +254,8 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
           const before = group[index - 1];
           return (
             before &&
-            (firstPositions.get(idOf(event)) ?? 0) < (firstPositions.get(idOf(before)) ?? 0)
+            (firstPublishPositions.get(idOf(event)) ?? 0) <
+              (firstPublishPositions.get(idOf(before)) ?? 0)
           );
         }),
       );
@@ -262,9 +263,10 @@ function createProducer(services: Services, fifo: boolean, random: Random) {
       const notJson = deadLetters.filter(({ reason }) => reason?.S === "not_json").length;
       const created = sent.filter(({ payload }) => payload.type === "thing.created");
       const missingRows = created.filter((event) => !things.has(idOf(event)));
-      const unpublished = sent.filter((event) => !firstPositions.has(idOf(event)));
+      const unpublished = sent.filter((event) => !firstPublishPositions.has(idOf(event)));
       const wrongTotals = [...totals].filter(([id, total]) => things.get(id) !== total);
       const validRefused = deadLetters.length - notJson;
+      // Each entry is a guarantee, the number of its violations, and what they are.
       return toViolations([
         ["isolation", messagesLeft, "messages are still in the queue"],
         [
