@@ -27,7 +27,7 @@ import type { BatchResult, EventResult, Outcome } from "./result.ts";
 import type { SqlCommits } from "./sql-commits.ts";
 import { storeBlockingRefusals, storeOtherRefusals } from "./store-refusals.ts";
 import { cacheSizeLimit, checkTopicLimit, type ReadSizeLimit } from "./topic-limit.ts";
-import { findUnpublished } from "./unpublished.ts";
+import { settleEventsWithLostId } from "./unpublished.ts";
 import { retryIdOf, type Waits } from "./waits.ts";
 
 export interface Processor extends Preparing, Omit<LoopContext, "timeLeft"> {
@@ -103,7 +103,7 @@ async function processTogether(
   await keepEarlierRefusals(entries, batch);
   // On FIFO, a redelivered event may be recorded although a deploy has since removed its type. This
   // finds its id in its retry row, so that its notification is still published.
-  await findUnpublished(entries, batch);
+  await settleEventsWithLostId(entries, batch);
   await confirmCommits(entries, batch);
   // If a subscriber has sent the same follow-up twice, only one copy is tried.
   const skippedFollowUpCopies = skipFollowUpCopies(entries);

@@ -29,7 +29,10 @@ interface Context {
  * Changes the entries that an earlier delivery of their message has recorded: each gets its id
  * back, and the outcome `duplicate`. If a read fails, the entries are retried.
  */
-export async function findUnpublished(entries: readonly Entry[], context: Context): Promise<void> {
+export async function settleEventsWithLostId(
+  entries: readonly Entry[],
+  context: Context,
+): Promise<void> {
   const withoutId = entries.filter(hasLostItsId);
   if (withoutId.length === 0) return;
   let withId: EntryWithId[];
