@@ -53,7 +53,7 @@ export const isUntried = (reason: RetryColumns["reason"]): boolean =>
   reason === "behind_a_failure" || reason === "claimed";
 
 /** Other events have taken its rows or its time. The attempt has failed, but not with an error. */
-export const isConflict = (reason: RetryColumns["reason"]): boolean =>
+export const isConflictOrOutOfTime = (reason: RetryColumns["reason"]): boolean =>
   reason === "transaction_conflict" || reason === "row_changed" || reason === "out_of_time";
 
 /** What one attempt writes. */

@@ -9,7 +9,7 @@
 import { isoTime } from "@todoke/core/base/time";
 import type { QueueReader } from "@todoke/core/ops/kinds";
 import { findRetryRows, listNewFailureIds } from "@todoke/core/retrying/reads";
-import { hasAskedForPause, isConflict } from "@todoke/core/retrying/rows";
+import { hasAskedForPause, isConflictOrOutOfTime } from "@todoke/core/retrying/rows";
 import type { Cache } from "../base/cache.ts";
 import type { OperationsContext } from "../base/context.ts";
 import {
@@ -83,7 +83,7 @@ async function refreshSnapshot(
   // A conflict means that other events have taken the event's rows or its time. Such a row can turn
   // into an error and keep its `failing_since`, so it would not be among the new failures, and no
   // card would show it. So with a large set of conflicts, all rows are read.
-  if (examples.flat().some(({ reason }) => isConflict(reason))) return undefined;
+  if (examples.flat().some(({ reason }) => isConflictOrOutOfTime(reason))) return undefined;
   const newFailureIds = await readNewFailureIds(reader, snapshot, context);
   if (newFailureIds === undefined) return undefined;
   const ids = new Set([...newFailureIds, ...[...whole, ...examples.flat()].map(({ id }) => id)]);

@@ -6,7 +6,7 @@
 // a stall are critical. Failures are a warning if they are overdue, or can explain the age or the
 // growth.
 
-import { hasAskedForPause, isConflict } from "@todoke/core/retrying/rows";
+import { hasAskedForPause, isConflictOrOutOfTime } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
 import type { RetryRow } from "../../retrying/rows.ts";
 import type { JudgedQueue } from "./parts.ts";
@@ -122,4 +122,4 @@ export function describeBehind({ progress, rows }: JudgedQueue, reported: readon
 
 /** The failures that are errors. A conflict, or a lack of time, is no error. */
 export const selectErrorRows = (rows: readonly RetryRow[]): FailedRetry[] =>
-  selectFailedRows(rows).filter(({ reason }) => !isConflict(reason));
+  selectFailedRows(rows).filter(({ reason }) => !isConflictOrOutOfTime(reason));
