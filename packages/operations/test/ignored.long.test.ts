@@ -13,7 +13,7 @@ import { wirePublishing } from "@todoke/core/wiring/publishing";
 import { noCache } from "@todoke/operations/base/cache";
 import type * as c from "@todoke/operations/contract";
 import { NOT_PROBED } from "@todoke/operations/health/facts";
-import { createMemoryStore } from "@todoke/operations/health/memory";
+import { createOverviewMemory } from "@todoke/operations/health/memory";
 import { readFigures } from "@todoke/operations/health/metrics";
 import { readFirstRound } from "@todoke/operations/health/read/first-round";
 import type { Sources } from "@todoke/operations/health/read/sources";
@@ -87,7 +87,7 @@ async function read(isSweeper: boolean, dynamodb = world.context.dynamodb) {
   const sources: Sources = {
     cache: noCache,
     probe: async () => NOT_PROBED,
-    openMemory: createMemoryStore(context),
+    openMemory: createOverviewMemory(context),
     readRetries: (reader) => readAllRetries(reader, noCache, context),
   };
   const facts = await readFirstRound(

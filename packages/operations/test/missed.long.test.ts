@@ -10,7 +10,7 @@ import type { HealthContext } from "@todoke/operations/base/context";
 import type * as c from "@todoke/operations/contract";
 import { readGroups } from "@todoke/operations/dead-letters/groups";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
-import { createMemoryStore } from "@todoke/operations/health/memory";
+import { createOverviewMemory } from "@todoke/operations/health/memory";
 import type { Sources } from "@todoke/operations/health/read/sources";
 import { readTopic } from "@todoke/operations/health/read/subscribers";
 import { judgeOverview } from "@todoke/operations/health/rules/judge";
@@ -37,7 +37,7 @@ async function readQuickly(context: HealthContext = world.context): Promise<Read
   const now = world.clock();
   const sources: Sources = {
     probe: async () => NOT_PROBED,
-    openMemory: createMemoryStore(context, { savesIdle: false }),
+    openMemory: createOverviewMemory(context, { savesIdle: false }),
     cache: noCache,
     readRetries: (reader) => readAllRetries(reader, noCache, context),
   };

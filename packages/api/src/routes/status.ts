@@ -7,7 +7,7 @@ import * as c from "@todoke/operations/contract";
 import { runChecks } from "@todoke/operations/health/checks";
 import { readConsumer, setConsumerPaused } from "@todoke/operations/health/consumer";
 import { markWarningsFixed } from "@todoke/operations/health/mark-fixed";
-import { createMemoryStore } from "@todoke/operations/health/memory";
+import { createOverviewMemory } from "@todoke/operations/health/memory";
 import { readMetrics } from "@todoke/operations/health/metrics";
 import { readOverview, readSubscribers } from "@todoke/operations/health/overview";
 import { createProber } from "@todoke/operations/health/read/prober";
@@ -22,7 +22,7 @@ export function statusRoutes(context: ApiContext, cache: Cache) {
   const sources: Sources = {
     probe: createProber(context),
     cache,
-    openMemory: createMemoryStore(context),
+    openMemory: createOverviewMemory(context),
     readRetries: (reader) => readRecentRetries(reader, cache, context),
   };
   return new OpenAPIHono<Env>()

@@ -15,7 +15,7 @@ const TIMEOUT_MILLISECONDS = 1_000;
  * @param flag the stored row, from `readLatestSamples`. `stages` is the memory of all parts, as
  * JSON.
  */
-export type MemoryStore = (flag: { readonly stages?: string } | undefined) => {
+export type OverviewMemory = (flag: { readonly stages?: string } | undefined) => {
   readonly memory: Memory;
   /** Never throws. @param hasWork some part has unfinished work */
   save(next: Memory, hasWork: boolean): Promise<void>;
@@ -28,10 +28,10 @@ export type MemoryStore = (flag: { readonly stages?: string } | undefined) => {
  *
  * @param savesIdle the sweeper also saves the samples of an idle pipeline, for the rates
  */
-export function createMemoryStore(
+export function createOverviewMemory(
   context: OperationsContext,
   { savesIdle = false } = {},
-): MemoryStore {
+): OverviewMemory {
   /** This process's copy. It is the only memory while DynamoDB refuses writes. */
   let localMemory: Memory = {};
   return (flag) => {

@@ -4,7 +4,7 @@ import type { HealthContext } from "@todoke/operations/base/context";
 import { Overview } from "@todoke/operations/contract/status";
 import { filterForRole } from "@todoke/operations/contract/visibility";
 import { type Facts, NOT_PROBED } from "@todoke/operations/health/facts";
-import { createMemoryStore } from "@todoke/operations/health/memory";
+import { createOverviewMemory } from "@todoke/operations/health/memory";
 import { readOverview } from "@todoke/operations/health/overview";
 import { createProber, type Prober } from "@todoke/operations/health/read/prober";
 import { saveWaitingSample } from "@todoke/operations/health/waiting";
@@ -34,7 +34,7 @@ export function createScheduledOverview(
     mayProbe && consumerState.isHeldUp ? prober(consumerState) : NOT_PROBED;
   // The memory is the row of Ops with the earlier samples. `savesIdle`: it also gets a sample while
   // no work waits, for the rates.
-  const openMemory = createMemoryStore(context, { savesIdle: true });
+  const openMemory = createOverviewMemory(context, { savesIdle: true });
   const cache = createCache(context.clock);
   return async () => {
     const saves: Promise<void>[] = [];

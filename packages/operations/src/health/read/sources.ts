@@ -2,7 +2,7 @@ import type { QueueReader } from "@todoke/core/ops/kinds";
 import type { Cache } from "../../base/cache.ts";
 import { withDeadline } from "../../base/deadline.ts";
 import type { Retries } from "../../retrying/rows.ts";
-import type { MemoryStore } from "../memory.ts";
+import type { OverviewMemory } from "../memory.ts";
 import type { Prober } from "./prober.ts";
 
 /**
@@ -12,7 +12,7 @@ import type { Prober } from "./prober.ts";
 export interface Sources {
   readonly probe: Prober;
   readonly cache: Cache;
-  readonly openMemory: MemoryStore;
+  readonly openMemory: OverviewMemory;
   readonly readRetries: (reader: QueueReader) => Promise<Retries>;
 }
 
