@@ -30,7 +30,8 @@ export type Invoked =
  * empty batch, so that other wrappers never see an invented message.
  *
  * If the probe fails, it is sent again. If it fails again, a third attempt uses another form of the
- * event. That tells a wrapper that rejects the probe from a function that fails on any event.
+ * event. That tells a wrapper that rejects the probe from a function that fails on any event. After
+ * an error of Lambda itself, there is no third attempt.
  *
  * @throws the SDK's error if Lambda did not run the function
  */

@@ -1,9 +1,9 @@
 // Reads a subscriber's inbox table, to show whether the subscriber has handled an event. A claim
 // there means that its handler has started, and a receipt that it has finished.
 //
-// Each key begins with the name that `createSubscriber` got, and several subscribers can share a
-// table. A subscriber stores its names in its report in Ops. If some may be missing there, the
-// names in a sample of the table's keys are the candidates.
+// Each key begins with the subscriber's name, from `createSubscriber` or else from `subscribe`.
+// Several subscribers can share a table. A subscriber stores its names in its report in Ops. If
+// some may be missing there, the names in a sample of the table's keys are the candidates.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import { scanSampleKeys } from "@todoke/core/inbox/subscriber-items";

@@ -64,8 +64,9 @@ export async function receiveAll(
   }
 
   /**
-   * One receiver. @returns true if the queue had no more messages, and false if it stopped before
-   * that
+   * One receiver.
+   *
+   * @returns true if the queue had no more messages, and false if it stopped before that
    */
   async function receive(): Promise<boolean> {
     const reserve = () =>

@@ -152,8 +152,8 @@ export function classifyDeadLetterMessage(
   if (label === undefined) return queues.deadLettersSupplied ? "foreign" : "moved";
   // A label that names an unknown row is from another component.
   if (!row && !isLeftToSweeper && !isLabelWithoutRow(label)) return "foreign";
-  // Only a redrive sets `job_id`. A job has sent this message to the event queue, so only SQS can
-  // have put it here.
+  // A redrive sets `job_id`, and the consumer keeps it only in a copy that it leaves to the
+  // sweeper. So a job has sent this message to the event queue, and only SQS can have put it here.
   if (label.job_id !== undefined && !isLeftToSweeper) return "moved";
   if (isLabelWithoutRow(label)) return "old_version";
   if (!row) return "without_row";

@@ -93,7 +93,7 @@ export async function toDeadLetters(
  * For an open dead letter whose event id is recorded.
  *
  * @returns `other_version` if the id was recorded with other content, `meanwhile` if it was
- * recorded after the failure, and otherwise undefined
+ * recorded with the same type after the first failure, and otherwise undefined
  */
 function compareWithRecorded(row: DeadLetterRow, event: RecordedEvent): c.DeadLetter["recorded"] {
   if (row.reason === "payload_mismatch") return "other_version";

@@ -5,7 +5,7 @@
 // `followClosedGroup` has three steps:
 // 1. Look for the group's rows in the other open groups of dead letters.
 // 2. For each notification that was sent again, look for the subscriber's receipt. Without one,
-// find out whether it has failed again, or may still be in the queue.
+//    find out whether it has failed again, or may still be in the queue.
 // 3. Look for rows that were sent again and missed.
 //
 // A row's "position" sorts it by its first failure, and never changes.

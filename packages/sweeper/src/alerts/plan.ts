@@ -7,7 +7,7 @@
 // 1. `withContinued` gives a reported problem its new subject, if only its explanation has changed.
 // 2. `planProblems` takes each urgent card. The first run notes it, and the second alerts.
 // 3. `planEnds` takes each reported problem without an urgent card. If two runs in a row find the
-// evidence of its end (`isOver`), the second sends the alert that it is over.
+//    evidence of its end (`isOver`), the second sends the alert that it is over.
 
 import { limits } from "@todoke/core/base/limits";
 import { QUIET_MILLISECONDS } from "@todoke/core/telemetry/lost-work-row";

@@ -22,8 +22,8 @@ const MIN_MILLISECONDS = 20_000;
 
 /**
  * The consumer asks for the recheck by storing the period in which it has dropped events. Once that
- * period is over, this starts one job that restores them, and one that redrives them. It removes
- * the request when no event is left.
+ * period is over, this starts one job that restores them. Except on FIFO, a second job redrives
+ * them. The request is removed when no event is left.
  *
  * If the process dies between the two jobs, the dead letters stay open. They then alert, and do not
  * expire.

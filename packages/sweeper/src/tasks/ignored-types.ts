@@ -6,7 +6,7 @@
 //
 // 1. It adds the counter rows of the minutes to the saved state, which is one row in Ops.
 // 2. It counts down `sweeps_left` of each problem that the overview has shown. Until that is 0, a
-// problem stays open even if it is fixed, so that an alert can report it.
+//    problem stays open even if it is fixed, so that an alert can report it.
 // 3. It asks the consumer which of the ignored types it handles now.
 // 4. It saves the state, if that has changed.
 //

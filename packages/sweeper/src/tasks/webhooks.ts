@@ -133,8 +133,7 @@ const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
 
 /**
  * Adds the refused requests, and notes how each webhook's accepted requests relate to them:
- * - `accepted_at` is its last accepted request, and `since_accepted` counts the refusals after
- * that.
+ * - `accepted_at` is its last accepted request, and `since_accepted` counts the refusals since.
  * - `is_mixed` means that it has accepted a request between two refusals.
  */
 function withRequests(before: Refusals, requests: readonly RequestPoint[]): Refusals {

@@ -146,8 +146,7 @@ interface CountedQueue {
  * run:
  *
  * - `left`: the messages that are still in the queue.
- * - `surplus`: those messages minus the open rows. A new dead letter with its copy does not change
- * it.
+ * - `surplus`: those messages minus the open rows. A new row with its copy does not change it.
  * - `next_at`: when to read again, even without a change.
  * - `taken_at`: when another program has last taken messages out.
  *
