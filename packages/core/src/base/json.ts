@@ -31,10 +31,10 @@ export const parseJson = (text: string): Json | undefined => parse(text, readLon
 function readLongNumber(digits: string): Json {
   if (digits.length > 100) return digits;
   if (WHOLE.test(digits)) return BigInt(digits);
-  // A decimal is a number if JavaScript prints that number with the same digits. That is wider than
-  // fitsDouble(): JavaScript and Python print 1.00000762939453125 as …312, and fitsDouble() expects
-  // …313, although both are the same double. fitsDouble() stays strict, so that `parseForCopy`
-  // keeps such a spelling: receipts hash that text.
+  // fitsDouble() has refused this decimal. It is still a number if JavaScript prints that number
+  // with the same digits. JavaScript and Python print 1.00000762939453125 as …312, and fitsDouble()
+  // expects …313, although both are the same double. fitsDouble() stays strict, so that
+  // `parseForCopy` keeps such a spelling: receipts hash that text.
   const value = Number(digits);
   return normalizeNumber(digits) === normalizeNumber(String(value)) ? value : digits;
 }

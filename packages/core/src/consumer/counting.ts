@@ -119,7 +119,7 @@ const selectCountedEvents = ({ events, failedMessageIds }: BatchResult) =>
 
 /**
  * Counts the events by the kind of their outcome. `written` counts all that this delivery has
- * recorded, and `unrecorded` those that have failed and are retried.
+ * recorded. `unrecorded` counts the others that are retried, except those that wait (`WAITS`).
  */
 export function countOutcomes(result: BatchResult) {
   const counts: Partial<Record<Outcome["kind"] | "written" | "unrecorded", number>> = {};

@@ -3,8 +3,9 @@
 // a refusal or a retry.
 //
 // `identified` is the valid payload, with its id and its definition's functions. `run` is the state
-// of one run of them. They get the message as a proxy, which adds each field that they read to
-// `reads`. The inbox row's digest has those fields, so that a later copy can be compared with them.
+// of one run of them. They get `message.body` as a proxy, which notes in `reads` the fields that
+// they read outside the payload. The inbox row's digest has hashes of those fields, so that a later
+// copy can be compared with them.
 import { isDeepStrictEqual } from "node:util";
 import { parseThrownFacts, withLocation } from "../base/error-facts.ts";
 import { assertNotReturned, DefinitionFault, GiveUp, NotYet } from "../base/errors.ts";

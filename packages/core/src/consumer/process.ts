@@ -101,7 +101,7 @@ async function processTogether(
     ...Map.groupBy(entries, (entry) => messageGroupOf(entry.record) ?? entry).values(),
   ];
   await keepEarlierRefusals(entries, batch);
-  // On FIFO, a redelivered event may be recorded although a deploy has since removed its type. This
+  // On FIFO, a redelivered event may have been recorded before a deploy removed its type. This
   // finds its id in its retry row, so that its notification is still published.
   await settleEventsWithLostId(entries, batch);
   await confirmCommits(entries, batch);

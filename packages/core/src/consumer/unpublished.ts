@@ -27,7 +27,8 @@ interface Context {
 
 /**
  * Changes the entries that an earlier delivery of their message has recorded: each gets its id
- * back, and the outcome `duplicate`. If a read fails, the entries are retried.
+ * back, and the outcome `duplicate`. If a read fails, the entries are retried, unless the role may
+ * not read the retry rows.
  */
 export async function settleEventsWithLostId(
   entries: readonly Entry[],

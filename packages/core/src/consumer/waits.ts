@@ -8,8 +8,8 @@
 // A wait is over when its time has passed and the event has had three tries. The row's `waits`
 // counts the tries, `waiting_since` is the first of them, and `waited_at` the last. `wait_seconds`
 // has the allowed time for each reason that the event has had. A gap is a time without tries, as in
-// an outage. Its time does not count, and the tries start again, but only `limits.maxGaps` times in
-// a row.
+// an outage. Its time never counts: it moves `waiting_since` later. The tries start again after a
+// gap, but only `limits.maxGaps` times in a row.
 import { behindSeconds, daysToSeconds, limits } from "../base/limits.ts";
 import { abortBefore, isoTime, type TimeLeft } from "../base/time.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
@@ -106,8 +106,8 @@ function toWaitRows({ event, reason }: Waiting) {
 }
 
 /**
- * What earlier deliveries have stored in the retry row. `reason` is why the last delivery was given
- * back, which need not be the `wait_reason`.
+ * What earlier deliveries have stored in the retry row. `reason` is why the event was last
+ * retried, which need not be the `wait_reason`.
  */
 type Earlier = { readonly [Name in keyof RetryColumns]?: RetryColumns[Name] | undefined };
 

@@ -297,8 +297,8 @@ export function jobWrites(
     addReport(after.job, after);
     if (earlier?.id === after.job.id) replaced.push(earlier);
     else if (earlier?.outcome === "moved") {
-      // `moved`: the earlier job has sent the dead letter to the event queue, and waits for the
-      // result. The consumer reports only to the latest job, so the earlier one must stop waiting.
+      // `moved`: the earlier job still waits for the result of its redrive. The consumer reports
+      // only to the latest job, so the earlier one must stop waiting.
       replaced.push(earlier);
       addReport({ ...earlier, outcome: "conflict", other_job_id: after.job.id }, after);
     }

@@ -61,7 +61,10 @@ export interface JobResult {
   readonly copy_id?: string | undefined;
   /** When the job took this dead letter. */
   readonly at: string;
-  /** `moved`: the job has sent it to the event queue, and waits for the consumer's result. */
+  /**
+   * `moved`: the job redrives it, and waits for the consumer's result. It is set before the message
+   * is sent to the event queue.
+   */
   readonly outcome:
     | Resolution
     | "moved"

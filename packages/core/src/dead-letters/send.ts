@@ -4,9 +4,10 @@
 // The same event must get the same row on each delivery. `rowOf` and `chooseSharedRow` give its id:
 // - A whole message has its SQS message id.
 // - An "element", one of several events in a message, has that id and a hash of its body.
-// - A redrive is a new message. Its label names the row that it came from, and it keeps that row.
+// - A redrive is a new message. Its label names the row that it came from. It keeps that row if it
+//   fails as a whole. An element of it gets a row of its own.
 // - A subscriber can send a follow-up several times. These copies share the row of the first that
-// was refused, whose id is in `firstIds` (see follow-ups.ts).
+//   was refused, whose id is in `firstIds` (see follow-ups.ts).
 import { type ErrorFacts, parseThrownFacts } from "../base/error-facts.ts";
 import { errorText, type Refusal } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
@@ -197,8 +198,8 @@ export function createDeadLetters(
           const row = rows.get(ids[index] ?? "");
           return { event, row, refusal: row && toEarlierRefusal(row, event) };
         });
-        // A follow-up is tried again although its dead letter is resolved. If it is refused, it
-        // needs a new dead letter, so it must no longer share that row.
+        // A resolved dead letter may let a later copy of its follow-up be tried: see `stopsCopies`.
+        // If that copy is refused, it needs a new dead letter, so it must no longer share that row.
         const triedAgain = matches.flatMap(({ event, row, refusal }) =>
           row?.status === "resolved" && refusal === undefined ? event : [],
         );

@@ -193,8 +193,8 @@ function toFailureColumns(failure: FailedMessage) {
   const error = detail && normalizeError(reason, detail);
   const error_facts = toStoredFacts(failure.facts, detail);
   const facts = parseErrorFacts({ reason, error_facts }, detail);
-  // Rows with the same cause form a group. The cause is the place where the app's code threw, or
-  // else the error's text. Stored groups of crashes are hashes of the old text.
+  // The cause is one part of the group's hash. It is the place where the app's code threw, or else
+  // the error's text. Stored groups of crashes are hashes of the old text.
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   // The dashboard's card for a group names the sender, so all rows of a group must have the same
   // one.

@@ -24,8 +24,7 @@ export function keepStoredDigits(write: GuardedWrite): GuardedWrite {
  * that the app gave with all its digits (`isExact`) stays.
  *
  * @param stored the values that were read at this place. Inside a list these are all of its
- * elements,
- *   because the app may have moved them.
+ *   elements, because the app may have moved them.
  * @param used each stored number is restored once. A second equal number in a list is a new one.
  */
 function restore(
@@ -60,7 +59,8 @@ function restore(
       isUnchanged ? elements.slice(index, index + 1) : elements;
     return { L: written.L.map((value, index) => restore(value, earlierAt(index), used)) };
   }
-  // What is left is a number set. It is restored only if exactly one set was read here.
+  // Of the other types, only a number set has digits. It is restored only if exactly one such set
+  // was read here.
   const [set, otherSet] = stored.filter(({ NS }) => NS);
   if (!written.NS || !set?.NS || otherSet) return written;
   // Several members can have become one double.

@@ -26,10 +26,10 @@ export interface Operand {
 // 1 and 9. One by one, the first is refused. Merged, they add 10 and succeed, which would hide that
 // refusal.
 //
-// So a merged update has the condition that the stored total is within 1e19 (`BOUNDS`), and
-// `AMOUNT` limits each amount. The amounts of one transaction then add up to less than 1e19. No
-// total on the way has more than 20 digits before the point, and 18 from an amount after it. For a
-// stored total with more decimals, see `addAmounts` in merge.ts.
+// So a merged update has the condition that the stored total is within 1e19 (`BOUNDS`). `AMOUNT`
+// limits each amount, and `addAmounts` in merge.ts keeps their sum below 1e19. No total on the way
+// then has more than 20 digits before the point, and 18 from an amount after it. For a stored total
+// with more decimals, see `addAmounts`.
 export const AMOUNT = { wholeDigits: 18, decimals: 18 };
 const BOUNDS = { ":least": { N: String(-(10n ** 19n)) }, ":most": { N: String(10n ** 19n) } };
 const buildBoundsCondition = (path: string) =>

@@ -3,7 +3,7 @@
 //
 // 1. `collectValues` lists the payload's values, and `listForms` adds what apps often make of them.
 // 2. Each form is "folded": reduced to a text without case, width, accents and extra spaces.
-// `toIndex` makes the folded forms searchable.
+//    `toIndex` makes the folded forms searchable.
 // 3. `toView` folds the error text too, and `findRanges` finds the forms in it.
 // 4. A quoted text that is a piece of a form counts too.
 // 5. Each run of found characters becomes one `…`.

@@ -98,8 +98,8 @@ export interface RetrySnapshotColumns {
 }
 
 /**
- * The last failure of the consumer's publishing, or of a subscriber's message, and since when it
- * fails.
+ * The last failure of the consumer's publishing, and since when it fails. Subscribers up to version
+ * 0.3 also write one for a message that fails.
  */
 export interface Signal {
   readonly since: string;
