@@ -7,7 +7,8 @@
 // One call of `record` does this:
 // 1. It reads receipts first, in the two cases that `lookUpReceipts` explains.
 // 2. It commits one merged transaction, if events have a `mergeable` write on one row.
-// 3. It packs the other events into transactions, and commits those in parallel.
+// 3. It packs the other events into transactions, and commits those in parallel. An event that
+//    must wait for an earlier one stays open for the next call.
 // 4. If DynamoDB cancels one, it reads each event's reason, and commits the rest again.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";

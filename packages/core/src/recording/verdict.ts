@@ -166,7 +166,7 @@ function classifyFailedConditions(
     return refuseWrite(event, missing.write, "row_missing", detail);
   }
   // A write is `supersedable` if it is wrapped in `unlessSuperseded`. If only such writes have
-  // failed, the event is superseded.
+  // failed, the event is superseded, unless `findCompositeConflict` finds another cause.
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
   if (conflict === undefined) {
     return (

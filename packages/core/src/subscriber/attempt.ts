@@ -4,11 +4,11 @@
 // This class enforces three rules:
 //
 // - `once` comes last, because it writes the receipt. It waits for each running `send` and
-// `remember`, and none may start while it writes or after it has succeeded.
+//   `remember`, and none may start while it writes or after it has succeeded.
 // - Some errors of a step fail the attempt even if the handler catches them. No step may start
-// after such an error.
-// - A refusal of `once` is stored in the claim before the handler acts on it, so that a retry gets
-// the same refusal. refusals.ts says which.
+//   after such an error.
+// - A refusal of `once` is stored in the claim before a `send` or `remember` follows it, so that
+//   a retry gets the same refusal. refusals.ts has the details.
 import { setImmediate } from "node:timers/promises";
 import { isDeepStrictEqual } from "node:util";
 import { errorText } from "../base/errors.ts";

@@ -36,7 +36,8 @@ export const toDefinedTypes = (events: readonly EventType[]): DefinedType[] =>
 /**
  * @param definitions of all components that publish to the topic
  * @returns in `missed`, the published types that the subscriber wants under an old or misspelled
- * name. `notes` has the other differences.
+ * name. In `notes`, the other handlers whose type is never published, and the published types in
+ * its filter that have no handler.
  */
 export function compareHandlers(
   { handlers, types }: Wanted,

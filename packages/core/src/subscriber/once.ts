@@ -107,9 +107,9 @@ export function createOnce(
   }
 
   /**
-   * A stored refusal lacks its `cause`, because an error of the driver's or the app's own class
-   * cannot be stored. So this runs the SQL function again, and rolls it back. If it is refused in
-   * the same way, that gives the `cause`.
+   * A stored refusal has only some fields of its `cause`, because the class of the driver's or the
+   * app's error cannot be stored. So this runs the SQL function again, and rolls it back. If it is
+   * refused in the same way, that gives a `cause` with its class.
    *
    * @returns that cause, or the function's `GiveUp` if the stored refusal was one. Undefined or
    * false after any other result.

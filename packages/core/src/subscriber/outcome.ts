@@ -170,7 +170,7 @@ async function endWithoutReceipt(
   };
 }
 
-/** Warns if this attempt has sent follow-ups with other ids than an earlier attempt did. */
+/** Warns if this attempt has left out an earlier follow-up, and sent a new id of the same type. */
 function warnOfChangedIds({ claim, state, warn }: Attempt): void {
   for (const type of findTypesWithChangedIds(claim.sentBefore, state.sent))
     warn({ code: "follow_up_id_changed", type, ...(claim.hasWaited && { isOnlyLogged: true }) });

@@ -4,7 +4,7 @@
 //
 // - The inbox has a claim of an earlier attempt, and no receipt.
 // - That attempt could not write its claim, but the message's retry row says that there was a
-// handler.
+//   handler.
 import { errorText } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import {
@@ -56,7 +56,7 @@ export async function keepIfWanted(
 
 /**
  * @returns `untried` if neither the inbox nor the retry row shows an earlier attempt with a
- * handler. With `onlyIfTried`, only an item that exists is claimed.
+ * handler
  */
 async function claimIfWanted(
   notification: ReceivedNotification,

@@ -2,8 +2,8 @@
 //
 // A handler can catch a refusal and act on it, for example by sending an event that declines an
 // order. If the rows change before a retry, the same `once` could succeed. So the refusal is
-// stored, and the retry gets it again. A fallback is a further `once` that the handler calls after
-// a refusal.
+// stored before a `send` or `remember`, and the retry gets it again. A fallback is a further `once`
+// that the handler calls after a refusal.
 import { GiveUp, WriteRefused } from "../base/errors.ts";
 import { asObject } from "../base/object.ts";
 import { markAsOwnError } from "../base/quoting.ts";

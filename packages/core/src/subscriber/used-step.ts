@@ -1,6 +1,13 @@
+// Whether a handler has called `once` or `remember` for a notification, in any attempt. An admin
+// may run it again only if it has called neither. The notification's item has two columns for that.
+//
 // `used_step` is `once` or `remember`. Only a receipt can have `none`, which allows another run.
 // Suppose that a claim had `none`, and an attempt of version 0.6 then called `once`. That version
 // would leave the column as it is, and the receipt would wrongly allow another run.
+//
+// `plain_attempts` counts the attempts that are known to have called neither. An attempt that
+// crashes or has older code only adds to `attempts`. The two then differ, and the answer is
+// unknown.
 import type { Item } from "../dynamodb/attribute-value.ts";
 
 export const usedSteps = ["none", "once", "remember", "unknown"] as const;

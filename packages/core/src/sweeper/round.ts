@@ -2,7 +2,7 @@
 // sweep.ts chooses the rows. A suspect is a row that may have crashed earlier runs.
 //
 // `tally` collects the counts of the run. `tally.settled` takes the rows that another process has
-// claimed or sent, and its count `parked` is that of the stopped rows.
+// claimed or sent. The count `parked` is that of the rows that this run has stopped.
 import { errorText } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
 import { type Clock, isoTime, type Random, type TimeLeft } from "../base/time.ts";

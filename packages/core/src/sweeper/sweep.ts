@@ -2,10 +2,10 @@
 // (round.ts).
 //
 // 1. On a standard queue, `sweepShards` reads the due rows page by page. On FIFO, `sweepInOrder`
-// reads all pending rows, and sorts each message group.
+//    reads all pending rows, and sorts each message group.
 // 2. `publishGroups` chooses the rows of each round.
 // 3. `countStopped` counts the stopped rows, which stored names call `parked`. Then the run is
-// saved.
+//    saved.
 import pMap from "p-map";
 import { inBatches } from "../base/batches.ts";
 import { errorText } from "../base/errors.ts";

@@ -5,7 +5,7 @@
 // `add` and `addLatency` fill one `Minute` for each minute. A flush turns these into updates of
 // rows (`buildUpdates`), combines the updates of each row (`mergeUpdates`), and sends them
 // (`writeUpdate`). A row has room for only some of the ignored event types (see
-// ignored-columns.ts). A "full row" takes no further ones.
+// ignored-columns.ts). A "full row" takes no further ones, except types that it has recorded.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,

@@ -58,7 +58,7 @@ const IS_OPEN = "#ttl > :ended AND (attribute_not_exists(fixed_up_to) OR fixed_u
  * Adds warnings to their row, with the first of three updates whose condition holds:
  *
  * - `extend`: there is no row yet, or its problem is open and has no newer warning. The `first_`
- * columns stay, so the problem keeps its first event.
+ *   columns stay, so the problem keeps its first event.
  * - `beginAnew`: the problem has ended, and these warnings are later. They begin a new one.
  * - `onlyCount`: the row already has a warning that is at least as new.
  *

@@ -79,7 +79,7 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     const codes = warned.get(eventId) ?? new Set();
     const sentAt = Math.min(now, ...sentTimes.flatMap((times) => times.get(eventId) ?? []));
     const earlier = unsaved.get(id);
-    // An event counts once in an unsaved row, also if it has this warning several times.
+    // Between two calls of `save`, an event counts once, also if it has this warning several times.
     const count = earlier && codes.has(warning.code) ? 0 : 1;
     const eventIds = count > 0 && eventId && utf8Bytes(eventId) <= ID_BYTES ? [eventId] : [];
     const added = { warning, source, firstAt: now, lastAt: now, sentAt, count, eventIds };
