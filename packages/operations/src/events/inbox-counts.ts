@@ -70,8 +70,9 @@ async function countFew(
 }
 
 /**
- * Tries one scan, and else queries each shard. @returns `many` if there are too many to count
- * exactly
+ * Tries one scan, and else queries each shard.
+ *
+ * @returns `many` if there are too many to count exactly
  */
 async function readAllKeys(context: OperationsContext): Promise<readonly IndexEntry[] | "many"> {
   const scanned = await readFewRecorded(toInboxClient(context), FEW_EVENTS);

@@ -106,8 +106,8 @@ export async function readFigures(
   const byPeriod = new Map<string, Sums>();
   const byType = new Map<string, Sums>();
   let finishedAt = 0;
-  // A row's id is its period, followed by an event type if it has one. Its other columns are
-  // counts.
+  // A row's id is its period, followed by an event type if it has one. The counts and the latency
+  // buckets are among its other columns.
   for (const { kind, id: key, ttl, [FINISHED_AT]: progress, ...columns } of items) {
     finishedAt = Math.max(finishedAt, Number(progress?.N ?? 0));
     const counts = Object.entries(columns).map(([name, { N }]) => [name, Number(N)] as const);

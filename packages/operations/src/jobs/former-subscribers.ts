@@ -115,8 +115,8 @@ function findFormerRemoved(
   reports: readonly ProgressColumns[],
 ): Former[] {
   return rows.flatMap(({ event_type = "", recorded_at = "" }) => {
-    // A report is written at most once in `REPEAT_MILLISECONDS`, so the last run can be that much
-    // later.
+    // A process usually reports only once in `REPEAT_MILLISECONDS`, so the last run can be that
+    // much later.
     const ranAfter = ({ finished_at = 0 }: ProgressColumns) =>
       finished_at + REPEAT_MILLISECONDS >= Date.parse(recorded_at);
     const hadHandler = (report: ProgressColumns) =>

@@ -36,7 +36,7 @@ interface Chosen extends Reference {
 interface Node extends Pick<Chosen, "subscriber" | "isOnPath"> {
   readonly event: FoundEvent;
   followUps: readonly Node[];
-  /** The subscribers that have started to handle the event's notification, and have not finished. */
+  /** The subscribers that have a claim for the event's notification, and no receipt. */
   unfinished: readonly string[];
   /** How many of its follow-ups were left out: by `MAX_EVENTS`, or by the limit of a receipt's list. */
   unlisted: number;

@@ -71,8 +71,8 @@ export async function readDeliveries(
 }
 
 /**
- * @param items the event's inbox row and its receipt. @returns undefined if this component does not
- * know the event
+ * @param items the event's inbox row and its receipt
+ * @returns undefined if this component does not know the event
  */
 function toPublishedEvent(items: readonly Item[], eventId: string): PublishedEvent | undefined {
   const row = items.find(({ event_id }) => event_id?.S === eventId);

@@ -39,10 +39,10 @@ async function lacksHandler(
 ): Promise<boolean> {
   const report = await readSubscriberReport(endpoint, context);
   const { handlers_at = 0 } = report ?? {};
-  // The subscriber's function reports its handlers as it works, at most every
-  // `REPEAT_MILLISECONDS`. A report from before the event may be from older code. Suppose that a
-  // deploy adds the handler and cannot start. It reports nothing, and the notification waits in the
-  // queue. That must not look like a skip.
+  // The subscriber's function reports its handlers as it works, and each process pauses for
+  // `REPEAT_MILLISECONDS` between reports. A report from before the event may be from older code.
+  // Suppose that a deploy adds the handler and cannot start. It reports nothing, and the
+  // notification waits in the queue. That must not look like a skip.
   const isCurrent = handlers_at >= recordedAt - REPEAT_MILLISECONDS;
   return isCurrent && reportsNoHandler(report ?? {}, type);
 }

@@ -3,8 +3,8 @@
 // the sweeper reopens the row here.
 //
 // `check` is the stored progress for one subscriber. The rows that were closed until `resent_to`
-// are checked. A "round" checks those that were closed from then until `to`. It can take several
-// runs, and meanwhile `resend` holds its `to` and its cursor.
+// have been checked. A "round" checks those that were closed from then until `to`. It can take
+// several runs, and meanwhile `resend` holds its `to` and its cursor.
 import { inBatches } from "@todoke/core/base/batches";
 import { limits } from "@todoke/core/base/limits";
 import { queryRows } from "@todoke/core/dead-letters/queries";

@@ -30,9 +30,9 @@ const OVERLAP_MILLISECONDS = 10_000;
 /** Per shard. These rows show whether the list is long, and give the large sets more examples. */
 const SAMPLE_ROWS = 16;
 /**
- * It is used to limit the new failures in each shard, so that reading them by key costs no more
- * than reading all rows. A row that is read by its key costs as much as about 20 in a query, and a
- * list has four shards.
+ * For this many rows of the list, one new failure is read in each shard. More would cost more than
+ * reading all rows: a row that is read by its key costs as much as about 20 in a query, and a list
+ * has four shards.
  */
 const ROWS_PER_NEW_FAILURE = 4 * 20;
 /** The smallest sets are read whole, up to this many rows, so that their counts are exact. */

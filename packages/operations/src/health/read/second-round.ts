@@ -45,8 +45,8 @@ export async function readSecondRound(
       Promise.all([
         // The consumer's last error of SNS.
         hasPending ? readSnsSignal(context) : undefined,
-        // The consumer reports no successes. So while something may be failing, the newest inbox
-        // rows show whether it works again.
+        // A failure does not show whether it still lasts. So while something may be failing, the
+        // newest inbox rows show whether events are recorded and sent again.
         hasPending || selectFailedRows(rows).some(findOutageSource)
           ? readNewestRows(50, context)
           : [],

@@ -59,9 +59,9 @@ function listAllEvents(row: LostWork): string[] | undefined {
 
 /**
  * The earliest time at which an affected event can have been recorded. An event's time is the start
- * of its batch, so its warning and its notification come later. The row lists the ids of only its
- * first events, and `recordedAt` has their times. For the others, `first_sent_at` stands in: when
- * the oldest of their notifications was sent.
+ * of its batch, so its warning and its notification come later. A subscriber's row lists the ids of
+ * its first events, and `recordedAt` has their times. For other events, `first_sent_at` stands in:
+ * the earliest warning, or when the oldest of their notifications was sent.
  */
 function computeRecordedFrom(row: LostWork): string | undefined {
   const { first_at, first_sent_at, count, event_ids = [], recordedAt = {} } = row;

@@ -66,7 +66,7 @@ export const buildNextMemory = (before: Memory, parts: readonly JudgedPart[]): M
 /** @param perMinute the consumer's rate, from its counters. A subscriber reports only a total. */
 export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number): JudgedQueue {
   // `report` is what the queue's function has stored about its progress. `content` has the queue's
-  // counts and its retry rows, and is undefined if they could not be read.
+  // counts and its retry rows, and is undefined if SQS did not answer.
   const { subscriber, isFifo, report, content, resentAt: lastResend = 0 } = queue;
   const partLimits = buildQueueLimits(queue.timeoutSeconds, queue.visibilitySeconds);
   const key = subscriber?.queueArn ?? "consumer";
