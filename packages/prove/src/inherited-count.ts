@@ -1,8 +1,8 @@
-// Lambda counts the invocations of a chain to detect loops. In the steady traffic of `npm run
-// prove`, a subscriber sends a follow-up event, the "label", for each order. A label can share a
-// batch with a later order. If labels inherited Lambda's count, it would therefore keep growing,
-// although there is no loop. The traffic proves something only if that count would have exceeded
-// Lambda's limit.
+// Lambda counts the invocations of a chain to detect loops. In the steady traffic of
+// `npm run prove`, a subscriber sends a follow-up event, the "label", for each order. A label can
+// share a batch with a later order. If labels inherited Lambda's count, it would therefore keep
+// growing, although there is no loop. The traffic proves something only if that count would have
+// exceeded Lambda's limit.
 import { CONSUMER } from "./app/payload.ts";
 import { type Shipment, subscriberOf } from "./plan.ts";
 import type { Snapshot } from "./snapshot.ts";

@@ -88,8 +88,8 @@ export function createRandomScenario(seed: number): Scenario {
 }
 
 /**
- * Adds up to three producers that send with `tx`, at random places. Two of them are attempts with
- * one id and different content.
+ * Adds up to three producers that send with `tx`, at random places. If there are three, two of them
+ * are attempts with one id and different content.
  */
 function withProducers(random: Random, turns: readonly Turn[]): readonly Turn[] {
   const pickPayload = (id: string) =>

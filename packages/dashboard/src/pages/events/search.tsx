@@ -37,7 +37,7 @@ import {
  * event, unless the URL has the parameter `all`.
  *
  * First, one request looks the text up as an id or a key (`LookUp`). Then three searches go through
- * the events, the dead letters and the retrying events, one request after another (`Results`).
+ * the events, the dead letters and the retrying events, in parallel (`Results`).
  */
 export function SearchPage(): JSX.Element {
   const route = useLocation();

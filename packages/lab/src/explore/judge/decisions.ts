@@ -51,7 +51,7 @@ export function checkDecision(
   }
 }
 
-/** Whether the event has no notification. */
+/** Whether the event must have no notification. Tickets are checked separately. */
 const isSilent = (payload: Payload): boolean =>
   payload.type === "visit.counted" ||
   (payload.type === "order.placed" && payload.isSilent === true);

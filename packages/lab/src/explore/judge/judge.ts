@@ -22,7 +22,7 @@ export interface Recording {
   operatorResends: number;
 }
 
-/** The business row of a payment event, which Postgres has committed. */
+/** The business row of a payment, an order or a quote, which Postgres has committed. */
 export interface Paid {
   readonly note: string;
   readonly number: number;

@@ -53,7 +53,7 @@ export function checkNotification(
  * Whether a published copy excuses one more. It does if its process may not have marked the row: a
  * call failed from the publish on, the process was killed, or it was short of time. It also does if
  * its process overlapped with that of a later copy, and one of them is a consumer that has not
- * recorded the event.
+ * recorded the event. An overlap with an operator counts if the process published again later.
  *
  * `by` is the process that published the copy. `call` and `lastFaultAt` are numbers of calls within
  * that process.
