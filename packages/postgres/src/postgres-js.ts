@@ -84,8 +84,8 @@ export function gateSql<Sql extends object>(sql: Sql, gate: Gate, { isLazy = tru
 }
 
 /**
- * When the query starts, the gate first admits its text or throws, and then keeps the transaction
- * open until the response.
+ * When the query starts, the gate checks its text. A refused query is rejected. For any other,
+ * except a cursor, the gate keeps the transaction open until the response.
  */
 function gateQuery(query: Query, gate: Gate, file?: string): Query {
   query.handler = new Proxy(query.handler, {

@@ -3,10 +3,11 @@
 // After a crash in between, SQS redelivers the event. Its receipt exists, so its rows are not
 // written again, but it must still go on to DynamoDB and be published.
 //
-// The caller repeats `commitSql` while slots need Postgres, and each call is one "step":
+// The caller repeats `commitSql` while slots need Postgres. Each call is one "step", which either
+// looks events up or commits them:
 // 1. `lookUpInInbox` finds the events that DynamoDB already has. They need no transaction.
-// 2. `commitEvent` takes each other event. After a failure, it decides whether to try again.
-// 3. `transact` runs one transaction: the receipt, the app's function, and COMMIT.
+// 2. `commitEvent` takes each other event. After a failure, it decides whether to try again. For
+//    each try, `transact` runs one transaction: the receipt, the app's function, and COMMIT.
 //
 // "The function" is the one that the app has passed to `transaction()`. To `settle` a slot is to
 // give it its outcome.
@@ -150,7 +151,7 @@ async function commitSql(step: Step): Promise<void> {
  * for two reasons:
  *
  * - Its id may have no receipt in Postgres: its definition wrote to DynamoDB at the time, or an
- * event of another type has the same id.
+ *   event of another type has the same id.
  * - When a large message is redelivered, its time is needed for the events that are left.
  */
 async function lookUpInInbox(slots: readonly PreparedSlot[], step: Step): Promise<void> {

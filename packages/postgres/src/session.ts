@@ -27,8 +27,9 @@ export async function withOriginalAccess(
   text: string,
 ): Promise<void> {
   /**
-   * Sets them for the rest of the transaction. @returns the previous values of those that changed,
-   * or null
+   * Sets the role and the search path for the rest of the transaction.
+   *
+   * @returns the previous values of those that changed, or null
    */
   const switchTo = async (settings: Settings): Promise<Settings | null> =>
     parseFirstValue(

@@ -3,9 +3,10 @@
 //
 // - The "gate" checks each query that the app's function sends through `tx` (see gate.ts).
 // - A "guarded pool" is a `pg` pool that Todoke watches (see pool.ts). Only with one is
-// `attempt.connection` set, which shows the connection's last command and its last error.
+//   `attempt.connection` set, which shows the connection's last command and its last error.
 // - `db` is the app's client. A query through it, and not through `tx`, is a mistake.
-// - `attempt.phase` is "begin", then "write" while the app's function runs, then "commit".
+// - `attempt.phase` is "begin", then "write" from the start of the app's function to the end of
+//   `work`, then "commit". connect.ts sets "ended", which a timeout can do in any phase.
 // - After a failed statement, Postgres refuses each further one with the code `ABORTED`.
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
@@ -154,8 +155,8 @@ async function runSteps<Tx>(
   // Another transaction committed this receipt while the insert waited for it. The statement could
   // neither insert the row nor see it. A retry sees it.
   if (receipt && !start.isNew && !start.existing) throw new Rollback(OVERLAP);
-  // The function may change the role or the search path. Todoke's later statements use the earlier
-  // ones.
+  // The function may change the role or the search path. Todoke's later writes to its own tables
+  // use the earlier ones.
   const queryWithOriginalAccess = (text: string) => withOriginalAccess(query, start.settings, text);
   const digest = await Promise.race([
     work(
@@ -250,7 +251,7 @@ function classifyOwnError(error: unknown, attempt: Attempt): TransactionFailure 
   return sqlError.code === ABORTED ? classifyCaughtError(attempt) : classifySqlError(sqlError);
 }
 
-/** For an error of the app's function. */
+/** For an error of the app's function, or of what `work` does after it. */
 async function classifyWriteError<Tx>(
   error: unknown,
   tx: Tx,

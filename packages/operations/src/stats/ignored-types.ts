@@ -27,8 +27,8 @@ import type { CounterRow } from "./counter-rows.ts";
 const MOST_RECORDED = 4_000;
 const MOST_TRACKED = 200;
 /**
- * How long after its last loss a fixed type is kept. Its `handled_at` advances with each event, so
- * that alone would keep the entry forever.
+ * The longest time that a fixed type is kept after its last loss. Its `handled_at` advances with
+ * each event, so that alone would keep the entry forever.
  */
 const ENDED_MILLISECONDS = 3_600_000;
 /** During a deploy, an instance with the old code can record an event this much later. */

@@ -8,7 +8,7 @@ import type { CallingLine } from "./calling-line.ts";
  * - `tested`: `args.link ??= …`, `!args.link`, `args.link === …`, `{ link = … }`
  * - `used`: `...args.link`, `args.link.length`, `Object.keys(args.link)`. No default can follow.
  * - `passed on`: `const { link } = args`, `merge(args.link, more)`, `args.link?.map(…)`. The line
- * does not show whether a default follows.
+ *   does not show whether a default follows.
  */
 export type Use = "tested" | "used" | "passed on";
 
@@ -40,9 +40,9 @@ export function classifyArgUse(name: string, line: CallingLine): Use {
     return "passed on";
   // A member of it is read, or it is spread or iterated.
   if (/^(\?\.|[.[])/.test(read.after) || /(\.\.\.| of | in )$/.test(read.before)) return "used";
-  // Another read in the line may test it, as in `Array.isArray(args.link) ? … : args.link ??
-  // [mine]`. A test of another object does not count: `Object.assign(args.environment,
-  // config.environment ?? {})`.
+  // Another read in the line may test it: `Array.isArray(args.link) ? … : args.link ?? [mine]`.
+  // A test of another object does not count:
+  // `Object.assign(args.environment, config.environment ?? {})`.
   if (reads.some((other) => other.object === read.object && isTested(other))) return "tested";
   return isPassedToBuiltIn(read) ? "used" : "passed on";
 }

@@ -92,7 +92,8 @@ export async function findLost(search: Search): Promise<LostEventReport> {
   const lost = missing.flatMap((event): LostEvent | [] => {
     const item = rows.get(event.event_id);
     const row = item && readRow(item);
-    // `wrote` lists the event's business rows in DynamoDB. Such an event did not write to Postgres.
+    // `wrote` lists the event's business rows in DynamoDB. An event that has any did not write to
+    // Postgres.
     if (subscriber === undefined && row?.wrote.length) return [];
     const unsure = findUnsureReason(event, row, periods.get(event.event_type));
     return { ...event, unsure, notification: row?.notification };

@@ -16,7 +16,7 @@ const LostEvent = z.strictObject({
    *
    * - `expired`, `erased`: only its inbox row could show that it wrote nothing to DynamoDB.
    * - `before_first`, `after_last`: it is outside the period in which Postgres has receipts of its
-   * type.
+   *   type.
    * - `subscriber`: a subscriber's receipt does not show to which database it has written.
    */
   unsure: z.enum(["expired", "erased", "before_first", "after_last", "subscriber"]).optional(),

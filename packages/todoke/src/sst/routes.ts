@@ -41,7 +41,7 @@ export function checkRoute(
   const others = declared.apply(() => $output([...earlier, ...listDeclaredRoutes(instance)]));
   return $output({ store: ownRoute.store, host: domain, routes: others }).apply(
     ({ store, host, routes }) => {
-      // A route is named after its function, and the dashboard's function is `${name}Api`.
+      // A route is named after its site or function. The dashboard's function is `${name}Api`.
       if (routes.some((route) => route.store === store && route.name === `${name}Api`))
         throw new VisibleError(formatSharedRouteFault(`${name}Api`));
       const taken = routes.find((route) => route.store === store && isRootRoute(host, route.entry));
