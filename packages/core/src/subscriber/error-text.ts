@@ -75,9 +75,9 @@ function joinParts(message: string, advice: readonly string[], location: string)
   if (advice.length === 0) return { error: message + location };
   const ending = advice.map((sentence) => `. ${sentence}`).join("") + location;
   const maxCharacters = Math.max(MIN_MESSAGE_CHARACTERS, ROW_CHARACTERS - ending.length);
-  const firstSentence = message.replace(/\.$/, "");
-  if (message.length <= maxCharacters) return { error: firstSentence + ending };
-  return { error: printable(firstSentence, maxCharacters) + ending, whole_error: message };
+  const withoutFullStop = message.replace(/\.$/, "");
+  if (message.length <= maxCharacters) return { error: withoutFullStop + ending };
+  return { error: printable(withoutFullStop, maxCharacters) + ending, whole_error: message };
 }
 
 /**

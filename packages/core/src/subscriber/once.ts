@@ -92,7 +92,7 @@ export function createOnce(
     stored: StoredRefusal,
     { business, sqlWrite }: SplitWrites,
   ): Promise<never> {
-    const cause = await findCause(stored, sqlWrite);
+    const cause = await rerunSqlForCause(stored, sqlWrite);
     const error = rebuildRefusalError(stored, cause);
     attempt.note({
       kind: "refused",
@@ -114,7 +114,7 @@ export function createOnce(
    * @returns that cause, or the function's `GiveUp` if the stored refusal was one. Undefined or
    * false after any other result.
    */
-  async function findCause(stored: StoredRefusal, sqlWrite: SqlWrite | undefined) {
+  async function rerunSqlForCause(stored: StoredRefusal, sqlWrite: SqlWrite | undefined) {
     if (sqlWrite === undefined) return undefined;
     const rollback = new WriteRefused(stored.message);
     const event = toEvent({ business: [], sqlWrite: sqlWrite.endingWith(rollback) });

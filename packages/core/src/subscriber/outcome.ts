@@ -89,7 +89,7 @@ export interface Carrier {
  *
  * @param logWarning writes a line with the event's id
  */
-export async function toOutcome(
+export async function finishAttempt(
   attempt: Attempt,
   notification: ReceivedNotification,
   carrier: Carrier | undefined,

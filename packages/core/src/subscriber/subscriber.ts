@@ -23,7 +23,7 @@ import type {
 } from "./handler-types.ts";
 import { computeIdempotencyUuid } from "./idempotency-uuid.ts";
 import { createOnce, type OnceOptions } from "./once.ts";
-import { type Carrier, type SubscriberOutcome, toOutcome } from "./outcome.ts";
+import { type Carrier, finishAttempt, type SubscriberOutcome } from "./outcome.ts";
 import { createRemember } from "./remember.ts";
 import { createSend, type Sender } from "./send.ts";
 
@@ -88,7 +88,7 @@ export async function handleNotification(
     (error) => describeHandlerError(error, notification, attempt),
   );
   const source = { type: notification.eventType, eventId: notification.eventId };
-  return toOutcome(attempt, notification, carrier, (warning) =>
+  return finishAttempt(attempt, notification, carrier, (warning) =>
     subscriber.logEventWarning?.(warning, source),
   );
 }
