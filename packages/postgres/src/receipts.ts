@@ -43,9 +43,10 @@ export interface TransactionStart {
 const LOCK_MILLISECONDS = 1_500;
 
 /**
- * The first statement of every transaction: it reads settings, sets the timeouts and inserts the receipt.
- * The timeouts end with the transaction, so they work behind a pooler. RDS Proxy is not tested: its
- * metric `DatabaseConnectionsCurrentlySessionPinned` shows whether it pins the connection.
+ * The first statement of every transaction: it reads settings, sets the timeouts and inserts the
+ * receipt. The timeouts end with the transaction, so they work behind a pooler. RDS Proxy is not
+ * tested: its metric `DatabaseConnectionsCurrentlySessionPinned` shows whether it pins the
+ * connection.
  *
  * @param receipt if undefined, nothing is inserted
  * @param milliseconds after which the client gives up. The server cancels a statement earlier,

@@ -1,8 +1,9 @@
 // Functions' processes and the browser get this function as text, so it uses nothing outside itself.
 
 /**
- * Moves `Date` in this process. The shifted clock keeps running. @returns the function that moves
- * it back
+ * Moves `Date` in this process. The shifted clock keeps running.
+ *
+ * @returns the function that moves it back
  */
 export function shiftDate(milliseconds: number): () => void {
   const RealDate = Date;

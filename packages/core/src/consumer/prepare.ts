@@ -169,8 +169,8 @@ function trySteps(input: Input): EventContent {
     if (tooDeep) return tooDeep;
 
     // 3. Build its notification and its writes. With load(), the loop does that in the event's
-    // turn. The callback runs these steps again, for example if a SQL function must run a second
-    // time.
+    //    turn. The callback runs these steps again, for example if a SQL function must run a second
+    //    time.
     if (identified.load) return toUnloaded(identified, run);
     return decideEvent(identified, run, (change) =>
       prepareEvent({ ...input, ...change, unwrapped: input.parseAgain() }),

@@ -113,8 +113,8 @@ async function processTogether(
   await lookUpInvalid(entries, batch);
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
-  // with load() are looked up and loaded: one BatchGetItem each. On FIFO, a refused event blocks
-  // the rest of its group until its dead letter is stored.
+  //    with load() are looked up and loaded: one BatchGetItem each. On FIFO, a refused event blocks
+  //    the rest of its group until its dead letter is stored.
   await recordAll(groups, batch, (window) => storeBlockingRefusals(window, batch));
   // Some refusals are certain only now: that of an invalid copy, and that of an event whose wait is over.
   await lookUpInvalid(entries, batch);

@@ -186,8 +186,8 @@ export function unwrap(
     ([name, { stringValue }]) => (stringValue === undefined ? [] : [[name, stringValue] as const]),
   );
   const textAttributes = Object.fromEntries(entries);
-  // Todoke sets two attributes to find loops, and the app's code does not get those. Otherwise they would
-  // change the digest of the attributes, and an id that the app hashes from them.
+  // Todoke sets two attributes to find loops, and the app's code does not get those. Otherwise they
+  // would change the digest of the attributes, and an id that the app hashes from them.
   const { [CAUSED_BY_ATTRIBUTE]: causedBy, [DEPTH_ATTRIBUTE]: _, ...attributes } = textAttributes;
   try {
     const stamped = parseStamp(body);

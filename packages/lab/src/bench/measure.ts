@@ -60,8 +60,9 @@ export const createCounterMessage = (id: string, counter = id): QueueRecord => (
 });
 
 /**
- * Invokes a consumer once. @throws Error if a message failed, because the measured time would then
- * be too short
+ * Invokes a consumer once.
+ *
+ * @throws Error if a message failed, because the measured time would then be too short
  */
 export async function timeBatch(
   worker: Worker,

@@ -130,8 +130,8 @@ const newestFirst = (a: Dated, b: Dated): number =>
  *
  * 1. An inbox row lists the keys that its event `wrote`. This searches the latest 100 events.
  * 2. Those events also reveal the business tables and their key names. In each table whose key has
- * one column, it gets the row with this key. If that row holds its event's id, the event is found
- * at any age.
+ *    one column, it gets the row with this key. If that row holds its event's id, the event is
+ *    found at any age.
  */
 async function findWriterIds(
   terms: readonly string[],

@@ -32,7 +32,10 @@ const SECOND_LOOK_MILLISECONDS = 90_000;
 /** Without new events, the inbox is still read this often. A crash can lose the counters that show them. */
 export const IDLE_READ_MILLISECONDS = 30 * MINUTE;
 
-/** @param lastSweepAt the check begins there, because a new subscriber may have got notifications since then */
+/**
+ * @param lastSweepAt the check begins there, because a new subscriber may have got notifications
+ * since then
+ */
 export const createMissedCheck = (inbox: string, now: number, lastSweepAt = now): Check => ({
   inbox,
   started_at: now,
@@ -192,9 +195,9 @@ function trackType(
 }
 
 /**
- * For a type that has never had a handler. A subscriber reports its handlers only with a batch, so an idle
- * one reports no new handler. If the filter has the type, the handler probably came in the same deploy,
- * and `listed_at` is that time. It becomes 0 if a later batch still has no handler.
+ * For a type that has never had a handler. A subscriber reports its handlers only with a batch, so
+ * an idle one reports no new handler. If the filter has the type, the handler probably came in the
+ * same deploy, and `listed_at` is that time. It becomes 0 if a later batch still has no handler.
  */
 function withFilterTime(state: CheckedType, wanted: Wanted, now: number): CheckedType {
   const listedAt = wanted.types?.includes(state.type) ? (state.listed_at ?? now) : undefined;
@@ -285,9 +288,9 @@ function findGuess(check: Check, state: CheckedType, recordedAt: number): Guess 
 // 3. What has left the queue
 
 /**
- * Sets `clear_to`: each notification that was sent until then has left the queue. Two looks at the queue
- * must agree on that time, because one look can miss a message. SQS's counts are approximate, and a message
- * that failed during an outage has no retry row until its next attempt.
+ * Sets `clear_to`: each notification that was sent until then has left the queue. Two looks at the
+ * queue must agree on that time, because one look can miss a message. SQS's counts are approximate,
+ * and a message that failed during an outage has no retry row until its next attempt.
  *
  * `look` holds the result of the first look, until the second is due.
  */
@@ -337,8 +340,9 @@ function findOldestSentTime(queue: QueueFacts, progress: c.Progress | undefined,
   // CloudWatch leaves a message out of the age from its third receive. Its retry row shows it, but
   // expires if the next attempt is late, as in a backlog.
   if (!progress.caught_up || retries.isCapped) return undefined;
-  // So a few such messages can be in neither the age nor the rows. That is possible if more messages wait
-  // than the subscriber finishes in a minute, or if it finishes none, and some in flight have no row.
+  // So a few such messages can be in neither the age nor the rows. That is possible if more
+  // messages wait than the subscriber finishes in a minute, or if it finishes none, and some in
+  // flight have no row.
   const rate = progress.finished_per_minute ?? 0;
   if (waiting - delayed > rate || (rate === 0 && in_flight > retries.rows.length)) return undefined;
   return oldest;
@@ -352,7 +356,10 @@ export function findWaitReason({ clear_to = 0 }: Check, { sentAt }: Pick<Checked
 
 // 4. What an operator already knows
 
-/** Whether this is the subscriber's undelivered row of the event. A closed row counts too: an operator has decided about it. */
+/**
+ * Whether this is the subscriber's undelivered row of the event. A closed row counts too: an
+ * operator has decided about it.
+ */
 export const isUndeliveredRow = (
   row: DeadLetterRow,
   subscriber: string,
@@ -374,7 +381,8 @@ export const isRowOfRerun = ({ closed_at, history }: DeadLetterRow, reopenedAt: 
  * Whether a notification that an operator has sent again was missed too. Call this only when that
  * message has left the queue.
  *
- * @param rowsOfEvent the subscriber's undelivered rows of this event. A message that fails again gets a new one.
+ * @param rowsOfEvent the subscriber's undelivered rows of this event. A message that fails again
+ * gets a new one.
  */
 export function isMissedAgain(
   check: Check,
@@ -382,8 +390,8 @@ export function isMissedAgain(
   item: Attempted | undefined,
   rowsOfEvent: readonly DeadLetterRow[],
 ): boolean {
-  // If the function could not start, it has undelivered rows even of types without a handler. Those never
-  // get a receipt, and are not missed.
+  // If the function could not start, it has undelivered rows even of types without a handler. Those
+  // never get a receipt, and are not missed.
   const { is_wanted = false, since = 0, back_at = since } = findType(check, event_type);
   const hadHandler = is_wanted && back_at + OLD_CODE_MILLISECONDS < Date.parse(closed_at);
   const wasMeantForIt = reason === "missed" || item !== undefined || hadHandler;

@@ -1,4 +1,5 @@
-// What an app's `$transform` sees of an argument that the app has not given to one of Todoke's functions.
+// What an app's `$transform` sees of an argument that the app has not given to one of Todoke's
+// functions.
 //
 // Two kinds of transform must both work. `args.permissions ??= [mine]` needs undefined. And
 // `args.environment.STAGE = "a"` needs an object, as does `(all) => [...all, mine]`: apps could rely on

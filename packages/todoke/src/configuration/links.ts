@@ -1,5 +1,5 @@
-// Builds the environment variables of a function for the local system, which runs `sst.config.ts` without
-// AWS. As in SST, each link becomes one variable with the JSON of its properties.
+// Builds the environment variables of a function for the local system, which runs `sst.config.ts`
+// without AWS. As in SST, each link becomes one variable with the JSON of its properties.
 //
 // A value that only a deploy would know is an `Unknown`. It gets a placeholder here, and is listed as a
 // `LateValue`, so that the local system can fill it in or report it.

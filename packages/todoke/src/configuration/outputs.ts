@@ -1,8 +1,9 @@
 // Stands in for Pulumi's `Output`, so that the local system can run `sst.config.ts` without a deploy.
 //
-// An output here is lazy: its value is computed only when a local function needs it. So most callbacks of
-// `apply` never run, and they must not, because they may migrate a database or call AWS. `resolve` turns
-// outputs into plain data. Where only a deploy would know a value, the result has an `Unknown`.
+// An output here is lazy: its value is computed only when a local function needs it. So most
+// callbacks of `apply` never run, and they must not, because they may migrate a database or call
+// AWS. `resolve` turns outputs into plain data. Where only a deploy would know a value, the result
+// has an `Unknown`.
 import { setTimeout as wait } from "node:timers/promises";
 import { asObject } from "@todoke/core/base/object";
 import type { Template } from "@todoke/local/base/late-values";
@@ -40,8 +41,9 @@ export function findUnknowns(value: unknown): Unknown[] {
 const unknownByGuard = new WeakMap<object, Unknown>();
 
 /**
- * Copies the argument for a callback of `apply`, with a guard in place of each unknown value. The callback
- * may return a guard as it is. If it reads the guard, that throws, and its result then counts as unknown.
+ * Copies the argument for a callback of `apply`, with a guard in place of each unknown value. The
+ * callback may return a guard as it is. If it reads the guard, that throws, and its result then
+ * counts as unknown.
  */
 function guardUnknowns(value: unknown): unknown {
   if (Array.isArray(value)) return value.map(guardUnknowns);
@@ -139,7 +141,8 @@ export function createOutputs({ warn, isResource }: OutputHooks) {
   /**
    * Creates an output. `compute` runs at most once, when the output is first resolved.
    *
-   * @param text what the app gets if it uses the output as a text. In a deploy, it gets an error message.
+   * @param text what the app gets if it uses the output as a text. In a deploy, it gets an error
+   * message.
    */
   function lazy(compute: () => unknown, text = UNKNOWN_TEXT): object {
     const toText = () => {

@@ -71,8 +71,8 @@ function FilteredEvents(): JSX.Element {
   // Caches the list's pages between polls. After `forget`, the next poll reads them whole.
   const pageCache = createChangeReader();
   onRefresh(pageCache.forget);
-  // A poll does not read finished events again. If these counts change, one of those has become undelivered
-  // or is retried, or no longer is. So the next poll must read all.
+  // A poll does not read finished events again. If these counts change, one of those has become
+  // undelivered or is retried, or no longer is. So the next poll must read all.
   createEffect(
     on(
       createMemo(() => `${overview.data?.undelivered} ${countSubscriberRetries()}`),

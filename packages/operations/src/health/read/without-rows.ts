@@ -12,10 +12,10 @@ import type { QueuedCounts } from "../../dead-letters/unread.ts";
  *
  * If the overview has found no open row, two cases need another read:
  * - The overview reads the rows and the queue at the same time. If an import ends between the two
- * reads, the first finds no row yet, and the second finds no unread message any more. So the rows
- * are counted again.
+ *   reads, the first finds no row yet, and the second finds no unread message any more. So the rows
+ *   are counted again.
  * - An unread message can be the copy of a dead letter that is already closed. Those are
- * subtracted.
+ *   subtracted.
  *
  * @param openRowCount the open rows that the overview has found
  */
