@@ -526,8 +526,8 @@ function unwrapRecords(
   if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
     return unwrapSns(first.Sns, inherited, text, readers);
   }
-  // The app's code for one record can read all records, in `message.body`. Their values are collected
-  // only once for redacting errors, however many records fail.
+  // The app's code for one record can read all records, in `message.body`. So the values of all
+  // records must be removed from its error. This collects them once, however many records fail.
   if (objects.length > 1) shareValues(records);
   const textAt = objects.length === 1 ? () => text : splitRecordTexts(text);
   const events = objects.map((record, index): UnwrappedEvent => {

@@ -1,9 +1,12 @@
 // Builds the text of a handler's error, for the log, the dashboard and an undelivered notification.
 // The text has three parts: the error's message without personal data, advice, and the file and line.
 //
-// Most advice is about stored refusals. If the database refuses the rows of `once`, Todoke stores that
-// refusal, and `once` throws it again in later attempts. The handler may have acted on it, such as by
-// declining an order, so a retry must not write the rows after all.
+// Most advice is about stored refusals. A handler writes its rows with `once`. If the database
+// refuses them, Todoke stores that refusal, and `once` throws it again in later attempts. The
+// handler may have acted on the refusal, such as by declining an order, so a retry must not write
+// the rows after all.
+//
+// A handler can catch a refusal and call `once` with other rows. That second call is a "fallback".
 import type { ErrorFacts } from "../base/error-facts.ts";
 import { errorText, WriteRefused } from "../base/errors.ts";
 import type { Json } from "../base/json.ts";
@@ -84,8 +87,8 @@ function joinParts(message: string, advice: readonly string[], location: string)
  * What has become of the refusals that `once` threw in this attempt. A refusal that this attempt has
  * just stored counts too: if this is the last attempt, no later one could report it.
  *
- * @returns undefined if none of them was or is stored. `kept_for_fallback`: it was stored before a
- * fallback, which is a further `once` after the refusal, and Postgres may have committed that.
+ * @returns undefined if none of these refusals was or is stored. `kept_for_fallback` means that a
+ * refusal stays because Postgres may have committed the handler's fallback.
  */
 function findRefusalState(
   error: unknown,
@@ -105,8 +108,8 @@ function findRefusalState(
 function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): string[] {
   if (error instanceof RefusalErased) return [];
   const advice: string[] = [];
-  // The SQL function has thrown an error other than `WriteRefused`. Todoke cannot tell an error
-  // class of the app from a bug, so it retries both.
+  // If the app's SQL function throws an error of its own, `once` wraps it in a `WriteRefused`, and
+  // adds that to this set. Todoke cannot tell a rule of the app from a bug, so it retries both.
   if (error instanceof WriteRefused && sqlFunctionRefusals.has(error))
     advice.push(
       "It is retried even if the handler catches it. If it is a rule of your app, throw WriteRefused in the SQL function",
@@ -124,15 +127,16 @@ function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): 
       "once() throws a stored refusal in each retry. If the handler has declined nothing, throw NotYet after it to try the rows again",
     );
     const lastRefused = listRefusedCalls(state.history).at(-1);
-    // First case: Postgres has refused a `once` after the first one, because of a conflict. Second
-    // case: the handler has failed with a stored refusal, whose `cause` has lost its class.
-    if (
+    const hasFallbackConflictedInPostgres =
       lastRefused?.database &&
       lastRefused.refusal.call > 1 &&
-      lastRefused.refusal.reason === "business_conflict"
-    )
+      lastRefused.refusal.reason === "business_conflict";
+    // Storing a refusal loses the class of its `cause`. So in a retry, a handler that tests
+    // `cause instanceof …` no longer recognises the refusal, and throws it.
+    const hasThrownWithoutClass = lastRefused?.isCauseRebuilt && lastRefused.error === error;
+    if (hasFallbackConflictedInPostgres)
       advice.push('For "update, or else insert", make the insert an upsert');
-    else if (lastRefused?.isCauseRebuilt && lastRefused.error === error)
+    else if (hasThrownWithoutClass)
       advice.push("If the handler tests the class of its cause, test its reason instead");
   }
   // The message of `ResultRefused` already has this advice.

@@ -41,6 +41,7 @@ export const createMissedCheck = (inbox: string, now: number, lastSweepAt = now)
   started_at: now,
   checked_to: Math.max(lastSweepAt, now - RETURNING_HANDLER_MILLISECONDS),
   types: [],
+  // resent.ts checks from this time what operators have sent again.
   resent_to: now,
 });
 
@@ -88,7 +89,10 @@ export interface Wanted {
   readonly handlers: readonly string[] | null;
   /** When the subscriber reported `handlers`. */
   readonly reportedAt: number;
-  /** Its filter, which is current. An idle subscriber still reports a handler that was removed. */
+  /**
+   * Its filter: the `types` that the app gives to `subscribe`. The filter is always current, whereas
+   * an idle subscriber still reports a handler that was removed.
+   */
   readonly types: readonly string[] | undefined;
 }
 
@@ -117,6 +121,10 @@ export interface Unhandled extends CheckedEvent {
  *
  * - `since`: the earliest time at which the handler is known to have been deployed
  * - `first_at`: the first event that came before the handler
+ * - `listed_at`: when the filter got the type, if no handler was reported yet. The handler probably
+ *   came with that deploy. It is 0 if a later batch has shown that it did not.
+ * - `is_behind_filter`: the subscriber had a filter when the handler came, or just before. SNS may
+ *   then have dropped the type for 15 more minutes.
  * - `is_wanted`: the handlers and the filter both have the type now
  * - `skipped_from`: the first event that the subscriber skipped, and to which the check may go back
  * - `back_at`: when the type became wanted again
@@ -270,7 +278,9 @@ function findFirstMeantTime(check: Check, state: CheckedType): number {
   const { first_at, since = Infinity, is_wanted, back_at } = state;
   if (first_at === undefined) return since;
   if (isHandlerLate(check, state)) return first_at;
-  // A new handler for an old type begins when its deploy has taken effect everywhere.
+  // A new handler for an old type begins when its deploy has taken effect everywhere: after one
+  // minute in Lambda, and after 15 in an SNS filter. If the handler was removed again, the check
+  // allows only the minute. So it also counts the events that a quick rollback has skipped.
   const wasRolledBack = is_wanted === false || back_at !== undefined;
   const waitsForFilter = state.is_behind_filter && !wasRolledBack;
   return since + (waitsForFilter ? OLD_FILTER_MILLISECONDS : OLD_CODE_MILLISECONDS);

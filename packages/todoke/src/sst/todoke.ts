@@ -115,7 +115,10 @@ export class Todoke extends $util.ComponentResource {
     api: sst.aws.Function | undefined;
   };
 
-  /** The component's name in the receipts of Postgres. Without the stage, it fits a copied database. */
+  /**
+   * The component's name in the receipts of Postgres. It leaves out the stage, so that the receipts
+   * still count in a database that was copied to another stage.
+   */
   private readonly component: string;
   private readonly quickRetries: boolean;
   private readonly fifo: boolean;
@@ -211,7 +214,8 @@ export class Todoke extends $util.ComponentResource {
    * keeps failing is stored as undelivered.
    *
    * Await nothing slow between `new Todoke` and this call. A subscriber that is declared after the
-   * consumer is deployed can miss the first events, and the sweeper gets no permission for its keys.
+   * consumer is deployed can miss the first events, and the sweeper gets no permission for its KMS
+   * keys.
    *
    * Other kinds of subscribers use `topic`.
    *
