@@ -2,7 +2,8 @@
 // own types from its signature.
 
 /**
- * Lets a call pass `Value`, without adding it to the types that apps take from the function.
+ * Lets a call pass `Value`, without adding it to the types that apps take from the function. It
+ * looks up `Use` in an object type: the key "call" gives `Value`, and `string` gives `Otherwise`.
  *
  * An app's wrapper or fake can have the type `typeof webhook`, and read `options.secret`. It would
  * stop compiling if that parameter simply accepted more.
@@ -15,7 +16,8 @@
  * TypeScript must never infer `Use` from an argument. So pass it as `NoInfer<Use>`. `Lowercase` has
  * the same purpose: without it, an argument `all[key]` sets `Use` to the type of its key.
  *
- * A constructor has no type parameters. Give it two overloads: `ConstructorParameters` reads the last.
+ * A constructor cannot have type parameters, so it cannot use this type. Give it two overloads, and
+ * put the narrower one last: `ConstructorParameters` reads that one.
  */
 export type InCall<Use extends string, Value, Otherwise = never> = ({ call: Value } & Record<
   string,
@@ -25,7 +27,9 @@ export type InCall<Use extends string, Value, Otherwise = never> = ({ call: Valu
 /**
  * A parameter of the type `Options`, for which a call may also pass `Other`.
  *
- * Inside a wrapper, both members need the fields of `Options`. Otherwise `{ to, ...rest }` loses them.
+ * Inside a generic wrapper, the type stays a union of `Options` and the `InCall`. A rest element,
+ * as in `{ to, ...rest }`, keeps only the fields that both have. So the third argument of `InCall`
+ * repeats the fields of `Options`.
  */
 export type OrInCall<Use extends string, Options, Other> =
   | Options
@@ -42,7 +46,9 @@ export type OrInCall<Use extends string, Options, Other> =
  * types: with `| undefined` in them, `{ ...defaults, ...options }` would no longer compile.
  *
  * TypeScript cannot infer type arguments through this type. Where it must, or where options are
- * nested, the exported type has its own last parameter `Missing`.
+ * nested, the exported type has its own last parameter `Missing`: the type that its optional fields
+ * accept besides their values. With `never` they stay as they are, and with `undefined` they may be
+ * undefined.
  */
 export type AllowUndefined<Fields, Missing = undefined> = {
   [Name in keyof Fields]: Fields[Name] | (undefined extends Fields[Name] ? Missing : never);

@@ -28,13 +28,14 @@ export const isJsonObject = (value: unknown): value is JsonObject =>
  */
 export const parseJson = (text: string): Json | undefined => parse(text, readLongNumber);
 
+/** Converts a number that a double may not hold. `parse` below calls it if `fitsDouble` is false. */
 function readLongNumber(digits: string): Json {
   if (digits.length > 100) return digits;
   if (WHOLE.test(digits)) return BigInt(digits);
-  // fitsDouble() has refused this decimal. It is still a number if JavaScript prints that number
-  // with the same digits. JavaScript and Python print 1.00000762939453125 as …312, and fitsDouble()
-  // expects …313, although both are the same double. fitsDouble() stays strict, so that
-  // `parseForCopy` keeps such a spelling: receipts hash that text.
+  // The decimal is still a number if JavaScript prints that number with the same digits.
+  // `fitsDouble` misses such a case when the last digit can be rounded both ways: JavaScript and
+  // Python print 1.00000762939453125 as 1.0000076293945312, and `fitsDouble` expects a final 3. It
+  // stays that strict, so that `parseForCopy` keeps such a spelling: receipts hash that text.
   const value = Number(digits);
   return normalizeNumber(digits) === normalizeNumber(String(value)) ? value : digits;
 }
@@ -90,8 +91,9 @@ function spellNumber(value: unknown, original: unknown): string | undefined {
   // Apps define BigInt.prototype.toJSON. If it returns a number, two ids could be rounded to the
   // same one. If it returns a string, nothing is lost, and the app's readers expect that string.
   if (typeof original === "bigint") return String(original);
-  // The reader may have version 0.7 or earlier, which reads a decimal as a string unless
-  // fitsDouble(). Such a decimal is written with 17 digits, which fit.
+  // A reader of version 0.7 or earlier lacks the last check of `readLongNumber`. It gets a string
+  // if `fitsDouble` is false for JavaScript's own spelling. So such a decimal is written with 17
+  // digits, for which `fitsDouble` is true.
   const text = String(value);
   const isMisread =
     MAY_HAVE_LONG_NUMBER.test(text) && !WHOLE.test(text) && !fitsDouble(value, text);
@@ -110,6 +112,10 @@ const MAY_HAVE_LONG_NUMBER = /[\d.]{16}|\d[eE][+-]?\d{3}/;
 /** In valid JSON: a whole string, so that digits inside it are skipped, or a number. */
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
 
+/**
+ * @param readExact converts each number for which `fitsDouble` is false. It gets the number as
+ * written.
+ */
 function parse(text: string, readExact: (digits: string) => Json): Json | undefined {
   const json = text.startsWith("\u{feff}") ? text.slice(1) : text;
   try {
