@@ -1,5 +1,5 @@
-// The types of what prepare() finds in a message: events that are ready, need `load()`, are refused
-// or are ignored.
+// The types of what prepare() finds in a message. An event is ready to be recorded (`Decided`),
+// needs `load()` first (`Unloaded`), is refused, is ignored, or must be retried.
 import type { Refusal } from "../base/errors.ts";
 import type { EventInMessage } from "../dead-letters/send.ts";
 import type { Guard } from "../definition/guard.ts";
@@ -23,14 +23,16 @@ export type EventContent =
   | Decided
   | Unloaded
   | RefusedEvent
+  /** `counted` is set if the ignored event is counted under its type. */
   | { readonly kind: "ignored"; readonly why: string; readonly counted?: IgnoredEvent }
   /** SNS is down, so it is unknown whether the notification fits the topic. */
   | (Retry & EventName);
 
+/** A valid event whose writes and notification are known. */
 export interface Decided extends Prepared {
   /**
-   * Set if Todoke has added attributes to the notification. Builds the event again without those
-   * that do not fit.
+   * Set if Todoke has added attributes to the notification, such as the trace. Builds the event
+   * again without those that do not fit the topic's size limit.
    */
   readonly within?: (topicBytes: number) => EventContent;
 }
@@ -52,6 +54,9 @@ export interface Decision {
 
 export interface RefusedEvent extends Partial<EventName>, Refusal {
   readonly kind: "refused";
-  /** Set if an earlier version of the definition may have recorded it. It is then a duplicate. */
+  /**
+   * Set if an earlier version of the definition may have recorded the event. It is used to look for
+   * that record. If there is one, the event is a duplicate.
+   */
   readonly identified?: IdentifiedEvent | undefined;
 }

@@ -49,7 +49,7 @@ const SLOW_MILLISECONDS = 5_000;
  */
 export function createBatchCounter(counters: Counters, clock: Clock) {
   const isFirstOfType = createFirstOfTypeCheck(clock);
-  let savedAt = Number.NEGATIVE_INFINITY;
+  let lastSequentialSaveAt = Number.NEGATIVE_INFINITY;
   return async (
     result: BatchResult,
     /** The batch has finished messages. */
@@ -62,26 +62,30 @@ export function createBatchCounter(counters: Counters, clock: Clock) {
     // These match only a wildcard in the app's option `ignore`, so the app may ignore them by
     // mistake.
     const byWildcard = ignored.filter((event) => event.byWildcard);
+    // `filter` and not `some`: the check must see each event, because it remembers their types.
+    // Urgent counts are written by the next flush, even under load.
     const isUrgent = byWildcard.filter(isFirstOfType).length > 0;
     counters.add(counts, { isProgress, typed: collectTypedEvents(result), ignored, isUrgent });
     // A batch of only ignored events has made no call to AWS, so it has time to save the counts.
     const isAllIgnored = ignored.length > 0 && counts.ignored === result.events.length;
     const hasFailure = counts.dead_lettered || counts.given_back || counts.left_pending;
-    const isDue =
+    const isSlowOrOverdue =
       Object.values(counts).some(Boolean) &&
-      (milliseconds >= SLOW_MILLISECONDS || clock() - savedAt >= SEQUENTIAL_SAVE_MILLISECONDS);
-    if (hasFailure || isDue) savedAt = clock();
+      (milliseconds >= SLOW_MILLISECONDS ||
+        clock() - lastSequentialSaveAt >= SEQUENTIAL_SAVE_MILLISECONDS);
+    if (hasFailure || isSlowOrOverdue) lastSequentialSaveAt = clock();
     // Events that a wildcard ignores are a reason to save now. The deploy that fixes a wrong
-    // wildcard ends this process, and these counts are the only record of those events. Under load,
-    // `flushIfDue` may still wait, unless the counts are urgent.
-    if (hasFailure || isDue || byWildcard.length > 0 || isAllIgnored)
+    // wildcard ends this process, and these counts are the only record of those events.
+    // Under load, `flushIfDue` may still postpone the write, unless the counts are urgent.
+    if (hasFailure || isSlowOrOverdue || byWildcard.length > 0 || isAllIgnored)
       await counters.flushIfDue(timeLeft);
   };
 }
 
 /**
- * How many new ignored types per hour make one process save at once. The limit is twice as high for
- * suspected typos. Without it, a producer that invents types would make every batch save.
+ * How many new ignored types per hour make one process save at once. Without a limit, a producer
+ * that invents types would make every batch save. The limit is twice as high for a type that
+ * resembles a defined one (`isSuspect`).
  */
 const URGENT_TYPES_PER_HOUR = 40;
 

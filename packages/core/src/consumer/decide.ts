@@ -68,10 +68,12 @@ export function toUnloaded(identified: Identified, run: Run): Unloaded {
   const { eventId, type, compare } = identified;
   return {
     kind: "unloaded",
-    // For a lookup before load(): no field is read yet, and the definition may read some later.
+    // The consumer looks the id up before load(), and `mismatch` compares the event with a stored
+    // one. No field is read yet (the empty map), and the definition may read some later (`true`).
     event: { eventId, eventType: type.type, mismatch: compare(new Map(), true).mismatch },
     load: keepCatchingErrors(async (readRow: ReadRow, timeoutMilliseconds: number) => {
       const decision = await loadAndDecide(identified, run, readRow, timeoutMilliseconds);
+      // An earlier delivery may have committed in Postgres and died. That can change the decision.
       return checkEarlierCommit(eventId, decision, run);
     }),
   };
@@ -101,6 +103,7 @@ async function loadAndDecide(
     if (content.kind === "refused") return toDecision(toRefused(content));
     return toDecision(await fitTopic(content, run.sizeLimit));
   } catch (error) {
+    // `LoadFailed` wraps an error of load() itself. Errors of notify() and write() are not wrapped.
     const cause = error instanceof LoadFailed ? error.cause : error;
     for (const warning of findUnknownErrorOptions(cause)) createEventWarner(run)(warning);
     if (!run.watchesMessage || !failedOnProxy(cause))
@@ -131,7 +134,11 @@ function decideFromLoaded(
 
 /**
  * `load()` calls other services, so its errors are retried: the next try may work. An error of
- * `notify()` or `write()`, `GiveUp`, and a mistake in the code of `load()` would be the same each time.
+ * `notify()` or `write()`, `GiveUp`, and a mistake in the code of `load()` would be the same each
+ * time, so they refuse the event.
+ *
+ * @param error as it was caught
+ * @param cause the error inside a `LoadFailed`, or else `error`
  */
 function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorded {
   const thrown = { error: error instanceof LoadTimedOut ? error : cause };
@@ -142,6 +149,7 @@ function classifyLoadError(error: unknown, cause: unknown, run: Run): NotRecorde
       thrown,
     };
   if (error instanceof OutOfTime) return createRetry("out_of_time");
+  // DynamoDB has not answered a get().
   if (error instanceof RowUnread) return createRetry("unavailable", error.message);
   if (error instanceof LoadTimedOut) {
     const text = withLocation(String(cause), sourceLocation(run.type?.definedAt));
@@ -190,8 +198,9 @@ export function decideEvent(
       ? withSqlPart(planned.event, sqlParts, identified, run)
       : { kind: "prepared", event: planned.event };
     if (!built.hasAddedAttributes) return decided;
-    // The trace and the depth can take the notification over the topic's size limit. topic-limit.ts
-    // then calls `within`, which decides the event again without those that do not fit.
+    // Todoke's attributes, the trace and the depth, can take the notification over the topic's size
+    // limit. topic-limit.ts then calls `within`, which decides the event again and leaves out the
+    // attributes that do not fit.
     return { ...decided, within: (topicBytes) => decideAgain({ topicBytes }) };
   });
   // notify() and write() must be synchronous. Promises that they have started get a warning.
@@ -207,7 +216,11 @@ interface Built extends Omit<Loaded, "value"> {
   readonly hasAddedAttributes: boolean;
   readonly business: readonly BusinessWrite[];
   readonly sqlWrite: SqlWrite | undefined;
-  /** Set if the payload alone does not determine the notification. It gets the SQL function's result. */
+  /**
+   * Builds the final notification after the SQL function has run, from that function's result. Set
+   * if the payload alone does not determine the notification: the definition has `notifyAfter`, or
+   * `notify()` has used `loaded`.
+   */
   readonly notifyAfter: ((result: unknown) => Notified | RefusedEvent) | undefined;
 }
 
@@ -267,6 +280,8 @@ function runNotifyAndWrite(
   checkSqlUse(sqlWrite, guards, identified, warn);
 
   const notifyAfterSql = (result: unknown) => {
+    // The SQL function may have changed write()'s copy of `loaded`. The notification does not see
+    // such a change, so the app gets a warning.
     if (!isDeepStrictEqual(loadedOfWrite, loaded?.value)) warn({ code: "loaded_changed" });
     if (notifyAfter === undefined) return notified;
     return toNotification(notifyAfter(result, withLoaded(copyValue(loaded?.value))));
@@ -297,7 +312,8 @@ function createPlanner(
   const { reading, arrival, recorder } = run;
   // The SQL function has not run yet. And load() may read other fields when it sees other rows.
   const readsLater = sqlWrite !== undefined || load !== undefined;
-  // An event with load() is looked up before it is loaded, so it is not a likely duplicate.
+  // A redelivered event is probably a duplicate, so it shares no transaction with new events. That
+  // does not hold for an event with load(): a lookup before load() would have found the duplicate.
   const redelivered = receiveCount(arrival.record) > 1 && load === undefined;
   return (notification: Notification | undefined, storedDigest?: string) => {
     const content = compare(reads, readsLater);

@@ -48,7 +48,11 @@ export interface RunInput extends Preparing {
    * are compared with a later copy. If false, it gets the plain body, and all its fields count.
    */
   readonly watchesMessage: boolean;
-  /** The topic's size limit. Set if the notification is over it with the attributes that Todoke adds. */
+  /**
+   * Set for a second run, if the attributes that Todoke adds (trace and depth) took the
+   * notification over the topic's size limit. It is that limit. The run leaves out those that do
+   * not fit.
+   */
   readonly topicBytes?: number;
 }
 
@@ -83,13 +87,18 @@ export interface Identified extends Extract<ReadPayload, { kind: "read" }> {
   readonly compare: Compare;
 }
 
-/** The context for the app's functions. `reads` grows whenever they read another field of the message. */
+/**
+ * The context for the app's functions. `reads` grows whenever they read another field of the
+ * message.
+ *
+ * @param readsOfLoad the fields that `load()` has already read
+ */
 export function createEventContext(
   eventId: string,
   { reading, arrival, watchesMessage }: Run,
-  earlier?: FieldReads,
+  readsOfLoad?: FieldReads,
 ): { readonly context: EventContext; readonly reads: FieldReads } {
-  const reads: FieldReads = watchesMessage ? (earlier ?? new Map()) : allFields(reading);
+  const reads: FieldReads = watchesMessage ? (readsOfLoad ?? new Map()) : allFields(reading);
   const message = watchesMessage ? watchReads(reading, reads) : reading.message;
   return { context: { eventId, recordedAt: isoTime(arrival.now), message }, reads };
 }
@@ -173,8 +182,8 @@ export function refuseAfterError(error: unknown, run: Run): RefusedEvent {
   const text = describeAppError(error, run);
   const advice = chooseAdvice(error);
   const detail = `${run.step} failed: ${advice}${text}`;
-  // The text of NotYet names no error class. With no class in the facts, the dead letters are
-  // grouped by their text, so the group shows the advice.
+  // A `NotYet` or `RetryAfter` gets advice. Its facts get no error class, so that its dead letters
+  // are grouped by their text, and the group shows the advice.
   const facts = advice ? { function: run.step } : parseThrownFacts(text, run.step);
   return { ...refuseEvent(classifyError(error), detail, run), facts, thrown: { error } };
 }
@@ -198,17 +207,24 @@ export const refuseEvent = (reason: DeadLetterReason, detail: string, run: Run):
 });
 
 /**
- * After a deploy with a stricter schema, the copy of a recorded event is invalid. It must be skipped, so
- * its id is taken from the unchecked payload. A wrong id does no harm: the content must match too,
- * unless an operator has marked that id as applied.
+ * Finds the id of a refused event, so that the consumer can check whether it is a duplicate. An
+ * event may have been recorded before a deploy made the schema stricter. Its copy is then invalid,
+ * but must be skipped. So if the run has found no id, it is taken from the unchecked payload.
+ *
+ * That id can be wrong, which does no harm: the event is skipped only if its content matches the
+ * recorded one too, or if an operator has marked that id as applied.
+ *
+ * @returns the id, and `mismatch`, which says what differs from a recorded event. Undefined if no
+ * valid id is found.
  */
 function identifyRefused(type: EventType, run: Run): IdentifiedEvent | undefined {
   const { payload, message } = run.reading;
   try {
     const eventId = run.eventId ?? toEventId(type.uncheckedId?.(payload, message));
     if (findEventIdFault(eventId) !== undefined) return undefined;
-    // The app's functions have not run to their end, so the fields that they read are unknown: no
-    // reads so far, and more may follow.
+    // A run that failed early has no `compare`, and "" stands for its missing fingerprint. The
+    // app's functions have not run to their end, so the fields that they read are unknown: `reads`
+    // is empty, and `readsLater` is true.
     const { mismatch } = (run.compare ?? createContentComparer(type, run, ""))(new Map(), true);
     return {
       eventId,

@@ -20,15 +20,19 @@ export interface Entry extends Slot, ReceivedEvent {
   readonly eventType: string | undefined;
 
   /**
-   * The prepared event or its failure, with the guards of the rows that `load()` has read. Missing
-   * before `load()`, and after one of those rows has changed.
+   * The decision is the result of the definition: the prepared event or its failure, with the
+   * guards of the rows that `load()` has read. Missing before `load()`, and after one of those rows
+   * has changed.
    */
   decision: Decision | undefined;
   /** The rows of the decision that was dropped last. The next one will probably use the same. */
   earlierRowIds: readonly string[];
   /** A lookup has shown that its id is not recorded. */
   isNew: boolean;
-  /** What each of its refused decisions had read. */
+  /**
+   * For each run of `load()` that has refused the event, the rows that it has read. Rows are not
+   * read at one moment, so loop.ts can load the event again to confirm a refusal.
+   */
   refusedWith: readonly (readonly Guard[])[];
   /** How often another process has changed its rows. */
   reloads: number;
@@ -40,9 +44,9 @@ export interface Entry extends Slot, ReceivedEvent {
    * committed.
    */
   committedStamp: string | undefined;
-  /** Set if it waits for another event, and that wait could be counted. */
+  /** Set if it waits for another event, and Ops has answered with its earlier waits. See waits.ts. */
   wait: Wait | undefined;
-  /** Set if it had a notification to publish. */
+  /** The result of publishing. Set if it had a notification to publish. */
   published: Outcome | undefined;
 }
 
@@ -79,8 +83,9 @@ function toInitialOutcome(content: EventContent): SlotOutcome | undefined {
     case "given-back":
       return createRetry(content.why, content.error);
     case "refused":
-      // `identified`: an earlier version of the definition may have recorded the event. `invalid`
-      // says that it may still be a duplicate.
+      // The current definition refuses the event. If `identified` is set, an earlier version of the
+      // definition may have recorded it. It then gets the outcome `invalid`, which can still turn
+      // out to be a duplicate.
       return content.identified ? { ...toRefused(content), kind: "invalid" } : toRefused(content);
   }
 }

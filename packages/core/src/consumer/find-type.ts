@@ -32,40 +32,52 @@ export function findEventType(run: Run): EventType | EventContent {
     typeof ignore === "function" && ignore(unwrapped.payload, unwrapped.message);
   if (isIgnored === true) {
     // overrideType() and typeOf() may rely on never seeing an ignored event, so they are not
-    // called. Only the type that the message states is known. If the app has overrideType(), that
-    // field can be any value of the payload, so it is not used.
+    // called. The event is counted under the type that its message states. It is counted without a
+    // type if that text does not look like a name, or if the app has overrideType(): the field can
+    // then be any value of the payload.
     const { type = "" } = unwrapped.message;
     return toIgnoredByApp("ignore() returned true", !overrideType && TYPE_NAME.test(type) && type);
   }
   if (isIgnored) run.warn?.({ code: "ignore_not_boolean" });
   run.step = "overrideType()";
-  const chosen = overrideType?.(unwrapped.payload, unwrapped.message);
-  run.reading = findAcceptedUndecoded(unwrapped, chosen, registry) ?? unwrapped;
+  const overriddenType = overrideType?.(unwrapped.payload, unwrapped.message);
+  run.reading = findAcceptedUndecoded(unwrapped, overriddenType, registry) ?? unwrapped;
   const { payload, message } = run.reading;
   run.step = "typeOf()";
   const stated = chooseStatedType(message, registry);
-  const name = chosen ?? stated ?? typeOf?.(payload, message);
-  if (name !== undefined && typeof ignore !== "function" && ignore.includes(name)) {
-    return toIgnoredByApp(name, name);
+  const typeName = overriddenType ?? stated ?? typeOf?.(payload, message);
+  if (typeName !== undefined && typeof ignore !== "function" && ignore.includes(typeName)) {
+    return toIgnoredByApp(typeName, typeName);
   }
-  const type = registry.find(name ?? "");
+  const type = registry.find(typeName ?? "");
   if (type) return type;
-  if (typeof name === "string" && isIgnoredOnlyByWildcard(name, registry)) {
-    return ignoreByWildcard(name, registry, run.warn);
+  if (typeof typeName === "string" && isIgnoredOnlyByWildcard(typeName, registry)) {
+    return ignoreByWildcard(typeName, registry, run.warn);
   }
-  const facts = { unknown_type: typeof name === "string" ? printable(name, 100) : undefined };
+  const facts = {
+    unknown_type: typeof typeName === "string" ? printable(typeName, 100) : undefined,
+  };
   return {
-    ...refuseEvent("unknown_type", describeUnknownType(name, name === stated, registry), run),
+    ...refuseEvent(
+      "unknown_type",
+      describeUnknownType(typeName, typeName === stated, registry),
+      run,
+    ),
     facts,
   };
 }
 
 /**
- * The type that the message itself states. `message.type` holds the attribute `event_type`, except
- * for an S3 record, where it holds S3's type. Released versions have recorded such records under
- * S3's type, and apps may build ids from `message.type`. So that field is not changed, and a
- * definition for S3's type wins over the attribute. With another definition, a copy of a recorded
- * event would be written again.
+ * The type that the message itself states. That is usually `message.type`, which holds the
+ * attribute `event_type`.
+ *
+ * An S3 record can have two types: S3's own in `message.type`, and that attribute. In this order:
+ * 1. S3's type, if it has a definition. Released versions have recorded such records under it.
+ * Under another definition, a copy of a recorded event would be written again.
+ * 2. The attribute, if it has a definition.
+ * 3. S3's type, if the app ignores it. Otherwise the attribute.
+ *
+ * `message.type` itself is not changed, because apps may build ids from it.
  */
 function chooseStatedType(
   { envelope, type, attributes }: Message,
@@ -106,6 +118,8 @@ function findAcceptedUndecoded(
 ): Reading | undefined {
   if (undecoded === undefined) return undefined;
   const { payload, message } = undecoded;
+  // `overrideType()` has chosen its type from the decoded form. A CloudEvent has the same `message`
+  // in both forms, but the undecoded form of an EventBridge event is its whole body.
   if (chosenType !== undefined && message.envelope !== "cloudevents") return undefined;
   try {
     const name = chosenType ?? message.type ?? registry.typeOf?.(payload, message);

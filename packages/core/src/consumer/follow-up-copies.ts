@@ -1,8 +1,12 @@
-// A follow-up is an event that a subscriber's handler sends. One batch can hold the same follow-up
-// twice, from two attempts of that handler. Suppose that the batch has a payment, a deposit, and
-// both again. The payment is refused. Its copy would succeed after the deposit, while the dead
-// letter is open. So only one copy is tried. An `Entry` is one event of the batch, with its outcome
-// so far.
+// A follow-up is an event that a subscriber's handler sends. One batch can hold two copies of it,
+// from two attempts of that handler. Only one copy is tried.
+//
+// The reason: suppose that the batch has a payment, a deposit, and both again. The payment is
+// refused and becomes a dead letter. Its copy would succeed after the deposit, while that dead
+// letter is still open.
+//
+// The consumer calls `skipFollowUpCopies` before it records the batch, and `retryUnfinishedCopies`
+// at the end. An `Entry` is one event of the batch, with its outcome so far.
 import { computeFollowUpHash, decidesForCopies } from "../dead-letters/follow-ups.ts";
 import { receiveCount } from "../messages/message.ts";
 import { messageGroupOf } from "../messages/message-group.ts";
@@ -12,12 +16,13 @@ import type { Entry } from "./entry.ts";
 export type SkippedCopies = ReadonlyMap<Entry, Entry>;
 
 /**
- * Chooses the copy of each follow-up that is tried, and sets the outcome of the others to
- * "already-applied".
+ * Chooses the copy of each follow-up that is tried. The others get the outcome "already-applied",
+ * so they are skipped like duplicates.
  */
 export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
-  // `decidesForCopies` keeps the follow-ups, except those that were sent with `tx` and have no
-  // commit.
+  // `decidesForCopies` keeps the follow-ups whose result counts for all their copies. It leaves out
+  // one that was sent in a Postgres transaction whose commit the consumer has not seen: another
+  // attempt of the handler may be the one that commits.
   const undecided = entries
     .filter(decidesForCopies)
     .filter(
@@ -39,8 +44,9 @@ export function skipFollowUpCopies(entries: readonly Entry[]): SkippedCopies {
 }
 
 /**
- * On FIFO the first copy is tried, and otherwise the one with more receives. A standard queue
- * changes the order, and the same copy must be tried each time, or no wait would end.
+ * On FIFO the first copy is tried. A standard queue changes the order, so there it is the copy with
+ * more receives. The same copy must be tried in each delivery: an event that waits, as after
+ * `NotYet`, has its tries counted by message, and its wait would otherwise not end.
  */
 function chooseOlder(first: Entry, second: Entry): Entry {
   if (messageGroupOf(first.record) !== undefined) return first;
@@ -48,10 +54,12 @@ function chooseOlder(first: Entry, second: Entry): Entry {
 }
 
 /**
- * If the copy that was tried is retried, its skipped copies are retried too. Otherwise two
- * consumers that got the same two messages could each keep one and delete the other.
+ * If SQS will redeliver the copy that was tried, it must redeliver the skipped copies too. Two
+ * consumers can get the same two messages, and try different ones. Each would delete the message
+ * that the other wants to retry.
  */
 export function retryUnfinishedCopies(skipped: SkippedCopies): void {
+  // The app's error (`thrown`) stays with the tried copy, so that `onError` gets it once.
   for (const [copy, { outcome }] of skipped)
     if (outcome?.kind === "given-back") copy.outcome = { ...outcome, thrown: undefined };
 }

@@ -67,6 +67,9 @@ export async function recordAll(
   /** @returns false if no event of the window can go on */
   async function takeTurn(window: Groups<Entry>): Promise<boolean> {
     const unsettled = window.flat().filter(isOpen);
+    // `eligible`: the first open events of each group, which nothing holds back. `selectNext`
+    // narrows them to those that are ready for a step. An event that is not ready holds back the
+    // rest of its group.
     const eligible = order.next(window);
     const prepared = selectNext(eligible, isPrepared);
     const readyForDynamoDb = selectNext(prepared, (entry) => !needsSql(entry));
@@ -126,15 +129,15 @@ const RELOAD_BACKOFF = { baseMilliseconds: 10, capMilliseconds: 400 };
 const hasLoad = ({ content }: Entry): boolean => content.kind === "unloaded";
 
 /** Lets the next events go on to the databases, or settles them. */
-async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void> {
-  await pauseAfterConflict(open.flat().filter(hasLoad), context);
-  if (context.timeLeft() <= RESERVE_MILLISECONDS) return stopForTime(open);
+async function loadNext(eligible: Groups<Entry>, context: LoopContext): Promise<void> {
+  await pauseAfterConflict(eligible.flat().filter(hasLoad), context);
+  if (context.timeLeft() <= RESERVE_MILLISECONDS) return stopForTime(eligible);
 
   // 1. A duplicate is not loaded: it would see its own rows, and could throw or fetch again.
-  await lookUpUnknown(open, context);
+  await lookUpUnknown(eligible, context);
 
   // 2. Load the events that share no known row with an earlier one.
-  const candidates = selectNextToPrepare(open, hasLoad).slice(0, GROUPS_AT_ONCE);
+  const candidates = selectNextToPrepare(eligible, hasLoad).slice(0, GROUPS_AT_ONCE);
   await runLoads(selectIndependent(candidates, rowIdsOf, listMergeableRowIds).flat(), context);
 
   // 3. Only now are their rows known. Of two events with the same row, the second waits.
@@ -142,6 +145,9 @@ async function loadNext(open: Groups<Entry>, context: LoopContext): Promise<void
   const decided = selectIndependent(candidates, rowIdsOf, listMergeableRowIds).map((group) =>
     takeUntil(group, ({ decision }) => !decision),
   );
+  // A group whose event waits holds back the later groups, because that event is loaded again and
+  // may then write any row. Not so if another process is changing the rows: that event could use up
+  // all the time.
   const isContended = candidates.some((group) => group.some(({ reloads }) => reloads > 0));
   const goingOn = keepBatchOrder(decided, isContended).flat();
 
@@ -177,8 +183,8 @@ async function pauseAfterConflict(
  * few of them at a time. If they write one row, each duplicate would take a transaction, and each
  * delivery could run out of time before it reaches the unrecorded events.
  */
-function lookUpFirst(open: Groups<Entry>, context: LoopContext): Promise<void> {
-  const entries = open.flat();
+function lookUpFirst(eligible: Groups<Entry>, context: LoopContext): Promise<void> {
+  const entries = eligible.flat();
   const isLarge = entries.length > limits.transactionItems;
   const isInLargeRedelivery = ({ content }: Entry) =>
     content.kind === "prepared" && isLarge && content.event.redelivered;
@@ -189,8 +195,8 @@ function lookUpFirst(open: Groups<Entry>, context: LoopContext): Promise<void> {
 }
 
 /** Looks up the events with `load()` that are not known to be new. */
-function lookUpUnknown(open: Groups<Entry>, context: LoopContext): Promise<void> {
-  const unchecked = open.flat().filter((entry) => hasLoad(entry) && !entry.isNew);
+function lookUpUnknown(eligible: Groups<Entry>, context: LoopContext): Promise<void> {
+  const unchecked = eligible.flat().filter((entry) => hasLoad(entry) && !entry.isNew);
   return lookUp(unchecked, context);
 }
 
@@ -287,8 +293,8 @@ function dropStaleDecisions(entries: readonly Entry[], order: Order<Entry>): voi
 }
 
 /**
- * Called only for an event that has used get(). Such an event has no SQL transaction that could
- * have run.
+ * Resets an event, so that it is loaded again. This is called only for an event whose `load()` has
+ * read rows with `get()`. Such an event may not use a SQL transaction, so none can have run.
  */
 function loadAgain(entry: Entry): void {
   entry.earlierRowIds = rowIdsOf(entry);

@@ -1,5 +1,9 @@
 // From an SQS message to its events: unwrap, find each one's definition, validate it and compute
 // its id.
+//
+// A message can hold several "elements", for example as an array. An element is an event, or
+// something that is no event. Each gets a `body` that holds only that element, for its dead letter.
+// If it has an `idBody`, the ids of its dead letter and its retry row are computed from that text.
 import { escapeForQueue, type Json, parseJson } from "../base/json.ts";
 import type { EventType } from "../definition/event.ts";
 import { findEventIdFault, toEventId } from "../definition/event-id.ts";
@@ -90,8 +94,9 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
   const elements = numberElements([...events, ...nonEvents]);
   const { stamp } = message;
   if (stamp === undefined) return elements;
-  // The message was sent with `tx`. Each element needs the stamp (see commits.ts) in its own body,
-  // because its dead letter may belong to a transaction that was rolled back.
+  // The producer has sent the message inside a Postgres transaction, so it has a stamp (see
+  // commits.ts). That transaction may have been rolled back, and a redrive sends only one element's
+  // body. So each of several elements gets the stamp in its own body.
   return elements.map((event) =>
     elements.length === 1
       ? { ...event, stamp }
@@ -99,7 +104,10 @@ function prepareMessage(record: QueueRecord, now: number, preparing: Preparing):
   );
 }
 
-/** Numbers the elements that have the same text, so that each can become a dead letter of its own. */
+/**
+ * Numbers the elements that have the same text (`occurrence`, from 0), so that each can become a
+ * dead letter of its own.
+ */
 function numberElements(elements: ReceivedEvent[]): ReceivedEvent[] {
   if (elements.length === 1) return elements;
   const counts = new Map<string, number>();
@@ -136,7 +144,10 @@ interface Input extends RunInput {
   readonly parseAgain: () => UnwrappedEvent;
 }
 
-/** Some producers send `data` as a JSON text. If the definition refuses that text, it gets the value. */
+/**
+ * Some producers send `data` as a JSON text. If the definition refuses that text, it is tried again
+ * with the parsed value, which is in `unwrapped.parsed`.
+ */
 function prepareEvent(input: Input): EventContent {
   const { unwrapped } = input;
   const asSent = trySteps(input);
@@ -158,7 +169,8 @@ function trySteps(input: Input): EventContent {
   try {
     // 1. Find its definition.
     const type = findEventType(run);
-    // Without `read` it is no definition, but the result for an event that has none.
+    // Only a definition has `read`. For an event without a definition, `findEventType` has returned
+    // the final result.
     if (!("read" in type)) return type;
     run.type = type;
 

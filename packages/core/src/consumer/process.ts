@@ -1,4 +1,9 @@
 // A batch from start to end: read, record, publish, store dead letters, answer.
+//
+// Each event has an `Entry`, and the steps fill in its `outcome`. An entry is "open" until it has
+// one, and `settle` gives it one. An event has "failed" if its outcome is `given-back`, so that SQS
+// redelivers it with the rest of its message group. A refusal is no failure: that event becomes a
+// dead letter.
 import { limits } from "../base/limits.ts";
 import type { Clock, TimeLeft } from "../base/time.ts";
 import type { DeadLetters } from "../dead-letters/send.ts";
@@ -108,15 +113,17 @@ async function processTogether(
   // If a subscriber has sent the same follow-up twice, only one copy is tried.
   const skippedFollowUpCopies = skipFollowUpCopies(entries);
   if (batch.crashCount > 0) await noteProgress(entries, batch);
-  // An invalid event that an earlier definition has recorded is a duplicate, and gets no dead
-  // letter.
+  // The definition may refuse an event that an earlier version of it has recorded. That event is a
+  // duplicate, and gets no dead letter.
   await lookUpInvalid(entries, batch);
 
   // 2. Record inbox rows, receipts and business rows: one TransactWriteItems. Before that, events
   //    with load() are looked up and loaded: one BatchGetItem each. On FIFO, a refused event blocks
   //    the rest of its group until its dead letter is stored.
-  await recordAll(groups, batch, (window) => storeBlockingRefusals(window, batch));
-  // Some refusals are certain only now: that of an invalid copy, and that of an event whose wait is over.
+  await recordAll(groups, batch, (currentGroups) => storeBlockingRefusals(currentGroups, batch));
+  // Two kinds of refusal can be decided only now. An invalid event may be a duplicate of one that
+  // this batch has just recorded. And an event that waits, as after `NotYet`, may have used up its
+  // time.
   await lookUpInvalid(entries, batch);
   skipPendingCopies(entries, batch);
   await countWaits(entries, batch);
@@ -159,6 +166,7 @@ async function noteProgress(entries: readonly Entry[], batch: Batch): Promise<vo
     .filter(isOpen)
     .flatMap(({ content }) => ("event" in content ? content.event : []));
   const outcomes = await batch.recorder.findDuplicates(openEvents, batch.timeLeft);
+  // An outcome means that the id is known. `given-back` only says that the lookup has failed.
   const recorded = outcomes.filter((outcome) => outcome && outcome.kind !== "given-back");
   const stored = entries.filter(({ outcome }) => outcome?.kind === "dead-letter");
   const finished = recorded.length + stored.length;
@@ -186,6 +194,7 @@ async function publishAndMark(groups: Groups<Entry>, batch: Batch): Promise<void
   const outcomes = await batch.publisher.publish(notifications, batch.timeLeft);
   for (const [entry, pending] of pendings) {
     if (pending === undefined) continue;
+    // An event without an outcome was not passed to the publisher: it is behind a failure.
     const outcome = outcomes.get(pending.notification) ?? { kind: "behind" };
     entry.published = toPublishedOutcome(pending, outcome, entry.record);
     if (entry.published.kind === "given-back") settle([entry], entry.published);
@@ -232,7 +241,9 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   const ignored = outcome.kind === "ignored" && content.kind === "ignored" && content.counted;
   const thrown = findThrownError(entry);
   const facts = entry.outcome?.kind === "given-back" && entry.outcome.facts;
-  // An ordinary first delivery has no retry row, so it does not pay for the hash.
+  // `occurrence` is set if the message holds several events. The id of the event's retry row then
+  // has a hash of its body. An ordinary first delivery has no retry row, so it does not pay for
+  // that hash.
   const mayHaveRow = outcome.kind === "given-back" || receiveCount(record) > 1;
   return {
     messageId: record.messageId,
@@ -249,6 +260,7 @@ function toResult(entry: Entry, hadItsTurn: boolean): EventResult {
   };
 }
 
+/** The logged outcome of an event that had nothing to publish. */
 function toUnpublishedOutcome({ outcome }: Entry): Outcome {
   switch (outcome?.kind) {
     case "recorded":

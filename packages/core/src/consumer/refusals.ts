@@ -1,4 +1,8 @@
 // What becomes of an event that is refused: a duplicate after all, a wait, or a dead letter.
+//
+// An entry is one event of the batch, and it is "open" while it has no `outcome`. The functions
+// here set that outcome. `invalid` means that the definition has refused the event, but it may
+// still be a duplicate. `refused` means that it is on its way to a dead letter.
 import { errorText } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import { computeFollowUpHash } from "../dead-letters/follow-ups.ts";
@@ -35,21 +39,22 @@ export async function keepEarlierRefusals(
     const refusals = await deadLetters.find(redelivered, timeLeft);
     for (const [index, entry] of redelivered.entries()) {
       const refusal = refusals[index];
-      // `settled`: its dead letter is resolved, or it is the copy of a follow-up that has a dead
-      // letter.
+      // `settled`: the event needs nothing more. Its dead letter is resolved, or it repeats a
+      // follow-up that already has a dead letter.
       if (refusal === "settled") entry.outcome = { kind: "already-applied" };
       else if (refusal) {
         const { committedStamp, ...cause } = refusal;
         // The dead letter remembers whether the consumer has seen the producer's commit.
         if (committedStamp === entry.stamp?.key) entry.committedStamp = committedStamp;
-        // The dead letter is stored. `isSent` is about its copy for the dead-letter queue.
+        // The dead letter's row is stored. Its copy is still to be sent to the dead-letter queue.
         entry.outcome = { ...cause, kind: "dead-letter", isSent: false };
       }
     }
   } catch (cause) {
-    // Any of these events may have a dead letter, so none is tried. An invalid follow-up (an event
-    // that a subscriber sent) waits too: it could be stored under the id of a resolved dead letter,
-    // which would hide it.
+    // Any of these events may have a dead letter, so the open ones are not tried, and SQS
+    // redelivers them. It also redelivers a follow-up that is already refused (only follow-ups have
+    // the hash). All copies of a follow-up share one dead letter. If that one is resolved, storing
+    // this refusal under its id would hide the refusal.
     const error = `Dead letters could not be read: ${errorText(cause)}`;
     const undecided = redelivered.filter((entry) => isOpen(entry) || computeFollowUpHash(entry));
     settle(undecided, createRetry("unavailable", error));
@@ -77,8 +82,8 @@ export async function lookUpInvalid(entries: readonly Entry[], context: Context)
   for (const [index, { entry, event, refusal }] of invalid.entries()) {
     const outcome = outcomes[index];
     // The event keeps its refusal if its id is not recorded, or is recorded with other content. It
-    // also keeps it if another program has left a pending row without a notification, because an
-    // invalid event cannot supply one.
+    // also keeps it if its row is pending, but `toPendingEvent` finds nothing to publish. Another
+    // program has then left the row without a notification, and an invalid event cannot supply one.
     const isPending = outcome?.kind === "duplicate" && outcome.stored.status !== "sent";
     const cannotPublish = isPending && !toPendingEvent({ ...entry, outcome }, context.now);
     if (outcome === undefined || outcome.kind === "refused" || cannotPublish) {

@@ -23,8 +23,9 @@ export function buildEndOfBatch(
     const record = byId.get(event.messageId);
     if (record && outcome.kind === "given-back" && isRetrying(event, record)) {
       const { why: reason, dependency, error } = outcome;
-      // A waiting event gets its row even without room. The row counts its waits, which would never
-      // end without it.
+      // A FIFO message gets only so many rows: see `ROWS_PER_FIFO_MESSAGE`. But an event that waits
+      // on purpose gets its row even without room. The row counts its waits, which would never end
+      // without it.
       if (isFifo(record) && wait === undefined && !hasRoom(record, reason)) continue;
       const row = toConsumerRetryRow(event);
       retrying.push({
@@ -57,9 +58,11 @@ const ROWS_PER_FIFO_MESSAGE = 10;
 
 /**
  * Counts two sorts of row separately for each message: those of events that have failed, and those
- * of events that were not tried because of a failure. A dead letter before the failure counts as
- * not tried until its message is deleted. It must not use up the room for the row that shows the
- * cause.
+ * of events that were not tried because of a failure.
+ *
+ * With one count, dead letters could use up the room before the row that shows the cause. They can
+ * stand before the failed event in its message, and are reported as not tried while that message is
+ * retried.
  *
  * @returns a function that counts one more row, and says whether its message has room for it
  */
@@ -77,8 +80,9 @@ const toConsumerRetryRow = ({ messageId, retryId = messageId }: EventResult) =>
   toRetryRow("consumer", retryId);
 
 /**
- * On a standard queue, `behind_a_failure` means a dead letter in a message that is retried. That
- * event is not retrying.
+ * Whether an event that is given back will be tried again. A dead letter is given back too, as
+ * `behind_a_failure`, if another event makes SQS retry its message. On a standard queue, that is
+ * what this reason means, so the event is not retrying.
  */
 const isRetrying = ({ outcome }: EventResult, record: QueueRecord): boolean =>
   isFifo(record) || !("why" in outcome) || outcome.why !== "behind_a_failure";

@@ -2,6 +2,11 @@
 // transaction() runs later, in Postgres, and only then are its notification and its digest final.
 // The digest is what a later message with the same id is compared with. It has a hash of each field
 // of the message that the app has read.
+//
+// - `withSqlPart` gives the event the methods that complete it around the app's function.
+// - `checkSqlUse` finds mistakes in a definition that uses a transaction().
+// - `checkEarlierCommit` protects an event with load() whose earlier delivery has committed and
+// died.
 import { DefinitionFault } from "../base/errors.ts";
 import { isMarkedMergeable } from "../definition/business-write.ts";
 import type { EventType } from "../definition/event.ts";
@@ -31,11 +36,14 @@ import { fitTopic } from "./topic-limit.ts";
 export interface Notified {
   readonly kind: "notified";
   readonly notification: Notification | undefined;
-  /** Set if Todoke has added attributes. Returns the notification without those that do not fit. */
+  /**
+   * Set if Todoke has added attributes, such as the trace. Returns the notification without those
+   * that do not fit the topic's size limit.
+   */
   readonly within?: (topicBytes: number) => Notification;
 }
 
-/** What `decideEvent` has built. */
+/** What `decideEvent` has built when it ran the app's `notify()` and `write()`. */
 interface Parts {
   readonly sqlWrite: SqlWrite;
   /** Builds the notification from the result of the app's function. */
@@ -50,12 +58,13 @@ interface Parts {
 
 /**
  * Adds `sql` to an event: the methods that the Postgres recorder calls around the app's function.
- * `SqlPart` in prepared-event.ts says when it calls each.
+ * It calls `finish` after the function, `resume` instead of the function if an earlier delivery has
+ * committed the rows, and `nextAttempt` before it runs the function a second time.
  *
- * @param first the event as it is planned before its function runs
+ * @param firstPlan the event as it is planned before its function runs
  */
 export function withSqlPart(
-  first: PreparedEvent,
+  firstPlan: PreparedEvent,
   { sqlWrite, notifyAfter, plan, hasReadMore, decideAgain }: Parts,
   { eventId, load }: Identified,
   run: Run,
@@ -73,9 +82,9 @@ export function withSqlPart(
    * @param stored the digest that an earlier delivery has stored
    */
   function withDigest(stored?: string): Prepared {
-    if (stored === undefined && !hasReadMore()) return toPrepared(first);
-    const planned = plan(first.notification, stored);
-    return toPrepared(planned.kind === "prepared" ? planned.event : first);
+    if (stored === undefined && !hasReadMore()) return toPrepared(firstPlan);
+    const planned = plan(firstPlan.notification, stored);
+    return toPrepared(planned.kind === "prepared" ? planned.event : firstPlan);
   }
 
   function withNotification(notification: Notification | undefined, storedDigest?: string) {
@@ -96,13 +105,15 @@ export function withSqlPart(
     const { notification, within } = notified;
     const planned = withNotification(notification);
     if (planned.kind === "refused") return planned;
+    // If the notification is too large, `fitTopic` calls `within` to get a smaller one.
     const shrinking = within && { within: (bytes: number) => withNotification(within(bytes)) };
     const finished = await fitTopic({ ...planned, ...shrinking }, run.sizeLimit);
     if (finished.kind !== "prepared") return finished;
-    // A delivery can commit in Postgres and die. The next one must then find the stored
-    // notification. Without load(), write() sees only the payload, so it returns the transaction
-    // again, and that finds the notification. With load(), it may not. So a note in Ops
-    // (`sqlCommits`) says that this event is about to commit: see checkEarlierCommit.
+    // A delivery can commit in Postgres and die. The next one finds the stored notification by
+    // running the transaction again. Without load(), write() sees only the payload, so it does
+    // return that transaction again. With load(), it sees the committed rows, and may return none.
+    // So a note in Ops (`sqlCommits`) says that this event is about to commit: see
+    // checkEarlierCommit.
     if (load === undefined || run.sqlCommits === undefined) return finished;
     return run.sqlCommits.add(eventId).then(() => finished, createRetryFromError);
   }
@@ -124,7 +135,7 @@ export function withSqlPart(
       return content.kind === "prepared" ? content.event : undefined;
     }),
   };
-  return toPrepared(first);
+  return toPrepared(firstPlan);
 }
 
 // Mistakes in the definition
@@ -167,9 +178,10 @@ export async function checkEarlierCommit(
   { sqlCommits }: Run,
 ): Promise<Decision> {
   const toDecision = (checked: Decision["result"]) => ({ guards, result: checked });
-  // The note is not read in three cases. An event with guards has used get(), so it cannot have a
-  // transaction. A retry other than NotYet decides nothing yet. And an event that has its
-  // transaction again finds the earlier commit through it.
+  // The note is not read in three cases:
+  // - The event has guards. So it has used get(), and cannot have a transaction.
+  // - It is retried for another reason than NotYet, so nothing is decided yet.
+  // - It has its transaction again, which finds the earlier commit itself.
   const isRetried = result.kind === "given-back" && result.why !== "not_yet";
   if (guards.length > 0 || isRetried || (result.kind === "prepared" && result.event.sql))
     return toDecision(result);

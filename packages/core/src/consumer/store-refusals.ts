@@ -1,4 +1,11 @@
-// Stores refused events as dead letters, each at the point of its batch that keeps its group in order.
+// Stores refused events as dead letters, each at the point of its batch that keeps its group in
+// order.
+//
+// A dead letter is a row, and a copy in the dead-letter queue. `deadLetters.send` writes both, and
+// `deadLetters.store` only the row.
+//
+// `takeUntilFailure` cuts a group at its first event that SQS must deliver again. A refusal is no
+// such failure, so the refused events before that point stay in the group.
 import type { Refusal } from "../base/errors.ts";
 import type { TimeLeft } from "../base/time.ts";
 import type { DeadLetter, DeadLetters } from "../dead-letters/send.ts";
@@ -15,7 +22,7 @@ interface Context {
 
 const isUnstored = ({ outcome }: Entry): boolean => outcome?.kind === "refused";
 
-/** A dead letter is a row, and a copy in the dead-letter queue. Here the copy is still to be sent. */
+/** Whether the event's copy is still to be sent to the dead-letter queue. Its row may exist already. */
 const isUnsent = (entry: Entry): boolean =>
   isUnstored(entry) || (entry.outcome?.kind === "dead-letter" && !entry.outcome.isSent);
 
@@ -26,6 +33,8 @@ const isUnsent = (entry: Entry): boolean =>
 export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
   const blocking = groups.map(takeUntilFailure).flatMap((group) => {
     if (!group.some(isUnstored)) return [];
+    // An unfinished event has no outcome yet (`isOpen`), or has a notification to publish
+    // (`toPendingEvent` returns it).
     const lastUnfinishedIndex = group.findLastIndex(
       (entry) => isOpen(entry) || toPendingEvent(entry, context.now),
     );
@@ -41,8 +50,8 @@ export function storeBlockingRefusals(groups: Groups<Entry>, context: Context): 
  */
 export async function storeOtherRefusals(groups: Groups<Entry>, context: Context): Promise<void> {
   const retried = findMessageIdsToRetry(groups);
-  const isFinal = (entry: Entry) => isUnsent(entry) && !retried.has(entry.record.messageId);
-  await sendDeadLetters(groups.flat().filter(isFinal), context);
+  const needsCopyNow = (entry: Entry) => isUnsent(entry) && !retried.has(entry.record.messageId);
+  await sendDeadLetters(groups.flat().filter(needsCopyNow), context);
   const unstored = groups.flatMap(takeUntilFailure).filter(isUnstored).flatMap(toDeadLetters);
   if (unstored.length > 0) await context.deadLetters.store(unstored, context.timeLeft);
 }
@@ -72,15 +81,20 @@ async function sendDeadLetters(
   }
 }
 
+/** @returns the entry's dead letter, or an empty list if its event was not refused */
 function toDeadLetters(entry: Entry): DeadLetter[] {
   const { record, body, idBody, occurrence, eventId, eventType, content, committedStamp } = entry;
   const refusal = refusalOf(entry);
   if (refusal === undefined) return [];
-  const place = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
+  // These fields decide the id of the row. `idBody`, if set, is used for it in place of `body`.
+  // `occurrence` tells equal events of one message apart.
+  const eventInMessage = { record, body, idBody, ...(occurrence !== undefined && { occurrence }) };
   // If the schema has refused the payload, this is what `eventId()` returns for it.
   const uncheckedId = content.kind === "refused" ? content.identified?.eventId : undefined;
   const { reason, detail, facts } = refusal;
-  return [{ ...place, eventId, uncheckedId, eventType, committedStamp, reason, detail, facts }];
+  return [
+    { ...eventInMessage, eventId, uncheckedId, eventType, committedStamp, reason, detail, facts },
+  ];
 }
 
 const refusalOf = ({ outcome }: Entry): Refusal | undefined =>

@@ -25,10 +25,9 @@ const countNotificationBytes = (event: PreparedEvent): number =>
   event.notification ? notificationBytes(event, event.notification) : 0;
 
 /**
- * A small notification needs no call to SNS.
+ * Checks one event's notification against the limit. A small notification needs no call to SNS.
  *
- * @returns the event, without its trace or its depth if only they are over the limit, or why it does
- *   not fit
+ * @returns the event if it fits, or why it does not
  */
 export async function fitTopic(
   decided: Decided,
@@ -37,6 +36,8 @@ export async function fitTopic(
   const bytes = countNotificationBytes(decided.event);
   if (bytes <= FITS_ANY_TOPIC_BYTES || sizeLimit === undefined) return decided;
   const { maxBytes, error } = await sizeLimit();
+  // Todoke may have added attributes: the trace and the depth. `within` builds the event again
+  // without those that do not fit.
   const smaller = bytes > maxBytes ? decided.within?.(maxBytes) : undefined;
   const fitted = smaller?.kind === "prepared" ? smaller : decided;
   const refusal = sizeRefusal(countNotificationBytes(fitted.event), maxBytes);
@@ -57,6 +58,8 @@ export const checkTopicLimit = (
       const { eventId, eventType } = event;
       const outcome = await fitTopic(receivedEvent.content, sizeLimit);
       if (outcome.kind === "prepared") return { ...receivedEvent, content: outcome };
+      // An earlier delivery may have recorded the event. With `identified`, it then counts as a
+      // duplicate, and not as refused.
       return outcome.kind === "refused"
         ? { ...receivedEvent, content: { ...outcome, eventId, eventType, identified: event } }
         : { ...receivedEvent, content: { ...outcome, eventId, eventType } };

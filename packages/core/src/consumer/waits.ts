@@ -54,6 +54,9 @@ export interface Waits {
 /**
  * Each event of a message has its own row. On FIFO, the second event is not tried while the first
  * waits. With one count for both, the first would use up the tries of the second.
+ *
+ * `occurrence` is set if the message has several events. The id then has a hash of the event's text
+ * (`idBody`, or else `body`), and `occurrence` tells apart events with the same text.
  */
 export const retryIdOf = ({ record, body, idBody, occurrence }: EventInMessage): string =>
   toEventInMessageId(
@@ -65,11 +68,11 @@ export const retryIdOf = ({ record, body, idBody, occurrence }: EventInMessage):
 export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = () => 0): Waits {
   return {
     async count(waiting, now, timeLeft) {
-      const places = waiting.map((waitingEvent) => ({
+      const eventsWithRows = waiting.map((waitingEvent) => ({
         one: waitingEvent,
         ...toWaitRows(waitingEvent),
       }));
-      const keys = places.flatMap(({ row, oldRow }) => [row, oldRow].map(toOpsKey));
+      const keys = eventsWithRows.flatMap(({ row, oldRow }) => [row, oldRow].map(toOpsKey));
       const abort = () => abortBefore(timeLeft, limits.publishReserveMilliseconds);
       const items = await batchGet(ops, keys, { abort }).catch(() => undefined);
       if (items === undefined) return [];
@@ -79,7 +82,7 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
         return item && parseOpsItem(row, item);
       };
       const time = { now, clockAhead: clockAhead() };
-      return places.map(({ one: waitingEvent, row, oldRow }) => {
+      return eventsWithRows.map(({ one: waitingEvent, row, oldRow }) => {
         const [stored, ofOldVersion] = [read(row), read(oldRow)];
         const wait_seconds = stored?.wait_seconds;
         // The event has waited for this reason before, last time or earlier.
@@ -90,6 +93,7 @@ export function createWaits(ops: TableClient, policy: RetryPolicy, clockAhead = 
         )
           return addWait(stored, waitingEvent, time, policy);
         // A new reason starts a new wait. After a missing row, `NotYet` still gets its whole hour.
+        // But if an old version has counted waits for the event, the new wait continues from those.
         const since = ofOldVersion && isoTime(ofOldVersion.since ?? now);
         const earlier = { waits: ofOldVersion?.receives, waiting_since: since, waited_at: since };
         return addWait({ ...earlier, wait_seconds }, waitingEvent, time, policy);
@@ -146,15 +150,17 @@ function withoutGap(earlier: Earlier, { now, clockAhead }: Time, pauseSeconds: n
   const { waits, waiting_since, waited_at, gaps = 0, clock_ahead_ms } = earlier;
   if (waiting_since === undefined || waited_at === undefined) return earlier;
   const elapsed = now - Date.parse(waited_at);
-  const usualLimit = Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000;
-  const isLate = elapsed > usualLimit + computeAddedPause(earlier, pauseSeconds);
-  // If only writes fail, the event is tried as usual. The outage shows when its dead letter fails too.
+  const longestUsualPause = Math.max(behindSeconds(pauseSeconds), MIN_GAP_SECONDS) * 1_000;
+  const isLate = elapsed > longestUsualPause + computeAddedPause(earlier, pauseSeconds);
+  // If only writes fail, the event is still tried on time. That outage shows when its dead letter
+  // cannot be stored (`not_dead_lettered`), so that is a gap too.
   if (!isLate && earlier.reason !== "not_dead_lettered") return earlier;
   // In the local sandbox, a user moves the clock to see a wait end, so the moved time counts as
   // waiting. Rows of older versions have no `clock_ahead_ms`. For them, all the elapsed time
   // counts.
   const moved = clock_ahead_ms === undefined ? elapsed : Math.max(0, clockAhead - clock_ahead_ms);
-  // Only the usual pause counts. The outage may have begun early in a longer one.
+  // Of the elapsed time, only one usual pause counts as waiting, also if `RetryAfter` has made the
+  // pause longer. The outage may have begun early in that pause.
   const gap = Math.max(0, elapsed - moved - pauseSeconds * 1_000);
   return {
     waits: gaps < limits.maxGaps ? 0 : waits,
@@ -188,8 +194,9 @@ function toStorableSeconds(seconds: number): number {
 }
 
 /**
- * A wait is over after its time and three tries. Quick retries are not among the three: those would be
- * used up after seven seconds.
+ * Adds this delivery to the stored wait. It takes out a gap, handles a change of reason, counts the
+ * try, and then checks whether the time and the three tries (`limits.missingRowMaxReceives`) are
+ * used up. Quick retries are not among the three: those would be used up after seven seconds.
  */
 function addWait(
   stored: Earlier,
@@ -215,11 +222,14 @@ function addWait(
   const waited_at = isQuickRetry ? lastAt : isoTime(now);
   const triesLeft = Math.max(0, limits.missingRowMaxReceives - waits);
   const waitedSeconds = Math.max(0, now - Date.parse(waiting_since)) / 1_000;
+  // `withoutGap` returns its argument if there was no gap.
   const hadGap = withGapRemoved !== stored || isGap;
   const isTimeOver = waitedSeconds >= waitSeconds;
-  // Only a wait that still has time forgets its gaps. Otherwise late and timely tries could alternate forever.
-  const forgetsGaps = !hadGap && triesLeft === 0 && !isTimeOver;
-  const gaps = forgetsGaps ? 0 : (stored.gaps ?? 0) + Number(hadGap);
+  // `gaps` is limited, so that gaps cannot restart the tries forever. It goes back to 0 after the
+  // three tries, but only while the wait still has time. Otherwise late and timely tries could
+  // alternate forever.
+  const resetsGaps = !hadGap && triesLeft === 0 && !isTimeOver;
+  const gaps = resetsGaps ? 0 : (stored.gaps ?? 0) + Number(hadGap);
   const times = { waiting_since, waited_at, clock_ahead_ms };
   return {
     columns: { wait_reason: reason, wait_seconds, waits, gaps, after_gap: hadGap, ...times },
