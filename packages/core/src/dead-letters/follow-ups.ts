@@ -21,7 +21,7 @@ import type { DeadLetterTable } from "./table.ts";
 interface Copy {
   readonly record: QueueRecord;
   readonly body: string;
-  /** Set if the message holds several events. */
+  /** Set if the message holds several events: how many earlier ones in it have the same body. */
   readonly occurrence?: number;
   /** Set if it was sent with `tx`, and the consumer has seen its commit. */
   readonly committedStamp?: string | undefined;
@@ -48,9 +48,9 @@ export function decidesForCopies({ record, committedStamp }: Copy): boolean {
 }
 
 /**
- * Whether this dead letter keeps later copies from being tried. It does not if a redrive has
- * resolved it with the same body. The event's receipt then stops the copies. If the inbox is
- * restored without that receipt, a copy must be applied.
+ * Whether this dead letter keeps later copies from being tried. It does, unless a redrive has
+ * resolved it with an unchanged body. The event then has a receipt, and stopping the copies is left
+ * to that: if the inbox is restored without the receipt, a copy must be applied.
  */
 export const stopsCopies = (row: DeadLetterRow): boolean =>
   row.status !== "resolved" || Boolean(row.corrected ?? row.corrected_in_sqs ?? row.erased_at);
@@ -73,6 +73,7 @@ const OF_A_TRACER =
   /^(traceparent|tracestate|baggage|_datadog|sentry-trace|newrelic|x-amzn-trace-id|b3|x-b3-.+)$/i;
 
 function computeContent(record: QueueRecord): Content | undefined {
+  // Only a follow-up names its cause. A message with a dead letter's label is a redrive.
   if (findCausedByText(record) === undefined || readLabel(record.messageAttributes))
     return undefined;
   const { body, messageAttributes } = originalMessage(record);

@@ -129,7 +129,10 @@ export function rowWrite({ before, after }: RowChange, TableName: string): Trans
 export const bodiesOf = (row: DeadLetterRow | undefined): StoredBody[] =>
   [row?.original, row?.corrected].filter((body) => body !== undefined);
 
-/** Stores a new body, deletes a correction that was replaced, and sets or removes the TTL. */
+/**
+ * The writes to the chunks of a row's bodies. Stores a new body, deletes a correction that was
+ * replaced, and sets or removes the TTL. An erased row loses all its bodies.
+ */
 export function bodyWrites(change: RowChange, TableName: string): TransactWriteItem[] {
   const { before, after, packed } = change;
   const findKeysOnlyIn = (row: DeadLetterRow | undefined, other: DeadLetterRow | undefined) =>
@@ -238,6 +241,7 @@ export function counterWrites(
 /** The counter outlives this row. So it keeps only those texts of the row that the whole group has. */
 function buildCounterError(row: DeadLetterRow): Pick<GroupCounter, "error" | "error_facts"> {
   const facts = parseErrorFacts(row, row.detail);
+  // `placeOfError` names the `throw` without its message, which can differ from row to row.
   const error = placeOfError(row.reason, facts) ?? row.error;
   const ifShared = (text: string | undefined) => (text && error?.includes(text) ? text : undefined);
   const shared = {
@@ -251,9 +255,12 @@ function buildCounterError(row: DeadLetterRow): Pick<GroupCounter, "error" | "er
   return { error, error_facts: toStoredFacts(shared, error) };
 }
 
-/** A job's result for one dead letter, as Ops stores it. */
+/**
+ * A job's result for one dead letter, as Ops stores it. A job is an operator's action on many dead
+ * letters, such as a redrive.
+ */
 export interface Report {
-  /** Its place among the job's results. */
+  /** Its key in Ops, which orders it among the job's results. */
   readonly place: OpsRow<JobResultColumns>;
   readonly job: JobResult;
   readonly message_id: string;
@@ -277,7 +284,10 @@ export function resultColumns({ job, message_id, row }: Omit<Report, "place">): 
   };
 }
 
-/** The writes to Ops: each row's result in its job, and the job's counts by outcome. */
+/**
+ * The writes to Ops: each row's result in its job, and the job's counts by outcome. A row's `job`
+ * holds what the latest job did with it. When that changes, it is copied to the job's results.
+ */
 export function jobWrites(
   changes: readonly RowChange[],
   shard: number,
@@ -285,8 +295,9 @@ export function jobWrites(
 ): TransactWriteItem[] {
   const reports: Report[] = [];
   // The results that no longer count in their job's outcomes.
-  const replaced: JobResult[] = [];
+  const replacedResults: JobResult[] = [];
   const addReport = (job: JobResult, row: DeadLetterRow) => {
+    // If the request named the dead letter by the id of its copy in SQS, the result does too.
     const message_id = job.copy_id ?? row.message_id;
     const place = kinds.jobResult(job.id).row(job.at, row.position);
     reports.push({ place, job, message_id, row });
@@ -295,16 +306,21 @@ export function jobWrites(
     const earlier = before?.job;
     if (after.job === undefined || after.job === earlier) continue;
     addReport(after.job, after);
-    if (earlier?.id === after.job.id) replaced.push(earlier);
+    if (earlier?.id === after.job.id) replacedResults.push(earlier);
     else if (earlier?.outcome === "moved") {
-      // `moved`: the earlier job still waits for the result of its redrive. The consumer reports
-      // only to the latest job, so the earlier one must stop waiting.
-      replaced.push(earlier);
+      // An earlier job has redriven this row (`moved`), and still waits for the consumer's result.
+      // Now another job has taken the row, and the consumer reports only to the latest job. So the
+      // earlier job gets `conflict`, which ends its wait.
+      replacedResults.push(earlier);
       addReport({ ...earlier, outcome: "conflict", other_job_id: after.job.id }, after);
     }
   }
   return [
     ...reports.map((jobReport) => ({ Put: { TableName, Item: resultItem(jobReport) } })),
-    ...outcomeWrites({ added: reports.map(({ job }) => job), replaced }, shard, TableName),
+    ...outcomeWrites(
+      { added: reports.map(({ job }) => job), replaced: replacedResults },
+      shard,
+      TableName,
+    ),
   ];
 }

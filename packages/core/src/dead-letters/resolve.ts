@@ -1,4 +1,7 @@
-// Closes a dead letter when the consumer has finished its redrive.
+// Closes a dead letter when the consumer has finished its redrive. The consumer reports a result
+// with the hash of the body that it has processed. The result has a `job_id` if an operator's job
+// has redriven the dead letter. It has none if the app has redriven the copy in the dead-letter
+// queue with SQS.
 import pMap from "p-map";
 import { limits } from "../base/limits.ts";
 import { abortBefore, type TimeLeft } from "../base/time.ts";
@@ -28,13 +31,16 @@ export async function resolveDeadLetters(
   table: DeadLetterTable,
 ): Promise<void> {
   const byRow = Map.groupBy(results, ({ row_id }) => row_id);
+  // Returns the changed row, or undefined to leave the row as it is.
   const decide: Decide = (row, id) => {
     if (row === undefined || row.status === "resolved") return undefined;
     const result = byRow.get(id)?.find((candidate) => canResolve(candidate, row));
     if (result === undefined) return undefined;
     const { at, action, job_id, event_id } = result;
-    const named = event_id === undefined ? row : { ...row, event_id, event_id_guessed: false };
-    const after = withResult(closed(named, { at, action, job_id }), action);
+    const withEventId =
+      event_id === undefined ? row : { ...row, event_id, event_id_guessed: false };
+    // `withResult` also gives the outcome to the job that waits for it.
+    const after = withResult(closed(withEventId, { at, action, job_id }), action);
     const isEdited = result.hash !== currentBody(row).hash;
     return { after: isEdited ? { ...after, corrected_in_sqs: true } : after };
   };
@@ -46,13 +52,14 @@ function canResolve(
   { hash, action, job_id, event_id }: RedriveResult,
   row: DeadLetterRow,
 ): boolean {
-  // `moved`: the job has redriven the row, and waits for its result. `split`: events of the message
-  // have failed again, as dead letters of their own. If the message failed as a whole, its new
-  // failure has already given the job that result, so the job no longer waits.
+  // `split`: events of the message have failed again, as dead letters of their own. That result
+  // counts only while its job still waits for it (`moved`). If the message has failed again as a
+  // whole, that failure has already given the job a result, and the row stays open.
   const isAwaited = row.job?.outcome === "moved" && row.job.id === job_id;
   if (action === "split" && !isAwaited) return false;
   if (hash === currentBody(row).hash) return true;
-  // An operator has corrected the body since: the result of the correction decides.
+  // Another body was processed than the current one. If a job has sent it, or the row stores it, an
+  // operator has corrected the body since. Then the result of the correction decides.
   if (job_id !== undefined || bodiesOf(row).some((body) => body.hash === hash)) return false;
   // The app has edited the copy in the dead-letter queue. That counts as a correction, unless it is
   // another event now.

@@ -43,9 +43,15 @@ export interface EventInMessage {
   readonly record: QueueRecord;
   /** A message body that holds only this event, so that a redrive can send it. */
   readonly body: string;
-  /** If set, the id is made from this and not from `body`. See `idText` in messages/message.ts. */
+  /**
+   * If set, the id is made from this and not from `body`. It is `body` without the subject, id and
+   * time in SNS's envelope: see `idText` in messages/message.ts.
+   */
   readonly idBody?: string | undefined;
-  /** Set if the message holds several events: how many earlier ones have the same body for their id. */
+  /**
+   * Set if the message holds several events: how many earlier ones have an equal `idBody` or
+   * `body`. It gives equal elements different ids.
+   */
   readonly occurrence?: number;
 }
 
@@ -126,9 +132,10 @@ export function createDeadLetters(
     );
     return readDeadLetters(ids, table, timeLeft);
   };
-  // `decidesForCopies` keeps the follow-ups, except those that were sent with `tx` and have no
-  // commit.
-  const store = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
+  // Stores the rows. A refused follow-up first notes its message id in `firstIds`, so that its
+  // later copies share its row. `decidesForCopies` is true for such a follow-up. It is false if the
+  // follow-up was sent with `tx` and has no commit, because a later copy may have one.
+  const storeRows = async (deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) => {
     const redriven = await readRedriven(deadLetters, timeLeft);
     const firstIds = await saveFirstRefusedIds(
       deadLetters.filter(decidesForCopies),
@@ -141,11 +148,11 @@ export function createDeadLetters(
     );
     return { failures, rows: await storeFailures(failures, timeLeft, table) };
   };
-  async function storeAndCopy(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) {
+  async function storeAndBuildCopies(deadLetters: readonly DeadLetter[], timeLeft: TimeLeft) {
     try {
-      const { failures, rows } = await store(deadLetters, timeLeft);
-      // Only an open dead letter gets a copy. The copy of a rollback, or of a dead letter that an
-      // operator has discarded, would raise an alarm.
+      const { failures, rows } = await storeRows(deadLetters, timeLeft);
+      // Only an open dead letter gets a copy, because a copy raises an alarm. An operator may have
+      // discarded the dead letter, and that of a producer's rollback is discarded at once.
       return failures.map((failure) =>
         rows.get(failure.id)?.status === "open" ? toCopy(failure) : undefined,
       );
@@ -157,7 +164,7 @@ export function createDeadLetters(
   return {
     async send(deadLetters, timeLeft) {
       try {
-        const copyOfEach = await storeAndCopy(deadLetters, timeLeft);
+        const copyOfEach = await storeAndBuildCopies(deadLetters, timeLeft);
         const copies = copyOfEach.filter((copy) => copy !== undefined);
         if (copies.length === 0) return copyOfEach.map(() => STORED);
         const { client } = await loadSqs(sqs);
@@ -178,7 +185,7 @@ export function createDeadLetters(
     },
     async store(deadLetters, timeLeft) {
       // After a failure, the redelivery tries these events again.
-      await store(deadLetters, timeLeft).catch(() => undefined);
+      await storeRows(deadLetters, timeLeft).catch(() => undefined);
     },
     async find(events, timeLeft) {
       try {
@@ -198,12 +205,13 @@ export function createDeadLetters(
           const row = rows.get(ids[index] ?? "");
           return { event, row, refusal: row && toEarlierRefusal(row, event) };
         });
-        // A resolved dead letter may let a later copy of its follow-up be tried: see `stopsCopies`.
-        // If that copy is refused, it needs a new dead letter, so it must no longer share that row.
-        const triedAgain = matches.flatMap(({ event, row, refusal }) =>
+        // If a redrive has resolved a follow-up's dead letter with the same body, the row no longer
+        // stops later copies (`stopsCopies`), and they are tried. If such a copy is refused, it
+        // needs a new dead letter, so it must no longer share that row.
+        const copiesToTry = matches.flatMap(({ event, row, refusal }) =>
           row?.status === "resolved" && refusal === undefined ? event : [],
         );
-        await removeFirstRefusedIds(triedAgain, firstIds, timeLeft, table);
+        await removeFirstRefusedIds(copiesToTry, firstIds, timeLeft, table);
         return matches.map(({ refusal }) => refusal);
       } catch (error) {
         if (isDenied(error)) return [];
@@ -231,6 +239,7 @@ const mayHaveOwnRow = (event: EventInMessage): boolean =>
 
 /** @returns undefined if the event must be tried in spite of this row */
 function toEarlierRefusal(row: DeadLetterRow, event: EventInMessage): EarlierRefusal | undefined {
+  // The row is about another message. That message may be another copy of the same follow-up.
   if (!belongsTo(row, event))
     return computeFollowUpHash(event) && stopsCopies(row) ? "settled" : undefined;
   if (row.status === "resolved") return "settled";
@@ -239,18 +248,23 @@ function toEarlierRefusal(row: DeadLetterRow, event: EventInMessage): EarlierRef
   return reason && { reason, detail: row.detail ?? "", facts, committedStamp: row.committed_stamp };
 }
 
-/** @returns the id of the dead letter that an operator has redriven, if it holds several events */
+/**
+ * @returns for an element of a redriven message: the id of that whole message's dead letter.
+ * Otherwise undefined.
+ */
 const findRedrivenWholeId = ({ record, occurrence }: EventInMessage): string | undefined =>
   occurrence === undefined ? undefined : readLabel(record.messageAttributes)?.message_id;
 
 /**
- * Whether the row refuses this event. A redrive has a new SQS message id, and must be tried
- * although its row is open. When it fails, the row gets that id, and then refuses its redeliveries.
- * An element's own row always refuses a redrive of the whole message.
+ * Whether the row holds a failure of this event, so that the event is not tried again.
+ *
+ * Usually that means that the row names the event's SQS message. A redrive has a new message id, so
+ * it is tried although its row is open. When it fails, the row gets that id, and then refuses its
+ * redeliveries. But if a whole message is redriven, an element's own row counts without that id.
  */
 function belongsTo(row: DeadLetterRow, event: EventInMessage): boolean {
-  const whole = findRedrivenWholeId(event);
-  if (whole !== undefined && whole !== row.message_id) return true;
+  const redrivenWholeId = findRedrivenWholeId(event);
+  if (redrivenWholeId !== undefined && redrivenWholeId !== row.message_id) return true;
   return [row.source_message_id, row.last_message_id].includes(event.record.messageId);
 }
 
@@ -272,8 +286,8 @@ export function rowOf(
   }: Omit<EventInMessage, "record"> & { readonly record: Received },
   redriven: Rows,
 ): Pick<FailedMessage, "id" | "message"> {
-  const whole = originalMessage(record);
-  const message = body === record.body ? whole : { ...whole, body };
+  const wholeMessage = originalMessage(record);
+  const message = body === record.body ? wholeMessage : { ...wholeMessage, body };
   const hash = sha256Hex(message.body);
   const label = readLabel(record.messageAttributes);
   const redrivenRow = redriven.get(label?.message_id ?? "");
@@ -290,16 +304,17 @@ export function rowOf(
   const isWhole =
     isReference(message.body, label) ||
     bodiesOf(redrivenRow).some((stored) => stored.hash === hash) ||
-    (message.body === whole.body && (redrivenRow === undefined || mayBeReplaced));
+    (message.body === wholeMessage.body && (redrivenRow === undefined || mayBeReplaced));
   if (isWhole && occurrence === 0) return { id: baseId, message };
-  // An element's id is the message's id and a hash of its body. Two cases would share an id: equal
-  // elements of one array, and two elements that were corrected to the same body. So their hash
-  // also has the occurrence and the id of the redriven row.
-  const [root, parentSuffix] = baseId.split(".");
+  // An element's id is `MESSAGE_ID.HASH`, with a hash of its body. Two cases would share an id:
+  // equal elements of one array, and two elements that were corrected to the same body. So their
+  // hash also has the occurrence and the id of the redriven row. `parentSuffix` is set if that row
+  // is itself an element's.
+  const [rootMessageId, parentSuffix] = baseId.split(".");
   const idHash = idBody === undefined ? hash : sha256Hex(idBody);
   const suffix =
     occurrence === 0 && !parentSuffix ? idHash : sha256Hex(`${baseId} ${occurrence} ${idHash}`);
-  return { id: `${root}.${suffix.slice(0, 16)}`, message };
+  return { id: `${rootMessageId}.${suffix.slice(0, 16)}`, message };
 }
 
 /** What the tables know about the messages of a batch. */

@@ -75,6 +75,8 @@ export function storeFailures(
   table: DeadLetterTable,
 ): Promise<Map<string, DeadLetterRow>> {
   const byId = Map.groupBy(failures.entries(), ([, { id }]) => id);
+  // Gets the stored row, if there is one. It returns the new row as `after`, or undefined for no
+  // change.
   const decide: Decide = (row, id, shard) => {
     // Two redrives of one row can fail in one batch. The row takes the first failure that is new.
     const firstNew = byId
@@ -134,6 +136,10 @@ function isNewFailure(row: DeadLetterRow, { jobId, sourceMessageId }: FailedMess
   return sourceMessageId !== row.source_message_id && sourceMessageId !== row.last_message_id;
 }
 
+/**
+ * @param index the failure's place in its batch
+ * @returns the row as `after`, and its compressed message as `packed`
+ */
 function createRow(failure: FailedMessage, index: number, shard: number) {
   const { id, kind, message } = failure;
   const { stored, packed } = packMessage(message);
@@ -166,10 +172,10 @@ function createRow(failure: FailedMessage, index: number, shard: number) {
 function addFailure(row: DeadLetterRow, failure: FailedMessage): DeadLetterRow {
   const columns = toFailureColumns({ ...failure, eventType: failure.eventType ?? row.event_type });
   const stated = findStatedId(failure);
-  // `event_id_guessed` marks an id from an invalid payload. It never replaces the id of a valid
-  // one.
-  const keepsId = stated?.event_id_guessed && !row.event_id_guessed;
-  const changed = { ...row, ...columns, ...(!keepsId && stated) };
+  // An id that was taken from an invalid payload has `event_id_guessed`. If the row already has the
+  // id from a valid payload, it keeps that one.
+  const keepsValidId = stated?.event_id_guessed && !row.event_id_guessed;
+  const changed = { ...row, ...columns, ...(!keepsValidId && stated) };
   const after = withHistory(changed, toHistoryEntry(columns, failure));
   // After a redrive, its job gets the result that the dead letter has failed again.
   return failure.jobId === undefined ? after : withResult(after, "came_back", columns.reason);
@@ -194,7 +200,8 @@ function toFailureColumns(failure: FailedMessage) {
   const error_facts = toStoredFacts(failure.facts, detail);
   const facts = parseErrorFacts({ reason, error_facts }, detail);
   // The cause is one part of the group's hash. It is the place where the app's code threw, or else
-  // the error's text. Stored groups of crashes are hashes of the old text.
+  // the error's text. A crash keeps the text that older versions wrote for it, so that it joins the
+  // groups that they have stored.
   const cause = facts.case === "crashed" ? OLD_CRASHED : (placeOfError(reason, facts) ?? error);
   // The dashboard's card for a group names the sender, so all rows of a group must have the same
   // one.
