@@ -113,12 +113,13 @@ const COMMON_FIELD =
 function checkFields(action: Action, params: Params, warn: Warn | undefined): void {
   const table = params.TableName;
   const required: readonly string[] = REQUIRED_FIELDS[action];
+  // The app has written an item such as `{ Put: … }`, and not an operation with `params()`.
   const isTransactItem = params[ACTION] !== undefined;
   for (const [field, value] of Object.entries(params)) {
     if (value === undefined || required.includes(field) || COMMON_FIELD.test(field)) continue;
     const unknownField: Warning = { code: "unknown_write_field", action, table, field };
-    // An item such as `{ Put: … }` is refused. Released versions accept an app's own params() with
-    // such a field, so those only get a warning.
+    // An item is refused. Released versions accept an app's own params() with such a field, so
+    // those only get a warning.
     if (isTransactItem)
       throw markAsOwnError(new DefinitionFault(formatWarning(unknownField)), field);
     warn?.(unknownField);
@@ -143,7 +144,10 @@ function checkFields(action: Action, params: Params, warn: Warn | undefined): vo
   warn?.(marshalled);
 }
 
-/** Whether all values look like DynamoDB's own format, such as `{ S: "a" }`. */
+/**
+ * Whether all values look like DynamoDB's own format, such as `{ S: "a" }`. That format writes
+ * numbers as texts, so `{ N: 1 }` is an ordinary map.
+ */
 function isMarshalled(values: Values = {}): boolean {
   const isTagged = (value: unknown) =>
     isJsonObject(value) &&
@@ -190,7 +194,8 @@ function findEntityKeyNames(business: BusinessWrite): readonly string[] | undefi
 
 /**
  * Finds the conditions of an update that come from ElectroDB's `composite()`, and not from the
- * app's `where()`.
+ * app's `where()`. In `unlessSuperseded`, a failed condition skips the event. If one of these has
+ * failed, the event may be the newest, and must not be skipped (see recording/verdict.ts).
  *
  * `composite()` adds the same text as `where()` with `eq`, and leaves no other mark. But ElectroDB
  * can rebuild an index key only from attributes that the update sets, or that `composite()` states.
@@ -199,6 +204,7 @@ function findEntityKeyNames(business: BusinessWrite): readonly string[] | undefi
  */
 function findComposites(update: Update, business: BusinessWrite): Composite[] {
   const { ExpressionAttributeNames: names = {}, ExpressionAttributeValues: values = {} } = update;
+  // Finds each `#name = :value`: a comparison in a condition, or an assignment in an update.
   const parseEquations = (expression = "") =>
     Array.from(expression.matchAll(/(?<!\.)(#\w+) = (:\w+)?/g), ([, name = "", value = ""]) => ({
       field: names[name],
@@ -214,6 +220,8 @@ function findComposites(update: Update, business: BusinessWrite): Composite[] {
       ({ field }) => assigned.has(field) || (condition !== undefined && removed.has(field)),
     );
   const { attributes = {}, indexes = {} } = getEntitySchema(business);
+  // From the keys that the update rebuilds to the attributes that they are built from. Of those, it
+  // keeps the ones that the condition compares, and that the update neither sets nor removes.
   return Object.values(indexes)
     .flatMap(findRebuiltKeys)
     .flatMap(({ composite = [] }) => composite)
