@@ -22,6 +22,7 @@ import { type Json, parseJson } from "../base/json.ts";
  */
 export function withoutPayload(text: string, payload: Json, shown: readonly string[] = []): string {
   const { values, shared } = collectValues(payload);
+  // `shared` has the finished indexes of the parts that several events share: see `shareValues`.
   const indexes = [toIndex(values.filter((value) => !shown.includes(value))), ...shared];
   // An error of JSON.parse quotes any piece of its input, so that quote is removed first.
   const source = text
@@ -37,6 +38,7 @@ export function withoutPayload(text: string, payload: Json, shown: readonly stri
       for (const [start, end] of findRanges(index, view)) hidden.fill(1, start, end);
     }
   }
+  // Step 4. The dots before a closing quote show that the error has cut the text.
   for (const { 1: piece = "", index } of source.matchAll(/"([^"]+?)(\.\.\.)?"/g)) {
     const folded = fold(piece);
     const isDistinctive = folded.length >= SHORT_LENGTH || !isAscii(folded);
@@ -60,8 +62,9 @@ export function withoutPayload(text: string, payload: Json, shown: readonly stri
 const sharedIndexes = new WeakMap<object, () => Index>();
 
 /**
- * Marks a part of a message that each of its events can read, such as `Records`. Its values are read
- * for the first error only. Otherwise 2,000 failed events would each read all 2,000.
+ * Marks a part of a message that each of its events can read, such as `Records`. Its index is built
+ * at the first error, and used again for the later ones. Otherwise 2,000 failed events would each
+ * read all 2,000.
  *
  * @returns the same part
  */
@@ -108,9 +111,9 @@ function collectValues(payload: Json, usesShared = true): { values: string[]; sh
   const queue = new Set<Json | undefined>([payload]);
   for (const value of queue) {
     if (typeof value === "object" && value !== null) {
-      const index = usesShared ? sharedIndexes.get(value)?.() : undefined;
-      if (index) shared.push(index);
-      for (const [key, part] of index ? [] : Object.entries(value)) {
+      const sharedIndex = usesShared ? sharedIndexes.get(value)?.() : undefined;
+      if (sharedIndex) shared.push(sharedIndex);
+      for (const [key, part] of sharedIndex ? [] : Object.entries(value)) {
         queue.add(part);
         if (isPersonalKey(key)) queue.add(key);
       }
@@ -214,12 +217,14 @@ const ESCAPE =
 const ESCAPE_OR_CHARACTER = new RegExp(`${ESCAPE.source}|[\\s\\S]`, "giu");
 const ENTITIES: Readonly<Record<string, string>> = { amp: "&", quot: '"', lt: "<", gt: ">" };
 
+/** @param unit one match of `ESCAPE`, or one character, which stays as it is */
 function decodeEscape(unit: string): string {
   if (unit.length === 1) return unit;
   if (unit.startsWith("%")) return Buffer.from(unit.replaceAll("%", ""), "hex").toString();
   if (unit.startsWith("&")) return ENTITIES[unit.slice(1, -1)] ?? "'";
   if (!unit.startsWith("\\")) return unit;
   const rest = unit.replace(/^\\+/, "");
+  // A `u` and four hexadecimal digits.
   if (rest.length === 5) return String.fromCharCode(Number.parseInt(rest.slice(1), 16));
   return /[nrt]/i.test(rest) ? " " : rest || "\\";
 }
@@ -234,10 +239,11 @@ interface View {
   readonly starts: readonly number[];
 }
 
-function toView(source: string, units: RegExp): View {
+/** @param unitPattern splits the text into characters, or into characters and escapes */
+function toView(source: string, unitPattern: RegExp): View {
   let folded = "";
   const starts: number[] = [];
-  for (const { 0: unit, index } of source.matchAll(units)) {
+  for (const { 0: unit, index } of source.matchAll(unitPattern)) {
     const next = fold(decodeEscape(unit));
     if (next === " " && folded.endsWith(" ")) continue;
     folded += next;
@@ -246,15 +252,18 @@ function toView(source: string, units: RegExp): View {
   return { source, folded, starts: [...starts, source.length] };
 }
 
-/** Where the forms stand in the source of a view. */
+/**
+ * Where the forms stand in the source of a view. At each position of the folded text, it looks up
+ * the long forms by their beginning, and then each possible length in the short forms.
+ */
 function* findRanges(
   { short, long }: Index,
   { source, folded, starts }: View,
 ): Generator<readonly [start: number, end: number]> {
   for (let at = 0; at < folded.length; at++) {
     const rangeTo = (end: number) => [starts[at] ?? 0, starts[end] ?? 0] as const;
-    const sorted = long.get(folded.slice(at, at + PREFIX_LENGTH));
-    if (sorted) yield rangeTo(at + measureLongestMatch(folded.slice(at), sorted));
+    const longCandidates = long.get(folded.slice(at, at + PREFIX_LENGTH));
+    if (longCandidates) yield rangeTo(at + measureLongestMatch(folded.slice(at), longCandidates));
     for (let end = at + 1; end <= Math.min(at + PREFIX_LENGTH, folded.length); end++) {
       const match = folded.slice(at, end);
       // Undefined if no form matches. False if one matches only when it is folded.
@@ -284,7 +293,13 @@ function measureLongestMatch(text: string, sorted: readonly string[]): number {
   return Math.max(...lengths);
 }
 
-/** Whether a match between these two characters is the value, and not an ordinary word. */
+/**
+ * Whether a match of a short form is the value, and not an ordinary word.
+ *
+ * @param before the character before the match
+ * @param after the character after it
+ * @param isExact the text also matches without folding
+ */
 function isValue(match: string, before: string, after: string, isExact: boolean): boolean {
   // Japanese has no spaces between words, and a name can be one character.
   if (!isAscii(match) || match.length >= DISTINCT_LENGTH) return true;
