@@ -66,8 +66,9 @@ export function replaceRemembered(
 /**
  * Replaces the stored refusals. It fails if they are no longer `seen`.
  *
- * An attempt that is running has read the old list, and could write it back or empty it. Each of its
- * writes needs `claim`, so that is removed. `claimed_until` stays, so no other attempt starts beside it.
+ * An attempt that is running has read the old list, and could write it back or empty it. Each of
+ * its writes checks that the column `claim` still has its id. So this removes that column, and
+ * those writes fail. `claimed_until` stays, so no other attempt starts beside it.
  */
 export function replaceRefusals(
   table: string,
@@ -87,8 +88,13 @@ export function replaceRefusals(
 }
 
 /**
- * Turns a receipt into a released claim, which keeps its type. If it were deleted, another
- * component's event with this id would take its key, and be handled again.
+ * Turns a receipt into a released claim (`claimed_until` is 0), so that the notification can be
+ * handled again.
+ *
+ * It does not delete the item, because the item's event type must stay. Two components can send
+ * events with the same id, and the second type then gets another key (subscriber/key.ts). After a
+ * deletion, a copy of that second event would claim the free key, miss its own receipt, and be
+ * handled again.
  *
  * @param doneAt epoch milliseconds. It fails if the notification was handled at another time.
  */
