@@ -1,7 +1,10 @@
 // In a chain, each event causes the next, and an event's depth is its place in the chain. Todoke
-// counts the depth itself, to end loops. Lambda keeps one count for each invocation, so a new event
-// gets the count of an old follow-up in its batch, and steady traffic looks like a loop.
-// docs/adr/0028-depth-of-a-chain.md has the design.
+// counts the depth itself, to end loops.
+//
+// Lambda detects loops too, with a count in the trace header, and drops a batch whose count is too
+// high. But all messages of an invocation share one count. So a new event gets the count of an old
+// follow-up in its batch, and steady traffic looks like a loop. docs/adr/0028-depth-of-a-chain.md
+// has the design.
 import { limits } from "../base/limits.ts";
 import { utf8Bytes } from "../base/text.ts";
 import { MAX_ATTRIBUTES } from "./attributes.ts";
@@ -13,10 +16,12 @@ export const DEPTH_ATTRIBUTE = "todoke_depth";
 /**
  * Which event of its chain this is, from 1.
  *
- * A follow-up with a known depth is sent without Lambda's own count. A notification can lack room
- * for the depth's attribute. The rest of its chain then has `unknown`, and keeps Lambda's count. If
- * the next event started at 1 instead, its follow-up would remove Lambda's count. A loop would then
- * lose both counts in each round.
+ * One of the two counts must stay, to end a loop. If the depth is a number, `send` removes Lambda's
+ * count from a follow-up. If a notification has no room for the depth's attribute, the depth is
+ * `unknown` for the rest of the chain, and `send` keeps Lambda's count.
+ *
+ * The depth must not start at 1 again there. `send` would then remove Lambda's count, so a loop
+ * would reset both counts in each round, and never end.
  */
 export type Depth = number | "unknown";
 

@@ -53,18 +53,21 @@ interface Content {
 /** Decides what is a duplicate of this event. docs/events.md explains the rules to users. */
 export function fingerprinted(content: Content): Fingerprinted {
   const { eventType, hasIdentity, reading, readsLater } = content;
-  const text = shortHash(content.json);
-  const attributes = hashValue(reading.message.attributes);
-  const fields = hashReadFields(content);
+  const textHash = shortHash(content.json);
+  const attributesHash = hashValue(reading.message.attributes);
+  const fieldHashes = hashReadFields(content);
   return {
     eventType,
     fingerprint: content.fingerprint,
-    digest: [text, attributes, ...fields, ...(hasIdentity ? [OF_IDENTITY] : [])].join(" "),
+    digest: [textHash, attributesHash, ...fieldHashes, ...(hasIdentity ? [OF_IDENTITY] : [])].join(
+      " ",
+    ),
     mismatch(stored) {
-      const [storedText, storedAttributes, ...rest] = stored.digest?.split(" ") ?? [];
-      const storedFields = rest.filter((field) => field !== OF_IDENTITY);
+      const [storedTextHash, storedAttributesHash, ...storedFieldsAndMarker] =
+        stored.digest?.split(" ") ?? [];
+      const storedFields = storedFieldsAndMarker.filter((field) => field !== OF_IDENTITY);
       // The same message is a duplicate, however the definition has changed since.
-      if (storedText === text && storedAttributes === attributes) return undefined;
+      if (storedTextHash === textHash && storedAttributesHash === attributesHash) return undefined;
       const storedType = stored.eventType ?? eventType;
       if (storedType !== eventType && !content.aliases.includes(storedType)) {
         return `An earlier event with this id has the type "${storedType}". If the type was renamed, add that name to aliases. ${TWO_EVENTS}`;
@@ -72,20 +75,28 @@ export function fingerprinted(content: Content): Fingerprinted {
       // A row of another program has nothing to compare.
       if (stored.fingerprint === undefined) return undefined;
       const hasSameFingerprint = stored.fingerprint === content.fingerprint;
-      if (hasIdentity ? hasSameFingerprint : storedText === text) return undefined;
+      // With `identity()`, an equal result is enough for a duplicate. Without it, an equal text is,
+      // also if the attributes differ.
+      if (hasIdentity ? hasSameFingerprint : storedTextHash === textHash) return undefined;
       // The first copy may have been recorded before the definition had an `identity()`, so the
       // payload's fingerprints count too. But not if the stored fingerprint is itself of an
       // identity. That identity can equal the whole payload, and an event whose identity has one
       // more field would then pass as a duplicate.
       const otherFingerprints =
-        hasIdentity && rest.includes(OF_IDENTITY) ? [] : content.payloadFingerprints;
+        hasIdentity && storedFieldsAndMarker.includes(OF_IDENTITY)
+          ? []
+          : content.payloadFingerprints;
       if (!hasSameFingerprint && !otherFingerprints.includes(stored.fingerprint)) {
         return describeDifference(hasIdentity ? "what identity() returns" : "its payload");
       }
       // The fingerprints agree. What is left is the fields outside the payload, which only a digest
       // has.
       if (stored.digest === undefined) return undefined;
-      if (readsLater ? hasFields(reading, storedFields) : fieldsAgree(storedFields, fields))
+      if (
+        readsLater
+          ? matchesStoredFields(reading, storedFields)
+          : fieldsAgree(storedFields, fieldHashes)
+      )
         return undefined;
       return describeDifference("a field outside the payload that the definition reads");
     },
@@ -111,7 +122,8 @@ export function withoutTracing(payload: Json): Json {
 
 /**
  * The fingerprints under which a definition without `identity` may have stored this event: decoded
- * or not, with or without tracing fields, and for a flat body under each name of its type.
+ * or not, and with or without tracing fields. If the payload is the whole body, it can include the
+ * field `type`. It is then also hashed with each alias of that type.
  *
  * @param known the payload that the caller has already hashed. It is left out, so that an ordinary
  * event is hashed only once
@@ -154,11 +166,17 @@ const hashTogether = (reads: FieldReads): string =>
 
 function hashReadFields({ reads, reading, readsLater }: Content): string[] {
   if (reads.size <= MAX_FIELDS) return hashFields(reads);
+  // If more may be read later, all fields are hashed, because `matchesStoredFields` must compute
+  // the same hash without running the definition.
   return [hashTogether(readsLater ? allFields(reading) : reads)];
 }
 
-/** Compares the fields that were read from the first message, without running the definition. */
-function hasFields(reading: Reading, stored: readonly string[]): boolean {
+/**
+ * Compares the fields that were read from the first message, without running the definition. It
+ * hashes each field of this message that could have been read, and looks the stored ones up there.
+ * A field that this message lacks matches a stored one without a value.
+ */
+function matchesStoredFields(reading: Reading, stored: readonly string[]): boolean {
   if (stored.length === 0) return true;
   const possibleFields = [
     ...hashFields(possibleReads(reading, MAX_FIELDS)),

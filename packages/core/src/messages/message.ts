@@ -116,17 +116,22 @@ interface OwnBody {
   /** A message body that holds only this element. Its dead letter stores it for a redrive. */
   readonly text: string;
   /**
-   * Set if SNS's envelope was rebuilt around the element: `text` without SNS's subject, id and time.
-   * The ids of the element's dead letter and of its retry row have a hash of this text. Version 0.5 has
-   * stored dead letters under those ids. With another id, a redelivery after an upgrade would miss its
-   * dead letter, and could apply the event.
+   * The text whose hash is in the ids of the element's dead letter and retry row, if that is not
+   * `text`. It is set if SNS's envelope was rebuilt around the element, and is `text` without SNS's
+   * subject, id and time.
+   *
+   * Version 0.5 has stored dead letters under those ids. With another id, a redelivery after an
+   * upgrade would miss its dead letter, and could apply the event.
    */
   readonly idText?: string | undefined;
 }
 
 /** One event, taken out of its envelopes. */
 export interface UnwrappedEvent extends Reading, OwnBody {
-  /** The event's own JSON, without SNS's envelope, which differs on each send. */
+  /**
+   * The event's own JSON, for comparing it with a duplicate. Unlike `text`, it lacks SNS's
+   * envelope, which differs on each send.
+   */
   readonly json: string;
   /**
    * Set if the payload was decoded, as from `data_base64`: the event before that. A definition
@@ -156,7 +161,10 @@ export type Unwrapped =
 
 export type Split = (payload: Json, message: Message) => Json | undefined;
 
-/** The app's `split` and `decode` never get an element of a top-level array, or of `split`'s result. */
+/**
+ * The app's functions that help to read a body. They never get an element of a top-level array, or
+ * of `split`'s result.
+ */
 interface Readers {
   readonly split?: Split | undefined;
   readonly decode?: Decode | undefined;
@@ -196,8 +204,9 @@ export function unwrap(
       findFollowUpPlace(causedBy) ?? findPlaceAfterNotification(body, textAttributes),
     );
     if (!stamped) return unwrapped;
-    // The stamp names the producer's transaction. A dead letter stores the body with its stamp, so that
-    // a redrive checks again whether that transaction was committed.
+    // The stamp names the producer's transaction. `merge` makes the stamped body the `text` of a
+    // single event. So its dead letter keeps the stamp, and a redrive checks again whether that
+    // transaction was committed.
     return { ...merge([{ unwrapped, text: body }]), stamp: stamped.stamp };
   } catch {
     // JSON.stringify overflows the stack on deep nesting. Throwing would fail the whole batch.
@@ -249,6 +258,7 @@ function unwrapEncoded(
   { split, decode, warn }: Readers,
 ): Unwrapped {
   if (text.trim() === SES_GREETING) return SES_TEST;
+  // `decoded` is a JSON text, a refusal (an object), or undefined if the format is unknown.
   const decoded = isEncodedTwice(body) ? body : decode && decodeBody(text, inherited, decode, warn);
   if (typeof decoded === "object") return { kind: "refused", ...decoded };
   if (decoded !== undefined) {
@@ -415,7 +425,10 @@ const refuseTooMany = (count: number): NoEvent =>
 const countElements = (unwrapped: Unwrapped): number =>
   unwrapped.kind === "events" ? unwrapped.events.length + unwrapped.others.length : 1;
 
-/** Joins the elements of one message. `text` is a body that holds only that element. */
+/**
+ * Joins the elements of one message. Each comes with `text`, a body that holds only that element.
+ * If the element is a single event, or no event, this becomes the body for its dead letter.
+ */
 function merge(elements: readonly { unwrapped: Unwrapped; text: string }[]): Unwrapped {
   const events: UnwrappedEvent[] = [];
   const others: (NoEvent & OwnBody)[] = [];
@@ -458,23 +471,32 @@ function unwrapSns(
     {
       decode,
       warn,
+      // `withUnlistedSns` keeps `message.sns` readable, but out of copies and JSON of the message.
       split: split && ((payload, message) => split(payload, withUnlistedSns(markAsSns(message)))),
     },
   );
   if (inner.kind !== "events") return inner;
 
   // A dead letter keeps SNS's envelope, because its fields and attributes may hold the type or the id.
-  // If the message has several events, each gets a copy of the envelope around its own body.
+  // If the message has several events, each gets a copy of the envelope around its own body. The
+  // two heads below are that envelope without `Message`, for `text` and for `idText`.
   const { Type, TopicArn, MessageAttributes } = sns;
   const { subject: Subject, messageId: MessageId, time: Timestamp } = fields;
-  const head = stringifyJson({ Type, MessageId, TopicArn, Subject, Timestamp, MessageAttributes });
-  const idHead = stringifyJson({ Type, TopicArn, MessageAttributes });
+  const envelopeHead = stringifyJson({
+    Type,
+    MessageId,
+    TopicArn,
+    Subject,
+    Timestamp,
+    MessageAttributes,
+  });
+  const envelopeHeadForId = stringifyJson({ Type, TopicArn, MessageAttributes });
   const wrapInEnvelope = (body: OwnBody): OwnBody =>
     countElements(inner) === 1
       ? { text, idText: undefined }
       : {
-          text: withMessage(head, body.text),
-          idText: withMessage(idHead, body.idText ?? body.text),
+          text: withMessage(envelopeHead, body.text),
+          idText: withMessage(envelopeHeadForId, body.idText ?? body.text),
         };
   const unwrapped: Unwrapped = {
     kind: "events",
@@ -526,8 +548,9 @@ function unwrapRecords(
   if (objects.length === 1 && isJsonObject(first?.Sns) && isSnsEnvelope(first.Sns)) {
     return unwrapSns(first.Sns, inherited, text, readers);
   }
-  // The app's code for one record can read all records, in `message.body`. So the values of all
-  // records must be removed from its error. This collects them once, however many records fail.
+  // Todoke removes payload values from the text of the app's errors. The app's code for one record
+  // can read all records, in `message.body`, so the values of all must be removed. With
+  // `shareValues`, they are collected once, however many records fail.
   if (objects.length > 1) shareValues(records);
   const textAt = objects.length === 1 ? () => text : splitRecordTexts(text);
   const events = objects.map((record, index): UnwrappedEvent => {
