@@ -63,17 +63,17 @@ export interface RetryColumns extends Partial<WaitColumns> {
 
 /**
  * How long an event has waited for another one. Only the consumer counts it: see consumer/waits.ts.
- * A "gap" is a time in which the event was not tried, as in an outage. It does not count as
- * waiting.
+ * A wait is over when its allowed time has passed and the event has had three tries. A "gap" is a
+ * time in which the event was not tried, as in an outage. It does not count as waiting.
  */
 export interface WaitColumns {
   readonly wait_reason: "row_missing" | "not_yet" | "commit_unknown";
   /**
-   * Each reason that the event has had, and how long that lets it wait. Versions before 0.7 do not
+   * The allowed time for each `wait_reason` that the event has had. Versions before 0.7 do not
    * write it.
    */
   readonly wait_seconds: Readonly<Record<string, number>>;
-  /** The tries that count. */
+  /** How many tries count towards the three. Quick retries do not. */
   readonly waits: number;
   /** The first try with the newest of its reasons. Each gap between two tries moves it later. */
   readonly waiting_since: string;
@@ -81,7 +81,10 @@ export interface WaitColumns {
   readonly waited_at: string;
   /** That try came after a gap. Only version 0.5 reads it, after a rollback. */
   readonly after_gap: boolean;
-  /** The gaps since the event last finished its three tries. Rows of version 0.5 lack it. */
+  /**
+   * How many gaps the wait has had. It is set to 0 while the event has had its three tries and
+   * still has time. Rows of version 0.5 lack it.
+   */
   readonly gaps: number;
   /** How far the local sandbox had moved the clock by then. Rows of version 0.4 lack it. */
   readonly clock_ahead_ms: number;
@@ -119,9 +122,15 @@ export interface ProgressColumns {
   readonly given_up?: number;
   /** `finished_at` of the last batch in which the subscriber gave up every message that it finished. */
   readonly gave_up_at?: number;
-  /** Only on a FIFO queue: when the subscriber finished a message whose first attempt came too late. */
+  /**
+   * Only on a FIFO queue: when the subscriber finished a message that had waited longer than two
+   * retries for its first attempt. That shows that the subscriber is behind.
+   */
   readonly late_at?: number;
-  /** When an operator last sent the subscriber its undelivered notifications again. Only in the row of `resendId`. */
+  /**
+   * When an operator last sent the subscriber its undelivered notifications again. It is not in the
+   * subscriber's own row, but in a second one, whose id comes from `resendId`.
+   */
   readonly resent_at?: number;
   /** The event types for which a subscriber's code has a handler. Null if one handles all types. */
   readonly handlers?: readonly string[] | null;
@@ -134,7 +143,10 @@ export interface ProgressColumns {
   readonly all_handlers?: ReadonlySet<string>;
   /** `INBOX/NAME` of each `createSubscriber` that has read this queue. */
   readonly names?: ReadonlySet<string>;
-  /** `finished_at`, or 0, when a name was last stored. Versions up to 0.4 renew only `finished_at`. */
+  /**
+   * The value of `finished_at`, or 0, when a name was last stored in `names`. Versions up to 0.4
+   * store no name, and renew only `finished_at`. So if the two differ, a name may be missing.
+   */
   readonly names_as_of?: number;
   /**
    * `INBOX/NAME` of each subscriber that the function created at its latest start. Versions before
@@ -240,15 +252,18 @@ export interface IgnoredType {
 }
 
 export interface TrackedType extends IgnoredType {
-  /** How many more sweeps a new loss stays open, even if it is fixed. An alert needs two sweeps. */
+  /**
+   * A loss is an event of this type that the wildcard has ignored. This is how many more sweeps a
+   * new loss stays open, even if it is fixed. An alert needs two sweeps.
+   */
   readonly sweeps_left: number;
   /** What `count` includes of each minute that may be read again, by the minute's start. */
   readonly minutes: Readonly<Record<string, number>>;
 }
 
 /**
- * Every overview reads this row, so its long lists hold hashes of types. Times are epoch
- * milliseconds.
+ * The sweeper's state for finding types that were once recorded and are now ignored. Every overview
+ * reads this row, so its long lists hold hashes of types. Times are epoch milliseconds.
  */
 export interface IgnoredColumns {
   /** The types that were ever recorded. */
@@ -262,7 +277,11 @@ export interface IgnoredColumns {
   readonly read_from: number;
   /** When the sweeper last read all minutes after `read_from`, or 0. */
   readonly read_at: number;
-  /** The last probe. `question` is a hash of the deploy and the types. */
+  /**
+   * The last probe with which the sweeper asked the consumer whether it handles the ignored types
+   * now. `question` is a hash of the deploy and those types. It is not asked again before
+   * `again_at`.
+   */
   readonly asked?: { readonly question: string; readonly again_at: number };
 }
 
@@ -288,7 +307,10 @@ export interface LastImport {
   readonly left_at?: number;
   /** The copies that were deleted just before that. SQS can count them for another minute. */
   readonly removed?: number;
-  /** The queue's messages minus the open rows. A new dead letter with its copy does not change this. */
+  /**
+   * The queue's messages minus the open rows. A new dead letter with its copy does not change this.
+   * If it changes, the sweeper reads the queue again.
+   */
   readonly surplus?: number;
   /** The messages that other readers had hidden. */
   readonly in_flight?: number;

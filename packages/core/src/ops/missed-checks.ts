@@ -1,6 +1,8 @@
 // The sweeper looks for notifications that a subscriber has missed, by comparing events with the
-// subscriber's receipts. One row for each subscriber says how far that check has come. Times are
-// epoch milliseconds.
+// subscriber's receipts. One row for each subscriber says how far that check has come. An event
+// counts as missed only if the subscriber was meant to get it. So the row also says since when each
+// event type has had a handler. missed/rule.ts of operations uses these times. Times are epoch
+// milliseconds.
 
 import { DeleteItemCommand } from "@aws-sdk/client-dynamodb";
 import { CustomAttributeType, Entity, type EntityItem } from "electrodb";
@@ -10,28 +12,35 @@ import { keyOfKind, type Row, sendPut, toRow, withoutUndefined } from "./entitie
 import type { OpsTable, Stored } from "./table.ts";
 
 /**
- * What the check knows about one event type. `on` and `types` are the subscriber's handlers and its
- * filter.
+ * What the check knows about one event type. The "filter" is the option `types` of `subscribe`,
+ * with which SNS delivers only some types. A type is "wanted" if it has a handler, and no filter
+ * drops it.
  */
 export interface CheckedType {
   readonly type: string;
   /** The time of the first event of this type that was recorded before the subscriber had a handler. */
   readonly first_at?: number | undefined;
   /**
-   * When the filter got the type, if the subscriber had not reported a handler by then. An idle
-   * subscriber reports nothing, so this stands for the time of the handler's deploy. 0 if a later
-   * batch still had no handler.
+   * When the filter got the type, if no handler was reported by then. A subscriber reports its
+   * handlers only with a batch, so an idle one reports no new handler. The handler has probably
+   * come with the same deploy as the filter. 0 if a later batch has shown that it did not.
    */
   readonly listed_at?: number | undefined;
   /** The earliest time at which the handler is known to have been deployed. */
   readonly since?: number;
-  /** The subscriber had `types` at that time, or just before. */
+  /**
+   * The subscriber had a filter when the handler came, or just before. SNS can apply an old filter
+   * for 15 more minutes, and so may have dropped the type.
+   */
   readonly is_behind_filter?: boolean;
-  /** Whether `on` and `types` both have the type. Missing if they never had. */
+  /** Whether the type is wanted now. Missing if it never was. */
   readonly is_wanted?: boolean;
-  /** The first event after `since` that was skipped because `on` or `types` lacks the type. */
+  /**
+   * The first event that the subscriber has skipped while the type was not wanted. If the handler
+   * comes or returns soon, the check goes back to this time.
+   */
   readonly skipped_from?: number | undefined;
-  /** When `on` and `types` last both got the type back. */
+  /** When the type last became wanted again. */
   readonly back_at?: number;
 }
 
@@ -48,10 +57,13 @@ export const MissedCheckEntity = new Entity({
     /** Why the last run has stopped at `checked_to`. The API's `MissedCheck` explains the values. */
     hold: { type: CustomAttributeType<Hold>("string") },
     filter_read_at: { type: "number" },
-    /** Whether the subscriber has `types`. */
+    /** Whether the subscriber has a filter. */
     has_filter: { type: "boolean" },
     types: { type: CustomAttributeType<readonly CheckedType[]>("any"), required: true },
-    /** Set while one function handles all types, without a filter. */
+    /**
+     * Since when one function has handled all types, without a filter. It is the `since` of each
+     * type that `types` does not list.
+     */
     all_since: { type: "number" },
     /** What was sent until this time has left the subscriber's queue. */
     clear_to: { type: "number" },
