@@ -107,6 +107,8 @@ export function createBatchOrder<Member extends Slot>(groups: Groups<Member>): O
     next(window = groups) {
       hasSql ||= usesSql(window);
       if (!hasSql) return selectNext(window);
+      // Rule 3. For each id that occurs more than once, find the copies that must wait, and end
+      // their groups before them. A slot is reachable if no failure precedes it in its group.
       let reachable: ReadonlySet<Slot> | undefined;
       const isBehindFailure = (slot: Slot) => {
         reachable ??= new Set(groups.flatMap(takeUntilFailure));
@@ -114,11 +116,11 @@ export function createBatchOrder<Member extends Slot>(groups: Groups<Member>): O
       };
       const ids = new Set(window.flat().map(({ eventId }) => eventId));
       const repeated = [...ids].map(copiesOf).filter((copies) => copies.length > 1);
-      const waiting = new Set(
+      const waitingCopies = new Set(
         repeated.flatMap((copies) => findCopiesThatMustWait(copies, isBehindFailure)),
       );
-      if (waiting.size === 0) return selectNext(window);
-      return selectNext(window.map((group) => takeUntil(group, (slot) => waiting.has(slot))));
+      if (waitingCopies.size === 0) return selectNext(window);
+      return selectNext(window.map((group) => takeUntil(group, (slot) => waitingCopies.has(slot))));
     },
   };
 }
@@ -177,6 +179,8 @@ function findCopiesThatMustWait(
 ): Slot[] {
   const unfinished = [...copies.filter(mayBeCommitted), ...copies.filter(isOpen)];
   if (!unfinished.some(({ prepared }) => prepared?.sql)) return [];
+  // The databases of the copies so far. Undefined stands for DynamoDB. Once there are two, this
+  // copy and all later ones wait.
   const databases = new Set<object | undefined>();
   return unfinished.filter((slot) => {
     // An event that is not prepared yet may write anywhere, so it counts as one for DynamoDB. But
@@ -205,6 +209,8 @@ export function selectIndependent<Member extends Slot>(
   rowIdsOf: (slot: Member) => readonly string[],
   mergeableIdsOf: (slot: Member) => readonly (string | undefined)[] = () => [],
 ): Groups<Member> {
+  // Both sets have the event ids and row ids that earlier events use. No later event may use a
+  // reserved one. It may use a shared row, if its own update is mergeable too.
   const reservedIds = new Set<string | undefined>();
   const sharedIds = new Set<string | undefined>();
   return groups.map((group) =>

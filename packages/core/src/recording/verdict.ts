@@ -107,7 +107,10 @@ export const ROW_CHANGED = {
   error: "A row that load() has read was changed by another event or program",
 } as const;
 
-/** @returns undefined if all guards hold */
+/**
+ * @returns `ROW_CHANGED` if a guard has failed. Otherwise a contention (a conflict, throttling or
+ * an outage) that kept DynamoDB from checking a guard, or undefined if there is none.
+ */
 function checkGuards({ writes }: PlannedEvent, reasons: readonly Reason[]): Verdict | undefined {
   let unchecked: Contention | undefined;
   for (const [index, { guard }] of writes.entries()) {
@@ -135,9 +138,9 @@ export const duplicateVerdict = (event: IdentifiedEvent, stored: InboxRow): Fina
 
 /** For an event whose id has only a receipt. Pending rows never expire, so nothing is unsent. */
 export function expiredVerdict(event: IdentifiedEvent, receipt: Receipt): FinalVerdict {
-  // An invalid event is otherwise a duplicate only if its content matches. But the receipt of an id
-  // that was marked as applied has no content, and the old handler may have accepted what the
-  // current schema refuses.
+  // `todoke mark-applied` has stored this receipt for an event that another program has applied. It
+  // has no content to compare. So the event is skipped even if it is invalid: that program may have
+  // accepted what the current schema refuses.
   if (receipt.marked) return { kind: "already-applied" };
   const mismatch = findMismatch(event, { ...receipt, eventType: receipt.event_type });
   return mismatch ?? { kind: receipt.superseded ? "superseded" : "already-applied" };
@@ -157,6 +160,8 @@ function classifyFailedConditions(
   failed: readonly FailedCondition[],
 ): Verdict {
   const { eventId, receipt } = event;
+  // Version 0.1 wrote no receipts. If a Put has failed on a row that holds this event's id, the
+  // event counts as applied, with a warning.
   const warning = checkAppliedWithoutReceipt(eventId, failed);
   if (warning !== undefined) return { kind: "already-applied", warning };
 
@@ -169,6 +174,7 @@ function classifyFailedConditions(
   // failed, the event is superseded, unless `findCompositeConflict` finds another cause.
   const conflict = failed.find(({ write }) => !write.supersedable)?.write;
   if (conflict === undefined) {
+    // The consumer must still store a receipt that says so. A subscriber's event has no `receipt`.
     return (
       findCompositeConflict(event, failed) ?? { kind: receipt ? "newly-superseded" : "superseded" }
     );

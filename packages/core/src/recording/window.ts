@@ -1,7 +1,7 @@
 // Limits the work of one turn of the consumer's loop. 2,000 events on one row take 2,000 turns, so
 // a turn must not look at all events. A turn gets a window: the events that can go next, and those
-// that can hold one of them back. The rules of order.ts then choose the same events as from the
-// whole batch.
+// for which one of them may have to wait, because they share its id, a row or its message group.
+// The rules of order.ts then choose the same events as from the whole batch.
 //
 // A slot is one event of the batch. It is open until it has an outcome.
 import { limits } from "../base/limits.ts";
@@ -61,8 +61,9 @@ interface Place<Member> {
 const WHOLE_BATCH = Symbol("whole batch");
 
 /**
- * The window cannot simply be the first events of the batch. Ten busy rows share each transaction,
- * and an event with a row of its own does not wait for any of them.
+ * The window cannot simply be the first events of the batch, because those may all be on one row.
+ * One transaction can take an event for each of ten busy rows, and an event with a row of its own
+ * waits for none of them. So the window takes the first events of each line.
  */
 function createWindowOfSingles<Member extends Slot>(
   slots: readonly Member[],
@@ -163,9 +164,13 @@ const isFinished = (slot: Slot | undefined): boolean =>
  * Finds the index after the last event of a group's window. Usually the window has `WINDOW_EVENTS`
  * open events, and it ends early at an event that has failed.
  *
- * It is longer if an event further back can hold back a later group, by its id or by its row. By
- * its row, it can do so while `selectIndependent` in order.ts still reserves the group's rows
- * against later groups. That ends at the group's first `load()` or repeated row.
+ * A later group may have to wait for an event beyond that, so the window must then reach it:
+ *
+ * - An event whose id a later group has too, up to `lastSharedId`.
+ * - An event whose row a later group uses too, up to `lastSharedRow`. This counts only as far as
+ * `selectIndependent` in order.ts reads the group, reserving each event's rows against later
+ * groups. That ends at the group's first `load()` or repeated row. `isReserving` is true until
+ * then.
  */
 function findWindowEnd<Member extends Slot>(
   { group, start, lastSharedId, lastSharedRow }: Rest<Member>,
