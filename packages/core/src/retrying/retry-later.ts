@@ -86,11 +86,12 @@ function toUpdate(
   const sentAt = Number(record.attributes.SentTimestamp);
   const sqsGivesUpAt = nextAt + sumLaterPauseSeconds(attempts, policy) * 1_000;
   const waitEndsSooner = wait?.columns.wait_reason === reason && wait.endsAt < sqsGivesUpAt;
-  // The row counts until this long after the next attempt is due. That attempt can start late, and
-  // can take the function's timeout: a sixth of the pause.
+  // The row expires this long after the next attempt is due, unless that attempt renews it. The
+  // attempt can start late, and can run for the function's timeout, which is a sixth of the usual
+  // pause. This margin covers both.
   const graceSeconds = 60 + policy.pauseSeconds / 2;
-  // True even if the message gets only the usual pause: from the fifth attempt on, that is longer
-  // than most requested pauses.
+  // The app has asked for a pause. The row says so even if the message gets only the usual pause:
+  // from the fifth attempt on, that is longer than most requested pauses.
   const isPaused = thrown?.error instanceof RetryAfter && isAppFailure(reason);
   const columns = {
     message_id: record.messageId,
