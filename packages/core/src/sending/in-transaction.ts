@@ -16,8 +16,9 @@ export interface SenderTransaction {
 
 /**
  * Inserts the stamp, and then sends. The app commits afterwards, so a committed stamp always has
- * its events in SQS. In the other order, the consumer could find no row and no lock, and would
- * drop an event that is about to commit.
+ * its events in SQS. The consumer recognises a transaction that is still open by its lock on the
+ * stamp's row. If the events were sent first, the consumer could find neither the row nor its lock.
+ * It would take that for a rollback, and drop an event that is about to commit.
  *
  * @param key random. With the event's id as the key, the commit of a second attempt would also
  *   confirm the content of the first, which was rolled back.

@@ -1,5 +1,9 @@
 // The checks of `send`: turns payloads into SQS messages, and refuses what the consumer or SQS
 // would refuse. send.ts sends the result.
+//
+// Payload is redacted from an error's text before it is logged or stored. `markAsOwnError` says
+// that Todoke has written the text. Its further arguments are the pieces that can hold payload, and
+// only those are redacted.
 import type { StandardSchemaV1 } from "@standard-schema/spec";
 import { errorText } from "../base/errors.ts";
 import type { AllowUndefined } from "../base/in-call.ts";
@@ -173,8 +177,6 @@ export function toOutgoingEvents<Payload, Output>(
   const moreText = refusedIndexes.length > 1 ? `, and ${refusedIndexes.length - 1} more` : "";
   const why = cause instanceof SendRefused ? cause.message : errorText(cause);
   const text = `${which} of ${definition.type} is refused${moreText}, so nothing was sent. ${why}`;
-  // The further arguments are the pieces of the text that can hold payload. Only those are redacted
-  // before it is logged or stored.
   throw markAsOwnError(
     new SendRefused(text, { cause, indexes: refusedIndexes }),
     ...(findQuotedPieces(cause) ?? [why]),
@@ -217,6 +219,7 @@ export const parseOutgoingPayload = (event: OutgoingEvent): unknown =>
 /**
  * @param firstEvent the first event of the call. Attributes that are the same for all payloads are
  * shared with it.
+ * @returns the message, and in `content` the fingerprint of its payload or identity
  */
 function toOutgoingEvent<Payload>(
   definition: EventType,
@@ -233,6 +236,8 @@ function toOutgoingEvent<Payload>(
     typeof attributes === "function" ? attributes(data) : attributes,
     warn,
   );
+  // Read as the consumer will read it, the message must be one event of this type, with `data` as
+  // its payload.
   const [event, secondEvent] = unwrapEvents(message);
   if (event?.message.type !== definition.type || event.payloadField !== "data" || secondEvent) {
     throw markAsOwnError(

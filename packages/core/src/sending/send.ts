@@ -124,6 +124,8 @@ export async function sendEvents(
     );
   }
   const handlerRun = getCurrentHandlerRun();
+  // A subscriber must store the refusals that its handler has received, before the handler acts on
+  // them by sending. `isStamped` means that the events are sent with `tx`.
   if (handlerRun && events[0]) await handlerRun.beforeSend(events[0].isStamped === true);
   const isSent = events.map(() => false);
   const failures = new Map<number, Failure>();
@@ -235,8 +237,8 @@ async function sendRound(
   });
   // A FIFO queue keeps the order in which the batches arrive.
   const accepted = await pMap(batches, sendBatch, { concurrency: fifo ? 1 : limits.concurrency });
-  // Report in the order of the call, not of SQS's responses. Only the first follow-ups are stored,
-  // and those of a retry are compared with them.
+  // Report in the order of the call, not of SQS's responses. The subscriber's receipt lists only
+  // the first few follow-ups, and those of a retry are compared with that list.
   for (const { event, messageId: message_id } of accepted.flat()) {
     const { eventId: event_id, eventType: event_type, isStamped = false } = event;
     handlerRun?.onSent(
@@ -251,14 +253,17 @@ function toMessage(
   [index, event]: Entry,
   { id, fifo, handlerRun, failures }: Sending,
 ): OutgoingMessage {
-  const isFollowUp = handlerRun && !failures.get(index)?.wasTooLong;
-  const withCause = isFollowUp ? buildFollowUpAttributes(event, handlerRun) : undefined;
-  if (!withCause) handlerRun?.warn({ code: "follow_up_without_depth", type: event.eventType });
+  // A follow-up gets attributes that name its cause and its depth. They are left out if the message
+  // has no room for them, or if SQS has refused it as too long.
+  const mayAddCause = handlerRun && !failures.get(index)?.wasTooLong;
+  const attributesWithCause = mayAddCause ? buildFollowUpAttributes(event, handlerRun) : undefined;
+  if (!attributesWithCause)
+    handlerRun?.warn({ code: "follow_up_without_depth", type: event.eventType });
   if (handlerRun?.depth === "unknown") handlerRun.warn({ code: "depth_unknown" });
   return {
     body: event.body,
-    messageAttributes: withCause ?? event.messageAttributes,
-    hasDepth: withCause !== undefined && handlerRun?.depth !== "unknown",
+    messageAttributes: attributesWithCause ?? event.messageAttributes,
+    hasDepth: attributesWithCause !== undefined && handlerRun?.depth !== "unknown",
     // On a standard queue, a group is a tenant of SQS's fair queues. The default group is the event
     // id, which is not a tenant.
     groupId: fifo || event.hasOwnGroup ? event.group : undefined,
