@@ -80,19 +80,20 @@ export class Attempt {
   readonly #errors: unknown[] = [];
   /** The steps that have not ended. None of these promises rejects. */
   readonly #steps = new Map<Promise<unknown>, StepName>();
-  /** While these two flags are false, `close` need not wait for a turn of the event loop. */
+  /**
+   * While these two flags are false and no step runs, `close` has nothing to wait for. It then
+   * skips `#waitFor`, which takes a turn of the event loop.
+   */
   #hasSendOrRemember = false;
   #hasFailedStep = false;
 
-  /** The calls of `once` that are at a database now. */
+  /** How many calls of `once` are at a database now. */
   #writing = 0;
+  /** Undefined until a `once` has succeeded. */
   #rows: Rows | undefined;
   #result: Result | undefined;
   readonly #sent: FollowUp[] = [];
-  /**
-   * Set while a SQL function runs only to be rolled back: the error that a `send` without `tx` then
-   * throws.
-   */
+  /** Set during `withoutSending`: the error that a `send` without `tx` then throws. */
   #rollback: Error | undefined;
 
   readonly #history: HistoryEntry[] = [];
@@ -171,13 +172,15 @@ export class Attempt {
     // Its `once` would write the receipt without the first rows, and its `send` would report a
     // refusal that the retry may not meet.
     this.#assertNotFailed();
-    // No `send` or `remember` may follow a `once`. The `once` that is writing can still fail. So
-    // the error is thrown inside the step: the `catch` below then sees it, and it can prevent the
-    // receipt.
+    // No `send` or `remember` may follow a `once`, also not one that is still writing and may fail.
+    // The error for that is thrown inside `start`, so that the `catch` below treats it like any
+    // error of the step: it can fail the attempt, and so prevent the receipt.
     const start = async () =>
       name !== "once" && this.hasOnce ? this.#forbid({ code: "step_after_once", name }) : work();
-    const started = start();
-    const ended: Promise<unknown> = started
+    const stepResult = start();
+    // Resolves when the step has ended and its error is noted. The handler gets `stepResult`
+    // afterwards.
+    const ended: Promise<unknown> = stepResult
       .catch((error) => {
         this.#hasFailedStep = true;
         if (this.#phase === "returned" || PREVENTS_RECEIPT[name](error)) this.fail(error);
@@ -186,7 +189,7 @@ export class Attempt {
     this.#steps.set(ended, name);
     if (name !== "once") this.#hasSendOrRemember = true;
     await ended;
-    return started;
+    return stepResult;
   }
 
   /**
@@ -261,8 +264,9 @@ export class Attempt {
   }
 
   /**
-   * Runs `work`, and blocks each `send` without `tx`. A SQL function that only runs to be rolled
-   * back must not send an event that says that its rows are written.
+   * Runs `work`, and blocks each `send` without `tx`. To get the `cause` of a stored refusal back,
+   * `once` runs its SQL function again and rolls it back. That run must not send an event that says
+   * that its rows are written.
    */
   async withoutSending<Value>(rollback: Error, work: () => Promise<Value>): Promise<Value> {
     this.#rollback = rollback;

@@ -39,9 +39,12 @@ export interface BatchContext extends Dispatcher {
   readonly sqs: LazySqs;
   /** The name of Ops. Undefined for a subscriber that has no link to it. */
   readonly opsTable: string | undefined;
-  /** The name that `subscribe` has got. @default `name` */
+  /** The name that the app has passed to `subscribe`. @default `name` */
   readonly functionName?: string | undefined;
-  /** The subscribers that this function creates when it starts, unless it creates some later. */
+  /**
+   * Lists the subscribers that this Lambda function has created at its start. It returns undefined
+   * if one was created during an invocation, because the list may then be incomplete.
+   */
   readonly created?: () => readonly SubscriberName[] | undefined;
   /** Undefined for a queue that the app has made. */
   readonly retryPolicy: RetryPolicy | undefined;
@@ -71,12 +74,12 @@ const CRASHED = {
 export function createBatchHandler(options: BatchContext) {
   const { opsTable, clock, onError } = options;
   const ops = opsTable === undefined ? undefined : { ...options, tableName: opsTable };
-  const name = { name: options.name, inbox: options.tableName };
+  const subscriberName = { name: options.name, inbox: options.tableName };
   const reportProgress = ops && createProgressReporter(ops);
-  const reportName = ops && createNameReporter(name, ops);
+  const reportName = ops && createNameReporter(subscriberName, ops);
   const retryRows = ops && createRetryRows(ops);
   const lostWork = ops && createLostWorkReporter(ops, options.functionName ?? options.name);
-  // `beside` logs each warning as before, and also notes those that mean lost work.
+  // This `warn` logs each warning with `options.warn`, and also notes those that mean lost work.
   const context = { ...options, ...(lostWork && { warn: lostWork.beside(options.warn) }) };
   const { warn } = context;
   return async (records: readonly QueueRecord[], time: InvocationTime): Promise<EndOfBatch> => {
@@ -93,7 +96,7 @@ export function createBatchHandler(options: BatchContext) {
       maxAttempts: limits.maxReceives,
       isAssumed: true,
     };
-    const retrying = { ...context, retryPolicy, retryRows };
+    const retryContext = { ...context, retryPolicy, retryRows };
     const deliveries = records.map((record) => toDelivery(record, context));
     lostWork?.beginBatch(collectSentTimes(deliveries));
     const progressRow = records[0] && kinds.subscriberProgress.row(records[0].eventSourceARN);
@@ -115,6 +118,8 @@ export function createBatchHandler(options: BatchContext) {
         attempt: receiveCount(record) || 1,
         depth,
         isRepeated: receiveCount(record) > 1 || isResent(record),
+        // For a type without a handler: the message's retry row says whether an earlier delivery
+        // had one.
         hadHandler:
           ops && receiveCount(record) > 1
             ? () => isWantedBy(options.name, toRecordRetryRow(record), timeLeft, ops)
@@ -128,7 +133,9 @@ export function createBatchHandler(options: BatchContext) {
           const crashed = createEndOfBatch([{ ...delivery, outcome: CRASHED }], receivedAt);
           await Promise.all([
             // The message keeps its pause, because its handler is about to run.
-            retryLater({ ...crashed, failed: [] }, timeLeft, retrying),
+            retryLater({ ...crashed, failed: [] }, timeLeft, retryContext),
+            // The rest of its FIFO group gets no turn if the process crashes again. See the other
+            // call of `noteUnstarted` below.
             noteUnstarted(
               pickWantedNotifications(findLaterInGroup(delivery, deliveries)),
               timeLeft,
@@ -142,6 +149,8 @@ export function createBatchHandler(options: BatchContext) {
       // the batch never reaches its end.
       if (hasCrashRow && outcome.kind !== "given-back")
         await retryRows?.remove([toRecordRetryRow(record)], timeLeft);
+      // The handler failed after `once` had committed. That is noted as lost work, unless the event
+      // already has such a warning, which may be its cause.
       if (outcome.kind === "done" && outcome.warning && notification) {
         const { eventId, eventType: type } = notification;
         lostWork?.noteUnlessExplained(outcome.warning, { type, eventId });
@@ -154,9 +163,10 @@ export function createBatchHandler(options: BatchContext) {
     // The result is final. No task below may throw or use up the time: SQS would deliver the whole
     // batch again.
     const end = createEndOfBatch(handled, receivedAt);
-    const errors = handled.flatMap((delivery) =>
+    const appErrors = handled.flatMap((delivery) =>
       toAppErrors(
         delivery,
+        // `willRetry`
         delivery.outcome.kind === "given-back" &&
           receiveCount(delivery.record) < retryPolicy.maxAttempts,
       ),
@@ -168,14 +178,15 @@ export function createBatchHandler(options: BatchContext) {
       givenUp: handled.filter(({ outcome }) => outcome.kind === "given-up").length,
       retrySeconds: visibilitySeconds,
       handlers: listHandledTypes(context.on) ?? null,
-      name,
+      name: subscriberName,
     };
     await Promise.all([
-      retryLater(end, timeLeft, retrying),
-      // Notifications that did not get their turn get a released claim, so that a later removal of
-      // their handler is noticed.
+      retryLater(end, timeLeft, retryContext),
+      // Notifications that did not get their turn get a released claim in the inbox. If a deploy
+      // then removes their handler, that claim shows that they are unfinished. Without it, they
+      // would be skipped like any type without a handler.
       noteUnstarted(pickWantedNotifications(handled.filter(isUnstarted)), timeLeft, context),
-      reportErrors(errors, onError, timeLeft, warn),
+      reportErrors(appErrors, onError, timeLeft, warn),
       progressRow && reportProgress?.(progressRow, progress, timeLeft),
       lostWork?.save(timeLeft),
     ]);
@@ -184,8 +195,8 @@ export function createBatchHandler(options: BatchContext) {
 }
 
 /**
- * A notification that an operator has sent again gets the time 0. It has a new time in SQS, but can
- * be of any age.
+ * When each notification was first sent, for the rows of lost work. The time 0 means unknown: a
+ * notification that an operator has sent again has a new time in SQS, but can be of any age.
  */
 const collectSentTimes = (deliveries: readonly Delivery[]): SentTimes =>
   new Map(

@@ -40,8 +40,8 @@ export interface NotificationClaim {
   /** The events that earlier deliveries have sent. Those of a delivery that crashed are missing. */
   readonly sentBefore: FollowUps;
   /**
-   * An earlier delivery has sent events and then waited on purpose. So this delivery may send other
-   * events.
+   * An earlier delivery has sent events and then waited on purpose, as with `NotYet`. So this
+   * delivery may send other events.
    */
   readonly hasWaited: boolean;
   /** The delivery before this one has not released its claim: it crashed or timed out. */
@@ -58,6 +58,7 @@ export interface NotificationClaim {
   storeLateFollowUps(): Promise<unknown>;
   /** @throws ReceiptNotWritten */
   writeReceipt(): Promise<unknown>;
+  /** Stores the result of `remember`. */
   store(remembered: string): Promise<unknown>;
   storeRefusals(refusals: string): Promise<unknown>;
   addGivenUp(messageId: string): Promise<unknown>;
@@ -166,6 +167,7 @@ async function claimItem(
       ExpressionAttributeNames: { "#ttl": "ttl" },
     },
   );
+  // The item with what earlier deliveries have stored. Undefined if this claim has created it.
   let item: Item | undefined;
   let followsCrash = false;
   let earlierAttempts = 0;
@@ -173,6 +175,8 @@ async function claimItem(
     item = (await sendUpdate(claimWrite, "ALL_OLD")).Attributes;
     // A release would have set `claimed_until` to 0.
     followsCrash = Number(item?.claimed_until?.N) > 0;
+    // An item with `claimed_until` was claimed before. Its `attempts` does not include this one
+    // yet.
     if (item?.claimed_until) earlierAttempts = Number(item.attempts?.N);
   } catch (error) {
     if (!(error instanceof ConditionalCheckFailedException)) throw error;
@@ -183,6 +187,7 @@ async function claimItem(
     // claim of the first, which is ours.
     if (error.Item?.claim?.S !== claimId) return { kind: "claimed-elsewhere" };
     item = error.Item;
+    // This item is from after our claim, so its `attempts` includes this one.
     earlierAttempts = Number(item.attempts?.N) - 1;
   }
 
@@ -209,14 +214,16 @@ async function claimItem(
   };
   const receipt = () => {
     followUpsInReceipt = followUps.length;
-    // Without `claimed_until`, the condition of every later claim fails.
-    const waited = item?.waited ? ", waited" : "";
+    // The receipt removes the claim, and what only a retry needs. Without `claimed_until`, the
+    // condition of every later claim fails.
+    const removeWaited = item?.waited ? ", waited" : "";
     return buildSet(
       { done_at: clock(), ...buildStepColumns("receipt") },
-      ` REMOVE claim, claimed_until, remembered, refusals${waited}`,
+      ` REMOVE claim, claimed_until, remembered, refusals${removeWaited}`,
     );
   };
-  // The receipt has removed the claim, so this checks `done_at`. It still names `:claim`, because
+  // The condition of `storeLateFollowUps`. The receipt has removed the claim by then, so this
+  // checks `done_at`. It still names `:claim`, because `buildUpdate` passes that value, and
   // DynamoDB refuses a value that no expression uses.
   const HAS_RECEIPT = { ConditionExpression: "attribute_exists(done_at) OR claim = :claim" };
   return {

@@ -84,11 +84,15 @@ function joinParts(message: string, advice: readonly string[], location: string)
 }
 
 /**
- * What has become of the refusals that `once` threw in this attempt. A refusal that this attempt has
- * just stored counts too: if this is the last attempt, no later one could report it.
+ * What has become of the refusals that `once` threw in this attempt: `kept` if one is still stored,
+ * `removed` if they were stored before and no longer are, and `erased` if an admin has erased one.
+ * `kept_for_fallback` means that a refusal stays because Postgres may have committed the handler's
+ * fallback.
  *
- * @returns undefined if none of these refusals was or is stored. `kept_for_fallback` means that a
- * refusal stays because Postgres may have committed the handler's fallback.
+ * A refusal that this attempt has just stored counts too: if this is the last attempt, no later one
+ * could report it.
+ *
+ * @returns undefined if none of these refusals was or is stored
  */
 function findRefusalState(
   error: unknown,
@@ -96,9 +100,10 @@ function findRefusalState(
   keptRefusals: readonly StoredRefusal[],
 ): AttemptFacts["stored_refusal"] {
   if (error instanceof RefusalErased) return "erased";
-  const callNumbers = listRefusedCalls(state.history).map(({ refusal }) => refusal.call);
-  const wasThrown = ({ call }: StoredRefusal) => callNumbers.includes(call);
+  const refusedCallNumbers = listRefusedCalls(state.history).map(({ refusal }) => refusal.call);
+  const wasThrown = ({ call }: StoredRefusal) => refusedCallNumbers.includes(call);
   const storedBefore = parseStoredRefusals(claim.refusals).filter(wasThrown);
+  // `RefusalNotStored`: this attempt has failed to store its refusal, so the earlier ones count.
   const storedAfter =
     error instanceof RefusalNotStored ? storedBefore : keptRefusals.filter(wasThrown);
   if (storedAfter.length === 0) return storedBefore.length > 0 ? "removed" : undefined;
@@ -127,6 +132,8 @@ function chooseAdvice(error: unknown, { state }: Attempt, facts: AttemptFacts): 
       "once() throws a stored refusal in each retry. If the handler has declined nothing, throw NotYet after it to try the rows again",
     );
     const lastRefused = listRefusedCalls(state.history).at(-1);
+    // `database` is set for a refusal of Postgres. `call` numbers the calls of `once` from 1, so a
+    // later call is a fallback.
     const hasFallbackConflictedInPostgres =
       lastRefused?.database &&
       lastRefused.refusal.call > 1 &&

@@ -29,8 +29,13 @@ export async function runHandler(
     origin: NodeJS.UncaughtExceptionOrigin,
   ): Promise<void> {
     const { hasReceipt } = await attempt.ended;
-    // Without a receipt, the retry does the work again. An exception can be the `error` event of a cached
-    // client, which loses nothing.
+    // An error that comes after the attempt has closed. If the notification has its receipt, no
+    // retry does that work again. So the work is lost, and the warning gets an alert. It is only
+    // logged in these cases:
+    //
+    // - There is no receipt, so the retry does the work again.
+    // - It is an uncaught exception, which can be the harmless `error` event of a cached client.
+    // - It is `StepForbidden`: a step was called at the wrong time, and has had its own warning.
     const isLost = hasReceipt && origin === "unhandledRejection";
     const isOnlyLogged = !isLost || error instanceof StepForbidden;
     warn({ code: "handler_work_failed", cause: describe(error), isOnlyLogged });
@@ -51,9 +56,9 @@ export async function runHandler(
   const { failure, history } = attempt.state;
   if (failure) return;
   if (unusedTransactions.size > 0) warn({ code: "unused_transaction" });
-  // A handler may build a second transaction as a fallback for `once`, and not need it. If an async
-  // function has built that one, it counts as awaited too. So this warning is only for a handler
-  // that has not called `once`.
+  // A handler that awaits a `transaction()` expects it to run, but only `once` runs it. A handler
+  // that has called `once` gets no such warning. It may have built a fallback that it did not need,
+  // and a transaction that an async function returns looks as if it was awaited.
   const hasCalledOnce = history.some(({ kind }) => kind === "once");
   if (!hasCalledOnce && [...unusedTransactions].some(wasAwaited))
     warn({ code: "transaction_awaited" });

@@ -2,10 +2,12 @@
 // consumer's recorder. The writes go to DynamoDB, or are a "SQL function": the function that the
 // app gives to a Postgres `transaction()`.
 //
-// 1. If the claim has a stored refusal for this call, `repeatRefusal` throws it again.
+// 1. If the claim has a stored refusal for this call, `repeatRefusal` throws it again. For a SQL
+// function, it first runs that function and rolls it back, to get the error's `cause`.
 // 2. Otherwise `commit` runs the transaction.
 // 3. `toRowsOrThrow` turns the outcome into a result, or into the error that the handler gets.
-// 4. A final refusal is noted in the attempt, which can then store it in the claim.
+// 4. A final refusal is noted in the attempt, which can then store it in the claim. A refusal is
+// final if the handler may catch it and still finish, as after a failed condition.
 import { inspect } from "node:util";
 import { DefinitionFault, errorText, GiveUp, WriteRefused } from "../base/errors.ts";
 import { limits } from "../base/limits.ts";
@@ -65,7 +67,10 @@ export function createOnce(
   return (writes) =>
     attempt.step("once", () => attempt.write((callNumber) => once(writes, callNumber)));
 
-  /** @param callNumber which call of `once` this is in the attempt, from 1 */
+  /**
+   * @param callNumber which call of `once` this is in the attempt, from 1
+   * @returns whether the rows were committed or skipped
+   */
   async function once(writes: readonly WriteInput[], callNumber: number): Promise<Rows> {
     const businessWrites = toBusinessWrites(writes);
     if (businessWrites.some(isMarkedMergeable))
@@ -101,6 +106,7 @@ export function createOnce(
       ),
       error,
       database: sqlWrite?.database,
+      // True if the error's `cause` was built from the stored fields, and so has lost its class.
       isCauseRebuilt: sqlWrite !== undefined && error !== cause && (stored.isGiveUp || !cause),
     });
     throw error;
@@ -117,11 +123,15 @@ export function createOnce(
   async function rerunSqlForCause(stored: StoredRefusal, sqlWrite: SqlWrite | undefined) {
     if (sqlWrite === undefined) return undefined;
     const rollback = new WriteRefused(stored.message);
+    // The same transaction, but it throws `rollback` if the function succeeds.
     const event = toEvent({ business: [], sqlWrite: sqlWrite.endingWith(rollback) });
     // In an earlier attempt, the handler may have caught the refusal and committed a later call of
     // `once`. Postgres then has that call's receipt, and the recorder would copy it to DynamoDB
-    // now. Only the later call may do that, so `record` does nothing here.
+    // now. But the handler has not yet reached that call in this attempt. So `record` does nothing
+    // here, and the later call copies the receipt.
     const onlySql = { commitSql: recorder.commitSql, record: async () => {} };
+    // The function's rows are rolled back, so it must not send an event that says that they are
+    // written.
     const { outcome } = await attempt.withoutSending(rollback, () =>
       recordUnderFreeKey(event, buildSubscriberKeys(name, notification), timeLeft, onlySql),
     );
@@ -149,7 +159,8 @@ export function createOnce(
     return {
       ...(sql && { sql }),
       eventType: notification.eventType,
-      // All notifications of an event are identical, so only the type can differ.
+      // `fingerprint` and `mismatch` compare the event with an existing receipt. All notifications
+      // of an event are identical, so only the type can differ.
       fingerprint: "",
       mismatch: ({ eventType = notification.eventType }) =>
         eventType === notification.eventType ? undefined : "Another type has this event's receipt",
@@ -189,6 +200,7 @@ export function createOnce(
     switch (outcome.kind) {
       case "recorded":
         return "committed";
+      // The condition of an `unlessSuperseded` write has failed: a later event was applied first.
       case "superseded":
         return "skipped";
       case "already-applied":
@@ -198,7 +210,8 @@ export function createOnce(
         throw createRefusalError(outcome, isSql);
       case "duplicate": {
         // The claim's condition has failed. Either another `once` of this attempt has written the
-        // receipt, or another delivery has taken over.
+        // receipt, or another delivery has taken over. `writing` counts the calls of `once` that
+        // are at a database now, this one included.
         const { rows, writing } = attempt.state;
         const warning: Warning =
           rows === "committed" || writing > 1
@@ -222,7 +235,10 @@ export function createOnce(
 
 const NO_RESULT = createRetry("unavailable", "once() got no result from the database");
 
-/** Whether a SQL function has run, and has not committed. After a lost response, that is unknown. */
+/**
+ * Whether a SQL function has run, and has not committed. After a lost response, that is unknown.
+ * `isRule`: Postgres has refused by a rule of the app, such as a constraint.
+ */
 const isRolledBack = (outcome: SlotOutcome, sqlEnd: Slot["sqlEnd"]): boolean =>
   outcome.kind === "refused"
     ? outcome.isRule === true || outcome.thrown !== undefined
@@ -232,7 +248,8 @@ const isRolledBack = (outcome: SlotOutcome, sqlEnd: Slot["sqlEnd"]): boolean =>
 function createRefusalError(refused: Refused, isSql: boolean): unknown {
   const { reason, detail, thrown, isRule } = refused;
   if (reason === "given_up") return thrown?.error;
-  // In DynamoDB, only a failed condition has these reasons. In Postgres, the reason does not tell.
+  // A refusal is final if a rule of the app has caused it. In DynamoDB that is a failed condition,
+  // which has one of these two reasons. In Postgres the reason does not tell, but `isRule` does.
   const isFinal = isSql
     ? isRule === true
     : reason === "business_conflict" || reason === "row_missing";
@@ -241,8 +258,11 @@ function createRefusalError(refused: Refused, isSql: boolean): unknown {
     reason: getRefusalReason(thrown?.error) ?? (isFinal ? findRuleReason(refused) : undefined),
     ...(thrown && { cause: thrown.error }),
   });
-  const isOurs = thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
-  if (!isFinal && reason === "definition_failed" && thrown && !isOurs)
+  const isTodokeError =
+    thrown?.error instanceof WriteRefused || thrown?.error instanceof DefinitionFault;
+  // The SQL function has thrown another error, which can be a rule or a bug. It is retried even if
+  // the handler catches it. The set lets the advice for the error say so.
+  if (!isFinal && reason === "definition_failed" && thrown && !isTodokeError)
     sqlFunctionRefusals.add(error);
   // Before a message is logged or stored, the payload's values are removed from its quoted pieces.
   // The text of a failed condition has none: it names only its table.
@@ -272,6 +292,8 @@ async function recordUnderFreeKey(
   let outcome: SlotOutcome | undefined;
   let sqlEnd: Slot["sqlEnd"];
   for (const eventId of keys) {
+    // The recorder takes message groups of slots, so this is a batch of one event. It sets the
+    // slot's outcome, and a slot is open until it has one.
     const slot = toSlot({ ...withoutKey, eventId });
     while (isOpen(slot) && needsSql(slot)) await recorder.commitSql([[slot]], timeLeft);
     if (isOpen(slot)) await recorder.record([[slot]], timeLeft);

@@ -104,6 +104,8 @@ export async function finishAttempt(
         () => undefined,
         (error: unknown) => ({ error }),
       ));
+    // `thrown` is the handler's error, or that of the receipt. The argument of `end` says whether
+    // there is a receipt.
     if (thrown)
       return endWithoutReceipt(thrown, attempt, notification, carrier, logWarning).finally(() =>
         attempt.end(false),
@@ -132,7 +134,8 @@ async function endWithoutReceipt(
   const { error } = thrown;
   const { claim } = attempt;
   const { result, refusals, history, sent } = attempt.state;
-  // The claim keeps stored refusals of `once`. Some errors, such as `NotYet`, remove one.
+  // The claim can hold stored refusals of `once`. Some errors remove one: for example, the handler
+  // has answered the refusal with `NotYet`, and wants to try those rows again later.
   const keptRefusals = computeRefusalsAfter(error, refusals, history);
   const explanation = explainFailedAttempt(error, notification, attempt, keptRefusals);
   const isGivenUp = error instanceof GiveUp && (await giveUp(explanation, attempt, carrier));
@@ -144,10 +147,13 @@ async function endWithoutReceipt(
   // Log before the release, so that a crash cannot remove the refusal without this log line.
   if (triesRowsAgain) logWarning({ code: "refusal_removed" });
   const hasSent = sent.length > 0 || claim.sentBefore.sent_count > 0;
-  // `waited` tells the next attempt that this one, or an earlier one, has sent events and then
-  // waited on purpose. That attempt may then send other events.
+  // An attempt that sends other ids than an earlier one is normally reported as lost work (see
+  // `warnOfChangedIds`). But after a wait on purpose, the next attempt may rightly send other
+  // events. `waited` tells it that this attempt, or an earlier one, has sent events and then
+  // waited.
   const waited = claim.hasWaited || (hasSent && (isRequestToWait(error) || triesRowsAgain));
   const released = claim.release({
+    // If `remember` has a result that is not stored yet, the release stores it.
     remembered: result?.state === "unstored" ? result.text : undefined,
     refusals: haveRefusalsChanged ? JSON.stringify(keptRefusals) : undefined,
     // Version 0.6 writes no `waited`, and shows a wait by an empty list of refusals. So when the
@@ -170,7 +176,11 @@ async function endWithoutReceipt(
   };
 }
 
-/** Warns if this attempt has left out an earlier follow-up, and sent a new id of the same type. */
+/**
+ * Warns if this attempt has left out an earlier follow-up, and sent a new id of the same type.
+ * After a wait on purpose that may be correct, so the warning is then logged and not stored as lost
+ * work.
+ */
 function warnOfChangedIds({ claim, state, warn }: Attempt): void {
   for (const type of findTypesWithChangedIds(claim.sentBefore, state.sent))
     warn({ code: "follow_up_id_changed", type, ...(claim.hasWaited && { isOnlyLogged: true }) });
@@ -189,7 +199,12 @@ function classifyRetryReason(error: unknown): RetryColumns["reason"] {
   return error instanceof NotYet ? "not_yet" : "handler_failed";
 }
 
-/** @returns false if the notification must be retried instead */
+/**
+ * Moves the message to the undelivered queue, and notes its id in the claim, so that a redelivery
+ * skips it. Without a carrier, there is no message to move.
+ *
+ * @returns false if one of the two has failed, so that the notification must be retried instead
+ */
 async function giveUp(
   { error, facts }: Explanation,
   { claim, warn }: Attempt,

@@ -26,7 +26,10 @@ export type HistoryEntry =
   | { readonly kind: "once" | "send" | "remember" }
   /** The call inside `remember` has thrown. */
   | { readonly kind: "remember-failed" }
-  /** The transaction of a `once` starts in Postgres. These refusals were stored for it. */
+  /**
+   * The transaction of a `once` starts in Postgres. `added` has the refusals of earlier calls that
+   * were stored just before it.
+   */
   | { readonly kind: "sql"; readonly added: readonly StoredRefusal[] }
   /** Postgres could not be reached. An earlier attempt may still have committed the transaction. */
   | { readonly kind: "sql-not-begun" }
@@ -69,9 +72,9 @@ const excludeRefusals = (refusals: Refusals, others: Refusals): Refusals =>
 const isAction = ({ kind }: HistoryEntry): boolean => kind === "send" || kind === "remember";
 
 /**
- * Whether an action has followed the stored refusal. It was stored either before an action, or for
- * a fallback in Postgres (`isForFallback`). Only in the second case does it need the flag
- * `isActedOn`.
+ * Whether an action has followed the stored refusal. An ordinary refusal is stored because an
+ * action follows. One with `isForFallback` was stored because a fallback in Postgres follows. If an
+ * action comes later, that refusal gets the flag `isActedOn`.
  */
 export const isActedOn = (refusal: StoredRefusal): boolean =>
   !refusal.isForFallback || refusal.isActedOn === true;
@@ -106,11 +109,13 @@ export function computeRefusalsForSql(
 }
 
 /**
- * Ends `isForFallback` if the last transaction in Postgres has certainly not committed. A refusal
- * that the handler has acted on stays as an ordinary one, and the others are dropped.
+ * Refusals with `isForFallback` are stored because a fallback in Postgres may have committed. If
+ * the last transaction there has certainly not committed, that reason is gone. Such a refusal then
+ * becomes an ordinary one if the handler has acted on it, and is dropped otherwise.
  */
 function settleFallback(stored: Refusals, history: History): Refusals {
   const lastSqlEntry = history.findLast(({ kind }) => kind.startsWith("sql"));
+  // No transaction has started, or the last one may have committed.
   if (lastSqlEntry === undefined || lastSqlEntry.kind === "sql") return stored;
   const { added = [] } = history.findLast((entry) => entry.kind === "sql") ?? {};
   return stored.flatMap((refusal) => {
@@ -168,9 +173,11 @@ function findThrownAgain(error: unknown, history: History): Refusals {
       ...before.slice(before.findLastIndex(isAction) + 1),
       ...after.slice(0, nextAction),
     ]);
-  // No action follows in this attempt, but an earlier attempt may have declined, for example if
-  // `cause instanceof NoFunds`. After a top-up, the cause is rebuilt without that class, and the
-  // handler may throw the error only for that reason. So a refusal with a rebuilt cause stays.
+  // No action follows in this attempt, but an earlier attempt may have declined the order. Suppose
+  // that the handler declines if `cause instanceof NoFunds`, and else throws the error. After a
+  // top-up, the SQL function no longer throws `NoFunds`, so the cause is rebuilt from the stored
+  // fields, without its class. The handler then throws only for that reason. So a refusal with a
+  // rebuilt cause stays.
   return thrown.isCauseRebuilt ? [] : [thrown.refusal];
 }
 

@@ -1,5 +1,6 @@
 // To run a handler again, a job reopens the notification's receipt: it turns the receipt into a
-// released claim. Every version of a subscriber then handles the notification, with the same key.
+// released claim, and then sends the notification again. Every version of a subscriber takes over a
+// released claim, and runs the handler with the same idempotency key as before.
 //
 // An item with `done_at` is a receipt. It is not reopened if its handler has called `once` or
 // `remember`, or if that is unknown. used-step.ts reads this from the item.
@@ -46,8 +47,11 @@ export function findReopenObstacle(item: Item | undefined, rerun: Rerun): NotReo
 }
 
 /**
- * Why a receipt is not reopened, judged by the claim or receipt that the same notification has
- * under an earlier `name` of its subscriber. Undefined if that item is no obstacle.
+ * If a subscriber's `name` has changed, a notification can also have a claim or a receipt under the
+ * earlier name. The handler may have called `once` or `remember` there.
+ *
+ * @param item that claim or receipt
+ * @returns why the current receipt is not reopened; undefined if this item is no obstacle
  */
 export function findEarlierNameObstacle(item: Item): NotReopened | undefined {
   const used = findStepUsedBefore(item, Number(item.attempts?.N));
@@ -55,8 +59,8 @@ export function findEarlierNameObstacle(item: Item): NotReopened | undefined {
 }
 
 /**
- * Whether no delivery has claimed the item since it was reopened. A receipt removes `claim`, and a
- * release does not.
+ * Whether no delivery has claimed the item since it was reopened. A delivery sets `claim`, which
+ * stays if the handler fails. If the handler succeeds, `done_at` takes its place.
  */
 export const waitsForRerun = ({ reopened_at, claim, done_at }: Item): boolean =>
   reopened_at !== undefined && claim === undefined && done_at === undefined;
@@ -80,14 +84,16 @@ export async function reopenReceipt(
   const { jobId, handledBy, at } = rerun;
   const isReopenedByJob = "contains(reopened_by, :job)";
   const mayReopen = `${USED_NO_STEP} AND done_at <= :by AND NOT ${isReopenedByJob}`;
-  const isWaiting = `${isReopenedByJob} AND attribute_not_exists(done_at) AND attribute_not_exists(claim)`;
+  // The job may have crashed after this write, and before it sent the message. Its second try must
+  // pass too.
+  const isReopenedAndUnclaimed = `${isReopenedByJob} AND attribute_not_exists(done_at) AND attribute_not_exists(claim)`;
   const values = { ":job": jobId, ":jobs": new Set([jobId]), ":at": at, ":by": handledBy };
   const update = new UpdateItemCommand({
     TableName: tableName,
     Key: { event_id: { S: key } },
     UpdateExpression:
       "SET claimed_until = :released, reopened_at = :at ADD reopened_by :jobs REMOVE done_at, used_step",
-    ConditionExpression: `(${mayReopen}) OR (${isWaiting})`,
+    ConditionExpression: `(${mayReopen}) OR (${isReopenedAndUnclaimed})`,
     ExpressionAttributeValues: toItem({ ...values, ":released": 0, ":none": "none" }, tableName),
     ReturnValuesOnConditionCheckFailure: "ALL_OLD",
   });

@@ -26,12 +26,13 @@ export interface StoredRefusal {
   /** The rows in DynamoDB that did not exist. */
   readonly missing?: readonly MissingRow[] | undefined;
   /**
-   * The refusal was stored before a fallback in Postgres, which may have committed. No error of the
-   * handler removes it.
+   * The refusal was stored before a fallback in Postgres, which may have committed. Some errors of
+   * the handler remove a stored refusal (see refusals.ts), but none does while this is set.
    */
   readonly isForFallback?: true;
   /** Only with `isForFallback`: a `send` or `remember` has followed since. */
   readonly isActedOn?: true;
+  /** An admin has erased the refusal. The notification can then never finish. */
   readonly isErased?: true;
 }
 
@@ -76,6 +77,7 @@ export function toStoredRefusal(
     isGiveUp: error instanceof GiveUp || undefined,
     cause: toStoredCause(error.cause, MAX_CAUSES),
     reason: getRefusalReason(error),
+    // The `stored` of a failed condition is its row in DynamoDB, or undefined if there is none.
     missing: failed?.flatMap(({ write, stored }) => (stored ? [] : toMissingRow(write))),
   };
 }
@@ -84,8 +86,8 @@ export const ERASED_TEXT =
   "The stored refusal of once() was erased, so the handler cannot tell what it had decided. Finish the work by hand, and discard the notification";
 
 /**
- * An erased refusal stays in the list: if it were removed, the retry could write the declined rows.
- * Version 0.6 throws it as `GiveUp`.
+ * What replaces a refusal that an admin erases. It stays in the list: without it, the retry could
+ * write the declined rows. Version 0.6 throws it as `GiveUp`.
  */
 export const toErased = ({ call }: StoredRefusal): StoredRefusal => ({
   call,
@@ -119,7 +121,10 @@ export function withMissingRow(
   return write ? { ...refusal, missing: [toMissingRow(write)] } : refusal;
 }
 
-/** Whether one of these conditions has found a row that the refusal says is missing. */
+/**
+ * Whether a row that was missing at the refusal exists now: one of these later failed conditions
+ * has found it.
+ */
 export const isRowFound = (
   { missing = [] }: StoredRefusal,
   failed: readonly FailedCondition[],
@@ -161,8 +166,8 @@ export function isSameRefusal(
 }
 
 /**
- * Nothing but its message tells a plain `WriteRefused` or a plain RAISE (Postgres's code P0001)
- * from another.
+ * Whether the cause is a plain `WriteRefused` or a plain RAISE (Postgres's code P0001). Two such
+ * causes differ only in their messages.
  */
 const hasOnlyText = (cause: StoredCause | undefined): boolean =>
   cause?.cause
@@ -170,8 +175,10 @@ const hasOnlyText = (cause: StoredCause | undefined): boolean =>
     : cause?.code === "P0001" || cause?.className === "WriteRefused";
 
 /**
- * @param cause the cause of the same refusal in this attempt. Unlike the stored one, it has its
- * class.
+ * Builds the error that a later attempt gets for a stored refusal.
+ *
+ * @param cause set if the SQL function has run again, and was refused in the same way. Unlike the
+ * stored cause, this one has its class.
  */
 export function rebuildRefusalError(refusal: StoredRefusal, cause: unknown): FinalRefusal {
   const { message, isGiveUp } = refusal;
@@ -186,6 +193,7 @@ export function rebuildRefusalError(refusal: StoredRefusal, cause: unknown): Fin
     getRefusalReason(cause) ??
     parseOldRefusalReason(message, refusal.cause?.code);
   const error = new WriteRefused(message, { ...options, reason });
-  // Only a failed condition of DynamoDB has this list, and Todoke has written its text.
+  // Only a failed condition of DynamoDB has `missing`. Todoke has written its message, so the error
+  // is marked as Todoke's own.
   return refusal.missing ? markAsOwnError(error) : error;
 }

@@ -1,9 +1,10 @@
 // Whether a handler has called `once` or `remember` for a notification, in any attempt. An admin
 // may run it again only if it has called neither. The notification's item has two columns for that.
 //
-// `used_step` is `once` or `remember`. Only a receipt can have `none`, which allows another run.
-// Suppose that a claim had `none`, and an attempt of version 0.6 then called `once`. That version
-// would leave the column as it is, and the receipt would wrongly allow another run.
+// `used_step` names the step that was called, or is `none`, which allows another run. `none` is
+// written only with the receipt, and not while the item is a claim. Suppose that a claim had
+// `none`, and an attempt of version 0.6 then called `once`. That version would leave the column as
+// it is, and the receipt would wrongly allow another run.
 //
 // `plain_attempts` counts the attempts that are known to have called neither. An attempt that
 // crashes or has older code only adds to `attempts`. The two then differ, and the answer is
@@ -21,20 +22,35 @@ export const USED_STEP_COLUMNS = ["used_step", "attempts", "plain_attempts"];
  */
 export const USED_NO_STEP = "used_step = :none AND plain_attempts = attempts";
 
-/** @param receipt an item with `done_at` */
+/**
+ * Returns `none` only if all attempts are known to have called neither step, and the receipt says
+ * `none` too.
+ *
+ * @param receipt an item with `done_at`
+ */
 export function findUsedStep(receipt: Item): UsedStep {
   const used = findStepUsedBefore(receipt, Number(receipt.attempts?.N));
   return used === "none" && receipt.used_step?.S !== "none" ? "unknown" : used;
 }
 
-/** @param attempts how many have ended. NaN for an item of a version that did not count them. */
+/**
+ * What the item's ended attempts have called. A stored refusal also shows a `once`, and a stored
+ * result a `remember`.
+ *
+ * @param attempts how many have ended. NaN for an item of a version that did not count them.
+ */
 export function findStepUsedBefore(item: Item, attempts: number): UsedStep {
   if (item.used_step?.S === "once" || item.refusals) return "once";
   if (item.used_step?.S === "remember" || item.remembered) return "remember";
   return Number(item.plain_attempts?.N ?? 0) === attempts ? "none" : "unknown";
 }
 
-/** @param attempts how many have ended, including the one that ends now */
+/**
+ * The columns to store at the end of an attempt.
+ *
+ * @param attempts how many have ended, including the one that ends now
+ * @param write whether the attempt ends with the receipt, or releases its claim
+ */
 export function buildUsedStepColumns(
   used: UsedStep,
   attempts: number,
