@@ -45,7 +45,10 @@ export const isDue = (dueAt: string, { until, farFuture }: RoundContext): boolea
   dueAt <= until || dueAt > farFuture;
 
 interface RoundResult {
-  /** SNS has accepted or judged an entry in this run, so the topic is available. */
+  /**
+   * The topic counts as available: SNS has accepted an entry, or has refused one permanently. The
+   * next round gets this value.
+   */
   readonly topicAccepts: boolean;
   /** The error, if nothing could be published because of the topic. */
   readonly topicFault: string | undefined;
@@ -78,10 +81,10 @@ export async function publishRound(
   const dueIds = new Set(due.map((row) => row.event_id));
   tally.settled(keys.map(({ eventId }) => eventId).filter((id) => !dueIds.has(id)));
   const suspects = round.isAlone ? [] : due.filter(isSuspect);
-  const candidates = due.filter((row) => !suspects.includes(row)).map(toNotificationOrReason);
+  const preparedRows = due.filter((row) => !suspects.includes(row)).map(toNotificationOrReason);
 
   const now = clock();
-  const wantedClaims = candidates.flatMap((candidate) => {
+  const wantedClaims = preparedRows.flatMap((candidate) => {
     if (!("notification" in candidate)) return [];
     const lease = chooseLeaseMilliseconds(candidate.row.attempts, random);
     return [{ ...candidate, nextDueAt: isoTime(now + lease) }];
@@ -93,8 +96,8 @@ export async function publishRound(
     (_, index) => claimResults[index]?.kind === "condition-failed",
   );
   tally.settled(takenByOthers.map(({ row }) => row.event_id));
-  const unclaimed = claimResults.filter((change) => change.kind === "failed");
-  tally.failed(unclaimed.length, unclaimed[0]?.error ?? "");
+  const failedClaims = claimResults.filter((change) => change.kind === "failed");
+  tally.failed(failedClaims.length, failedClaims[0]?.error ?? "");
 
   const outcomes = await publisher.publish(
     claims.map(({ notification }) => [notification]),
@@ -108,12 +111,15 @@ export async function publishRound(
   const toEventIds = (attemptList: readonly Attempt[]) =>
     attemptList.map(({ claim }) => claim.row.event_id);
   tally.sent(toEventIds(withOutcome("sent")));
-  // Unmarked rows are published a second time after their lease.
+  // "unmarked": SNS has the notification, but the row is still pending. It is published a second
+  // time after its lease.
   tally.failed(withOutcome("unmarked").length, "Published, but not marked as sent");
 
-  // Decides whom a failure counts against. The topic works if SNS has accepted an entry of this
-  // round. After successes in earlier rounds, a few failures are caused by the rows too. But ten
-  // failures without a success are an outage.
+  // Decides whether a failure is the row's fault or an outage. It can be the row's fault if the
+  // topic works, which is assumed in two cases:
+  // - SNS has accepted another entry of this round.
+  // - The topic worked in the previous round, and this round has fewer than ten rows
+  // (`PROBE_ROWS`). Ten failures without a success are an outage.
   const topicAccepts =
     withOutcome("sent", "unmarked").length > 0 ||
     (round.topicAccepts && claims.length < PROBE_ROWS);
@@ -124,20 +130,20 @@ export async function publishRound(
     withResult("released"),
     withResult("failed"),
   ];
-  const error = findFirstError(released) ?? "The run ended before it could be published";
+  const releaseError = findFirstError(released) ?? "The run ended before it could be published";
   await backlog.release(
     released.map(({ claim }) => claim),
-    error,
+    releaseError,
     timeLeft,
   );
-  tally.failed(released.length, error);
+  tally.failed(released.length, releaseError);
   const errors = new Map(failed.map((attempt) => [attempt.claim, findFirstError([attempt]) ?? ""]));
   await backlog.fail([...errors.keys()], (claim) => errors.get(claim) ?? "", timeLeft);
   tally.failed(failed.length, findFirstError(failed) ?? "");
 
   const stopped = await stopRows(
     [
-      ...candidates.flatMap((candidate) => ("reason" in candidate ? candidate : [])),
+      ...preparedRows.flatMap((candidate) => ("reason" in candidate ? candidate : [])),
       // The claim changed `due_at`, which the condition compares.
       ...refused.map(({ claim, outcome }) => ({
         row: { ...claim.row, due_at: claim.nextDueAt },
@@ -169,7 +175,7 @@ interface Attempt {
  */
 type AttemptResult = "published" | "refused" | "released" | "failed";
 
-/** @param topicAccepts true if SNS accepted another entry in this run */
+/** @param topicAccepts true if the topic works, so that a failure can be the row's fault */
 function classifyAttempt(outcome: PublishOutcome, topicAccepts: boolean): AttemptResult {
   if (outcome.kind === "sent" || outcome.kind === "unmarked") return "published";
   if (outcome.kind === "refused" && outcome.permanent) return "refused";
@@ -181,8 +187,9 @@ const findFirstError = (attempts: readonly Attempt[]): string | undefined =>
   attempts.flatMap(({ outcome }) => ("error" in outcome ? outcome.error : []))[0];
 
 /**
- * A failed attempt stores its error. So if two runs have claimed a row and left it without an
- * error, the row may have crashed those runs.
+ * `attempts` counts the consumer's attempt, and then each claim. A failed attempt stores its error.
+ * So a row with three attempts and no error was claimed by two runs that stored no result. It may
+ * have crashed those runs.
  */
 const isSuspect = ({ attempts, last_error }: InboxRow): boolean =>
   last_error === undefined && attempts > 2 && attempts < limits.maxAttempts;

@@ -245,15 +245,18 @@ type MessageGroup = readonly DueKey[];
 /**
  * Publishes in rounds: the first row of each group, then the second.
  *
- * The first round has only ten rows. If none can be published, the topic has an outage, and no
- * other row is touched. A row that may have crashed earlier runs goes last and alone, so that it
- * cannot block the others.
+ * Until the topic has accepted something, a round has only ten rows. If none can be published, the
+ * topic has an outage, and no other row is touched.
+ *
+ * A row is a "suspect" if earlier runs have claimed it, and have stored neither a success nor an
+ * error. It may have crashed those runs. A round leaves such a row out, and reports it. The row
+ * then goes last and alone, so that it cannot block the others.
  */
 async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promise<PassEnd> {
   // For each group that is still in work: the index of its next row.
   const positions = new Map(groups.map((group) => [group, 0]));
   const getHead = (group: MessageGroup) => group[positions.get(group) ?? 0];
-  /** The groups whose next row may crash the process, with that row's attempts. */
+  /** The groups whose next row is a suspect, with that row's attempts. */
   const suspects = new Map<MessageGroup, number>();
   let topicAccepts = false;
   if (groups.length > 0) await pass.saveProgress();
@@ -281,13 +284,15 @@ async function publishGroups(groups: readonly MessageGroup[], pass: Pass): Promi
 
     for (const group of round) {
       const eventId = getHead(group)?.eventId ?? "";
-      const attempts = result.suspects.get(eventId);
-      const position = (positions.get(group) ?? 0) + 1;
-      if (attempts !== undefined) suspects.set(group, attempts);
+      const attemptsOfSuspect = result.suspects.get(eventId);
+      const nextPosition = (positions.get(group) ?? 0) + 1;
+      if (attemptsOfSuspect !== undefined) suspects.set(group, attemptsOfSuspect);
       else {
         suspects.delete(group);
-        // A group continues only after a row that was published or stopped.
-        if (result.cleared.has(eventId) && position < group.length) positions.set(group, position);
+        // `cleared` has the rows that were published or stopped. After any other row, its group
+        // ends for this run.
+        if (result.cleared.has(eventId) && nextPosition < group.length)
+          positions.set(group, nextPosition);
         else positions.delete(group);
       }
     }
