@@ -4,8 +4,11 @@
 //
 // `add` and `addLatency` fill one `Minute` for each minute. A flush turns these into updates of
 // rows (`buildUpdates`), combines the updates of each row (`mergeUpdates`), and sends them
-// (`writeUpdate`). A row has room for only some of the ignored event types (see
-// ignored-columns.ts). A "full row" takes no further ones, except types that it has recorded.
+// (`writeUpdate`).
+//
+// Ignored events are counted by type too. A producer can invent types without end, so a row has
+// room for a fixed number of them (see ignored-columns.ts). A "full row" has used that room. It
+// takes a further ignored type only if it has also counted that type as recorded.
 import {
   ConditionalCheckFailedException,
   type DynamoDBClient,
@@ -134,8 +137,8 @@ export const FINISHED_AT = "finished_at";
 const BURST_FLUSHES = 50;
 const REGAIN_MILLISECONDS = 10_000;
 /**
- * Under load, a flush needs this many counts and this much time. Both are per event type, so that
- * many types do not cause more writes than one.
+ * Under load, a flush is due only after this many counts and this much time. A flush writes a row
+ * for each event type, so `isDue` multiplies both by the number of types.
  */
 const FLUSH_EARLY_COUNTS = 20;
 const FLUSH_EARLY_MILLISECONDS = 1_000;
@@ -227,7 +230,8 @@ export function createCounters(options: CountersOptions): Counters {
       if (sum > 0 && options?.isProgress) findOrAddMinute(now).finishedAt = now;
       for (const { eventType, as } of options?.typed ?? []) {
         const minute = findOrAddMinute(now);
-        // A further column counts how many of these events were also counted by type.
+        // `TYPED` names the column that says how many of `recorded` or `duplicates` also have a
+        // count by type.
         addTo(minute.counts, [[TYPED[as], 1]]);
         addToType(minute.types, eventType, {
           [as]: 1,
@@ -389,24 +393,24 @@ function buildUpdateCommand(
   ];
   // An update cannot keep the greater of two values. So a process that saves late can move a time
   // back, but not out of the row's period.
-  const set = [
+  const assigned = [
     ["ttl", computeOpsTtl(row, clock())] as const,
     ...(finishedAt > 0 ? [[FINISHED_AT, finishedAt] as const] : []),
     ...toTypeColumns(types, "recordedAt"),
   ];
-  // The ignored types are first, because their clauses are the longest. So they get the
-  // placeholders with the shortest numbers.
+  // A change's index becomes its placeholder, and the expression must fit 4 KB. The ignored types
+  // have the longest clauses, so they are first, and get the shortest numbers.
   const changes = [
     ...buildIgnoredChanges(ignored, row.kind === kinds.minute.kind, fullRow),
     ...added.map(([name, value]): Change => ["add", name, { N: String(value) }]),
-    ...set.map(([name, value]): Change => ["set", name, { N: String(value) }]),
+    ...assigned.map(([name, value]): Change => ["set", name, { N: String(value) }]),
   ];
-  const additions: string[] = [];
-  const settings: string[] = [];
+  const addClauses: string[] = [];
+  const setClauses: string[] = [];
   for (const [index, [how]] of changes.entries()) {
     const [name, value] = [`#${index}`, `:${index}`];
-    if (how === "add") additions.push(`${name} ${value}`);
-    else settings.push(`${name} = ${how === "set" ? value : `if_not_exists(${name}, ${value})`}`);
+    if (how === "add") addClauses.push(`${name} ${value}`);
+    else setClauses.push(`${name} = ${how === "set" ? value : `if_not_exists(${name}, ${value})`}`);
   }
   // The update may add an ignored type, so it fails if the row is full. The error then has the
   // item.
@@ -414,7 +418,7 @@ function buildUpdateCommand(
   return new UpdateItemCommand({
     TableName: tableName,
     Key: toOpsKey(row),
-    UpdateExpression: `ADD ${additions.join(",")} SET ${settings.join(",")}`,
+    UpdateExpression: `ADD ${addClauses.join(",")} SET ${setClauses.join(",")}`,
     ConditionExpression: condition?.expression,
     ReturnValuesOnConditionCheckFailure: condition && "ALL_OLD",
     ExpressionAttributeNames: Object.fromEntries(

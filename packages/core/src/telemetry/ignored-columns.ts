@@ -2,6 +2,10 @@
 // write pays for the whole row. A limit in each process would not be enough, because many processes
 // write one row. So a row has a fixed number of places for types. It lists the taken ones, and a
 // condition refuses new types when it is full.
+//
+// The events of a type without a place are counted under `NO_TYPE`. A few columns keep such events
+// as examples, with their types. They are called "samples" here. A "suspect" is a type with
+// `isSuspect`.
 import { createHash } from "node:crypto";
 import type { AttributeValue } from "@aws-sdk/client-dynamodb";
 import { utf8Bytes } from "../base/text.ts";
@@ -91,7 +95,8 @@ export const HAS_ROOM = {
  * `NO_TYPE`.
  *
  * @param isMinute the row is that of a minute, which also stores times and samples
- * @param fullRow the row, if it is known to be full. Without it, the changes need {@link HAS_ROOM}.
+ * @param fullRow the row, if it is known to be full. Without it, the changes may take new places,
+ * so the update needs the condition {@link HAS_ROOM}.
  */
 export function buildIgnoredChanges(
   counts: IgnoredCounts,
@@ -105,15 +110,17 @@ export function buildIgnoredChanges(
   // rest (0).
   const priority = (event: IgnoredEvent) =>
     event.isSuspect || wasRecorded(event) ? 2 : +event.byWildcard;
-  const fitting: IgnoredCounts = new Map();
+  const countsToWrite: IgnoredCounts = new Map();
   const places: string[] = [];
   const samples = new Map<string, string>();
   for (const ignored of [...counts.values()].toSorted((a, b) => priority(b) - priority(a))) {
     const neededPlaces = computePlaces(ignored);
+    // The update must have room. A full row takes only the types that it already has a column for,
+    // or has recorded.
     const fits =
       places.length + neededPlaces.length <= PLACES_PER_UPDATE &&
       (!fullRow || toColumnName(ignored) in fullRow || wasRecorded(ignored));
-    addIgnored(fitting, fits ? ignored : { ...ignored, eventType: NO_TYPE });
+    addIgnored(countsToWrite, fits ? ignored : { ...ignored, eventType: NO_TYPE });
     if (fits) places.push(...neededPlaces);
     else if (isMinute && ignored.byWildcard && neededPlaces.length === 1) {
       // A few columns keep the latest types without a place, so that the overview can still notice
@@ -125,7 +132,7 @@ export function buildIgnoredChanges(
   }
   const changes = [...samples].map(([column, S]): Change => ["set", column, { S }]);
   if (places.length > 0) changes.push(["add", PLACES, { SS: [...new Set(places)] }]);
-  for (const [column, { eventType, count, firstAt, lastAt }] of fitting) {
+  for (const [column, { eventType, count, firstAt, lastAt }] of countsToWrite) {
     changes.push(["add", column, { N: String(count) }]);
     if (!isMinute || eventType === NO_TYPE) continue;
     changes.push(

@@ -16,9 +16,11 @@ import type { OpsTable, Stored } from "../ops/table.ts";
 import { type ReportTable, updateReport } from "./reporting.ts";
 
 /**
- * A problem ends when an operator marks it as fixed, or else by time, because no event shows that
- * the code is fixed. That end is this long before the row's `ttl`. It is computed from the `ttl`,
- * so a row of an earlier version keeps its shorter time, and does not become open again.
+ * No event shows that the app's code is fixed. So a problem ends when an operator marks it as
+ * fixed, or else this long before the row's `ttl`.
+ *
+ * The end is computed from the `ttl`, because an earlier version wrote a shorter one. A problem of
+ * that version keeps its end, and does not become open again.
  */
 const EXPIRY_MARGIN_SECONDS = daysToSeconds(1);
 /** A warning after a longer gap gets a new alert, and fires the alarm again. */
@@ -33,6 +35,7 @@ export interface LostWorkRow extends LostWorkColumns {
 export const computeLostWorkEnd = ({ ttl }: LostWorkRow): number =>
   (ttl - EXPIRY_MARGIN_SECONDS) * 1_000;
 
+/** `fixed_up_to`: an operator has marked the warnings up to this time as fixed. */
 export const isMarkedFixed = ({ last_at, fixed_up_to = "" }: LostWorkColumns): boolean =>
   last_at <= fixed_up_to;
 
@@ -44,8 +47,12 @@ export const isMarkedFixed = ({ last_at, fixed_up_to = "" }: LostWorkColumns): b
 export const isLostWorkOpen = (row: LostWorkRow, now: number): boolean =>
   !isMarkedFixed(row) && computeLostWorkEnd(row) > now;
 
-/** Each poll of the overview reads the row, so it must stay small. */
+/**
+ * Limits for `event_ids`, the row's list of affected events. Each poll of the overview reads the
+ * row, so it must stay small.
+ */
 export const MOST_IDS = 100;
+/** A longer event id is not listed. */
 export const ID_BYTES = 200;
 
 export type NewWarnings = LostWorkColumns &

@@ -36,7 +36,11 @@ interface Unsaved {
   /** Epoch milliseconds. */
   readonly firstAt: number;
   readonly lastAt: number;
-  /** The earliest of these warnings, or when the oldest of their notifications was sent. */
+  /**
+   * The earliest time that these warnings are about. For a subscriber, that is when the oldest of
+   * their notifications was sent. If the batch has no sent time for the event, the warning's own
+   * time counts.
+   */
   readonly sentAt: number;
   readonly count: number;
   readonly eventIds: readonly string[];
@@ -76,16 +80,16 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
     const { id } = toLostWorkRow(warning, source);
     const now = clock();
     const { eventId } = source;
-    const codes = warned.get(eventId) ?? new Set();
+    const codesOfEvent = warned.get(eventId) ?? new Set();
     const sentAt = Math.min(now, ...sentTimes.flatMap((times) => times.get(eventId) ?? []));
-    const earlier = unsaved.get(id);
+    const unsavedOfRow = unsaved.get(id);
     // Between two calls of `save`, an event counts once, also if it has this warning several times.
-    const count = earlier && codes.has(warning.code) ? 0 : 1;
+    const count = unsavedOfRow && codesOfEvent.has(warning.code) ? 0 : 1;
     const eventIds = count > 0 && eventId && utf8Bytes(eventId) <= ID_BYTES ? [eventId] : [];
-    const added = { warning, source, firstAt: now, lastAt: now, sentAt, count, eventIds };
-    if (earlier || unsaved.size < MOST_ROWS)
-      unsaved.set(id, earlier ? joinUnsaved(earlier, added) : added);
-    warned.set(eventId, codes.add(warning.code));
+    const newWarning = { warning, source, firstAt: now, lastAt: now, sentAt, count, eventIds };
+    if (unsavedOfRow || unsaved.size < MOST_ROWS)
+      unsaved.set(id, unsavedOfRow ? joinUnsaved(unsavedOfRow, newWarning) : newWarning);
+    warned.set(eventId, codesOfEvent.add(warning.code));
   }
 
   return {
@@ -106,8 +110,8 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
         note(warning, source);
       },
     /**
-     * Notes a warning, unless its event already has one since the last `save`. It is for a warning
-     * that can be the result of that other one: one mistake needs only one alert.
+     * Notes a warning, unless its event has had another warning of lost work since the last `save`.
+     * The earlier warning can be the cause of this one, and one mistake needs only one alert.
      */
     noteUnlessExplained(warning: Warning, source: WarningSource): void {
       if (!warned.has(source.eventId)) note(warning, source);
@@ -141,8 +145,9 @@ export function createLostWorkReporter(table: ReportTable, subscriber?: string) 
 
 function toColumns(unsaved: Unsaved, subscriber: string | undefined): NewWarnings {
   const { warning, source, firstAt, lastAt, sentAt, count } = unsaved;
-  // A warning's `cause` is an error of the app, which can hold any text. So it is left out of
-  // `text` and `parts`, and stored in the column `error`.
+  // `text` is the warning in English, and `parts` has its variable parts, for translations. A
+  // warning's `cause` is an error of the app, which can hold any text. So it is left out of both,
+  // and stored in the column `error`.
   const [shown, error] =
     "cause" in warning ? [{ ...warning, cause: "" }, warning.cause] : [warning];
   const { code, calledAt = source.definedAt, ...details } = shown;

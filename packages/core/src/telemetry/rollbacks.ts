@@ -4,8 +4,8 @@
 //
 // A physical copy of a server, such as a branch, looks like the original. A consumer that is
 // connected to such a copy finds no commit, and drops every such event. One event cannot show that.
-// So a row in Ops counts the rollbacks since the last commit: `stamps` has the first few of these
-// transactions, and `since` the time of the first.
+// So a row in Ops counts the rollbacks since the last commit (`committed_at`): `stamps` has the
+// first few of these transactions, and `since` the time of the first.
 import { ConditionalCheckFailedException } from "@aws-sdk/client-dynamodb";
 import { isoTime, type TimeLeft } from "../base/time.ts";
 import type { RollbackColumns } from "../ops/columns.ts";
@@ -44,7 +44,7 @@ export function createRollbackCounter(table: ReportTable) {
   const neededMilliseconds = 3 * TIMEOUT_MILLISECONDS;
   const throttleRollbacks = createThrottle(table.clock, neededMilliseconds);
   const throttleCommits = createThrottle(table.clock, neededMilliseconds, REPEAT_MILLISECONDS);
-  // If the write of a commit fails, the next commit is urgent.
+  // If a commit could not be saved, the next one is saved even within `REPEAT_MILLISECONDS`.
   let hasUnsavedCommit = false;
   const reportCommit = async (now: number) => {
     hasUnsavedCommit = true;
@@ -58,8 +58,11 @@ export function createRollbackCounter(table: ReportTable) {
 }
 
 /**
- * Shortly after a saved commit, a rollback does not count. An instance saves at most one commit in
- * `REPEAT_MILLISECONDS`, so a later commit may not have been saved.
+ * Adds rollbacks to the row, until it has `MANY`. Shortly after a saved commit, a rollback does not
+ * count: an instance saves at most one commit in `REPEAT_MILLISECONDS`, so a later commit may not
+ * have been saved.
+ *
+ * If no commit was saved yet, `committed_at` becomes 1970, so that a later recheck has a start.
  */
 async function saveRollbacks(
   transactions: readonly string[],
@@ -82,16 +85,17 @@ async function saveRollbacks(
 }
 
 /**
- * If many rollbacks came before this commit, the write that ends the problem also asks the sweeper
- * to check the dropped events again. So the problem never ends without that recheck.
+ * Saves a commit, which ends the count of rollbacks. If there were many, the same write asks the
+ * sweeper to check the events again that were dropped between `recheck_from` and `recheck_to`. So
+ * the problem never ends without that recheck.
  */
 async function saveCommit(now: number, table: ReportTable): Promise<void> {
-  const hadFew = await updateRollbacks(table, {
+  const hadFewRollbacks = await updateRollbacks(table, {
     change: "SET committed_at = :now REMOVE stamps, since",
     condition: HAS_FEW,
     values: { ":now": isoTime(now), ":many": MANY },
   });
-  if (hadFew) return;
+  if (hadFewRollbacks) return;
   await updateRollbacks(table, {
     change:
       "SET recheck_from = if_not_exists(recheck_from, committed_at), recheck_to = :to, committed_at = :now REMOVE stamps, since",

@@ -7,6 +7,7 @@
 // - `names`: each subscriber that has read the queue. It only grows, because old receipts stay.
 // - `created`: the subscribers that the function's current code creates.
 // - `names_as_of`: the value that the row's `finished_at` had when a name was last stored.
+// `finished_at` is when the subscriber last finished a message.
 import type { TimeLeft } from "../base/time.ts";
 import type { Warning } from "../diagnostics/warnings.ts";
 import type { ProgressColumns } from "../ops/columns.ts";
@@ -39,23 +40,29 @@ function parseName(text: string): SubscriberName {
 export const parseStoredNames = ({ names }: ProgressColumns): SubscriberName[] =>
   [...(names ?? [])].map(parseName);
 
-/** If the function calls several subscribers, its report has the handlers of only one. */
+/**
+ * Whether the function has just one subscriber. That matters because a function with several
+ * reports the handlers of only one. Without `created`, the stored names decide.
+ */
 export const isOneSubscriber = (report: ProgressColumns): boolean =>
   report.created ? report.created.length === 1 : parseStoredNames(report).length <= 1;
 
 /**
- * False if no name is stored, or if code that stores no name has finished a message since. Such
- * code renews `finished_at` and leaves `names_as_of` behind.
+ * Whether `names` is complete. Versions up to 0.4 store no name: they renew `finished_at`, and
+ * leave `names_as_of` behind. So this is false if such a version has finished a message since a
+ * name was last stored, or if no name is stored.
  */
 export const hasAllNames = ({ names_as_of, finished_at = 0 }: ProgressColumns): boolean =>
   names_as_of === finished_at;
 
 /**
- * Call the result before each batch. A report of progress would come too late for the first receipts,
- * and never for a subscriber that only fails.
+ * Call the returned function before each batch. The report of progress has the name too, but it is
+ * written after messages have finished. That is too late for the first receipts, and never happens
+ * for a subscriber that only fails.
  *
- * @returns a function that stores the name once for each queue, and resolves to a warning if a deploy
- *   has changed a name. It never throws: the next batch tries again.
+ * @returns a function that stores the name once for each queue, and resolves to a warning if a
+ * deploy has changed a name. Its `created` is undefined if the function's subscribers are not all
+ * known. It never throws: the next batch tries again.
  */
 export function createNameReporter(name: SubscriberName, table: ReportTable) {
   // With less time left than this, the report is skipped, because the handlers need the time more.
@@ -95,16 +102,16 @@ function findRenaming(
   created: readonly SubscriberName[],
   inbox: string,
 ): Warning | undefined {
-  const earlier = (previousReport.created ?? []).map(parseName);
+  const createdBefore = (previousReport.created ?? []).map(parseName);
   const isIn = (names: readonly SubscriberName[], { name }: SubscriberName) =>
     names.some((other) => other.name === name);
-  const removed = earlier.find(
+  const removed = createdBefore.find(
     (subscriber) =>
       !isIn(created, subscriber) && isIn(parseStoredNames(previousReport), subscriber),
   );
   // A name that the subscriber had before is not new. So changing back, which the warning advises,
   // gives no new warning.
-  const knownNames = [...earlier, ...parseStoredNames(previousReport)];
+  const knownNames = [...createdBefore, ...parseStoredNames(previousReport)];
   const added = created.find(
     (subscriber) => subscriber.inbox === inbox && !isIn(knownNames, subscriber),
   );
