@@ -37,9 +37,10 @@ export function findSignature({ provider, known }: SignedEndpoint, headers: Head
   const tidied: Header = (name) => tidyHeaderValue(asSent(name));
   const readings: HeaderReading[] = [];
   let thrown: Found["thrown"];
-  // The first reading with a right signature also gives the event's id. That id must not change,
-  // even if it looks repeated, such as `a, a`. And an app's provider may need the spaces, as in a
-  // date. So the tidied reading comes first only if the signature header itself was rewritten.
+  // The order matters, because the first reading with a right signature also gives the event's id,
+  // which can be in a header. Tidying would shorten an id such as `a, a`, and remove spaces that an
+  // app's provider needs, as in a date. So the tidied reading comes first only if a proxy has
+  // rewritten the signature header itself.
   const isRewritten = known?.signatureHeaders.some((name) => tidied(name) !== asSent(name));
   for (const header of isRewritten ? [tidied, asSent] : [asSent, tidied]) {
     try {
@@ -73,11 +74,14 @@ export const findTokenProvider = (headers: Headers): string | undefined =>
 export const hasAnyHeader = (headers: Headers, names: readonly string[]): boolean =>
   names.some((name) => typeof headers.get(name) === "string");
 
-/** A proxy may put spaces around commas, or repeat a header: `a,b` then arrives as `a, b, a, b`. */
+/**
+ * Undoes what a proxy may do: it puts spaces around commas, or repeats a header. `a,b` then arrives
+ * as `a, b, a, b`. The result is the shortest run of fields that the value repeats.
+ */
 export function tidyHeaderValue(value: string): string {
   const fields = value.split(",").flatMap((field) => field.trim() || []);
   const repeatsAfter = (count: number) =>
     fields.length % count === 0 && fields.every((field, at) => field === fields[at % count]);
-  const last = fields.findIndex((_, at) => repeatsAfter(at + 1));
-  return fields.slice(0, last + 1).join(",");
+  const lastIndexOfRun = fields.findIndex((_, at) => repeatsAfter(at + 1));
+  return fields.slice(0, lastIndexOfRun + 1).join(",");
 }
