@@ -106,15 +106,19 @@ export async function followClosedGroup(
   return { isOpen: true, hasUnconfirmed, cursor };
 }
 
-/** A row keeps its position when it fails again, and knows its earlier groups. */
+/**
+ * Whether a redriven row of the group has failed again, and is now open in another group. That
+ * group has then had a failure after this group's last one. But the row keeps its old position, so
+ * only the rows up to that last failure are searched.
+ */
 async function hasMoved(
   { id, lastAt }: ClosedGroup,
   counters: readonly GroupCounter[],
   context: OperationsContext,
 ): Promise<boolean> {
   const to = isoTime(lastAt);
-  const failedSince = counters.filter(({ latest }) => latest.at > to);
-  for (const group of new Set(failedSince.map((counter) => counter.group))) {
+  const countersWithLaterFailure = counters.filter(({ latest }) => latest.at > to);
+  for (const group of new Set(countersWithLaterFailure.map((counter) => counter.group))) {
     const filter = { kind: "dead_letter", status: "open", group, to } as const;
     if (await hasRowFrom(id, filter, context)) return true;
   }
@@ -122,8 +126,9 @@ async function hasMoved(
 }
 
 /**
- * A row that is missed after Send again reopens in another group, which has its own alert. Its first
- * group then has no row without a receipt, but is not over.
+ * Whether a row of the group was sent again, and the check for missed notifications then found that
+ * the subscriber has missed it. Such a row reopens in another group, with the reason `missed` and
+ * its own alert. Its first group then has no row without a receipt, but is not over.
  */
 async function wasMissedAgain(
   { id, since, lastAt, isMissed }: ClosedGroup,
@@ -140,6 +145,7 @@ async function wasMissedAgain(
   return false;
 }
 
+/** Whether one of the newest rows that match the filter was once in `group`. */
 async function hasRowFrom(
   group: string,
   filter: DeadLetterFilter,
@@ -168,7 +174,13 @@ async function findWithoutReceipt(
   return { isReadable: !!handled, missing: rows.filter((row) => !handled?.includes(row)) };
 }
 
-/** For a notification that was sent again, and has no receipt. If it fails again, it gets a new row. */
+/**
+ * For a notification that was sent again, and has no receipt. If it fails again, it gets a new row,
+ * so the event's latest row decides.
+ *
+ * @returns `open` if it has failed again, or may still be in the queue. `closed` if its latest row
+ * was closed without being sent again. `unconfirmed` if it has left the queue without a receipt.
+ */
 async function checkResentRow(
   row: DeadLetterRow,
   overview: c.Overview,
@@ -195,6 +207,7 @@ function mayBeQueued(
   { subscribers }: c.Overview,
 ): boolean {
   const { progress } = subscribers?.find((subscriber) => subscriber.name === name) ?? {};
+  // Without `waiting`, the number of messages in the queue is unknown.
   if (progress?.waiting === undefined || sinceSentMilliseconds < ARRIVAL_MILLISECONDS) return true;
   if (progress.waiting === 0) return false;
   const flows = progress.state === "flowing" && progress.caught_up && !progress.retrying;

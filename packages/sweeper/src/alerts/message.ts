@@ -37,6 +37,10 @@ const LINE_CHARACTERS = 500;
 const toOneLine = (text: string): string =>
   printable(text.replace(/[\p{Zl}\p{Zp}\p{Bidi_Control}]+/gu, " "), LINE_CHARACTERS).trim();
 
+/**
+ * Builds the message about a problem, from its card, or about its end, from what earlier runs have
+ * stored (`alert.known`).
+ */
 export function buildAlertMessage(
   alert: Alert,
   settings: AlertSettings,
@@ -55,20 +59,23 @@ export function buildAlertMessage(
   if (alert.kind === "over") {
     const { title, href, afterwards, followed } = alert.known;
     const began = `${describeStart(alert.known)} · ${zone}`;
-    // The problem's rows were sent again, and nothing shows that the subscriber has handled them
-    // all.
+    // `followed` says what has become of the rows of a group of dead letters. With
+    // `hasUnconfirmed`, some were sent again, and nothing shows that the subscriber has handled
+    // them.
     if (followed?.hasUnconfirmed)
       return toMessage(
         alerts.unconfirmed + state.sentence(title),
         [alerts.noReceipts, began],
         href,
       );
-    // Some problems end when they go quiet. Only an operator's mark then shows that they are fixed.
-    const isFixed = parseAlertSubject(alert.subject).endsWith !== "silence";
+    // A problem that ends with `silence` has only gone quiet. Only an operator's mark (`isMarked`)
+    // shows that it is fixed.
+    const isEndProven = parseAlertSubject(alert.subject).endsWith !== "silence";
     if (alert.isMarked)
       return toMessage(format.t().lostWork.marked + state.sentence(title), [began], "/activity");
+    // `afterwards` says what is left to do.
     return toMessage(
-      (isFixed ? alerts.over : alerts.silent) + state.sentence(title),
+      (isEndProven ? alerts.over : alerts.silent) + state.sentence(title),
       [afterwards, began],
       href,
     );

@@ -1,7 +1,8 @@
 // Decides which alerts to send: one when a problem needs action, and one when it is over. It
 // compares the overview's cards with the problems that earlier runs of the sweeper have stored. A
 // "subject" is the key of a problem (see subject.ts). A "mark" is an operator's statement that lost
-// work is fixed up to a certain time. A card is "urgent" if it is critical or a warning.
+// work is fixed up to a certain time. A card is "urgent" if it is critical or a warning. A subject
+// names a `part` of the pipeline, and can have an `owner`: a subscriber's name or a group's id.
 //
 // `planAlerts` has three steps:
 // 1. `withContinued` gives a reported problem its new subject, if only its explanation has changed.
@@ -27,8 +28,8 @@ export interface KnownProblem {
   readonly href: string;
   readonly since: number;
   /**
-   * The problem was reported as a warning, and the last run saw it as critical. Or it has come
-   * back.
+   * The last run has seen the reported problem get worse: a warning has become critical, or its
+   * card has come back after a calm time. If the next run agrees, it sends an alert.
    */
   readonly isWorse?: boolean | undefined;
   /**
@@ -84,14 +85,17 @@ export interface Seen extends GroupStates {
 }
 
 /**
- * After this long without a need for action, a problem is a new one. It is less than half of the usual
- * waiting time. Dead letters and lost work stay open, so for them a quiet hour counts instead.
+ * If a problem needs no action for this long and then returns, it gets a new alert. This is less
+ * than half of an event's default waiting time, which is one hour. Dead letters and lost work stay
+ * open without new failures, so for them an hour between two failures counts instead
+ * (`QUIET_MILLISECONDS`).
  */
 const CALM_MILLISECONDS = 15 * 60_000;
 
 /**
- * The check for missed notifications has usually found the rest of a loss by then, so one more
- * alert names all of it.
+ * The check for missed notifications finds a large loss bit by bit. This long after the last
+ * finding that an alert has counted, it has usually found the rest. So one more alert names all of
+ * it.
  */
 const COLLECT_MILLISECONDS = limits.missedAfterSeconds * 1_000 + 5 * 60_000;
 
@@ -154,29 +158,36 @@ function planProblems(
       problems[subject] = { ...current, state: "seen" };
       continue;
     }
-    // A reported problem stays open after its card has gone, until there is evidence of its end. If
-    // the card returns long afterwards with new failures, it needs a new alert. `past_half` counts
-    // the waits that have used half of their time, and those count as new.
+    // A reported problem stays open after its card has gone (`calmAt`), until there is evidence of
+    // its end. If the card returns long afterwards with new failures, it needs a new alert. Waits
+    // that have used half of their time (`past_half`) count as new failures.
     const areSameFailures =
       !cause.past_half && Date.parse(cause.since ?? "") < (previous.calmAt ?? 0);
-    const isBack =
+    const isBackAfterCalm =
       !group && !areSameFailures && now - (previous.calmAt ?? Infinity) > CALM_MILLISECONDS;
-    const isWorse = isBack || (cause.severity === "critical" && previous.severity !== "critical");
-    // A mark and the next warning can both come between two runs.
+    const isWorse =
+      isBackAfterCalm || (cause.severity === "critical" && previous.severity !== "critical");
+    // An operator has marked the lost work as fixed, and more was lost since. Both can happen
+    // between two runs, so that no run has seen the card go.
     const isAfterMark = (cause.fixed_up_to ?? "") > (previous.fixedUpTo ?? "");
+    // `refilled`: since the alert, some rows of the group were closed, and the check has found
+    // more.
     const hasMoreMissed =
       missedGroups?.get(group?.id ?? "") === "refilled" &&
       now - (previous.lastAt ?? 0) >= COLLECT_MILLISECONDS;
-    const hasReturned =
+    // The last condition is a new failure after a quiet hour.
+    const hasNewFailures =
       isAfterMark ||
       hasMoreMissed ||
       (lastAt ?? 0) - (previous.lastAt ?? Infinity) > QUIET_MILLISECONDS;
-    // A webhook that accepts again can stay open for hours. Its next outage needs an alert.
+    // The stored severity normally stays that of the alert. But the problem of a webhook that
+    // accepts requests again (`accepted_at`) can stay open for hours. Its stored severity follows
+    // the card, so that its next outage counts as worse, and gets an alert.
     const severity = cause.accepted_at ? cause.severity : previous.severity;
-    const calmAt = isBack ? previous.calmAt : undefined;
+    const calmAt = isBackAfterCalm ? previous.calmAt : undefined;
     // Alert if this is the second run that sees the problem, or the second that sees it worse, or
-    // if it has returned. Until the alert is sent, the stored problem stays as it was.
-    if (previous.state === "seen" || (isWorse && previous.isWorse) || hasReturned) {
+    // if it has new failures. Until the alert is sent, the stored problem stays as it was.
+    if (previous.state === "seen" || (isWorse && previous.isWorse) || hasNewFailures) {
       problems[subject] = previous;
       alerts.push({ subject, kind: "problem", card, reported: { ...current, state: "reported" } });
     } else
@@ -201,7 +212,7 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
     if (urgent.has(subject) || known.state === "seen") continue;
     // The urgent problems about the same thing, such as the same subscriber.
     const relatedSubjects = [...urgent.keys()].filter((other) => isAboutSame(other, subject));
-    const hasOthers =
+    const hasOtherReported =
       relatedSubjects.length > 0 && relatedSubjects.every((other) => isReported(before[other]));
     const calmProblem = {
       ...known,
@@ -209,7 +220,7 @@ function planEnds(before: KnownCauses, urgent: ReadonlyMap<string, Card>, seen: 
       groups: findResultingGroups(subject, known, seen),
       followed: seen.closedGroups.get(parseGroupId(subject) ?? ""),
     };
-    const hasEnded = isOver(subject, calmProblem, hasOthers, seen);
+    const hasEnded = isOver(subject, calmProblem, hasOtherReported, seen);
     problems[subject] = { ...calmProblem, isWorse: false, state: hasEnded ? "ending" : "reported" };
     const isMarked = seen.marked.some((cause) => buildAlertSubject({ cause }) === subject);
     if (hasEnded && known.state === "ending")
@@ -323,15 +334,24 @@ const findRule = (
  * A cause that the overview no longer shows is over only with the evidence that its row in
  * `causeTable` asks for. `AlertRule.endsWith` explains each kind of evidence.
  *
- * @param hasOthers its part has other causes, and all of them are reported
+ * @param hasOtherReported other urgent problems are about the same thing, and all of them are
+ * reported
  */
-function isOver(subject: string, known: KnownProblem, hasOthers: boolean, seen: Seen): boolean {
+function isOver(
+  subject: string,
+  known: KnownProblem,
+  hasOtherReported: boolean,
+  seen: Seen,
+): boolean {
   const { part, endsWith, owner } = findRule(subject, known);
+  // A backlog (`behind`) keeps this problem open, unless other reported problems already cover it.
   const isFlowing = ({ state, caught_up }: Progress) =>
     state === "behind"
-      ? hasOthers
+      ? hasOtherReported
       : (state === "idle" || state === "flowing") && caught_up !== false;
-  // A queue also gets empty if a broken function's messages become dead letters, or undelivered.
+  // A queue also gets empty if a broken function's messages become dead letters, or undelivered. So
+  // the part must not have given up its latest work. After a critical alert, it must also have
+  // finished something since the problem began.
   const hasFinished = ({ finished_at = "", gave_up_last }: Progress) =>
     !gave_up_last && (known.severity !== "critical" || Date.parse(finished_at) > known.since);
   const progress = findProgress(part, owner, seen.overview);
@@ -346,7 +366,7 @@ function isOver(subject: string, known: KnownProblem, hasOthers: boolean, seen: 
   const isOpen = (id: string) => seen.openGroups.has(id) || seen.closedGroups.get(id)?.isOpen;
   const areGroupsClosed = !known.groups?.some(isOpen) && !seen.unread[toDeadLetterKind(part)];
   // Events that were pending before the problem calmed down are still not sent.
-  const arePending = seen.cards.some(
+  const areOldEventsPending = seen.cards.some(
     ({ cause }) =>
       cause.code === "not_announcing" && Date.parse(cause.since ?? "") < (known.calmAt ?? 0),
   );
@@ -361,7 +381,7 @@ function isOver(subject: string, known: KnownProblem, hasOthers: boolean, seen: 
         areGroupsClosed
       );
     case "sending":
-      return !arePending && progress.every(isFlowing);
+      return !areOldEventsPending && progress.every(isFlowing);
     case "waiting":
       return !doFailuresRemain && progress.every(isFlowing) && areGroupsClosed;
     case "recording":

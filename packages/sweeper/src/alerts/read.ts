@@ -61,7 +61,7 @@ function toOpenGroups(kind: OpenGroup["kind"], counters: readonly GroupCounter[]
   return groups;
 }
 
-/** @param reported the groups that have an alert */
+/** @param reported the groups that have an alert. Despite their type, some can have open rows. */
 export async function readGroupStates(
   reported: readonly ClosedGroup[],
   { overview, facts }: { readonly overview: c.Overview; readonly facts: Facts },
@@ -80,13 +80,15 @@ export async function readGroupStates(
   const end = context.clock() + FOLLOW_MILLISECONDS;
 
   async function follow(group: ClosedGroup): Promise<[string, Followed]> {
-    const unchecked = { hasUnconfirmed: false, ...group.followed, isOpen: true };
-    if (context.clock() > end) return [group.id, unchecked];
+    // The result if the check cannot finish: the alert stays open, and keeps what earlier runs have
+    // found.
+    const resultIfUnchecked = { hasUnconfirmed: false, ...group.followed, isOpen: true };
+    if (context.clock() > end) return [group.id, resultIfUnchecked];
     const following = followClosedGroup(group, deadLetters, overview, end, context);
     const followed = await withDeadline(2 * FOLLOW_MILLISECONDS, "DynamoDB", following).catch(
       (error) => context.logFallback?.("closed group not checked", error),
     );
-    return [group.id, followed ?? unchecked];
+    return [group.id, followed ?? resultIfUnchecked];
   }
   async function followMissed(group: ClosedGroup): Promise<[string, MissedState]> {
     const reading = readMissedState(group, openGroups.get(group.id), facts, context);
@@ -106,6 +108,7 @@ export async function readGroupStates(
   return { openGroups, closedGroups: new Map(followed), missedGroups: new Map(missed) };
 }
 
+/** @param open undefined if the group has no open rows */
 async function readMissedState(
   group: ClosedGroup,
   open: OpenGroup | undefined,
@@ -115,8 +118,10 @@ async function readMissedState(
   const readClosed = () => readLastClosedRows(group.id, findEarliestPosition(group), context);
   if (open === undefined)
     return (await canFindMoreMissed(await readClosed(), facts, context)) ? "incomplete" : undefined;
+  // `lastAt` is when the check found the latest notification that the alert has counted.
   const isAfterAlert = (time = "") => Date.parse(time) > group.lastAt;
   if (!isAfterAlert(open.last_at)) return undefined;
+  // Even the oldest open row is newer than the alert, so those of the alert are all closed.
   if (isAfterAlert(open.first_at)) return "refilled";
   // The group may never have been empty: a job leaves out the rows that the check finds while the
   // operator reads the job's preview.
@@ -129,7 +134,10 @@ async function readMissedState(
  */
 export type Unread = Readonly<Record<OpenGroup["kind"], boolean>>;
 
-/** @param isSupplied the dead-letter queue is the app's own, so its messages are not counted */
+/**
+ * @param isSupplied the dead-letter queue is the app's own, so its messages are not counted. It
+ * then counts as unread while the sweeper's task "dead letters" is failing.
+ */
 export const findUnreadQueues = (facts: Facts, isSupplied = false): Unread => ({
   dead_letter: isSupplied
     ? facts.sweeper.flag?.failed_tasks?.["dead letters"] !== undefined

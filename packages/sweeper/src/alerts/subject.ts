@@ -25,6 +25,7 @@ export function buildAlertSubject({
   return details.length === 0 ? start : `${start}#${details.join(" ")}`;
 }
 
+/** The part before the `#`: `ABOUT[ OWNER]`. The subject of a group stays whole. */
 const stripDetails = (subject: string): string =>
   subject.startsWith("group ") ? subject : subject.replace(/#.*/s, "");
 
@@ -49,13 +50,14 @@ const rules = Object.values(causeTable).flatMap(({ part, alert }) =>
 
 /** Parses a stored subject, and finds its row in `causeTable`. */
 export function parseAlertSubject(subject: string): Subject {
-  const start = stripDetails(subject);
-  const [about, owner = ""] = start.split(/ (.*)/s);
-  const [name, value = ""] = subject.slice(start.length + 1).split(/ (.*)/s);
+  const withoutDetails = stripDetails(subject);
+  const [about, owner = ""] = withoutDetails.split(/ (.*)/s);
+  const [name, value = ""] = subject.slice(withoutDetails.length + 1).split(/ (.*)/s);
   const findRule = (wanted: string | undefined) =>
     rules.find((rule) => rule.about === about && rule.name === wanted);
-  // Only a later version of Todoke can have stored a subject that has no row. This version cannot
-  // watch that cause.
+  // Without a row for this `NAME`, the row for `ABOUT` that has no name is taken. If there is none
+  // either, a later version of Todoke has stored the subject. This version cannot watch that cause,
+  // so the defaults apply.
   const {
     part = "none",
     endsWith = "absence",
@@ -66,7 +68,9 @@ export function parseAlertSubject(subject: string): Subject {
     part: owner && about !== "group" ? "subscriber" : part,
     endsWith,
     owner,
+    // `VALUE` is an event type if `per` lists exactly that field.
     eventType: (per.join() === "event_types" && value) || undefined,
-    isUnexplained: isUnexplained || subject === start,
+    // A subject without a `#`, such as one that version 0.3 stored, also counts as unexplained.
+    isUnexplained: isUnexplained || subject === withoutDetails,
   };
 }
