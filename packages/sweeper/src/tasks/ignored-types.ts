@@ -64,7 +64,8 @@ const SAVE_MILLISECONDS = 1_000;
 /**
  * Call it once in a sweep, after the alerts. After an error, the next sweep finds the same again.
  *
- * @param reading of the overview that the alerts were made from
+ * @param reading what the overview behind the alerts has read: the `saved` state, and the counter
+ * rows of the `minutes` since then
  * @returns the error, if the history could not be read
  * @throws if the state cannot be saved
  */
@@ -73,16 +74,18 @@ export async function trackIgnoredTypes(
   deployedAt: string | undefined,
   context: OperationsContext,
 ): Promise<string | undefined> {
-  const shown = trackIgnored(saved, minutes).types.filter(isStillIgnored);
+  const problemsShown = trackIgnored(saved, minutes).types.filter(isStillIgnored);
   let readError: string | undefined;
-  const tracked = await requireRead(catchUp(saved, minutes, context)).catch((error: unknown) => {
-    readError = errorText(error);
-    return withOpenProblems(saved, shown);
-  });
+  const tracked = await requireRead(addMinutesToState(saved, minutes, context)).catch(
+    (error: unknown) => {
+      readError = errorText(error);
+      return withOpenProblems(saved, problemsShown);
+    },
+  );
   const types = tracked.types.map((type) =>
     // Only a problem that the alerts have seen is counted down. They have not seen a loss that only
     // the history has revealed.
-    shown.some(({ event_type }) => event_type === type.event_type)
+    problemsShown.some(({ event_type }) => event_type === type.event_type)
       ? { ...type, sweeps_left: Math.max(0, type.sweeps_left - 1) }
       : type,
   );
@@ -97,17 +100,20 @@ export async function trackIgnoredTypes(
 }
 
 /**
- * Adds only the open problems to the saved state, and no fix, because an unread minute may hold
- * another loss. Without this, a problem would seem to be over as soon as its loss has left the
- * recent minutes.
+ * For a sweep that could not read all counters. It adds the open problems to the saved state, but
+ * no fix, because an unread minute may hold another loss. Without this, a problem would seem to be
+ * over as soon as its loss has left the recent minutes.
  */
 function withOpenProblems(saved: IgnoredColumns, open: IgnoredColumns["types"]): IgnoredColumns {
   const byType = new Map([...saved.types, ...open].map((type) => [type.event_type, type]));
   return { ...saved, types: [...byType.values()] };
 }
 
-/** Every few minutes, reads the earlier minutes again, for counts that were saved late. */
-async function catchUp(
+/**
+ * Adds the recent minutes to the state. Every few minutes, it also reads the minutes since
+ * `read_from` again, for counts that were saved late, and moves `read_from` forward.
+ */
+async function addMinutesToState(
   state: IgnoredColumns,
   minutes: readonly CounterRow[],
   context: OperationsContext,
@@ -153,6 +159,7 @@ async function trackWithHistory(
     .map(shortHash)
     .filter((hash) => !state.checked.includes(hash))
     .slice(0, MOST_CHECKED - state.checked.length);
+  // `read_at` is 0 before the first sweep.
   if (state.read_at > 0 && unchecked.length === 0) {
     return { next: trackIgnored(state, rows), isComplete: true };
   }
@@ -163,6 +170,7 @@ async function trackWithHistory(
       { ...range, step: "hour", isNewestFirst: true, mostPages: MOST_PAGES },
       context,
     ),
+    // Counts the inbox rows of all times: since epoch 0.
     unchecked.length > 0 ? countStoredRows(0, noCache, context) : [],
   ]);
   // The third argument says when events of each type were recorded.

@@ -78,31 +78,38 @@ export async function readRefusals(
   counts: WebhookCounts,
   now: number,
 ): Promise<WebhooksColumns> {
-  const { read_at = now, refusals = [], failure: failed } = stored ?? {};
-  const before = ageRefusals(refusals, read_at);
-  const toFailure = (error: unknown) => ({ since: failed?.since ?? now, error: errorText(error) });
+  const { read_at = now, refusals = [], failure: earlierFailure } = stored ?? {};
+  const agedRefusals = ageRefusals(refusals, read_at);
+  const toFailure = (error: unknown) => ({
+    since: earlierFailure?.since ?? now,
+    error: errorText(error),
+  });
   const from = Math.max(
-    firstOpenMinute(Math.min(read_at, now)),
+    findFirstGrowingMinute(Math.min(read_at, now)),
     floorToMinute(now - LONGEST_MILLISECONDS),
   );
   const to = floorToMinute(now) + MINUTE;
 
   const [totals] = await Promise.allSettled([counts.refused(from, to)]);
   if (totals.status === "rejected")
-    return { read_at, refusals: before, failure: toFailure(totals.reason) };
-  if (totals.value.length === 0 && before.every(({ is_over }) => is_over))
-    return { read_at: now, refusals: before };
+    return { read_at, refusals: agedRefusals, failure: toFailure(totals.reason) };
+  if (totals.value.length === 0 && agedRefusals.every(({ is_over }) => is_over))
+    return { read_at: now, refusals: agedRefusals };
 
   const [requests] = await Promise.allSettled([counts.requests(from, to)]);
-  const named = requests.status === "fulfilled" ? withRequests(before, requests.value) : before;
+  const named =
+    requests.status === "fulfilled" ? withRequests(agedRefusals, requests.value) : agedRefusals;
   const updated = withUnnamed(named, totals.value, now);
-  // Without the names, these minutes are read again.
+  // If the query for the names has failed, `read_at` stays, so that the next run reads these
+  // minutes again. `minutes` keeps the counts of those that will be read again.
   const hasNames = requests.status === "fulfilled";
   return {
     read_at: hasNames ? now : read_at,
     refusals: updated.map((refusal) => ({
       ...refusal,
-      minutes: refusal.minutes.filter(({ at }) => at >= (hasNames ? firstOpenMinute(now) : from)),
+      minutes: refusal.minutes.filter(
+        ({ at }) => at >= (hasNames ? findFirstGrowingMinute(now) : from),
+      ),
     })),
     ...(!hasNames && { failure: toFailure(requests.reason) }),
   };
@@ -111,7 +118,8 @@ export async function readRefusals(
 const floorToMinute = (time: number): number => time - (time % MINUTE);
 
 /** The start of the earliest minute whose sum can still grow. */
-const firstOpenMinute = (readAt: number): number => floorToMinute(readAt - LATE_MILLISECONDS);
+const findFirstGrowingMinute = (readAt: number): number =>
+  floorToMinute(readAt - LATE_MILLISECONDS);
 
 const sumCounts = (points: readonly Point[]): number =>
   points.reduce((sum, { count }) => sum + count, 0);
@@ -119,8 +127,9 @@ const sumCounts = (points: readonly Point[]): number =>
 type Refusals = readonly WebhookRefusals[];
 
 /**
- * Updates the refusals for one more sweep. `sweeps_left` keeps a new one open long enough for an
- * alert. A refusal that is over is kept for a day, to see whether it comes back.
+ * Updates the refusals for one more sweep. An alert needs two sweeps that see the problem, so a
+ * refusal stays open while `sweeps_left` is above 0. A refusal that is over is kept for a day, to
+ * see whether it comes back.
  */
 const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
   refusals
@@ -133,7 +142,8 @@ const ageRefusals = (refusals: Refusals, readAt: number): Refusals =>
 
 /**
  * Adds the refused requests, and notes how each webhook's accepted requests relate to them:
- * - `accepted_at` is its last accepted request, and `since_accepted` counts the refusals since.
+ * - `accepted_at` is the time of its last accepted request, or 0 if there is none. `since_accepted`
+ * counts the refusals since.
  * - `is_mixed` means that it has accepted a request between two refusals.
  */
 function withRequests(before: Refusals, requests: readonly RequestPoint[]): Refusals {

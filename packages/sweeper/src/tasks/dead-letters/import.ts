@@ -33,8 +33,9 @@ const NEW_MILLISECONDS = 15 * MINUTE;
 const REREAD_MILLISECONDS = 15 * MINUTE;
 
 /**
- * The same for a queue with a long FIFO group. To read such a group to its end, a reading must send
- * its copies to the end of the group again, so this is done rarely.
+ * The same for a queue with a long FIFO group: one that fills a whole batch, and so hides its later
+ * messages. To see those, a reading must send the group's copies to its end again, so this is done
+ * rarely.
  */
 const REREAD_LONG_GROUP_MILLISECONDS = 24 * 60 * MINUTE;
 
@@ -71,24 +72,27 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
   async function importKind(kind: DeadLetterKind): Promise<QueueReport | undefined> {
     const url = getQueueUrlOfKind(kind, context);
     if (url === undefined) return undefined;
-    const count = () => readCounters(kind, context).catch(noteError);
+    const readOpenCounters = () => readCounters(kind, context).catch(noteError);
+    // Closes the undelivered rows whose subscriber has a receipt by now, and counts the open rows.
     // This runs before the queue is read, so that the reading deletes the copies of the rows that
     // were just closed.
     const closeAndCount = async () => {
-      const open = await count();
-      if (kind !== "undelivered" || open === undefined) return open;
-      const closing = closeHandled(open, noteError, timeToRead, context);
+      const openCounters = await readOpenCounters();
+      if (kind !== "undelivered" || openCounters === undefined) return openCounters;
+      const closing = closeHandled(openCounters, noteError, timeToRead, context);
       // The import and the alarms must get their time.
-      const closed = await withDeadline(timeToRead() * 0.6, "DynamoDB", closing).catch(noteError);
-      return closed === 0 ? open : count();
+      const closedCount = await withDeadline(timeToRead() * 0.6, "DynamoDB", closing).catch(
+        noteError,
+      );
+      return closedCount === 0 ? openCounters : readOpenCounters();
     };
-    const [counts, countersBefore] = await Promise.all([
+    const [queueCounts, countersBefore] = await Promise.all([
       countMessages(url, context).catch(noteError),
       closeAndCount(),
     ]);
-    const depth = counts ? counts.waiting + counts.in_flight : 0;
-    const queue = counts &&
-      countersBefore && { kind, url, depth, ...counts, open: countWithCopy(countersBefore) };
+    const depth = queueCounts ? queueCounts.waiting + queueCounts.in_flight : 0;
+    const queue = queueCounts &&
+      countersBefore && { kind, url, depth, ...queueCounts, open: countWithCopy(countersBefore) };
     if (queue?.depth === 0 && sumCounts(countersBefore ?? []) === 0) {
       await noteEmpty(kind, context).catch(noteError);
       return { open: 0, hasNew: false };
@@ -96,7 +100,7 @@ export async function importQueues(context: OperationsContext, timeLeft: TimeLef
     const isRead = queue && (await importQueue(queue, timeToRead, context).catch(noteError));
     if (kind === "dead_letter") await applyWaitingResults(timeToRead, context).catch(noteError);
 
-    const counters = await count();
+    const counters = await readOpenCounters();
     const open = counters && sumCounts(counters);
     const hasUnread = !isRead && depth > countWithCopy(counters ?? []);
     const since = isoTime(context.clock() - NEW_MILLISECONDS);
@@ -182,11 +186,13 @@ async function importQueue(
   const taken_at = depth < last.left ? clock() : last.taken_at;
   // If the time was too short, the next run continues for as long as it finds work.
   const hasMore = !result.isComplete && result.created.size + removed > 0;
+  // `result.sent` has the copies that were sent to the end of a long group.
   const pause = result.sent.size > 0 ? REREAD_LONG_GROUP_MILLISECONDS : REREAD_MILLISECONDS;
   const next_at = hasMore ? 0 : clock() + pause;
   await save({ left, removed, surplus: left - nowOpen, in_flight, next_at, taken_at });
 
-  // Some open rows have no copy in the queue any more. The app may have redriven them itself.
+  // `result.copied` has the rows whose copy is in the queue. If they are fewer than the open rows,
+  // copies were taken. The app may have redriven them itself.
   if (kind === "dead_letter" && result.isComplete && result.copied.size < nowOpen) {
     // If copies were taken recently, all open rows are checked. Otherwise only the new ones are: a
     // new copy can be taken before the sweeper has counted it.

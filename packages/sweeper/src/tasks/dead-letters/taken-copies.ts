@@ -28,12 +28,13 @@ const REQUEST_BYTES = 5 * 1_024 * 1_024;
  * Resolves the open dead letters whose copy has left the queue, and whose events are recorded with
  * the same content. Only the consumer can compare that.
  *
- * If the app has edited the body, or the event fails again, the dead letter stays open, and an admin
- * must discard it. The new failure is a dead letter of its own.
+ * If the app has edited the body, or the event fails again, the dead letter stays open, and an
+ * admin must discard it. The new failure is a dead letter of its own.
  *
- * After an error, the sweeper's import (import.ts) calls this function again only when it next
- * reads the queue, so the task does not count as failing. That needs no alert: the dead letter
- * stays open with its own alert. A redrive then resolves it.
+ * The sweeper's import (import.ts) calls this function after it has read the queue, which it does
+ * not do in every run. So an error here does not repeat in the next run, and the task does not
+ * count as failing. No alert is lost: the dead letter stays open with its own alert. A redrive then
+ * resolves it.
  *
  * @param copied the ids of the rows whose copy is still in the queue
  * @param from only dead letters since this time are checked
