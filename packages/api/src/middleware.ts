@@ -22,7 +22,7 @@ export interface Env {
   Variables: {
     request_id: string;
     access: Access;
-    /** Set by `allow`, before any handler of a route that is not public. */
+    /** Set by `authorize` in route.ts, before any handler of a route that is not public. */
     caller: Caller;
     timeLeft: TimeLeft;
   };
