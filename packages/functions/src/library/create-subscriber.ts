@@ -77,7 +77,10 @@ export const optionsOfHandlers = new WeakMap<
   object,
   Pick<SubscriberOptions<[], DeliveredContext>, "name" | "on"> & {
     readonly warnings: readonly Warning[];
-    /** Called when a test uses the subscriber, which then needs no name and no inbox. */
+    /**
+     * `trySubscriber` calls it to cancel the warning about a missing name and inbox, which a test
+     * does not need.
+     */
     readonly onTried: (() => void) | undefined;
   }
 >();
@@ -123,8 +126,8 @@ export function createSubscriber<Events extends readonly EventType[]>(
   assertOnError(onError);
   const nameFromSubscribe = isUnnamed(options) ? findSubscribeName() : undefined;
   if (nameFromSubscribe) claimSubscribeName(nameFromSubscribe);
-  // Without `subscribe`, the name or the inbox can still be missing. The warnings say what happens
-  // then.
+  // If `subscribe` has not deployed this function, the name or the inbox can still be undefined,
+  // despite the cast. That only gets a warning.
   const { name, inbox: tableName } = (nameFromSubscribe ?? options) as SubscriberName;
   const lacksSubscribe = isUnnamed(options) && nameFromSubscribe === undefined;
   registerSubscriber({ name, inbox: tableName, on });
@@ -139,12 +142,13 @@ export function createSubscriber<Events extends readonly EventType[]>(
     warn({ code: "subscriber_without_inbox" });
   };
   // The warning waits until the process exits, because a test may pass the handler to
-  // `trySubscriber`. The handler's first invocation warns too.
+  // `trySubscriber`, which cancels it by calling `onTried`. The handler's first invocation warns
+  // too.
   const onTried = lacksSubscribe ? warnAtExit(warnOfMissingNames) : undefined;
   logStart(name ?? "subscriber", () => ({ handlers: listAllHandledTypes() }));
   const inbox = { dynamodb, tableName, tableKeys, sleep, random: Math.random, clock: Date.now };
-  // For rows in Postgres. `claimed`: the claim has already shown that DynamoDB does not know the
-  // event.
+  // The options for recording rows in Postgres. `claimed` tells that recorder that DynamoDB does
+  // not know the event: the subscriber's claim has already shown that.
   const sql = { ...inbox, component: `${component}/subscribers`, claimed: true };
   const subscriber: BatchContext = {
     ...inbox,
@@ -159,6 +163,7 @@ export function createSubscriber<Events extends readonly EventType[]>(
     opsTable: findSubscriberOpsTable(),
     functionName: findSubscribeName()?.name,
     created: listCreatedSubscribers,
+    // Whether another subscriber of this function has the same receipts, and handles the type.
     isHandledBeside: (type) => isHandledBy({ name, inbox: tableName }, type),
     retryPolicy,
     onError,
@@ -255,7 +260,8 @@ function checkResources(
   dynamodb: DynamoDBClient,
   inbox: string,
 ): Promise<Reach[]> {
-  // Lambda reads the queue with the function's role, but not through the function's network.
+  // Lambda reads the queue with the function's role, but not through the function's network. So
+  // only a denied permission counts as an error here.
   const reachInputQueue = async (url: string) => {
     const result = await reachQueue(url, "take");
     return result.error?.includes("AccessDenied") ? result : { resource: result.resource };

@@ -21,7 +21,8 @@ export function explainUncounted(to: string | undefined): string | undefined {
 }
 
 /**
- * Never throws.
+ * Writes a metric line that counts the request by the webhook's name and the result. A refused
+ * request gets a second line, for the alarm. Never throws.
  *
  * @param result `WEBHOOK_ACCEPTED`, or why the request was refused
  */
@@ -32,7 +33,7 @@ export async function countWebhookRequest(
 ): Promise<void> {
   const { inbox, localMetrics } = findLinkedComponent(Resource, to) ?? {};
   if (areMetricsOff(process.env) || !inbox) return;
-  // One time for both lines: the sweeper compares them by minute.
+  // Both lines get the same time, because the sweeper compares their counts by minute.
   const Timestamp = Date.now();
   const formatLine = (Name: string, extraDimensions = {}) => {
     const dimensions = { service: "webhook", inbox, ...extraDimensions };
@@ -45,15 +46,16 @@ export async function countWebhookRequest(
     return `${JSON.stringify({ _aws, ...dimensions, [Name]: 1, ...buildLogLevelFields() })}\n`;
   };
   const alarmLine = result === WEBHOOK_ACCEPTED ? "" : formatLine(metrics.webhook.refused);
-  const namedLine = formatLine(metrics.webhook.requests, { result: `${name}/${result}` });
+  const resultLine = formatLine(metrics.webhook.requests, { result: `${name}/${result}` });
   if (alarmLine) process.stdout.write(alarmLine);
   if (localMetrics === undefined) {
-    process.stdout.write(namedLine);
+    process.stdout.write(resultLine);
     return;
   }
-  // The local system cannot read the output of a server that `todoke exec` runs.
+  // `localMetrics` is the URL at which the local system takes metric lines. It needs them posted,
+  // because it cannot read the output of a server that `todoke exec` runs.
   const signal = AbortSignal.timeout(LOCAL_TIMEOUT_MILLISECONDS);
-  await fetch(localMetrics, { method: "POST", body: alarmLine + namedLine, signal }).catch(
+  await fetch(localMetrics, { method: "POST", body: alarmLine + resultLine, signal }).catch(
     () => {},
   );
 }

@@ -13,9 +13,12 @@ import { createWarningLogger, log } from "./log.ts";
 import { createSendDeadline, sendToComponent } from "./send.ts";
 import { countWebhookRequest, explainUncounted } from "./webhook-metrics.ts";
 
+// Apps derive their own types from the signature of `webhook`, and those could stop compiling if
+// its options accepted more. So `OrInCall` keeps `WebhookOptions` for such types, and lets only a
+// call pass more: a token, or `undefined` in an optional field.
+//
 // `Missing` is what an optional field may hold besides its value: `undefined`, or `never` for
-// nothing. With `OrInCall`, a call of `webhook` may pass `undefined` or a token, while a type that
-// an app derives from its signature has only `WebhookOptions`.
+// nothing.
 interface Destination<Missing = undefined> {
   /** The name of a linked component. Needed only to choose between several. */
   readonly to?: string | Missing;
