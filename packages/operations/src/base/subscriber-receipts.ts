@@ -1,5 +1,9 @@
 // Reads the receipts that are certainly one subscriber's, so that an action can rely on them.
 // subscriber-inbox.ts also guesses whose a receipt is, which is enough only to show it.
+//
+// A receipt's key begins with the subscriber's `name`, which is set in its code. So the
+// subscriber's function stores its names in Ops. It has several if a deploy has changed the `name`,
+// or if the function calls several subscribers.
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import { findItems } from "@todoke/core/inbox/reads";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
@@ -18,15 +22,15 @@ export type ReadReceipts = <Event extends EventName>(
 const isReceipt = (item: Item | undefined): item is Item => item?.done_at !== undefined;
 
 /**
- * An event counts as handled only with a receipt under each name that the subscriber has stored:
- * several names can be a change of `name`, or one function that calls several subscribers. The rule
- * is strict because a subscriber skips a duplicate, but cannot make up for an event that was not
- * sent.
+ * An event counts as handled only with a receipt under each stored name. The rule is strict because
+ * the two mistakes differ: if a handled event is sent again, the subscriber skips it. If an
+ * unhandled event is not sent, the subscriber never gets it.
  *
  * A new name is unknown until the subscriber's next batch. Until then, its earlier receipts count.
  *
  * @param report what the subscriber's function has stored about itself, including its names
- * @returns undefined if a name may be missing, or has its receipts in another table
+ * @returns undefined if a name may be missing from the report, or has its receipts in another table
+ * than `inbox`
  */
 export function createReceiptReader(
   report: ProgressColumns,
@@ -34,17 +38,25 @@ export function createReceiptReader(
   context: OperationsContext,
 ): ReadReceipts | undefined {
   const stored = parseStoredNames(report);
-  const names = stored.flatMap((storedName) => (storedName.inbox === inbox ? storedName.name : []));
-  const areComplete = hasAllNames(report) && stored.every(({ name }) => names.includes(name));
-  if (!areComplete || names.length === 0) return undefined;
+  const namesInInbox = stored.flatMap((storedName) =>
+    storedName.inbox === inbox ? storedName.name : [],
+  );
+  const areComplete =
+    hasAllNames(report) && stored.every(({ name }) => namesInInbox.includes(name));
+  if (!areComplete || namesInInbox.length === 0) return undefined;
   return async (events) => {
-    const findItem = await readSubscriberItems(events, { inbox, names }, ["done_at"], context);
+    const findItem = await readSubscriberItems(
+      events,
+      { inbox, names: namesInInbox },
+      ["done_at"],
+      context,
+    );
     return events
       .map((event) => ({
         event,
-        receipts: names.map((name) => findItem(name, event)).filter(isReceipt),
+        receipts: namesInInbox.map((name) => findItem(name, event)).filter(isReceipt),
       }))
-      .filter(({ receipts }) => receipts.length === names.length);
+      .filter(({ receipts }) => receipts.length === namesInInbox.length);
   };
 }
 
