@@ -187,13 +187,21 @@ export type Source = z.infer<typeof Source>;
 const AWS_SOURCES: readonly unknown[] = ["lambda", "dynamodb", "dead_letters", "sns"];
 const causeRows: ReadonlyMap<unknown, CauseRow> = new Map(Object.entries(causeTable));
 
-/** An error can quote a payload unless it is known to be AWS's. So a new cause shows only its class. */
+/**
+ * Shortens a cause's error to what viewers may see. The cause's row in `causeTable` can say what
+ * kind of error it has:
+ * - `payload`: they get nothing.
+ * - `load`: they get the app's function that failed, and the error's class.
+ * - `aws`, or a `source` in `AWS_SOURCES`: they get the error without AWS's message.
+ *
+ * Any other error can quote a payload, so they get only its class.
+ */
 const shortenCauseError: Shorten = (error, siblings) => {
   const { code, source } = siblings;
-  const kind = causeRows.get(code)?.error;
-  if (kind === "payload") return undefined;
-  if (kind === "load") return toFunctionAndClass(error, siblings);
-  const isOfAws = AWS_SOURCES.includes(source) || kind === "aws";
+  const errorKind = causeRows.get(code)?.error;
+  if (errorKind === "payload") return undefined;
+  if (errorKind === "load") return toFunctionAndClass(error, siblings);
+  const isOfAws = AWS_SOURCES.includes(source) || errorKind === "aws";
   return isOfAws ? withoutAwsMessage(error) : toClass(error, siblings);
 };
 
