@@ -22,8 +22,9 @@ export interface Surroundings {
   /** Newest first. */
   readonly deploys: readonly c.Deploy[];
   /**
-   * "outer" counts the minutes or hours that a span touches, and "inner" those that it covers.
-   * Undefined if the counters cannot tell.
+   * Counts the successful events of a type in a span, from counters of whole minutes or hours.
+   * "outer" uses each counter that the span touches, and "inner" those that it covers completely.
+   * The result is undefined if the counters cannot tell.
    */
   readonly countSuccesses: CountSuccesses;
   readonly now: number;
@@ -50,7 +51,10 @@ const toSpan = ({ first_at, last_at }: Group): Span => ({
   to: Date.parse(last_at),
 });
 
-/** A deploy can move a `throw` to another line, and its failures to another group. */
+/**
+ * Whether two groups may come from the same `throw`. A deploy can move it to another line, which
+ * gives its failures a new group. So the line number is ignored.
+ */
 function mayBeSameThrow(a: Group, b: Group, { factsOf }: Surroundings): boolean {
   const findThrowingFile = (group: Group) =>
     (placeOfError(group.reason, factsOf(group)) ?? group.error)?.replace(/:\d+\)$/, ")");
@@ -61,10 +65,16 @@ function mayBeSameThrow(a: Group, b: Group, { factsOf }: Surroundings): boolean 
   );
 }
 
-/** The first deploy of new code after a time, unless the failures may continue in another group. */
+/**
+ * Finds a deploy that may have fixed the group: the first deploy of new code after `time`.
+ *
+ * @returns its time. Undefined if there is none, or if the same `throw` may have started a new
+ * group since, which would mean that it is not fixed.
+ */
 function findDeployAfter(time: number, group: Group, surroundings: Surroundings) {
   const { groups, deploys } = surroundings;
-  // New settings, or a restart of the local system, leave the code as it failed.
+  // A deploy that keeps the failing code is no fix. It has changed settings, or is a restart of the
+  // local system.
   const failedCode = deploys.find((deploy) => Date.parse(deploy.at) <= time)?.code_sha256;
   const at = deploys.findLast(
     (deploy) => Date.parse(deploy.at) > time && deploy.code_sha256 !== failedCode,
@@ -78,18 +88,22 @@ function findDeployAfter(time: number, group: Group, surroundings: Surroundings)
 const withQuietSince = (group: Group, at: string | undefined): Group =>
   at === undefined ? group : { ...group, ongoing: false, quiet_since_deploy_at: at };
 
-/** Adds `quiet_since_deploy_at` if the last failure was before a deploy. It reads nothing. */
+/** Adds `quiet_since_deploy_at` if the last failure was before a deploy. It needs no counters. */
 export const withLaterDeploy = (group: Group, surroundings: Surroundings): Group =>
   withQuietSince(group, findDeployAfter(toSpan(group).to, group, surroundings));
 
-/** Adds what needs the counters: `out_of`, `deployed_at`, and a fix that took seconds to roll out. */
+/**
+ * Adds what needs the counters: `out_of` and `deployed_at`. It also adds `quiet_since_deploy_at`
+ * for a fix that took seconds to roll out.
+ */
 export async function addTrafficEvidence(
   stored: Group,
   surroundings: Surroundings,
 ): Promise<Group> {
   const event_type = stored.event_type ?? (await findRemovedType(stored, surroundings));
   const group = { ...stored, event_type };
-  // Every event of an unknown type fails. Successes beside them were those of the old code.
+  // Every event of an unknown type fails, so a share means nothing. Any successes of that type were
+  // those of older code, which still knew it.
   const out_of =
     group.reason === "unknown_type" ? undefined : await countHandled(group, surroundings);
   const [deployed_at, quietSince] = await Promise.all([
@@ -100,8 +114,11 @@ export async function addTrafficEvidence(
 }
 
 /**
- * The type of a group with an unknown type, if the app still recorded it in the day before. An
- * unknown type can be any text of a producer, so otherwise viewers and alerts must not get it.
+ * A group with an unknown type has no `event_type`: the type can be any text of a producer, which
+ * viewers and alerts must not get. But if the app still recorded that type in the day before, it is
+ * one of the app's own, which has been removed.
+ *
+ * @returns the type in that case
  */
 async function findRemovedType(group: Group, { factsOf, countSuccesses }: Surroundings) {
   const type = factsOf(group).unknown_type;
@@ -162,7 +179,12 @@ async function findLikelyDeploy(group: Group, surroundings: Surroundings) {
   return (await countSuccesses(event_type, dayBefore, "outer")) ? at : undefined;
 }
 
-/** Failures just after a deploy were of the old code, if the type has only succeeded since. */
+/**
+ * Finds a deploy that has fixed the group, although the last failure came seconds after it. That
+ * failure was of the old code if the type has had successes since.
+ *
+ * @returns the time of the deploy
+ */
 async function findRolledOutFix(group: Group, surroundings: Surroundings) {
   const last = toSpan(group).to;
   const at = findDeployAfter(last - ROLLOUT_MILLISECONDS, group, surroundings);

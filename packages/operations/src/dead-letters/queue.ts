@@ -67,13 +67,18 @@ export interface QueueFindings {
   readonly sent: Set<string | undefined>;
 }
 
+/**
+ * A message of this component, with its row. Its `failure` is what it adds to that row, and
+ * `failure.id` is the row's id.
+ */
 interface Copy extends OwnMessage {
   readonly row: DeadLetterRow;
 }
 
 /**
- * Whether a copy stays in the queue. A redrive (the outcome `moved`) removes the copy. If the event
- * fails again, there is a new copy, and only that of the latest failure stays.
+ * Whether a copy stays in the queue. A redrive (the job's outcome `moved`) removes the copy. If the
+ * event fails again, there is a new copy. Only that of the latest failure stays: `sourceMessageId`
+ * is the message that failed, and the row has the latest one as `last_message_id`.
  */
 const shouldStay = ({ row, failure }: Copy): boolean =>
   row.status === "open" &&
@@ -100,7 +105,7 @@ export async function importQueueMessages(
   const longGroups = new Set<string | undefined>();
   let subscriptions: Promise<Subscription[]> | undefined;
 
-  async function pickOwn(messages: readonly Message[]): Promise<OwnMessage[]> {
+  async function pickOwnMessages(messages: readonly Message[]): Promise<OwnMessage[]> {
     if (kind === "dead_letter") return readDeadLetterMessages(messages, context);
     subscriptions ??= listSubscriptions(context);
     return readUndeliveredMessages(messages, await subscriptions, context);
@@ -108,14 +113,17 @@ export async function importQueueMessages(
 
   /** @returns the messages to delete */
   async function handle(messages: readonly Message[]): Promise<Message[]> {
-    const copies = await storeRows(await pickOwn(messages), findings, timeLeft, context);
+    const copies = await storeRows(await pickOwnMessages(messages), findings, timeLeft, context);
     const [kept, removed] = [copies.filter(shouldStay), copies.filter((copy) => !shouldStay(copy))];
     for (const { row } of kept) findings.copied.add(row.message_id);
     findings.removed.push(...removed.map(({ row }) => row));
 
+    // A full batch of one FIFO group hides the group's later messages. If a copy is removed, the
+    // group moves on by itself. Otherwise it is a long group: its copies are in the way, and are
+    // sent to its end.
     const groups = new Set(messages.map(getMessageGroupId));
-    const isOneGroup = messages.length === limits.queueBatchEntries && groups.size === 1;
-    if (readsLongGroups && url.endsWith(".fifo") && isOneGroup && removed.length === 0) {
+    const isFullOfOneGroup = messages.length === limits.queueBatchEntries && groups.size === 1;
+    if (readsLongGroups && url.endsWith(".fifo") && isFullOfOneGroup && removed.length === 0) {
       longGroups.add([...groups][0]);
     }
     const inTheWay = kept.filter(
@@ -152,8 +160,9 @@ async function storeRows(
     readCopyIds(withOtherId.map(idOf), context),
   ]);
   const isIdMapped = (received: OwnMessage) => copyIds.get(idOf(received)) === received.failure.id;
-  // `isCopy` says that the failure is stored. For a message that SQS has moved here (`isMoved`),
-  // the mapping says so: it is saved after the failure, so the message was read before.
+  // A failure must not be stored twice. With `isCopy`, the row already has it. A message that SQS
+  // has moved here (`isMoved`) may have been stored by an earlier import. The mapping of its id
+  // proves that, because the mapping is saved after the failure.
   const isStored = (received: OwnMessage) =>
     received.isCopy ||
     (received.isMoved && isIdMapped(received) && existingRows.has(received.failure.id));
@@ -162,7 +171,8 @@ async function storeRows(
     .map(({ failure }) => failure);
   const rows = new Map([...existingRows, ...(await storeFailures(failures, timeLeft, context))]);
   for (const id of rows.keys()) if (!existingRows.has(id)) created.add(id);
-  // The notification is no longer retrying. A row that stays expires by itself.
+  // An undelivered notification is no longer retrying, so its retry row is deleted. If that fails,
+  // the retry row expires by itself.
   const retryRows = ownMessages.flatMap(({ retryRow }) => retryRow ?? []);
   await deleteLastErrors(retryRows, context);
   const unmapped = withOtherId.filter((received) => !isIdMapped(received));

@@ -208,7 +208,17 @@ export async function readDeadLetterMessages(
 /** Lambda adds these to an event that it has given up. SNS adds nothing. */
 const FAILURE_ATTRIBUTE = /^(RequestID|ErrorCode|ErrorMessage|AWS\..*)$/;
 
-/** Finds the event, the subscriber and the error of each message in the undelivered queue. */
+/**
+ * Finds the event, the subscriber and the error of each message in the undelivered queue. A message
+ * gets there in one of three ways:
+ * 1. SQS has moved it from a subscriber's queue (`isMoved`). The subscriber's retry row has the
+ * last error.
+ * 2. A subscriber has given up, and has sent it there. Its label names the subscriber's queue in
+ * `given_up_in`, and its attributes have the error.
+ * 3. SNS or Lambda could not deliver it, so it names no queue. Lambda's attributes have the error.
+ *
+ * If its label names an existing undelivered row, the message is only that row's copy.
+ */
 export async function readUndeliveredMessages(
   messages: readonly Message[],
   subscriptions: readonly Subscription[],
@@ -239,6 +249,8 @@ export async function readUndeliveredMessages(
       ? ""
       : [texts.ErrorCode, texts.ErrorMessage].filter(Boolean).join(": ");
     const notification = readNotification(body, texts);
+    // The row stores the message as it was published: without the mark that an operator has sent it
+    // again, and without the attributes of a failed delivery.
     const originalAttributes = attributes.filter(
       ([name]) => name !== RESENT_ATTRIBUTE && (!deliveryError || !FAILURE_ATTRIBUTE.test(name)),
     );

@@ -39,7 +39,8 @@ export async function readDeadLettersOfEvent(
 ): Promise<c.DeadLetter[]> {
   const rows = await queryByEvent(eventId, MAX_ROWS_OF_EVENT, context);
   const isOperator = hasRole(caller, "operator");
-  // A match with an id from the body would confirm a viewer's guess about the payload.
+  // `event_id_guessed`: the row's event id was taken from the body. Viewers must not read bodies,
+  // and a match would confirm a viewer's guess about the payload.
   const visible = rows.filter((row) => isOperator || !row.event_id_guessed);
   return withBodies(visible, bodies && isOperator ? MAX_BODY_BYTES_OF_EVENT : 0, context);
 }
@@ -94,16 +95,19 @@ export async function searchDeadLetters(
   const folded = terms.map(foldText);
   // Only the first step looks up the terms as ids of dead letters.
   const ids = cursor === undefined ? terms.filter((term) => /^[\w.-]{1,200}$/.test(term)) : [];
-  const [rowsNamedById, steps] = await Promise.all([
+  const [rowsNamedById, partitionResults] = await Promise.all([
     findDeadLetters(ids, context),
     Promise.all(partitions.map((partition) => searchPartition(partition, folded, caller, context))),
   ]);
   const namedIds = new Set(rowsNamedById.values().map(({ message_id }) => message_id));
-  const hits = steps.flatMap(({ rows }) => rows).filter((row) => !namedIds.has(row.message_id));
+  const hits = partitionResults
+    .flatMap(({ rows }) => rows)
+    .filter((row) => !namedIds.has(row.message_id));
   const rows = [...rowsNamedById.values(), ...hits.toSorted(byPosition).reverse()];
-  const unfinished = steps.flatMap(({ next }) => (next ? [next] : []));
+  const unfinished = partitionResults.flatMap(({ next }) => (next ? [next] : []));
   const progress: Progress = {
-    scanned: unfinished.length === 0 ? total : Math.min(total, scanned + sumCounts(steps)),
+    scanned:
+      unfinished.length === 0 ? total : Math.min(total, scanned + sumCounts(partitionResults)),
     total,
     partitions: unfinished,
   };
@@ -134,26 +138,28 @@ async function searchPartition(
   context: OperationsContext,
 ) {
   const inBodies = hasRole(caller, "operator");
-  const readsAll = inBodies && terms.some((term) => TRACE_ID.test(term));
-  const limit = readsAll || below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined;
-  const search = { partition, below, terms: readsAll ? undefined : terms, inBodies, limit };
+  const hasTraceId = inBodies && terms.some((term) => TRACE_ID.test(term));
+  const limit = hasTraceId || below === NEWEST ? FIRST_ROWS_PER_PARTITION : undefined;
+  // Without terms, each entry of the index is a candidate. A search for a trace id needs that.
+  const search = { partition, below, terms: hasTraceId ? undefined : terms, inBodies, limit };
   const page = await findSearchCandidates(search, context);
   const rowsById = await readDeadLetters(page.ids.slice(0, BODY_BATCH.maxEntries), context);
   const [candidates = []] = inBatches([...rowsById.values()], BODY_BATCH);
 
   const containsTerm = (text: string) => terms.some((term) => text.includes(term));
-  const isHit = (row: DeadLetterRow) =>
+  const matchesColumns = (row: DeadLetterRow) =>
     containsTerm(`${foldText(row.event_id ?? "")}\n${row.search_text ?? ""}`);
-  const unsure = candidates.filter((row) => inBodies && !isHit(row));
-  const messages = await readMessages(unsure, context);
+  const rowsNeedingBody = candidates.filter((row) => inBodies && !matchesColumns(row));
+  const messages = await readMessages(rowsNeedingBody, context);
   const rows = candidates
-    .filter((row) => isHit(row) || matchesMessage(terms, messages.get(row.message_id)))
+    .filter((row) => matchesColumns(row) || matchesMessage(terms, messages.get(row.message_id)))
     .slice(0, HITS_PER_PARTITION);
 
-  // If this step has not used all candidates, the next one continues after the last that it used.
-  const last = rows.length === HITS_PER_PARTITION ? rows.at(-1) : candidates.at(-1);
-  const usedShare = last ? (candidates.indexOf(last) + 1) / page.ids.length : 1;
-  const position = usedShare < 1 ? last?.position : page.next;
+  // This step can end before the page does: at the limit of hits, or because the batch was full.
+  // The next step then continues after the last candidate that this one has used.
+  const lastUsed = rows.length === HITS_PER_PARTITION ? rows.at(-1) : candidates.at(-1);
+  const usedShare = lastUsed ? (candidates.indexOf(lastUsed) + 1) / page.ids.length : 1;
+  const position = usedShare < 1 ? lastUsed?.position : page.next;
   const next: [string, string] | undefined = position ? [partition, position] : undefined;
   return { rows, next, count: Math.floor(page.scanned * usedShare) };
 }
