@@ -42,7 +42,8 @@ export async function readOverview(
 }> {
   const flagsPromise = readOverviewFlags(context);
   const [store, firstFacts] = await Promise.all([
-    // `watch` is the row of Ops that has the earlier samples.
+    // `watch` is the row of Ops that has the earlier samples. `store` has them as `memory`, and
+    // saves the next ones.
     requireRead(flagsPromise).then(({ watch }) => sources.openMemory(watch)),
     readFirstRound(query, flagsPromise, sources, context),
   ]);
@@ -54,11 +55,11 @@ export async function readOverview(
     pipeline.publishing,
     ...subscribers.map((subscriber) => subscriber.progress),
   ];
-  await store.save(memory, parts.some(hasWork));
+  await store.save(memory, parts.some(hasUnfinishedWork));
   return { overview, ignored: firstFacts.ignored, facts };
 }
 
-const hasWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);
+const hasUnfinishedWork = (progress: c.Progress | undefined): boolean => Boolean(progress?.waiting);
 
 /** Every subscriber of the topic, with the facts from which it is judged. */
 export async function readSubscribers(
@@ -80,11 +81,16 @@ export async function readSubscribers(
   const judgedQueues = completeQueues.map((queue) => judgeSubscriberQueue(queue, memory, topic));
   await save(
     buildNextMemory(memory, judgedQueues),
-    judgedQueues.map((queue) => queue.progress).some(hasWork),
+    judgedQueues.map((queue) => queue.progress).some(hasUnfinishedWork),
   );
-  const compared = compareSubscribers({ topic, queues, definitions, deployedAt: deploys[0]?.at });
+  const handlerMismatches = compareSubscribers({
+    topic,
+    queues,
+    definitions,
+    deployedAt: deploys[0]?.at,
+  });
   const subscribers = topic.subscriptions.map((facts) => ({
-    shown: judgeSubscriber(facts, judgedQueues, compared),
+    shown: judgeSubscriber(facts, judgedQueues, handlerMismatches),
     facts,
   }));
   return { subscribers, queues };

@@ -1,5 +1,9 @@
-// Reads what the rule for ignored types (stats/ignored-types.ts) needs: the state that the sweeper
+// The rule in stats/ignored-types.ts finds event types that the consumer used to record, and that a
+// wildcard in `ignore` now drops. This file reads what the rule needs: its state, which the sweeper
 // has saved, and the counters of all minutes since then.
+//
+// In that state, `read_from` is the time before which minutes are not read again. `read_at` is when
+// the sweeper last read all later ones. Both are 0 at first.
 import { limits } from "@todoke/core/base/limits";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { IgnoredColumns } from "@todoke/core/ops/columns";

@@ -14,7 +14,10 @@ import { NOT_PROBED, type Probed } from "../facts.ts";
 /** The pauses between probes. Together with the page's polling, they stay below 30 seconds. */
 const HEALTHY_MILLISECONDS = 10_000;
 const FAILING_MILLISECONDS = 3_000;
-/** A stall is probed every minute. After a longer gap, a failure may be that of a new outage. */
+/**
+ * While the consumer is stalled, the sweeper probes it in each run, so once a minute. After a
+ * longer gap, a failure may be that of a new outage, so the earlier failures are forgotten.
+ */
 const GAP_MILLISECONDS = 150_000;
 /** Longer than the 10 seconds that Lambda allows for a start. */
 const TIMEOUT_MILLISECONDS = 12_000;
@@ -41,7 +44,10 @@ type Results = { readonly [Source in (typeof SOURCES)[number]]?: DatabaseProbe |
 export type Prober = (state: {
   readonly hasMessages: boolean;
   readonly deployedAt: string | undefined;
-  /** The consumer is stalled, or has retrying events. */
+  /**
+   * The consumer is stalled, or has retrying events. `createProber` does not read this. The sweeper
+   * wraps its prober, and probes only if this is true.
+   */
   readonly isHeldUp?: boolean;
 }) => Promise<Probed>;
 
@@ -85,6 +91,7 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
     // deploy, and each rejected probe counts as an error.
     const isRejected = lastProbe?.isRejected && !consumer?.live;
     if (consumer && ((isDue && !isRejected) || deployedAt !== lastProbe?.deployedAt)) {
+      // Only the request that starts a probe has patience. One that finds it running has none.
       const patience = probeInFlight ? 0 : LIVE.patienceMilliseconds;
       probeInFlight ??= probe(consumer, deployedAt).finally(() => {
         probeInFlight = undefined;
@@ -93,13 +100,16 @@ export function createProber({ consumer, clock, dynamodb, tables }: OperationsCo
       // result.
       await (probed.isDevStopped ? Promise.race([probeInFlight, wait(patience)]) : probeInFlight);
     }
+    // A recovery explains why messages still wait for their retry. Without messages, it is dropped.
     if (!hasMessages) probed = { ...probed, recovered: {} };
     return probed;
   };
 }
 
 /**
- * Updates the list of failing sources, and notes when a source that had failed passes again.
+ * Updates the list of failing sources. A source without an error in `results` is removed from it,
+ * also if the probe has not reached it. It counts as recovered only if it was in the list, and the
+ * probe has reached it.
  *
  * @param results undefined if Lambda did not answer
  */

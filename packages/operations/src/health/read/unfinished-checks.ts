@@ -8,8 +8,8 @@ import { canFindMoreMissed } from "../../missed/growth.ts";
 import type { FirstFacts } from "../facts.ts";
 
 /**
- * How long a resend counts as recent: twice the time that an idle check needs. Without a recent
- * resend, the overview reads nothing here.
+ * How long a resend counts as recent: twice the time that the sweeper's check needs to catch up
+ * when no new events arrive. Without a recent resend, the overview reads nothing here.
  */
 const RECENT_MILLISECONDS = 2 * 3_600_000;
 const CACHE_MILLISECONDS = 10_000;
@@ -29,6 +29,7 @@ export async function readUnfinishedChecks(
       subscriber,
       from,
     } as const;
+    // The newest missed notification that was sent again. The check can find more of the same loss.
     const { rows } = await queryRows(filter, { limit: 1 }, context);
     return (await canFindMoreMissed(rows, facts, context)) ? [subscriber] : [];
   }

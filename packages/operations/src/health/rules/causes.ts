@@ -6,6 +6,11 @@
 // if it has waited or failed for too long, or if its backlog keeps growing. It is `slow` if it
 // flows, but more than a batch waits for long. A cause with the severity `info` needs no action.
 //
+// `judgeFailures` gives retrying events their severity: critical if they can explain a stall, a
+// warning if they are overdue or can explain being behind, and otherwise `info`. `probed` is what
+// the probes of the consumer have found. `describeHeldGroups` counts the FIFO groups and messages
+// that wait behind some failures.
+//
 // The API has its own names for some terms: `not_announcing` means not publishing, `stale` means
 // overdue, and `parked` means stopped.
 
@@ -126,6 +131,7 @@ function describeRecording(situation: Situation): c.Cause[] {
     isUrgent(cause) ? failures : [],
   );
   const { state, slow, oldest_at } = queue.progress;
+  // The consumer is stalled, or behind for another reason than the failures that are reported.
   if (state === "stalled" || isBehindBesides(reportedFailures, queue))
     return [...causes, ...describeUnexplainedDelay(situation, reportedFailures)];
   if (slow && causes.length === 0)
@@ -135,6 +141,7 @@ function describeRecording(situation: Situation): c.Cause[] {
 
 function explainRecordingOutages(situation: Situation): Explained[] {
   const { consumerQueue: queue, probed } = situation;
+  // Faults that keep coming back, from the counters. Each can be too short for a sample to see.
   const recurring = findRecurringOutages(situation.minutes);
   const { state, since: stalledSince } = queue.progress;
   const sources = new Set([...situation.outages, ...recurring].map(({ source }) => source));
@@ -398,6 +405,7 @@ function describeSubscriberQueue(queue: JudgedQueue, failing: c.Subscriber["fail
     ...findEarlierAttempt(errors),
     ...describeHeldGroups(errors, queue),
   };
+  // The errors explain the stall, so one cause has both. Otherwise each gets its own, below.
   if (state === "stalled" && severity === "critical")
     return [{ code: "subscriber_stalled", severity, since, ...details }];
   const causes: c.Cause[] = failing

@@ -2,9 +2,12 @@
 // which only wait. The consumer and the subscribers follow the same rules.
 //
 // A function is `stalled` if work waits, and none was finished for longer than its timeout. It is
-// `behind` if work has waited too long, or if its backlog keeps growing. Failures that can explain
-// a stall are critical. Failures are a warning if they are overdue, or can explain the age or the
-// growth.
+// `behind` if work has waited too long, or if its backlog keeps growing.
+//
+// A failure is the retry row of an event whose attempt has failed. Failures that can explain a
+// stall are critical. They are a warning if they are overdue (they have kept failing for
+// `behindSeconds`), or can explain why the function is behind: the age of its oldest message, or
+// the growth of its backlog.
 
 import { hasAskedForPause, isConflictOrOutOfTime } from "@todoke/core/retrying/rows";
 import type * as c from "../../contract.ts";
@@ -36,9 +39,9 @@ export function judgeFailuresIgnoringStall(
 }
 
 /**
- * Failures do not explain a stall if they are pauses of `RetryAfter`, or if they began before the
- * last progress. Nor do they if they are fewer than the messages that are in flight without a retry
- * row.
+ * Whether the function is stalled because of these failures. Pauses of `RetryAfter` do not count,
+ * nor do failures that began before the last progress. The rest must be at least as many as the
+ * messages that are in flight without a retry row (`inFlight - rows.length`).
  */
 function canExplainStall(
   failures: readonly FailedRetry[],
@@ -59,16 +62,17 @@ const AGE_MILLISECONDS = 60_000;
 /**
  * Whether one of these failures is the oldest message of a function that is behind.
  *
- * On a FIFO queue, a failing message stays in the queue's age. So the function can be behind up to
- * one retry before the message is overdue, and the alert of that time must already name the error.
- * On any queue, the same happens during the pauses of `RetryAfter`. In a row that version 0.6
- * wrote, only the time until the next attempt shows such a pause.
+ * On a FIFO queue, a failing message still counts for the age of the queue's oldest message. On any
+ * queue, so does a message during a pause of `RetryAfter`. That age can make the function `behind`
+ * up to one retry before the failure is overdue. The alert that is sent then must already name the
+ * error.
  */
 function canExplainAge(failures: readonly FailedRetry[], queue: JudgedQueue): boolean {
   const { progress, isFifo, retrySeconds } = queue;
   const oldest = Date.parse(progress.oldest_at ?? "");
   const isOldest = ({ failing_since }: FailedRetry) =>
     Date.parse(failing_since) - oldest <= AGE_MILLISECONDS;
+  // In a row that version 0.6 wrote, only the time until the next attempt shows such a pause.
   const hasLongPause = ({ last_at, next_at }: FailedRetry) =>
     Date.parse(next_at) - Date.parse(last_at) > retrySeconds * 1_000;
   const candidates = isFifo
@@ -92,9 +96,10 @@ function canExplainGrowth(
 }
 
 /**
- * Whether the function is behind for another reason than these failures.
+ * Whether the function is behind for another reason than these failures: there are none, or the
+ * backlog grows and they cannot explain that.
  *
- * @param reported the failures that have an urgent cause of their own
+ * @param reported the failures that the overview already shows as an urgent problem
  */
 export const isBehindBesides = (reported: readonly FailedRetry[], queue: JudgedQueue): boolean =>
   queue.progress.state === "behind" &&

@@ -47,7 +47,8 @@ export function judgeSubscriberQueue(
 }
 
 /**
- * Takes what was given up out of a queue's rate, and says if nothing else has left the queue.
+ * Takes what was given up out of a queue's rate. Sets `gave_up_last` if the function does no other
+ * work, and its latest messages were given up, or moved to the dead-letter queue by SQS.
  *
  * @param groups the queue's open dead letters, or undelivered notifications
  */
@@ -68,8 +69,9 @@ function withGiveUps(
   const movedGroups = groups.filter(({ reason }) => MOVED_BY_SQS.includes(reason));
   const movedAt = Math.max(...movedGroups.map(({ last_at }) => Date.parse(last_at)));
   const finishedAt = Date.parse(progress.finished_at ?? "") || 0;
-  // If a function reports nothing, a shorter queue counts as its progress. But the queue also gets
-  // shorter when SQS moves messages to the dead-letter queue.
+  // Whether SQS has moved a message after the last progress. If a function reports nothing, a
+  // shorter queue counts as its progress, and a move makes the queue shorter. So for such a
+  // function, a move shortly before that progress counts too.
   const isSilent = report === undefined;
   const wasMovedLast = movedAt > finishedAt - (isSilent ? RECENT_MILLISECONDS : 0);
   const isNothingDone = !doneRate && (isLatest || wasMovedLast);
@@ -97,7 +99,8 @@ function computeConsumerGiveUps({ minutes }: Facts, before: PartMemory | undefin
   const givenUp = recent.reduce((sum, minute) => sum + minute.dead_lettered, 0);
   const done = recent.reduce((sum, minute) => sum + countDone(minute), 0);
   const latest = minutes.findLast((minute) => countDone(minute) + minute.dead_lettered > 0);
-  // The counters reach back ten minutes. A longer silence is no recovery either.
+  // The counters reach back ten minutes. If they show no work, nothing says that the consumer has
+  // recovered, so the previous answer stays.
   const isLatest = latest ? countDone(latest) === 0 : before?.hasGivenUp === true;
   const share = givenUp && givenUp / (givenUp + done);
   return { share, isLatest, memory: { hasGivenUp: isLatest || undefined } };
@@ -112,6 +115,7 @@ function computeSubscriberGiveUps(
   const { finished = 0, finished_at = 0, given_up = 0, gave_up_at } = report ?? {};
   if (given_up === 0 || content === undefined) return { share: 0, isLatest: false };
   const now = content.readAt;
+  // `gave_up_at` is the `finished_at` of the last batch that was given up entirely.
   const isLatest = gave_up_at === finished_at;
   // A subscriber reports only totals. A tally (rates.ts) finds how much of a total belongs to this
   // minute and the one before. At the first give-up there is no tally of give-ups yet, so one
@@ -119,6 +123,7 @@ function computeSubscriberGiveUps(
   const emptyTally = before?.tally && { ...before.tally, total: 0, thisMinute: 0, minuteBefore: 0 };
   const givenUp = addToTally(before?.givenUp ?? emptyTally, given_up, finished_at, now);
   const finishedCount = sumTally(addToTally(before?.tally, finished, finished_at, now));
+  // Without work in those two minutes, the latest batch decides: the share is 1 or 0.
   const share =
     finishedCount > 0 ? Math.min(1, sumTally(givenUp) / finishedCount) : Number(isLatest);
   return { share, isLatest, memory: { givenUp } };

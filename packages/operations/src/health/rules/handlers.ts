@@ -6,7 +6,11 @@ import { isOneSubscriber } from "@todoke/core/telemetry/subscriber-names";
 import type { QueueFacts } from "../../retrying/queue-facts.ts";
 import type { Facts } from "../facts.ts";
 
-/** By the ARN of a subscriber's queue. */
+/**
+ * The mismatches of each subscriber, by the ARN of its queue. `missed` has the published types that
+ * it wants under an old or misspelled name. `notes` has its other handlers whose type is never
+ * published, and the published types in its filter that have no handler.
+ */
 export type Compared = ReadonlyMap<
   string | undefined,
   ReturnType<typeof compareHandlers> & { readonly subscriber: string }
@@ -41,6 +45,7 @@ export function compareSubscribers({
     // A subscriber whose filter matches nothing has never run, and has no report. The `types` of
     // its filter then say what it wants.
     const handlers = queue?.report === undefined ? types : report.handlers;
+    // If one function has several subscribers, its report has the handlers of only one of them.
     if (queue === undefined || !handlers || !isOneSubscriber(report)) return [];
     const { missed, notes } = compareHandlers({ handlers, types }, definedTypes);
     // A subscriber's report of its handlers is as old as its last batch, or up to
@@ -55,6 +60,8 @@ export function compareSubscribers({
     // Old definitions can still be compared with a report that is from before the deploy too.
     const isComparable =
       areDefinitionsCurrent || (report.handlers_at ?? 0) < Date.parse(deployedAt ?? "");
+    // `wanted` is the wrong name. If the filter drops the type, the filter must show that name.
+    // Otherwise the mismatch is in the handlers, and their report must be recent enough.
     const certainlyMissed = missed.filter(({ isFilteredOut, type, wanted }) =>
       isFilteredOut
         ? areDefinitionsCurrent && types?.includes(wanted)

@@ -37,6 +37,7 @@ const toCause = (row: LostWork): c.Cause => ({
   failed_at: row.last_at,
   recorded_from: computeRecordedFrom(row),
   fixed_up_to: row.fixed_up_to,
+  // `deadline` is for older callers of the API. `shown_until` is when the cause ends.
   deadline: isoTime(Date.parse(row.last_at) + DAY_MILLISECONDS),
   shown_until: isoTime(computeLostWorkEnd(row)),
 });
@@ -58,10 +59,17 @@ function listAllEvents(row: LostWork): string[] | undefined {
 }
 
 /**
- * The earliest time at which an affected event can have been recorded. An event's time is the start
- * of its batch, so its warning and its notification come later. A subscriber's row lists the ids of
- * its first events, and `recordedAt` has their times. For other events, `first_sent_at` stands in:
- * the earliest warning, or when the oldest of their notifications was sent.
+ * The earliest time at which an affected event can have been recorded. It takes the earliest of
+ * these times:
+ * - `first_at`, the first warning.
+ * - The times in `recordedAt`, for the events whose ids the row lists.
+ * - If that is not every event: `first_sent_at`, which is the earliest warning, or when the oldest
+ * of their notifications was sent.
+ *
+ * An event's time is the start of its batch, so its warning and its notification come later. So the
+ * consumer's timeout is subtracted.
+ *
+ * @returns undefined if the events can be of any age. `first_sent_at` is then in 1970.
  */
 function computeRecordedFrom(row: LostWork): string | undefined {
   const { first_at, first_sent_at, count, event_ids = [], recordedAt = {} } = row;

@@ -38,7 +38,16 @@ export function findOutageSource({ reason, dependency }: FailedRetry): c.Source 
     : undefined;
 }
 
-/** Finds the outages that still last. Failures come from retrying events, probes and sweeps. */
+/**
+ * Finds the outages that still last, at most one for each service. The failures come from:
+ * 1. Probes of the consumer: `probed.failing`.
+ * 2. The consumer's retrying events: `failures`.
+ * 3. For SNS, the consumer's last failure to publish, and the sweeper's runs.
+ *
+ * A later success ends an outage. The consumer reports no successes, so they are taken from the
+ * newest inbox rows, from sweeps that have sent something, and from `probed.recovered`: when a
+ * failing service passed a probe again.
+ */
 export function findOutages(
   { probed, backlog, sweeper: { runs }, publishFailure, newestRows: newest, now }: Facts,
   failures: readonly FailedRetry[],

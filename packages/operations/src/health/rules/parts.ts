@@ -84,12 +84,14 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   const sample: Sample = {
     ...buildQueueSample(content, report ?? {}, partLimits),
     finished: subscriber && report?.finished,
+    // The function has reported nothing, so it may be one that never reports its progress.
     mayBeSilent: report === undefined && rows.length === 0,
   };
   const memory = observeSample(before[key], sample, partLimits, content.readAt, perMinute);
   const progress = judgeProgress(memory, sample, partLimits, perMinute);
-  // A subscriber can leave out its last report, so `resentAt` ends after the time of one retry. By
-  // then, its errors or a stall say more.
+  // `resentAt` ends with the subscriber's next report of progress. But reports are throttled, so
+  // its last one can be missing. `resentAt` therefore also ends after the time of one retry. By
+  // then, the subscriber's errors or a stall say more.
   const isRecent = content.readAt - lastResend < queue.visibilitySeconds * 1_000;
   const resentAt = lastResend > (report?.finished_at ?? 0) && isRecent ? lastResend : undefined;
   const judged = {
@@ -103,13 +105,17 @@ export function judgeQueue(queue: QueueFacts, before: Memory, perMinute?: number
   const { source, readAt } = content.retries;
   if (source !== "snapshot") return { ...judged, memory };
   // The retry rows are from the sweeper's snapshot. It lacks the newest events that wait on
-  // purpose, so their messages count as backlog. That must not enter the memory: it could later
-  // look like the start of a stall, or like failed work that other work has overtaken, which hides
-  // a stall.
+  // purpose, so their messages count as backlog. That must not enter the memory. It could later
+  // look like the start of a stall. Or it could hide a stall, because the rule ignores work that
+  // stayed behind while other work was finished.
   return { ...judged, needsAllRetries: mayBeStalling(memory, sample, partLimits, readAt) };
 }
 
-/** Work waits without recent progress, and the sweeper had not yet seen a stall at `snapshotAt`. */
+/**
+ * Whether work waits without recent progress, and the sweeper had not yet seen a stall at
+ * `snapshotAt`. `stuckSince` is when the work began to wait without progress. It becomes a stall
+ * after the time limit of one attempt.
+ */
 function mayBeStalling(
   { at, waiting, finishedAt, stuckSince = Infinity }: PartMemory,
   { paused = 0, failedEarlier = 0, isFailing }: Sample,
@@ -117,7 +123,8 @@ function mayBeStalling(
   snapshotAt: number,
 ): boolean {
   const attemptMilliseconds = computeAttemptLimit(partLimits);
-  // More work waits than pauses and known failures explain.
+  // More work waits than pauses and known failures explain. `failedEarlier` counts the messages
+  // that began to fail before the last progress.
   const hasWork = waiting - paused > Math.max(failedEarlier, isFailing ? 1 : 0);
   const isQuiet = at - finishedAt > Math.min(QUIET_MILLISECONDS, attemptMilliseconds);
   return hasWork && isQuiet && snapshotAt < stuckSince + attemptMilliseconds;

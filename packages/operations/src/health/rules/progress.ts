@@ -4,7 +4,8 @@
 // each part, and what the rule cannot see.
 //
 // A "wait" is an event that waits on purpose. A "pause" is a delay that a handler asked for with
-// `RetryAfter`. Times are epoch milliseconds.
+// `RetryAfter`. The "backlog" is the unfinished work without the waits. Times are epoch
+// milliseconds.
 //
 // The rule has two steps. `observeSample` adds a sample to the part's memory. It takes the waits
 // out of the backlog, and notes since when work has been stuck and whether the backlog grows.
@@ -24,15 +25,19 @@ export interface Sample {
    */
   readonly onPurpose?: number | undefined;
   /**
-   * How much of the backlog is in a pause of `RetryAfter`, or behind one. It can make the part behind,
-   * but for a stall it counts as a wait. It is 0 if all pauses have ended without another attempt.
+   * How much of the backlog is in a pause of `RetryAfter`, or behind one in a FIFO group. That work
+   * can lead to the state `behind`, but not to a stall.
+   *
+   * Undefined if no retry row has asked for a pause. 0 if all pauses have ended without another
+   * attempt.
    */
   readonly paused?: number | undefined;
   /** How much of `onPurpose` and `paused` is only a guess, for messages that have no row yet. */
   readonly guessed?: number | undefined;
   /**
-   * How many of the waits were still in their first attempt at the time `at`, and got their retry
-   * row within the timeout. They looked stuck then, but were not.
+   * How many of the waits were still in their first attempt at the time `at`. A wait gets its retry
+   * row only after that attempt, so they looked stuck then. Only those count that got their row
+   * within the timeout.
    */
   readonly countFirstAttempts?: ((at: number) => number) | undefined;
   /**
@@ -57,9 +62,12 @@ export interface Sample {
   /** Since when some work has failed, if that is longer than the part's limit. */
   readonly overdueSince?: number | undefined;
   readonly oldest: OldestMessage | undefined;
-  /** The oldest message may be one that waits on purpose. */
+  /** `oldest` may be a message that waits on purpose. Its age then says nothing about the backlog. */
   readonly isAgeOfWait?: boolean | undefined;
-  /** The function may be one that reports no progress. A shorter queue then counts as progress. */
+  /**
+   * The function has stored no report and no retry row, so it may be a "silent" one, which never
+   * reports progress. A shorter queue then counts as progress.
+   */
   readonly mayBeSilent?: boolean | undefined;
 }
 
@@ -77,18 +85,20 @@ export interface Limits {
 /** What earlier samples have shown. SQS has no current figure for how long messages have waited. */
 export interface PartMemory {
   readonly at: number;
-  /** The backlog, and the part of it that is taken and not paused. */
+  /** The backlog. Unlike `Sample.waiting`, it leaves out the waits. */
   readonly waiting: number;
+  /** The part of the backlog that is taken and not paused. */
   readonly taken: number;
   readonly finishedAt: number;
   /**
-   * When the backlog was last empty, or until when the queue's age may be that of a wait. An age
-   * that was measured until then says nothing about this backlog.
+   * An age of the oldest message that was measured until this time is ignored, because it says
+   * nothing about this backlog. It is when the backlog was last empty, or two minutes after the
+   * last sample with `isAgeOfWait`.
    */
   readonly emptyAt: number;
   /** The last sample with a pause. The age of a message from before then can include that pause. */
   readonly pausedAt?: number | undefined;
-  /** How much work waited for a retry while other work was finished. It says nothing about a stall. */
+  /** How much work waited for a retry while other work was finished. It does not count as stuck. */
   readonly overtaken: number;
   /** Since when any work has waited without progress. */
   readonly quietSince?: number | undefined;
@@ -143,15 +153,15 @@ export function observeSample(
   finishedPerMinute?: number,
 ): PartMemory {
   const { onPurpose = 0, paused = 0, failedEarlier = 0, isFailing } = sample;
-  const waiting = Math.max(0, sample.waiting - onPurpose);
-  const unpaused = Math.max(0, waiting - paused);
+  const backlog = Math.max(0, sample.waiting - onPurpose);
+  const unpausedBacklog = Math.max(0, backlog - paused);
   const taken = Math.max(0, sample.taken - onPurpose - paused);
-  const hasShrunk = sample.mayBeSilent && before !== undefined && waiting < before.waiting;
+  const hasShrunk = sample.mayBeSilent && before !== undefined && backlog < before.waiting;
   const finishedAt = hasShrunk ? now : Math.max(sample.finishedAt ?? 0, before?.finishedAt ?? 0);
   const hasProgressed = finishedAt > (before?.finishedAt ?? 0);
   const emptyAt = Math.max(
     before?.emptyAt ?? 0,
-    waiting === 0 ? now : 0,
+    backlog === 0 ? now : 0,
     // The wait can go on until the next sample, and CloudWatch measures whole minutes.
     sample.isAgeOfWait ? now + 2 * 60_000 : 0,
   );
@@ -161,42 +171,48 @@ export function observeSample(
   // stall when the traffic pauses, so it is counted here and taken out of `stuck` below.
   let overtaken = before?.overtaken ?? 0;
   if (hasProgressed) {
-    // Without failures, only what was taken before, or one batch that crashed since, can be retried.
-    const retried = isFailing ? unpaused : Math.min(taken, (before?.taken ?? 0) + limits.batchSize);
-    overtaken = Math.max(overtaken, retried);
+    // How much of the backlog may be waiting for a retry. With known failures, that can be all of
+    // it. Without them, it is at most what was taken at the previous sample, and one batch that has
+    // crashed since.
+    const mayBeRetried = isFailing
+      ? unpausedBacklog
+      : Math.min(taken, (before?.taken ?? 0) + limits.batchSize);
+    overtaken = Math.max(overtaken, mayBeRetried);
   }
   // Nothing has overtaken work that arrived after the last progress.
   if (oldest && oldest.at > finishedAt) overtaken = 0;
-  overtaken = Math.min(overtaken, unpaused);
-  // A burst of waits finishes nothing. Work that was taken and left no row may still have crashed.
-  const mayBeStuck = sample.isAnswering ? taken : unpaused;
-  // One message that fails with an error shows that the part runs.
+  overtaken = Math.min(overtaken, unpausedBacklog);
+  // A function that only reports waits finishes nothing, but it runs. So the work that it has not
+  // taken yet is not stuck. The work that it has taken may be, because a crash leaves no row.
+  const mayBeStuck = sample.isAnswering ? taken : unpausedBacklog;
+  // Work that was overtaken, or that failed before the last progress, is not stuck. Neither is a
+  // single failing message: its error shows that the part runs.
   const stuck = mayBeStuck - Math.max(overtaken, failedEarlier, isFailing ? 1 : 0);
   const beforeIfNoProgress = hasProgressed ? undefined : before;
 
-  const points = before?.earlier ?? [];
-  const isRecent = now - (points.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
+  const keptPoints = before?.earlier ?? [];
+  const isRecent = now - (keptPoints.at(-1)?.at ?? 0) < RATE_MILLISECONDS;
   const point = { at: now, waiting: sample.waiting, finished: sample.finished ?? 0 };
-  const earlier = isRecent ? points : [...points.slice(-1), point];
+  const earlier = isRecent ? keptPoints : [...keptPoints.slice(-1), point];
   const rate =
     computeRates({ at: now, earlier }, sample, finishedPerMinute).finished_per_minute ?? 0;
-  const isUsualBacklog = waiting <= Math.max(limits.batchSize, (rate * limits.timeoutSeconds) / 60);
+  const isUsualBacklog = backlog <= Math.max(limits.batchSize, (rate * limits.timeoutSeconds) / 60);
   return {
     at: now,
-    waiting,
+    waiting: backlog,
     taken,
     finishedAt,
     overtaken,
     emptyAt,
     pausedAt: sample.paused === undefined ? before?.pausedAt : now,
-    quietSince: waiting > 0 ? (beforeIfNoProgress?.quietSince ?? now) : undefined,
+    quietSince: backlog > 0 ? (beforeIfNoProgress?.quietSince ?? now) : undefined,
     ...(stuck > 0 && trackStuckWork(beforeIfNoProgress, stuck, sample, now)),
     earlier,
     tally:
       finishedPerMinute === undefined
         ? addToTally(before?.tally, sample.finished ?? 0, finishedAt, now)
         : undefined,
-    pile: isUsualBacklog ? undefined : trackPile(before?.pile, waiting, limits, now),
+    pile: isUsualBacklog ? undefined : trackPile(before?.pile, backlog, limits, now),
   };
 }
 
@@ -262,7 +278,8 @@ export function judgeProgress(
   );
   const rates = computeRates(memory, sample, finishedPerMinute);
   const chooseState = (): c.Progress["state"] => {
-    // The queue of a silent function can also grow while it works. Only the age can tell.
+    // A shorter queue is the only progress of a silent function, but its queue can also grow while
+    // it works. So only an old message proves a stall.
     if (stalledSince !== undefined)
       return sample.mayBeSilent && !isOld(oldest, limits) ? "unknown" : "stalled";
     if (isBehind) return "behind";
@@ -274,7 +291,8 @@ export function judgeProgress(
   const talliedRate =
     memory.tally && sample.finished !== undefined ? computeTallyRate(memory.tally) : undefined;
   const isFailingOrPaused = sample.isFailing || sample.paused !== undefined;
-  // Some of the work may crash the function, while the function finishes the rest.
+  // Slow: the function finishes work, but more than a batch waits, and the oldest message is older
+  // than an attempt. Some of the work may be crashing the function.
   const isSlow = waiting > limits.batchSize && isOld(oldest, limits) && !isFailingOrPaused;
   return {
     state,
@@ -307,7 +325,8 @@ function findStallStart(
   limits: Limits,
 ): number | undefined {
   if (stuckSince === undefined) return undefined;
-  // The age shows a stall that began before the first sample.
+  // The stall can have begun before the first sample. The oldest message shows that, if it arrived
+  // after the last progress and the last pause, and is older than an attempt.
   if (oldest && isOld(oldest, limits) && oldest.at > Math.max(finishedAt, pausedAt) && !isFailing)
     return Math.min(oldest.at, stuckSince);
   // After a burst, SQS's counts still show work that is finished. So the waiting work is certain

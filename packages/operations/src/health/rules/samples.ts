@@ -3,8 +3,10 @@
 // such a message in their FIFO group.
 //
 // SQS gives only counts. The retry rows (`rows`) say why messages wait, but a message gets its row
-// only after its first attempt. So the number of the newest waits is guessed. `Sample` in
-// progress.ts explains each field of the result.
+// only after its first attempt. So the number of the newest waits is guessed.
+//
+// `buildQueueSample` sorts the rows into waits, current pauses and failures. `countHeld` then turns
+// the held rows into a number of messages, with that guess.
 import { behindSeconds, limits } from "@todoke/core/base/limits";
 import { isoTime } from "@todoke/core/base/time";
 import type { ProgressColumns } from "@todoke/core/ops/columns";
@@ -29,13 +31,17 @@ export const buildQueueLimits = (timeoutSeconds: number, retrySeconds: number): 
   lateSeconds: 60,
 });
 
-/** A standard queue leaves a message out of its age from this receive. */
+/**
+ * From this receive on, a standard queue no longer counts a message for the age of its oldest
+ * message.
+ */
 const AGELESS_RECEIVES = 3;
 /** About as long as a first attempt takes. */
 const ATTEMPT_MILLISECONDS = 10_000;
 /** Waits are guessed for this long after a read at most, because a guess can hide a stall. */
 const GUESS_MILLISECONDS = 24_000;
 
+/** @param report what the queue's function has stored about its progress */
 export function buildQueueSample(
   queue: QueueContent,
   report: ProgressColumns,
@@ -44,17 +50,18 @@ export function buildQueueSample(
   const { delayed, in_flight, retries, readAt: now } = queue;
   const { rows } = retries;
   const visible = queue.waiting - delayed;
-  // The rows can come from a cache, and then lack the attempts since their read. So the time for
-  // the function's last answer is counted back from that read.
+  // The function "is answering" if it has reported a wait or a pause within the longest time that
+  // an attempt takes. The rows can come from a cache, and then lack the attempts since their read.
+  // So that time is counted back from the read.
   const knownUntil = Math.max(retries.readAt, now - GUESS_MILLISECONDS);
-  const answeredSince = isoTime(knownUntil - computeAttemptLimit(partLimits));
+  const recentSince = isoTime(knownUntil - computeAttemptLimit(partLimits));
   const waits = selectWaitingRows(rows);
   const pauseRequests = rows.filter(hasAskedForPause);
-  const isAnswering = [...waits, ...pauseRequests].some(({ last_at }) => last_at > answeredSince);
-  // The attempt after a pause can take the timeout. While the function works through its queue, that
-  // attempt can also start late.
+  const isAnswering = [...waits, ...pauseRequests].some(({ last_at }) => last_at > recentSince);
+  // A pause is current until its next attempt must have ended. While the function works through its
+  // queue, that attempt can also start late, so then every pause counts.
   const currentPauses = pauseRequests.filter(
-    ({ next_at }) => next_at > answeredSince || (isAnswering && visible > 0),
+    ({ next_at }) => next_at > recentSince || (isAnswering && visible > 0),
   );
   const held = new Set([...waits, ...withTheirGroups(currentPauses, rows)]);
   // A pause that has ended without another attempt does not show that the function runs.
@@ -74,12 +81,15 @@ export function buildQueueSample(
   return {
     // Delayed messages do not count, because the producer has asked for the delay.
     waiting: visible + in_flight,
+    // The messages that wait on purpose. `paused` has those that only pauses hold.
     onPurpose: heldByWaits.messages,
     paused:
       pauseRequests.length > 0
         ? Math.max(0, heldInTotal.messages - heldByWaits.messages)
         : undefined,
     guessed: heldInTotal.guessed,
+    // How many held messages were still in their first attempt at this time. They looked stuck
+    // then, but got their row within the timeout.
     countFirstAttempts: (at) => {
       const [from, until] = [isoTime(at), isoTime(at + computeAttemptLimit(partLimits))];
       const gotRowInTime = [...held].filter(({ first_at }) => first_at > from && first_at <= until);
@@ -92,13 +102,16 @@ export function buildQueueSample(
     retrying: rows.length,
     finishedAt: report.finished_at,
     isFailing: failures.length > 0,
+    // The messages that began to fail before the last progress.
     failedEarlier: countRetryMessages(failures) - countRetryMessages(failuresSinceProgress),
+    // Set only if several messages have begun to fail since the last progress.
     failingSince:
       countRetryMessages(failuresSinceProgress) > 1
         ? Date.parse(summarizeFailures(failuresSinceProgress).since)
         : undefined,
     overdueSince: overdue.length > 0 ? Date.parse(summarizeFailures(overdue).since) : undefined,
     oldest: queue.oldest,
+    // The oldest message may be one that waits on purpose.
     isAgeOfWait: delayed > 0 || heldByWaits.holdsGroup || isWaitInQueueAge,
   };
 }
@@ -124,7 +137,9 @@ function countHeld(
     held.some((row) => row.message_group_id !== undefined) &&
     now - (report.late_at ?? 0) > lateSeconds * 1_000;
   const { known, begun } = countWaits(held, retries, in_flight, timeoutSeconds, now);
-  // A message that is known to fail is no new wait. A few failures would vanish in the guess.
+  // `begun` is the guess for the waits that have no row yet. A message that is known to fail is no
+  // new wait, and a large guess would hide a few failures. So with failures, the guess is limited
+  // to the messages without a row.
   const withoutRow = visible + in_flight - known - countRetryMessages(failures);
   const guessed = failures.length > 0 ? Math.min(begun, Math.max(0, withoutRow)) : begun;
   return { messages: known + guessed + (holdsGroup ? visible : 0), guessed, holdsGroup };

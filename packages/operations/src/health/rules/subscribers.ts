@@ -5,22 +5,32 @@ import type { Compared } from "./handlers.ts";
 import type { JudgedQueue } from "./parts.ts";
 import { summarizeFailures } from "./retries.ts";
 
-/** A subscription of the topic, with its progress, its failures and its undelivered notifications. */
+/**
+ * A subscription of the topic, with its progress, its failures and its undelivered notifications.
+ *
+ * @param handlerComparisons for each subscriber's queue, how its handlers differ from the event
+ * types that the consumer defines
+ */
 export function judgeSubscriber(
   { isConfirmed, queueArn, inbox, ...shown }: SubscriptionFacts,
   queues: readonly JudgedQueue[],
-  compared: Compared,
+  handlerComparisons: Compared,
 ): c.Subscriber {
-  // Another app's queue has no progress: that app may read it once a day on purpose.
+  // Only a subscription that `subscribe` has made has a `queueArn`. So for another app's queue,
+  // nothing is found here, and its progress is not judged: that app may read it once a day on
+  // purpose.
   const queue = queues.find(({ key }) => key === queueArn);
   const progress = queue?.progress;
   const failing = queue && summarizeSubscriberErrors(queue);
-  const { notes = [] } = compared.get(queueArn) ?? {};
+  // A note names a handler whose type is never published, or a type in the filter without a
+  // handler.
+  const { notes = [] } = handlerComparisons.get(queueArn) ?? {};
   const chooseState = (): c.Subscriber["state"] => {
     if (!isConfirmed) return "unconfirmed";
     if (failing || progress?.state === "stalled") return "failing";
     if (progress?.state === "behind") return "behind";
     if (shown.undelivered > 0 || progress?.giving_up) return "undelivered";
+    // `waiting` is undefined if the endpoint is no queue, or its messages could not be counted.
     return shown.waiting !== undefined && progress?.state !== "unknown" ? "ok" : "unknown";
   };
   return {

@@ -1,13 +1,18 @@
-// Decides when refused webhook requests are a problem on the overview. A time without requests does
-// not end the problem, because a webhook may get one request a day. All ages count until the
-// sweeper's last read of CloudWatch, so no problem ends while CloudWatch is not read.
+// Decides when refused webhook requests are a problem on the overview. The sweeper copies them from
+// CloudWatch into entries: a "refusal" is the entry of one webhook and one reason. A webhook is
+// "quiet" while it refuses nothing. The problem ends when the webhook has accepted a request again,
+// and has been quiet for long enough.
+//
+// Hours without requests do not end the problem, because a webhook may get one request a day. All
+// ages count until the sweeper's last read of CloudWatch, so no problem ends while CloudWatch is
+// not read.
 import { isoTime } from "@todoke/core/base/time";
 import type { WebhookRefusals } from "@todoke/core/ops/columns";
 import type * as c from "../../contract.ts";
 import type { Facts } from "../facts.ts";
 
 const MINUTE = 60_000;
-/** A later refusal may not have reached CloudWatch before this time. */
+/** The shortest quiet time. Before it is over, a later refusal may not have reached CloudWatch. */
 const QUIET_MILLISECONDS = 5 * MINUTE;
 /**
  * The same time as for the alarm. Providers retry after pauses, and not every retry should send an
@@ -15,9 +20,15 @@ const QUIET_MILLISECONDS = 5 * MINUTE;
  */
 const LONG_QUIET_MILLISECONDS = 60 * MINUTE;
 const LONGEST_QUIET_MILLISECONDS = 6 * LONG_QUIET_MILLISECONDS;
-/** The app may have removed or renamed the webhook. Stripe retries for this long. */
+/**
+ * The quiet time for a webhook that has accepted nothing since. The app may have removed or renamed
+ * it. Stripe retries for this long.
+ */
 const SILENT_MILLISECONDS = 3 * 24 * 60 * MINUTE;
-/** The next read makes up for one that has failed. */
+/**
+ * How long reads of CloudWatch must fail before the overview says so. Until then, the next read can
+ * make up for a failed one.
+ */
 const UNREAD_MILLISECONDS = 5 * MINUTE;
 /** So many refusals without an accepted request are an outage, and no stray request. */
 const OUTAGE_REQUESTS = 10;
@@ -35,11 +46,13 @@ const hasAcceptedSince = ({ accepted_at, last_at }: WebhookRefusals): boolean =>
  */
 function chooseQuietMilliseconds({ is_mixed, returns, count }: WebhookRefusals): number {
   if (returns >= 2) return LONGEST_QUIET_MILLISECONDS;
-  const isFixed = !is_mixed && (returns === 0 || count >= OUTAGE_REQUESTS);
-  return isFixed ? QUIET_MILLISECONDS : LONG_QUIET_MILLISECONDS;
+  const looksFixed = !is_mixed && (returns === 0 || count >= OUTAGE_REQUESTS);
+  return looksFixed ? QUIET_MILLISECONDS : LONG_QUIET_MILLISECONDS;
 }
 
 /**
+ * Whether the overview still shows this entry as a problem.
+ *
  * @param refusal the requests that one webhook has refused for one reason
  * @param refusals all such entries
  * @param readAt the sweeper's last read of CloudWatch, in epoch milliseconds
@@ -49,9 +62,10 @@ export function isRefusalOpen(
   refusals: readonly WebhookRefusals[],
   readAt: number,
 ): boolean {
+  // The sweeper has already found that this problem has ended.
   if (refusal.is_over) return false;
-  // A new refusal stays open for some sweeps even if it is fixed, because an alert needs two
-  // sweeps.
+  // An alert needs two sweeps. So a new refusal stays open for `sweeps_left` more sweeps, even if
+  // it is fixed.
   if (refusal.sweeps_left > 0) return true;
   const quietMilliseconds = readAt - refusal.last_at;
   if (refusal.webhook !== undefined)
@@ -59,13 +73,16 @@ export function isRefusalOpen(
       quietMilliseconds <
       (hasAcceptedSince(refusal) ? chooseQuietMilliseconds(refusal) : SILENT_MILLISECONDS)
     );
-  // Only the alarm's metric has these refusals. They name no webhook, so nothing can tell that it
-  // accepts requests again. They may belong to a webhook whose name has come late. So they also
-  // stay open while another entry is open that had begun by then.
-  const others = refusals.filter((other) => other !== refusal && other.since <= refusal.last_at);
+  // This entry has the refusals that are in the alarm's total, but that the sweeper found under no
+  // webhook's name. So nothing can tell that their webhook accepts requests again. They may belong
+  // to a named entry whose metric has arrived late. So this entry also stays open while another one
+  // is open that had begun by its last refusal.
+  const entriesBegunByThen = refusals.filter(
+    (other) => other !== refusal && other.since <= refusal.last_at,
+  );
   return (
     quietMilliseconds < LONG_QUIET_MILLISECONDS ||
-    others.some((other) => isRefusalOpen(other, refusals, readAt))
+    entriesBegunByThen.some((other) => isRefusalOpen(other, refusals, readAt))
   );
 }
 
