@@ -103,16 +103,27 @@ export function mapQueuesBySubscriber(subscriptions: readonly Subscription[]) {
   );
 }
 
+/**
+ * What an action does to one row. `entry` is the new entry of the row's history, without its
+ * action.
+ */
 type Change = (
   row: DeadLetterRow,
   entry: Omit<HistoryEntry, "action">,
 ) => readonly [outcome: JobResult["outcome"], changed: DeadLetterRow, detail?: string];
 
-/** Changes each row once per job, unless its status has changed since it was selected. */
+/**
+ * Changes each row once per job, unless its status has changed since it was selected. The row's
+ * column `job` gets the outcome. Its `copy_id` is set if the request has named the dead letter by
+ * the id of its copy.
+ *
+ * @returns the rows after the change
+ */
 async function changeRows(rows: Rows, { job, context, timeLeft }: Worker, change: Change) {
   const { id, action, actor, reason } = job;
   const at = isoTime(context.clock());
   const selected = new Map(rows.map((row) => [row.message_id, row]));
+  // Gets the row as it is stored now. Undefined leaves it unchanged.
   const decide = (row: DeadLetterRow | undefined) => {
     const { status, copy_id } = selected.get(row?.message_id ?? "") ?? {};
     if (row === undefined || row.status !== status) return undefined;
@@ -135,9 +146,9 @@ async function redrive(rows: Rows, worker: Worker): Promise<void> {
     "moved",
     withHistory(row, { ...entry, action: "redriven" }),
   ]);
-  const waiting = marked.filter(({ job }) => job?.id === job_id && job.outcome === "moved");
+  const awaitingResult = marked.filter(({ job }) => job?.id === job_id && job.outcome === "moved");
   const { sqs, queues } = worker.context;
-  await sendRows(waiting, queues.events, worker, (batch) => {
+  await sendRows(awaitingResult, queues.events, worker, (batch) => {
     const labelled = batch.map(({ row: { source_message_id, message_id }, ...outgoing }) => {
       return { ...outgoing, label: { source_message_id, message_id, job_id } };
     });
@@ -179,17 +190,21 @@ async function resend(
   for (const [queueUrl, queueRows] of Map.groupBy(sendable, (row) =>
     queues.get(row.subscriber ?? ""),
   )) {
-    const target = subscriptions.find(
+    const ownSubscription = subscriptions.find(
       (subscription) => subscription.own && queueUrl && subscription.queueUrl === queueUrl,
     );
     // The rows are closed before the subscriber has handled anything. This time tells the overview that
     // the work is still open. It is written first, so that the subscriber's next report is later.
-    if (target) await saveResendTime(target.endpoint, worker.context.clock(), worker.context);
-    const refusal = queueUrl
+    if (ownSubscription)
+      await saveResendTime(ownSubscription.endpoint, worker.context.clock(), worker.context);
+    // Undefined if the queue has got the messages. Otherwise why not.
+    const whyNotSent = queueUrl
       ? await sendToSubscriber(queueRows, queueUrl, worker).then(() => undefined, classifyRefusal)
       : "no_queue";
     await changeRows(queueRows, worker, (row, entry) =>
-      refusal ? ["not_sent", row, refusal] : ["sent", closed(row, { ...entry, action: "sent" })],
+      whyNotSent
+        ? ["not_sent", row, whyNotSent]
+        : ["sent", closed(row, { ...entry, action: "sent" })],
     );
   }
 }

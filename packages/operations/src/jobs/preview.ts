@@ -32,7 +32,8 @@ import { buildFilterAsSeen } from "./selection.ts";
 import { STEP_MILLISECONDS } from "./worker.ts";
 
 // The preview of a job that sends notifications again: which events the job would send, and what
-// each subscriber would do with them. The preview only reads.
+// each subscriber would do with them. The preview only reads. A "reaction" is what a subscriber
+// would do with a notification that reached it now, by its receipts and its handlers.
 //
 // One request is one step: it reads a few pages of the selection, makes a forecast for each event
 // or undelivered notification, and returns the counts of equal forecasts with a cursor for the next
@@ -157,9 +158,12 @@ async function readRecipients(
   const lackingSomeEvents = recipients.filter(({ subscriber }) =>
     undelivered.some((notification) => notification.subscriber === subscriber),
   );
-  // The dialog preselects `only_undelivered_to`. A subscriber that lacks only some of the events is
-  // named only if the job would send nothing. A pending or stopped event can only go to all
-  // subscribers, so it must not be left out by default.
+  // The dialog preselects `only_undelivered_to` as the only recipient. That is the subscriber that
+  // lacks all selected events, if there is exactly one.
+  //
+  // A subscriber that lacks only some is named only if the job would send nothing. Otherwise the
+  // selection may have a pending or stopped event. Such an event can only go to all subscribers, so
+  // a preselected recipient would leave it out.
   const sendsNothing = forecasts.every(({ job }) => job !== "sent");
   const [first, second] =
     lackingAllEvents.length === 0 && sendsNothing ? lackingSomeEvents : lackingAllEvents;
@@ -215,6 +219,7 @@ async function readEvents(request: EventsRequest, position: Position, context: O
     Date.parse(at),
     context,
   );
+  // `wasCounted` leaves out an event that has reached the filter's state only after `at`.
   const rows = page.rows.filter(
     (row) => wasCounted(row, filter, at) && (event_types?.includes(row.event_type ?? "") ?? true),
   );
@@ -245,11 +250,12 @@ async function previewEvents(
   const ownNames = subscriptions.flatMap((subscription) =>
     subscription.own ? subscription.name : [],
   );
-  // The events that are checked for former subscribers. `target` is undefined if they go to all.
+  // The events that are checked for former subscribers. `target` is the job's only recipient, and
+  // undefined if the events go to all subscribers.
   const atRisk = rows.filter((_, index) =>
     forecasts[index]?.deliveries.some((delivery) =>
       target
-        ? !NO_RISK.includes(delivery.forecast)
+        ? !NEED_NO_WARNING.includes(delivery.forecast)
         : ownNames.includes(delivery.subscriber) && MAY_RUN.includes(delivery.forecast),
     ),
   );
@@ -262,14 +268,15 @@ async function previewEvents(
 }
 
 /**
- * The forecasts that need no warning about former subscribers. Other events that are not run again
- * do get the warning, because the admin will repair them in another way.
+ * For a job with one recipient: the forecasts that need no warning about former subscribers. Each
+ * other forecast gets the warning, even if the job skips the event, because the admin will then
+ * repair it in another way.
  */
-const NO_RISK = ["handled", "filtered", "handler_gone"];
+const NEED_NO_WARNING = ["handled", "filtered", "handler_gone"];
 
 /**
- * The forecasts with which a handler may run. A subscriber that has just taken over a handler has
- * not reported it yet, or has never run.
+ * The forecasts with which a handler may run. `no_handler` and `unchecked` are among them, because
+ * a subscriber that has just taken over a handler has not reported it yet, or has never run.
  */
 const MAY_RUN = ["gets", "no_handler", "unchecked"];
 
@@ -303,10 +310,12 @@ async function forecastRepublish(
         assumeUnchecked,
       );
       const forecastDelivery = (row: InboxRow): c.SubscriberForecast => {
+        // Until a subscription is confirmed, SNS gives it no ARN.
         if (!subscriptionArn.startsWith("arn:")) return "unconfirmed";
         if (!takes(row.event_type ?? "")) return "filtered";
         const reaction = reactionTo(toEventName(row));
         if (reaction === "handled" || reaction === "no_handler") return reaction;
+        // Todoke may not read this subscription's filter, so SNS might drop the notification.
         return isFilterDenied ? "unchecked" : reaction;
       };
       return (row: InboxRow) => ({ subscriber, forecast: forecastDelivery(row) });
@@ -384,6 +393,7 @@ async function readUndeliveredPage(
     return { rows, closed: pageIds.length - open.length, next };
   }
   const { at, cursor } = position;
+  // The job takes only the rows that already matched the filter when the operator saw their count.
   const { filter, wasSeen } = buildFilterAsSeen(request, letters, { created_at: at });
   const page = await queryRows(filter, { limit: PAGE_SIZE, cursor, oldestFirst: true }, context);
   const next = page.next_cursor ? { at, cursor: page.next_cursor } : undefined;

@@ -15,8 +15,9 @@ import type { Worker } from "./worker.ts";
 const READ_MILLISECONDS = 10_000;
 
 /**
- * SQS shows only the first ten messages of a FIFO group, so reading a longer group means sending
- * its copies to the end. A job does that only in a queue this short, so that it can finish.
+ * SQS shows only the first ten messages of a FIFO group. To read a longer group, the import sends
+ * the copies that must stay to the end of their group. A job does that only in a queue this short,
+ * so that it can finish.
  */
 const LONG_GROUPS_MAX_DEPTH = 500;
 
@@ -55,8 +56,10 @@ async function removeCopiesOfKind(
   const readsLongGroups = in_flight === 0 && waiting <= LONG_GROUPS_MAX_DEPTH;
   const queue = { kind, url, depth: waiting, readsLongGroups, isDone };
   const { removed, created } = await importQueueMessages(queue, timeLeft, context);
-  // `left` tells the overview how many messages in the queue are not new. A notification that was
-  // sent again can be back already. While it has no row, it must count as new.
+  // The overview takes `left` messages in the queue to be known, and the rest to be new. A
+  // notification that the job has sent again can have failed and be back already, and it must count
+  // as new while it has no row. So in the undelivered queue, only these are known: what the last
+  // import has left, and what this one has created rows for.
   const depth = waiting + in_flight;
   const knownCount =
     kind === "undelivered" ? Math.min(depth, leftByLastImport + created.size) : depth;

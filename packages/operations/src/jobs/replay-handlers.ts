@@ -20,7 +20,13 @@ export type HandlerDetail = "no_handler" | "handler_unknown";
 const POLLS = 8;
 const POLL_MILLISECONDS = 500;
 
-/** False if unknown. If the function calls several subscribers, the report has the handlers of only one. */
+/**
+ * Whether the report shows that the subscriber has no handler for the type. False if that is
+ * unknown.
+ *
+ * If the function calls several subscribers, the report has the handlers of only one. So it counts
+ * only if the function has one subscriber, or if at most one subscriber name has read this queue.
+ */
 export const reportsNoHandler = (report: ProgressColumns, eventType: string): boolean =>
   (isOneSubscriber(report) ||
     new Set(parseStoredNames(report).map(({ name }) => name)).size <= 1) &&
@@ -42,10 +48,12 @@ export function createHandlerCheck(target: Target, { context, timeLeft }: Worker
   };
   return async (types: readonly string[]): Promise<ReadonlyMap<string, HandlerDetail>> => {
     const listUnhandledTypes = () => types.filter((type) => reportsNoHandler(report, type));
+    // The report is old, and either lists no handlers or lacks a type. A new one may differ.
     const isInDoubt = () =>
       !isCurrent() && (report.handlers === undefined || listUnhandledTypes().length > 0);
     if (types.length === 0) return new Map();
     if (!isCurrent() || listUnhandledTypes().length > 0) await readAgain();
+    // Waits for a new report, as long as the job has time for its next step.
     for (; pollsLeft > 0 && isInDoubt() && timeLeft() > STEP_MILLISECONDS; pollsLeft--) {
       await context.sleep(POLL_MILLISECONDS);
       await readAgain();

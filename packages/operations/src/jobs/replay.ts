@@ -92,8 +92,11 @@ export async function replayEvents(
   // `confirmed` is what the operator saw before starting the job: a count and its time. Events that
   // came later are left out.
   const countedAt = chooseEarlierTime(job.created_at, confirmed?.at);
+  // A rerun reopens only the receipts that existed at that time.
   const handledBy = Date.parse(countedAt);
   const eventTypes = isRerun ? request.confirmed?.event_types : undefined;
+  // `judge` reads the subscriber's receipts, and says which events to skip. A plain replay skips
+  // those that are handled.
   const judge: JudgeReceipts = isRerun
     ? (rows) => readRerunnable(rows, { jobId: job.id, handledBy, eventTypes }, target, context)
     : // Not the current time: after a crash, an event that this job has sent would look skipped.
@@ -119,6 +122,7 @@ export async function replayEvents(
     }
     const toSend = unprocessed.filter(({ skip }) => skip === undefined);
     for (const batch of inBatches(toSend, { maxEntries })) {
+      // `pace` waits until the job's rate allows this batch. It returns false if time is too short.
       if (!(await worker.pace(batch.length))) return "running";
       const messages = await loadMessages(batch, worker);
       const ready = isRerun ? await reopenBatch(messages, handledBy, target, worker) : messages;
@@ -127,10 +131,12 @@ export async function replayEvents(
       // result must say that. A rerun needs no such check: a reopened notification is never
       // skipped. Without a handler, it becomes undelivered.
       const sent = isRerun ? [] : results.filter(({ outcome }) => outcome === "sent");
-      const details = await findTypesWithoutHandler(sent.map(({ event }) => event.eventType));
+      const missingHandlerByType = await findTypesWithoutHandler(
+        sent.map(({ event }) => event.eventType),
+      );
       const withDetail = (result: Result): Result =>
         result.outcome === "sent"
-          ? { ...result, detail: details.get(result.event.eventType) }
+          ? { ...result, detail: missingHandlerByType.get(result.event.eventType) }
           : result;
       await storeResults(results.map(withDetail), worker);
       if (error !== undefined) throw new Error(error);
@@ -212,6 +218,7 @@ async function reopenBatch(
   for (const [index, message] of batch.outgoing.entries()) {
     const { event } = message;
     const state = states[index];
+    // `markResent` adds an attribute, which tells the subscriber that this is no first delivery.
     if (state === "waiting") outgoing.push({ ...message, ...markResent(message) });
     else if (state === "started") results.push({ event, outcome: "sent" });
     else results.push({ event, outcome: "ignored", detail: state });

@@ -28,8 +28,9 @@ function toJob(row: JobRow, outcomes: c.Job["outcomes"]): c.Job {
   // result can arrive while no worker is running.
   const state = row.state === "watching" && !hasQueued(outcomes) ? "done" : row.state;
   const total = row.total === undefined ? undefined : Math.max(row.total, sumCounts(outcomes));
-  // A dead letter that the job could not trace leaves no result. Nor does an event that expired
-  // before a replay reached it.
+  // A finished job can have fewer results than its total. The rest count as `not_found`: a selected
+  // dead letter that the job could not find again, or an event that expired before a replay reached
+  // it.
   const countsMissing = state === "done" && action !== "event.republish";
   const missing = countsMissing && total !== undefined ? total - sumCounts(outcomes) : 0;
   return {
@@ -100,13 +101,17 @@ export async function listResultsOfJob(
   };
 }
 
-/** Adds what results do not store: the error with its ids and numbers, and some guessed ids. */
+/**
+ * Completes the results from the rows of their dead letters. A result does not store the error with
+ * its ids and numbers, and a `conflict` may lack its event id.
+ */
 async function loadResultDetails(
   jobId: string,
   results: readonly ResultRow[],
   context: OperationsContext,
 ): Promise<ResultRow[]> {
-  // Only these results need their dead letter's row. The default `[]` drops one without an id.
+  // Only a result with an error, or a `conflict` without an event id, needs its dead letter's row.
+  // The default `[]` drops a result without a message id.
   const ids = results.flatMap(({ error, outcome, event_id, message_id = [] }) =>
     error || (outcome === "conflict" && event_id === undefined) ? message_id : [],
   );
@@ -132,8 +137,9 @@ function toResult(row: ResultRow): c.JobResult & c.IdOrigin {
     error,
     at,
   } = row;
-  // An id from the body is payload. It is also a guess, unless the definition's `eventId()` took
-  // it.
+  // `event_id_guessed` has two meanings. In the row, it says that the id is from the message's
+  // body, and so is payload. In the API, it says that the id is really a guess: it is from the
+  // body, and the definition's `eventId()` did not take it. A row of version 0.1 lacks the column.
   const isFromBody = row.event_id_guessed ?? mayHaveGuessedId(message_id, outcome);
   const event_id_guessed = isGuess({ ...row, event_id_guessed: isFromBody }) || undefined;
   return {
