@@ -234,13 +234,15 @@ function chooseFollowUps(
   );
   const onPath = sentFollowUps.find((followUp) => isSame(followUp, next)) ?? next;
   const chosen: Chosen[] = [];
+  // Starts as the number of all that were sent. Each one that appears in the chain is subtracted.
   let unlisted = stored.reduce((sum, { sent_count }) => sum + sent_count, 0);
+  // `onPath` is added in case no receipt lists it. The set keeps it from being there twice.
   for (const followUp of new Set<Reference>(onPath ? [...sentFollowUps, onPath] : sentFollowUps)) {
     const isOnPath = followUp === onPath;
-    const isListed = !isOnPath && listed.some((other) => isSame(followUp, other));
-    if (!isOnPath && !isListed && listed.length >= MAX_EVENTS) continue;
+    const isAlreadyListed = !isOnPath && listed.some((other) => isSame(followUp, other));
+    if (!isOnPath && !isAlreadyListed && listed.length >= MAX_EVENTS) continue;
     unlisted -= 1;
-    if (isListed) continue;
+    if (isAlreadyListed) continue;
     listed.push(followUp);
     chosen.push({ ...followUp, isOnPath });
   }

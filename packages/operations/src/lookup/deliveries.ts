@@ -59,14 +59,17 @@ export async function readDeliveries(
       reason: await findNotSeenReason(event, subscription, context),
     };
   });
-  // A subscriber that was removed or renamed meanwhile has still not got the notification.
+  // A subscriber that was removed or renamed meanwhile has still not got the notification. The rows
+  // are newest first, and the newest of each such subscriber is shown.
   const ofRemovedSubscribers = undeliveredItems.filter(
     ({ subscriber }) => !subscriptions.some(({ name }) => name === subscriber),
   );
-  const newest = [...Map.groupBy(ofRemovedSubscribers, ({ subscriber }) => subscriber).values()];
+  const rowsBySubscriber = [
+    ...Map.groupBy(ofRemovedSubscribers, ({ subscriber }) => subscriber).values(),
+  ];
   return [
     ...(await Promise.all(deliveries)),
-    ...newest.flatMap((subscriberRows) => subscriberRows.slice(0, 1)),
+    ...rowsBySubscriber.flatMap((subscriberRows) => subscriberRows.slice(0, 1)),
   ];
 }
 
@@ -81,6 +84,7 @@ function toPublishedEvent(items: readonly Item[], eventId: string): PublishedEve
   return {
     type: event_type.S,
     recordedAt: Date.parse(recorded_at?.S ?? ""),
+    // NaN if the event is pending, or the time is unknown.
     sentAt: row?.status?.S === "sent" ? Date.parse(row.sent_at?.S ?? "") : Number.NaN,
   };
 }
@@ -100,13 +104,15 @@ async function readInbox(
   const read = await openSubscriberInbox(subscription, context);
   if (read === undefined) return UNTRACKED;
   const [items] = await read([{ event_id: eventId, event_type: eventType }]);
-  // A notification that only waits for its turn has an item too, and has not failed.
+  // `own` has the claims and receipts of this subscriber. A notification that only waits for its
+  // turn has an item too, with 0 attempts. It has not failed, so it is left out.
   const ownItems = (items?.own ?? []).filter(({ attempts }) => attempts?.N !== "0");
   const rows = ownItems.map((item) => toPlain(item));
   // `unknown` items may be this subscriber's or another function's, because it has not stored its
   // name.
   if (rows.length === 0) return items?.unknown.length ? UNTRACKED : { state: "not_seen" };
   const unfinished = rows.filter(({ done_at }) => typeof done_at !== "number");
+  // The attempts of an unfinished item, or else of a finished one.
   const attempts = [...unfinished, ...rows]
     .map((row) => row.attempts)
     .find((count) => typeof count === "number");
