@@ -4,8 +4,8 @@
 //
 // One run does this for each subscriber:
 // 1. It notes changes of the handlers, and up to when the queue has been emptied.
-// 2. If the subscription's filter holds the check, it reads that filter again.
-// 3. It checks the notifications that were sent again or reopened.
+// 2. If the check has stopped because of the subscription's filter, it reads that filter again.
+// 3. It checks the notifications that an operator has sent again, or that a job has reopened.
 // 4. It reads the events after `checked_to` in pages, and stores each missed one as undelivered.
 // 5. It saves the check.
 import { isDeepStrictEqual } from "node:util";
@@ -49,7 +49,10 @@ const COLUMNS = [
 const SAVE_MILLISECONDS = 2_500;
 const FILTER_REREAD_MILLISECONDS = 10 * 60_000;
 
-/** What the overview of this run has read. The queues must be read before the receipts. */
+/**
+ * What the overview of this run has read. The queues must be read before the receipts. Otherwise a
+ * notification that is handled between the two reads would be in neither.
+ */
 export interface Reading {
   readonly overview: c.Overview;
   readonly facts: MessagingFacts & { readonly sweeper: { readonly runs: readonly SweepRun[] } };
@@ -80,9 +83,9 @@ export async function findMissedNotifications(
   // notifications, and the check finds them once the subscription is back.
   for (const [id, { inbox }] of saved)
     if (!topic.inboxes.includes(inbox)) await deleteMissedCheck(id, run);
-  // Removing a subscriber deletes all its waiting notifications, so the list of those that a job
-  // has reopened is deleted too. A restored inbox only has another name: that subscriber keeps its
-  // list.
+  // `reopened` lists, by subscriber, the notifications that a job has reopened. Removing a
+  // subscriber deletes all its waiting notifications, so its list is deleted too. A subscriber that
+  // is still subscribed keeps its list, also if a restore has given its inbox another name.
   for (const [name, batches] of reopened) {
     if (topic.subscriptions.some((subscription) => subscription.name === name)) continue;
     const gone = batches.filter(({ inbox }) => !topic.inboxes.includes(inbox));
@@ -93,6 +96,7 @@ export async function findMissedNotifications(
     const before = saved.get(missedCheckId(name, check.inbox));
     if (hasChanged(before, check, reopened.has(name))) await saveMissedCheck(name, check, run);
   }
+  // A new subscriber's check begins at the previous run of the sweeper.
   const lastSweepAt = sweeper.runs
     .map((sweep) => Date.parse(sweep.started_at))
     .find((at) => at < now);
@@ -139,8 +143,9 @@ export async function findMissedNotifications(
 }
 
 /**
- * Each run stores what it has seen of the queue in the check, as `look` and `clear_to`. That change
- * alone is worth a write only if the check waits for the queue.
+ * Each run notes in the check up to when the queue has been emptied (`look` and `clear_to`). That
+ * change alone is worth a write only if the check waits for the queue: for reopened notifications,
+ * for those that were sent again (`resend`), or for its next event (the hold `queue`).
  */
 function hasChanged(before: Check | undefined, after: Check, hasReopened: boolean): boolean {
   const isWaiting = hasReopened || after.hold === "queue" || after.resend !== undefined;
@@ -149,7 +154,10 @@ function hasChanged(before: Check | undefined, after: Check, hasReopened: boolea
   return !isDeepStrictEqual(toStoredItem(before), toStoredItem(after));
 }
 
-/** Gives each turn its next state. One inbox that fails must not stop the other subscribers. */
+/**
+ * Runs a step for all turns in parallel, and stores each result in its turn. An error is kept in
+ * the turn too, because one inbox that fails must not stop the other subscribers.
+ */
 async function advanceTurns<AnyTurn extends Turn<unknown>>(
   turns: readonly AnyTurn[],
   run: Run,
@@ -188,8 +196,8 @@ async function recheckFilter(
 }
 
 /**
- * Subscribers whose checks have come equally far share their pages. A subscriber that is far behind
- * goes last.
+ * Step 4. Subscribers whose checks have come equally far share their pages. A subscriber that is
+ * far behind goes last. A check that this run has no time to finish gets the hold `behind`.
  */
 async function checkEvents(turns: readonly Turn[], run: Run): Promise<void> {
   const to = run.startedAt - rule.MISSED_AFTER_MILLISECONDS;

@@ -38,6 +38,10 @@ export const hasTime = ({ timeLeft }: Run): boolean => timeLeft() > 8_000;
  */
 export const STEP = { maxEntries: 10 };
 
+/**
+ * The error text of a row. A `Guess` says why the check only guesses that the subscriber wanted the
+ * notification.
+ */
 const DETAILS: Record<Guess | "rerun_missed" | "rerun_expired", string> = {
   handler_late: "The handler came after the first events of its type",
   handler_back: "The handler was off for a while, and is back",
@@ -50,8 +54,9 @@ const DETAILS: Record<Guess | "rerun_missed" | "rerun_expired", string> = {
  * Stores the unhandled events that are missed, in their order. It stops at the first one that
  * cannot be decided or stored now.
  *
- * @returns undefined if each event now has a row or a receipt. Otherwise where the check stops, and
- * why.
+ * @returns undefined if each event now has a row or a receipt. Otherwise the time at which the
+ * check stops (`checked_to`), and why (`hold`): for example `behind` if the run has no time left,
+ * `queue` if a message may still be in a queue, or `too_many` at the limit of open rows.
  */
 export async function reportMissed(
   unhandled: readonly Unhandled[],
@@ -112,6 +117,7 @@ export const countOpenMissed = ({ name: subscriber }: Named, run: Run): Promise<
 
 interface Missed extends EventName {
   readonly guess?: Guess | undefined;
+  /** Set if a rerun has reopened the notification's receipt. Epoch milliseconds. */
   readonly reopenedAt?: number;
 }
 

@@ -20,8 +20,11 @@ import { findReplayObstacle } from "../jobs/replay-selection.ts";
 import type { QueueFacts } from "../retrying/queue-facts.ts";
 
 const MINUTE = 60_000;
+/** A notification can count as missed this long after it was sent: 20 minutes. */
 export const MISSED_AFTER_MILLISECONDS = limits.missedAfterSeconds * 1_000;
+/** A handler that follows the first event of a new type within this hour was meant to get it. */
 const LATE_HANDLER_MILLISECONDS = limits.lateHandlerSeconds * 1_000;
+/** A handler that returns within these seven days was removed by mistake. */
 const RETURNING_HANDLER_MILLISECONDS = daysToSeconds(limits.returningHandlerDays) * 1_000;
 /** After a deploy, Lambda can run the old code for this long. */
 const OLD_CODE_MILLISECONDS = MINUTE;
@@ -82,10 +85,22 @@ export function toCheckedEvent(row: InboxRow): CheckedEvent | [] {
 }
 
 // 2. What the subscriber was meant to get
+//
+// A subscriber skips the types for which it has no handler, and that is normally no loss. But in
+// two cases the rule guesses that the skipped notifications were wanted:
+//
+// - The handler is "late": it was deployed soon after the first event of a new type.
+// - The handler is "back": it was removed, and soon put back.
+//
+// `trackHandlers` notes when handlers come and go. In these two cases it moves the check back to
+// the first skipped event. `judgeEvents` then compares each event with the state of its type.
 
 /** The event types that a subscriber wants now. */
 export interface Wanted {
-  /** The types in its `on`, as of its last batch. Null if one function handles all types. */
+  /**
+   * The types for which it has a handler. A subscriber reports them only when it processes a batch.
+   * Null if one function handles all types.
+   */
   readonly handlers: readonly string[] | null;
   /** When the subscriber reported `handlers`. */
   readonly reportedAt: number;
@@ -106,10 +121,7 @@ export interface Attempted {
 export const wasHandled = (item: Attempted | undefined): boolean =>
   item?.doneAt !== undefined || item?.reopenedAt !== undefined;
 
-/**
- * Why the rule only guesses that a skipped notification was wanted. Its handler was deployed soon after
- * the first event of a new type, or was removed and soon put back.
- */
+/** Set if the rule only guesses that a skipped notification was wanted. */
 export type Guess = "handler_late" | "handler_back";
 
 export interface Unhandled extends CheckedEvent {
@@ -174,6 +186,7 @@ function trackType(
   now: number,
 ): { readonly state: CheckedType; readonly backTo?: number | undefined } {
   const { handlers, reportedAt, types: filter } = wanted;
+  // If one function handles all types, only the filter can leave a type out.
   const hasHandler = (handlers ?? filter)?.includes(type) ?? true;
   // SNS can also be late in removing a filter.
   const is_behind_filter = filter !== undefined || check.has_filter === true;
@@ -199,6 +212,7 @@ function trackType(
       state: { type, first_at: skipped_from, since: now, is_behind_filter, is_wanted: true },
     };
   }
+  // The handler is late or back, so the skipped events are checked again.
   return { state: { ...withoutSkipped, is_wanted: true, back_at: now }, backTo: skipped_from };
 }
 
@@ -312,6 +326,7 @@ export function lookAtQueue(
 ): Check {
   const oldest = findOldestSentTime(queue, progress, now);
   if (oldest === undefined) return { ...check, look: undefined, clear_to: undefined };
+  // The margin covers a queue's delay, SNS's delivery and SQS's late counts.
   const to = oldest - MISSED_AFTER_MILLISECONDS;
   const { look, clear_to = 0 } = check;
   // A look between the two can only move both times back.
