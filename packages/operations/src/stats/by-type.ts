@@ -37,9 +37,12 @@ const MOST_PAGES = 4;
 const MOST_TYPES = 2_000;
 
 /**
- * Reads the figures for the page Types. A type's name is cut to 200 characters, so the link of a
- * longer one finds no events. One save of the counters has room for about 80 types without a sent
- * notification. The others count as untyped.
+ * Reads the figures for the page Types. `gaps` in the result names what is incomplete.
+ *
+ * The consumer's counters have two limits:
+ * - A type's name is cut to 200 characters, so the page's link for a longer one finds no events.
+ * - One save has room for about 80 types without a sent notification. The events of further types
+ * count under `NO_TYPE`.
  *
  * @param cache see {@link readRecentRetries}
  */
@@ -54,6 +57,8 @@ export async function readTypeFigures(
     countOpen("undelivered", context),
     countRetrying(cache, context),
   ]);
+  // Each type that the app has recorded is listed. Of the other ignored types, only the most
+  // frequent are.
   const ignored = sumIgnored(counted.inRange, (name) => counted.lasts.has(name));
   const names = new Set(
     [counted.types, counted.lasts, ignored.all, deadLetters, undelivered, retrying.types].flatMap(
@@ -105,11 +110,16 @@ function byName({ event_type: a }: c.FiguresOfType, { event_type: b }: c.Figures
 /**
  * What the consumer's counters say: the counts of the range, and the last event of each type.
  *
- * The last event can be older than the range. So it comes from the sweeper's summary of the hourly
- * counters, which ends at `read_to`, and from the hours after that. If the range has few events,
- * its inbox rows are counted too.
+ * The last event can be older than the range. So three sources are read:
+ * 1. The counter rows of the range.
+ * 2. `knownTypes`: the sweeper's summary of the hourly counters, which ends at `read_to`.
+ * 3. The hourly counters between `read_to` and the range.
  *
- * @returns `lasts`: when each type was last recorded
+ * An idle consumer has not saved its last counts. So if the range has few events, its inbox rows
+ * are counted too.
+ *
+ * @returns `lasts`: when each type was last recorded. With `is_rough`, only the minute or hour is
+ * known. `isShortened` and `lacksHours`: source 1 or source 3 had too many rows to read.
  */
 async function readCounted(
   range: c.TypeFiguresQuery["range"],
@@ -121,7 +131,7 @@ async function readCounted(
   const { milliseconds } = STEPS[step];
   const wantedFrom = now - (now % milliseconds) - periods * milliseconds;
   const newestFirst = { isNewestFirst: true, mostPages: MOST_PAGES };
-  const [knownTypes, recent] = await Promise.all([
+  const [knownTypes, rangeCounters] = await Promise.all([
     readKnownTypes(context),
     readCounterRows(
       {
@@ -134,7 +144,9 @@ async function readCounted(
     ),
   ]);
   // Of the oldest period that was read, some rows can be missing.
-  const from = recent.isCapped ? (recent.rows.at(-1)?.start ?? now) + milliseconds : wantedFrom;
+  const from = rangeCounters.isCapped
+    ? (rangeCounters.rows.at(-1)?.start ?? now) + milliseconds
+    : wantedFrom;
   const [hoursBeforeRange, inboxCounts] = await Promise.all([
     readCounterRows(
       {
@@ -149,18 +161,18 @@ async function readCounted(
   ]);
 
   const types = new Map<string, TypeCounts>();
-  const inRange = recent.rows.filter(({ start }) => start >= from);
+  const inRange = rangeCounters.rows.filter(({ start }) => start >= from);
   for (const row of inRange) {
     for (const [name, counts] of row.types) {
       if (counts.recorded + counts.duplicates > 0) addToType(types, name, counts);
     }
   }
-  const rows = [...recent.rows, ...hoursBeforeRange.rows];
-  const storedLasts = [...inboxCounts]
+  const rows = [...rangeCounters.rows, ...hoursBeforeRange.rows];
+  const lastsFromInbox = [...inboxCounts]
     .filter(([event_type]) => event_type !== NO_TYPE)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
   const lasts = pickLatestPerType(
-    [...knownTypes.types, ...rows.flatMap((row) => row.lasts), ...storedLasts],
+    [...knownTypes.types, ...rows.flatMap((row) => row.lasts), ...lastsFromInbox],
     now,
   );
   return {
@@ -168,13 +180,17 @@ async function readCounted(
     inRange,
     types: withUncounted(types, inboxCounts),
     lasts: new Map(lasts.map((last) => [last.event_type, last])),
-    isShortened: recent.isCapped,
+    isShortened: rangeCounters.isCapped,
     lacksHours: hoursBeforeRange.isCapped,
     scanned: rows.length,
   };
 }
 
-/** The counters can lack events, and the inbox lacks the expired ones. So the greater figure counts. */
+/**
+ * The counters can lack events, and the inbox lacks the expired ones. So the greater figure counts.
+ *
+ * @param stored the counts of the inbox rows
+ */
 function withUncounted(counted: ByType, stored: ByType): ByType {
   const types = new Map(counted);
   for (const [name, { recorded }] of stored) {

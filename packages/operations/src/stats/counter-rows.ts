@@ -1,4 +1,5 @@
-// Reads the rows of the counters by event type.
+// Reads the counter rows. A row holds the counts of one minute or hour (its `step`). Its id is that
+// period, often followed by an event type, because latencies are stored by type.
 import { isoTime } from "@todoke/core/base/time";
 import type { Item } from "@todoke/core/dynamodb/attribute-value";
 import type { LastOfType } from "@todoke/core/ops/columns";
@@ -25,7 +26,10 @@ export interface CounterRow {
   /** The start of its period, in epoch milliseconds. */
   readonly start: number;
   readonly types: ByType;
-  /** For each event type, when the row shows it as last recorded. */
+  /**
+   * For each event type, when it was last recorded according to this row. An entry with `is_rough`
+   * has only the start of the row's period.
+   */
   readonly lasts: readonly LastOfType[];
   readonly ignored: readonly IgnoredCount[];
   /**
@@ -69,10 +73,11 @@ export function toCounterRow(step: Step, item: Item): CounterRow {
   const lasts = [...types]
     .filter(([event_type, { recordedAt }]) => event_type !== NO_TYPE && recordedAt > 0)
     .map(([event_type, { recordedAt }]) => ({ event_type, at: recordedAt, is_rough: false }));
-  // An id is the period, and often an event type. That says that a notification of this type was
-  // sent in the period, which gives a rough time.
+  // If the id names a type, a notification of that type was sent in the period. That gives a rough
+  // time, also for versions up to 0.3, which saved no times.
   const sentType = toTypeLabel(id.slice(idLength + 1));
   if (sentType !== "") lasts.push({ event_type: sentType, at: start, is_rough: true });
+  // Only the row of a minute stores the times of ignored events.
   const ignored = parseIgnoredColumns(item, start, step === "minute");
   const ignoredWithoutType = ignored.reduce(
     (rest, entry) => rest - entry.count,

@@ -4,7 +4,8 @@
 //
 // The rule reads the counter rows of minutes, and the same row may be given any number of times. Of
 // each type it keeps `last_at`, the time of the last loss, and `handled_at`, the last sign of a
-// fix. `sweeps_left` is how many more sweeps must show a loss. These give three states:
+// fix. `sweeps_left` is how many more sweeps must show a loss, and the sweeper counts it down.
+// These give three states:
 //
 // - handled: there was no loss since the last fix. A loss makes the type unreported.
 // - unreported: when enough sweeps have shown the loss, the type is reported.
@@ -23,7 +24,7 @@ import { type IgnoredCount, shortHash } from "@todoke/core/telemetry/ignored-col
 import { NO_TYPE } from "@todoke/core/telemetry/type-columns";
 import type { CounterRow } from "./counter-rows.ts";
 
-/** Both keep the state, which is one row in Ops, below DynamoDB's 400 KB. */
+/** These two limits keep the state, which is one row in Ops, below DynamoDB's 400 KB. */
 const MOST_RECORDED = 4_000;
 const MOST_TRACKED = 200;
 /**
@@ -73,8 +74,13 @@ export const listWildcardTypes = (rows: readonly CounterRow[]): string[] => [
 ];
 
 /**
- * Adds what the rows show to the state. `state.recorded` has a hash of each type that was ever
- * recorded, and all of them had been recorded by `state.recorded_by`.
+ * Adds what the rows show to the state, in two steps:
+ *
+ * 1. It updates `recorded`, which has a hash of each type that was ever recorded, and
+ * `recorded_by`, the time by which all of those had been recorded. A row's `lasts` say when each
+ * type was last recorded.
+ * 2. It updates each type that is tracked already, and each recorded type that a wildcard has
+ * ignored.
  *
  * @param history recorded events that the rows may lack
  */
@@ -161,10 +167,15 @@ function computeNextState(before: TrackedType, last_at: number, seen: Seen): Tra
 }
 
 /**
- * The times that may move `handled_at` of a type without a problem.
+ * For a type in the state "handled": the times that may move its `handled_at`. If that stays at or
+ * before `last_at`, the type has a loss.
  *
- * An app may ignore a type for months, and then define it. Those ignored events are no loss. But if an
- * event was ignored after the type was first recorded, a later fix must not hide it.
+ * An app may ignore a type for months, and then define it. Events that were ignored before the
+ * first recording are no loss, so each recording and each ignoring on purpose counts.
+ *
+ * But if an event was ignored after the first recording and the last fix, a later fix must not hide
+ * that loss. Then only the first recording counts, and only if these rows are the first to show
+ * one. It keeps the events that were ignored before it out of the count.
  */
 function listHandledTimes(before: TrackedType, last_at: number, seen: Seen): readonly number[] {
   const { recordedAt, namedAt, knownSince } = seen;
