@@ -35,7 +35,7 @@ function describeGroups(
   const { cards, buttons } = format.t().overview;
   const groups = overview.groups.filter((group) => group.kind === kind);
   const otherCount = total - groups.reduce((sum, { count }) => sum + count, 0);
-  const rest = {
+  const restCard = {
     title: cards.count[kind](format.number(otherCount)),
     isRest: true,
     advice: groups.length > 0 ? cards.otherCauses : cards.notReadYet[kind],
@@ -46,18 +46,21 @@ function describeGroups(
   const isUnread =
     groups.length === 0 &&
     overview.sweeper.failing_tasks?.some(({ name }) => name === "dead letters");
-  const unread = {
+  const unreadOverrides = {
     advice: format.t().sweeper.tasks.unread,
     button: buttons.sweeper,
     href: "/sweeper",
   };
   return [
     ...groups.map((group) => withJob(describeGroup(group, format), group, format)),
-    ...(otherCount > 0 ? [{ ...rest, ...(isUnread && unread) }] : []),
+    ...(otherCount > 0 ? [{ ...restCard, ...(isUnread && unreadOverrides) }] : []),
   ];
 }
 
-/** The cause is said once: by the error, or else by the name of the reason. */
+/**
+ * The card of one group. It states the cause once: by the error's text, or else by the name of the
+ * reason.
+ */
 function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   const { t, number, moment, relative } = format;
   const { cards, buttons } = t().overview;
@@ -77,20 +80,22 @@ function describeGroup(group: DeadLetterGroup, format: Format): Wording {
   // `example` is the whole error of one dead letter. Only operators get it.
   const text = group.example ?? group.error;
   const isEmpty = isEmptyError({ ...group, error: text });
-  // The title names a crash.
+  // The card leaves out the error of a crash, because its title already names the crash.
   const error = isCrash || isEmpty ? undefined : text;
   const isCauseStated = isCrash || (error && !hasOwnText(reason));
   const sinceNote = cards.since(moment(group.first_at));
-  // Sending again does not help these, so they get the button of dead letters, which does not offer
-  // it.
+  // Sending again is not enough if a deploy has removed the handler, or if the notification has
+  // expired. Such a group gets the button of dead letters, which does not offer it.
   const needsOtherStep = reason === "handler_removed" || lacksNotification(group);
-  const sendAgain = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
+  // If an admin has erased the stored refusal, the notification can never finish. So the card does
+  // not advise sending it again.
+  const sendAgainAdvice = group.stored_refusal === "erased" ? "" : cards.advice.undelivered;
   return {
     title: chooseTitle(),
     effect: isCauseStated ? "" : t().overview.state.sentence(formatReasonTitle(group, format)),
     advice:
       kind === "undelivered" && reason !== "handler_removed"
-        ? (sendAgain + describeEarlierAttemptOfAny(group, format)).trim()
+        ? (sendAgainAdvice + describeEarlierAttemptOfAny(group, format)).trim()
         : buildReasonAdvice(group, format, { isBrief: true }),
     group,
     error,

@@ -7,6 +7,10 @@ import type { CardFacts } from "./facts.ts";
 import { chooseOutageAdvice } from "./outages.ts";
 
 export const publishingCards = {
+  /**
+   * Notifications are not sent. `cause.source` is set if the reason is an outage of SNS, and
+   * `cause.error` if an error of publishing is known.
+   */
   not_announcing({
     cause,
     overview,

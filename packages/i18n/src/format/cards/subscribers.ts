@@ -48,18 +48,24 @@ export const subscriberCards = {
     };
   },
 
+  /**
+   * The subscriber asks for the name `wanted`, but the events have the type `types`. So it misses
+   * them. `wanted` is an alias of that type if `reason` is "alias", and otherwise a misspelling.
+   */
   type_missed({ cause, cards, buttons, types, subscriber, its }: CardFacts): Wording {
     const { reason, wanted = "" } = cause;
     const words = cards.typeMissed;
     const isFilteredOut = its?.types?.includes(types) === false;
-    const places = words.places(isFilteredOut);
+    const optionsToChange = words.places(isFilteredOut);
     const replay = words.replay(types);
     return {
       title: words.title(subscriber, types),
       effect:
         (isFilteredOut ? words.filtered : words.skipped) +
         (reason === "alias" ? words.alias(wanted) : words.misspelled(wanted)),
-      advice: (reason === "alias" ? words.add(types, places) : words.correct(places)) + replay,
+      advice:
+        (reason === "alias" ? words.add(types, optionsToChange) : words.correct(optionsToChange)) +
+        replay,
       afterwards: replay,
       button: buttons.subscribers,
     };
