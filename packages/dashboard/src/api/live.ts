@@ -143,7 +143,10 @@ export interface Polled<T> extends Readonly<PollState<T>> {
   take(response: T): void;
 }
 
-/** A page that is opened again shows its last response until the new one arrives. */
+/**
+ * A page that is opened again shows its last response until the new one arrives. The store that was
+ * used last is at the end of the map, and those at its start are dropped.
+ */
 const cachedStores = new Map<string, unknown>();
 const MAX_CACHED_STORES = 30;
 
@@ -294,14 +297,16 @@ export function createList<Item extends object>(
       if (newer) setList("items", at, reconcile(newer) as never);
     }
     const end = list.pages[index + 1]?.at ?? list.items.length;
-    const shown = list.items.slice(list.pages[index]?.at, end).map(idOf);
+    const pageIds = list.items.slice(list.pages[index]?.at, end).map(idOf);
     if (options.drains) {
-      // Rows missing at the end of a page may have moved to the next one.
-      const last = shown.findLastIndex((id) => reloadedById.has(id));
-      const gone = shown
-        .slice(0, last < 0 || !next_cursor ? undefined : last)
+      // A shown row that the reloaded page lacks has gone. But if there is a next page, the rows
+      // after the last one that is still here may have moved to it, so they do not count. If no
+      // shown row is still here, all have gone.
+      const lastKeptIndex = pageIds.findLastIndex((id) => reloadedById.has(id));
+      const gone = pageIds
+        .slice(0, lastKeptIndex < 0 || !next_cursor ? undefined : lastKeptIndex)
         .filter((id) => !reloadedById.has(id));
-      const goneOnOtherPages = list.gone.filter((id) => !shown.includes(id));
+      const goneOnOtherPages = list.gone.filter((id) => !pageIds.includes(id));
       setList("gone", [...goneOnOtherPages, ...gone]);
     }
     if (index > 0) return;
@@ -310,6 +315,7 @@ export function createList<Item extends object>(
     if (!options.prepends) setList("fresh", options.drains ? 0 : fresh.length);
     else if (fresh.length > 0) {
       setList("items", (before) => [...fresh, ...unwrap(before)]);
+      // Each later page now starts further down. In Solid's setter, `{}` selects all elements.
       setList("pages", {}, "at", (at) => (at === 0 ? 0 : at + fresh.length));
     }
   }
@@ -317,20 +323,25 @@ export function createList<Item extends object>(
   const run = createPolling(
     async () => {
       try {
-        const first = await fetchPage(undefined, controller.signal);
+        const firstPage = await fetchPage(undefined, controller.signal);
         // If more than a page is new, a log would have a gap, so it starts again.
-        const overlaps = first.items.some((item) =>
+        const overlaps = firstPage.items.some((item) =>
           list.items.some((shownItem) => idOf(shownItem) === idOf(item)),
         );
-        // A filter can leave pages empty. Starting again would read them all at each poll.
-        const isEmpty =
-          list.items.length === 0 && (list.pages.length < 2 || first.items.length > 0);
-        if (!list.loaded || isEmpty || (options.prepends && !overlaps)) restartList(first);
-        else applyReloadedPage(0, first);
-        setList("total", first.total);
-        const index = list.pages.findLastIndex(({ at }) => at <= (options.seen?.() ?? 0));
-        const cursor = list.pages[index]?.cursor;
-        if (cursor) applyReloadedPage(index, await fetchPage(cursor, controller.signal));
+        // An empty list starts again from this page, so that its first rows appear at once. But a
+        // filter can leave pages empty. If further pages are loaded and the first is still empty,
+        // starting again would read them all at each poll.
+        const restartsEmptyList =
+          list.items.length === 0 && (list.pages.length < 2 || firstPage.items.length > 0);
+        if (!list.loaded || restartsEmptyList || (options.prepends && !overlaps))
+          restartList(firstPage);
+        else applyReloadedPage(0, firstPage);
+        setList("total", firstPage.total);
+        const visiblePageIndex = list.pages.findLastIndex(
+          ({ at }) => at <= (options.seen?.() ?? 0),
+        );
+        const cursor = list.pages[visiblePageIndex]?.cursor;
+        if (cursor) applyReloadedPage(visiblePageIndex, await fetchPage(cursor, controller.signal));
         setList("error", undefined);
       } catch (error) {
         if (!controller.signal.aborted) setList({ error });
