@@ -34,10 +34,13 @@ export function RunAgainDialog(
   // No type is ticked at first. Otherwise the dialog would open with a whole day of handled events
   // selected, such as mails that were already delivered.
   const range = createRange("none", props.times);
+  // The events that the caller has selected. Without them, the admin chooses times and types in
+  // `range`.
   const events = event ? { event_ids: [event.event_id] } : props.events;
   const total = events && props.total;
+  // Limits a job with a filter to the events that the caller's list has counted.
   const confirmed = toConfirmedTotal(total);
-  const isMany = !event && total?.count !== 1;
+  const mayBeSeveral = !event && total?.count !== 1;
   const [rate, setRate] = createSignal<Rate>(10);
 
   const subscriberList = fixedSubscriber
@@ -54,12 +57,14 @@ export function RunAgainDialog(
     events: events ?? range.filter(),
     confirmed,
   });
+  // Asks the API what the job would do. With `ticks`, it counts only the types that are ticked.
   const preview = createPreview({
     request: () => (subscriber() ? request() : undefined),
     ticks: () => (events ? undefined : range),
   });
+  /** How many notifications the job would send. Undefined until the whole preview has arrived. */
   const count = () => (preview.isCounted() ? preview.countWith("sent") : undefined);
-  const runsMany = () => isMany && !!count();
+  const runsMany = () => mayBeSeveral && !!count();
   const lacksType = () => preview.types().length > 0 && !preview.types().some(range.hasType);
   const noEventsReason = () => (lacksType() ? words().chooseTypes : words().nothing);
   function refusal(): string | undefined {
@@ -69,6 +74,7 @@ export function RunAgainDialog(
   }
 
   async function startRerun(reason: string, idempotency: IdempotencyHeader): Promise<undefined> {
+    // `asShown` limits the job to what the admin has seen and ticked.
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // The key depends on the subscriber. If a response is lost and the admin then chooses another
     // subscriber, the API must not take the new job for a repetition.
@@ -113,7 +119,7 @@ export function RunAgainDialog(
             verdict={count() === 0 && noEventsReason()}
             unknown={words().noPreview}
             lineOf={formatForecastLine}
-            hasCounts={isMany}
+            hasCounts={mayBeSeveral}
           />
         </Show>
         <Show when={preview.countWith("repeats_rerun")}>
@@ -132,6 +138,7 @@ export function RunAgainDialog(
   );
 }
 
+/** Returns all names as the only page for `createSteps`, which follows `next_cursor`. */
 async function loadSubscribers(signal: AbortSignal) {
   const { items } = await sendRequest(api.subscribers.$get({}, withAbortSignal(signal)));
   // Only subscribers that were created with `subscribe` have `progress`.

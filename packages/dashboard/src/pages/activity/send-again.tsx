@@ -23,10 +23,19 @@ import { RunAgainDialog } from "./run-again.tsx";
 // The dialog "Send again". The recipient decides which of the API's three actions it uses: a
 // republish for all subscribers, a resend for an undelivered notification, and otherwise a replay
 // to one subscriber.
+//
+// Before it sends, the dialog asks the API for a preview of the action. The preview lists the
+// possible recipients, and gives each event a "forecast": what the job or a subscriber would do
+// with it.
 
 /**
- * The caller passes `event`, `events`, `letters` or `subscriber`. With `subscriber`, it can also
- * pass `letters`.
+ * The caller passes one of these:
+ *
+ * - `event`: one event.
+ * - `events`: event ids or a filter.
+ * - `letters`: undelivered notifications.
+ * - `subscriber`: the operator then selects the events by time and type. If `letters` is passed
+ * too, a checkbox switches between the two.
  */
 interface Props extends Selection {
   /** Undelivered notifications. */
@@ -36,13 +45,13 @@ interface Props extends Selection {
 }
 
 const ALL_SUBSCRIBERS = "";
-/**
- * The preview forecasts what each subscriber would do with an event. With these forecasts, its
- * handler may run.
- */
+/** With these forecasts, a subscriber's handler may run. */
 const MAY_BE_HANDLED = ["gets", "unchecked"] as const;
 
-/** For handled events, an admin can go on to Repeat handler with the same selection. */
+/**
+ * If the events are already handled, an admin can switch to the dialog "Repeat handler"
+ * (`RunAgainDialog`), with the same selection.
+ */
 export function SendAgainDialog(props: Props): JSX.Element {
   const range = createRange("all");
   const [rerun, setRerun] = createSignal<Pick<Selection, "subscriber">>();
@@ -70,6 +79,8 @@ function SendForm(
   const { event, events, letters, subscriber, total, range } = props;
   const exactTotal = toExactCount(total);
   const [isOnlyUndelivered, setOnlyUndelivered] = createSignal(!!letters);
+  // From the preview: the subscribers that can be chosen. One has `message_ids` if each selected
+  // event is undelivered to it, and those notifications are then resent.
   const [recipients, setRecipients] = createSignal<JobPreview["recipients"]>();
   const [chosenRecipient, setChosenRecipient] = createSignal(subscriber);
   // The operator's consent to publish an event again that is already sent.
@@ -98,6 +109,7 @@ function SendForm(
 
   function request(): JobPreviewBody {
     const undeliveredSelection = undelivered();
+    // `confirmed` limits the job to the events that the caller's list has counted.
     const confirmed = isRange() ? undefined : toConfirmedTotal(total);
     if (undeliveredSelection)
       return { action: "undelivered.resend", letters: undeliveredSelection, confirmed };
@@ -111,13 +123,16 @@ function SendForm(
 
   const preview = createPreview({
     request,
+    // The operator can untick event types only in a replay of a range.
     ticks: () => (isRange() && isReplay() ? range : undefined),
     onAnswer(response) {
       if (!recipients()) setRecipients(response.recipients);
+      // Preselect the subscriber to which the events are undelivered, if there is just one.
       if (chosenRecipient() === undefined && !isEventUnsent())
         setChosenRecipient(response.only_undelivered_to);
     },
   });
+  // `isCounted`: all pages of the preview are read. `countWith`: its count for these forecasts.
   const { isCounted, countWith } = preview;
   /**
    * How many would be sent: from the finished preview, or else from the caller. Undefined if
@@ -129,7 +144,7 @@ function SendForm(
   const hint = () =>
     isOnlyUndelivered() ? words().fixed : isEventUnsent() ? words().pending : undefined;
   /** @returns the warning that no handler would run, or false if one may run */
-  function verdict(): string | false {
+  function findNoHandlerWarning(): string | false {
     if (countWith(...MAY_BE_HANDLED) > 0) return false;
     // A subscriber reports its handlers only when it runs, so any report can be older than its deploy.
     if (countWith("no_handler") > 0) return words().needsHandler;
@@ -151,8 +166,8 @@ function SendForm(
   }
 
   async function send(reason: string, idempotency: IdempotencyHeader): Promise<Toast | undefined> {
-    // Without the preview's verdict, "Sent" would read as if a mail had gone out.
-    const warning = isCounted() && verdict();
+    // Without this warning, "Sent" would read as if a handler had run, and a mail had gone out.
+    const warning = isCounted() && findNoHandlerWarning();
     if (event && isToAll()) {
       const param = { event_id: encodeURIComponent(event.event_id) };
       const json = { reason, force: force() };
@@ -163,6 +178,7 @@ function SendForm(
         ? { tone: "warn", text: `${words().done} ${warning}` }
         : { tone: "good", text: words().done };
     }
+    // `asShown` limits the job to what the operator has seen and ticked in the preview.
     const job = { ...preview.asShown(request()), reason, rate_per_second: rate() };
     // The key depends on the recipient. If a response is lost and the operator then chooses another
     // recipient, the API must not take the new job for a repetition.
@@ -225,12 +241,12 @@ function SendForm(
         </Show>
         <Forecast
           preview={preview}
-          verdict={verdict()}
+          verdict={findNoHandlerWarning()}
           unknown={words().noPreview}
           lineOf={formatForecastLine}
           hasCounts={isMany()}
         />
-        {/* A replay leaves out what has a receipt. Through the topic, the subscriber decides. */}
+        {/* A replay leaves out the events that have a receipt. The other actions send them, and the subscriber decides whether to skip them. */}
         <Show when={!isReplay() && countWith("handled") > 0}>
           <p class="quiet small">{words().byLastRun}</p>
         </Show>

@@ -187,7 +187,9 @@ function Filters(props: {
 
 /**
  * The dead letters that match the filter. It polls two routes: their groups, which only open dead
- * letters have, and their rows. It reports the total and the filter's group to the filter bar.
+ * letters have, and their rows. Each polling interval grows with the rows that a request reads:
+ * `computePollSeconds` gets their number, and gives the shortest interval for 0. It reports the
+ * total and the filter's group to the filter bar.
  */
 function Matches(props: {
   filter: Filter;
@@ -201,8 +203,8 @@ function Matches(props: {
   const period = hasGroups ? { from: filter.from, to: filter.to } : {};
   const hasPeriod = Boolean(period.from ?? period.to);
   /**
-   * The polling interval. With a period, the requests for the groups and for the list each count
-   * its rows, so each row counts twice.
+   * The polling interval of the groups. If the filter has a period, the request for the groups and
+   * that for the list each count the period's rows. So each row is read twice.
    */
   const secondsForPeriod = (count = 0) => computePollSeconds(hasPeriod ? 2 * count : 0);
   const groups = createPolled(
@@ -213,13 +215,15 @@ function Matches(props: {
       ),
     (page) => secondsForPeriod(page?.count),
   );
+  // Requests the overview again when this count changes, because the tabs take their counts from
+  // it.
   recountTabs(() => groups.data?.count);
   const [firstPage, setFirstPage] = createSignal<DeadLetterPage & { read_at: string }>();
   const newest = () => firstPage()?.items[0];
   /**
-   * The polling interval of the rows, or undefined for no polling. It grows with the rows that a
-   * request reads. Without groups, the API counts rows. With a condition, it also reads the rows
-   * that do not match.
+   * The polling interval of the list, or undefined for no polling. For closed dead letters, which
+   * have no groups, the API counts the rows. With a condition, it also reads the rows that do not
+   * match.
    */
   const everySeconds = (total: number | undefined) => {
     if (!hasGroups) return isNarrowed(filter) ? undefined : computePollSeconds(total);
@@ -255,13 +259,17 @@ function Matches(props: {
     hasAllGroups()
       ? matchingGroups().reduce((sum, { count }) => sum + count, 0)
       : (firstPage()?.total ?? list.total);
-  /** Rows that are shown, belong on the first page by their time, and are no longer on it. */
+  /**
+   * The shown rows that no longer match: by their time they belong on the first page, but its
+   * latest response lacks them.
+   */
   const goneIds = createMemo(() => {
     const { items = list.items, next_cursor } = firstPage() ?? {};
-    const oldest = (next_cursor && items.at(-1)?.sent_at) || "";
+    // If there is no further page, every time belongs on the first one.
+    const oldestOnFirstPage = (next_cursor && items.at(-1)?.sent_at) || "";
     const current = new Set(items.map(({ message_id }) => message_id));
     return list.items
-      .filter(({ message_id, sent_at }) => sent_at > oldest && !current.has(message_id))
+      .filter(({ message_id, sent_at }) => sent_at > oldestOnFirstPage && !current.has(message_id))
       .map(({ message_id }) => message_id);
   });
   // `list.fresh` counts the newer rows that are not shown yet.

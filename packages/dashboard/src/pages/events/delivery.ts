@@ -31,8 +31,9 @@ function findRetry({ subscriber }: Delivery, retries: readonly RetryingEvent[]) 
 }
 
 /**
- * Whether the subscriber does not handle the event's type. A retry row proves that the subscriber
- * has got the notification, whatever its types are now.
+ * Whether the subscriber does not handle the event's type. A delivery's `reason` says why its state
+ * is `not_seen`. But a retry row proves that the subscriber has got the notification, whatever its
+ * types are now.
  */
 export const isSkipped = (delivery: Delivery, retries: readonly RetryingEvent[]): boolean =>
   (delivery.reason === "not_in_types" || delivery.reason === "no_handler") &&
@@ -61,7 +62,8 @@ export function describeDelivery(
     const title = words.delivery.reopened(subscriber);
     return { tone: "accent", title, note: words.notSeen.reopened, at, error: undefined };
   }
-  // After Repeat handler, "2 attempts" would suggest that the first one has failed.
+  // An operator can rerun a handler that has succeeded ("Repeat handler" on the page). "2 attempts"
+  // would then suggest that the first one has failed, so the text says "Started 2 times".
   const wasRerun = attempts !== 1 && steps.some((step) => isRerunOfDelivery(delivery, step));
   const formatAttempts = wasRerun ? t().runAgain.starts : words.steps.attempts;
   const missedNote = delivery.missed ? t().missed.inTimeline : "";

@@ -11,7 +11,10 @@ export interface EventPagesOptions {
   /** The list's address, which has its filter. */
   readonly name: string;
   readonly filter: Filter;
-  /** Lets a poll request only the events that are new or unfinished. */
+  /**
+   * Caches the pages, so that a poll requests only the events that are new or unfinished. `forget`
+   * clears that cache.
+   */
   readonly changes: ReturnType<typeof createChangeReader>;
   readonly onListed: (firstPage: EventPage) => void;
 }
@@ -28,7 +31,11 @@ export const countSubscriberRetries = (): number =>
  */
 const chooseMarks = () => (countSubscriberRetries() > 0 ? "undelivered,retrying" : "undelivered");
 
-/** With these filters, each poll reads finished rows again, or five times as many as it shows. */
+/**
+ * With a condition besides the state (`isNarrowed`), each poll reads up to five times as many rows
+ * as it shows. With a state in which nothing is left to publish (`isFinal`), it reads finished rows
+ * again.
+ */
 const isPollExpensive = (filter: Filter): boolean =>
   isNarrowed(filter) || (filter.state !== undefined && isFinal(filter.state));
 
@@ -43,10 +50,12 @@ export function createEventPages(
 
   async function loadPage(cursor: string | undefined, signal: AbortSignal) {
     const load: Load = (pageQuery) => {
+      // A caller only says whether it wants marks. `chooseMarks` decides which.
       const include = pageQuery.include && chooseMarks();
       const query = { ...filterQuery, ...pageQuery, include } as const;
       return sendCountRequest(api.events.$get({ query }, withAbortSignal(signal)));
     };
+    // A list of unsent events asks for no marks.
     const include = isUnsent(options.filter) ? undefined : "undelivered";
     // Without a filter, a poll requests only the events that can have changed. The whole page is
     // still read once a minute.

@@ -25,6 +25,10 @@ export function Timeline(props: {
   /** `todoke mark-applied` has stored the receipt, so the event never had an inbox row. */
   const isMarked = () => props.detail.receipt?.marked;
   const deliveries = () => props.deliveries?.data?.items ?? [];
+  /**
+   * The subscribers that do not handle this event's type, for this reason. They get a line below
+   * the timeline.
+   */
   const listSkipping = (reason: Delivery["reason"]) =>
     deliveries()
       .filter((delivery) => delivery.reason === reason && isSkipped(delivery, props.retries))
@@ -157,6 +161,8 @@ type PolledDeliveries = ReturnType<typeof pollDeliveries>;
 export function createDeliveries(detail: () => EventDetail | undefined) {
   const sentId = createMemo(() => {
     const { event_id, event, timeline, receipt } = detail() ?? {};
+    // Without `event`, the inbox row is gone, and the event counts as sent. But if `todoke
+    // mark-applied` has stored the receipt, Todoke has never published it.
     const wasSent = event ? timeline?.some(({ kind }) => kind === "sent") : !receipt?.marked;
     return wasSent ? event_id : undefined;
   });
@@ -231,6 +237,10 @@ function describeStep(step: Step, isInFuture: boolean): StepView {
   }
 }
 
+/**
+ * A step of the event itself. `describeLoss` makes it a warning if a problem of lost work covers
+ * the event.
+ */
 function StepItem(props: { step: Step; detail: EventDetail }): JSX.Element {
   const isInFuture = () =>
     ["due", "expires"].includes(props.step.kind) && Date.parse(props.step.at ?? "") > now();

@@ -27,7 +27,9 @@ const icons = { bad: "stop", warn: "warning", calm: "clock", good: "check", idle
 /** An overview that is older than this is shown with its time. */
 const CURRENT_MILLISECONDS = 20_000;
 
+/** When the overview was last received, by the API's clock. */
 const answeredAt = (): number => overview.at + aheadMilliseconds();
+/** The browser is offline, the API does not answer, or the overview's request has failed. */
 const hasFailed = (): boolean => Boolean(reach.offline() || reach.silent() || overview.error);
 const isOld = (): boolean => hasFailed() || now() - answeredAt() > CURRENT_MILLISECONDS;
 
@@ -45,6 +47,7 @@ export function OverviewPage(): JSX.Element {
       (a, b) => Number(needsAction(b)) - Number(needsAction(a)),
     ),
   );
+  // Remembers which cards the user has unfolded or folded.
   const folds = createFolds(cards);
   // The recovery demo causes a card of its own. Above the demo, that card would push the demo's
   // steps down while the user reads them.

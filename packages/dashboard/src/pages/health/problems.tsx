@@ -79,7 +79,8 @@ export function createFolds(cards: () => readonly Card[]) {
 /** One line for each problem. Only the first is open, and only it can have a filled button. */
 export function Problems(props: { cards: readonly Card[]; folds: Folds }): JSX.Element {
   const cards = createMemo(() => indexByKey(props.cards));
-  // A browser takes the focus from an element that moves to another place in its list.
+  // A browser takes the focus from an element that moves to another place in its list. So this
+  // notes the focused element before the cards change, and gives it the focus back afterwards.
   let focused: Element | null = null;
   createComputed(
     on(cards, () => {
@@ -122,7 +123,9 @@ function formatPillText(cause: Card["cause"]): string {
   const { code, severity, error } = cause;
   const words = t().overview;
   if (isWait(cause) || (severity === "info" && cause.paused_until)) return words.waiting;
-  // An error of the app may never pass, however often it is retried.
+  // An error of the app may never pass, however often it is retried. So its pill says that it is
+  // retrying, and not its severity. That does not apply to `not_announcing` (notifications are not
+  // published), whose error comes from AWS.
   const isRetried = severity === "info" && error !== undefined && code !== "not_announcing";
   return isRetried ? words.retrying : words.severity[severity];
 }
@@ -136,6 +139,7 @@ function CardItem(props: {
   const id = createUniqueId();
   const [isMarking, setMarking] = createSignal(false);
   const cause = () => props.card.cause;
+  /** The consumer's state is `pausing` or `paused`. */
   const canResume = () =>
     cause().code === "consumer_paused" && /^paus/.test(overview.data?.consumer?.state ?? "");
   const notes = () => props.card.notes.filter(Boolean).join(" · ");

@@ -41,8 +41,9 @@ function readFilter(search: string) {
 type Filter = ReturnType<typeof readFilter>;
 
 /**
- * The part of a filter that its tab sets. The reader is who reads the queue: the consumer or a
- * subscriber. Without a reader, the list has the rows of both tabs.
+ * The `reader` with which the filter's tab opens. Two tabs show this page: one with the reader
+ * "consumer", and one with "subscribers", which means all of them. A filter can narrow the latter
+ * to "subscriber:NAME". Without a reader, the list has the rows of both tabs.
  */
 const toTabReader = ({ reader }: Filter): string | undefined =>
   reader?.startsWith("subscriber:") ? "subscribers" : reader;
@@ -100,6 +101,8 @@ export function RetryingTab(): JSX.Element {
     "",
   );
   const filter = createMemo(() => readFilter(search()));
+  // `Matches` loads the list, and reports its first page here. A page of an earlier filter is not
+  // used.
   const [listed, setListed] = createSignal<{ filter: Filter; page: Answer }>();
   const firstPage = () => (listed()?.filter === filter() ? listed()?.page : undefined);
   const formatTotal = ({ total, queues }: Answer) => {
@@ -163,6 +166,7 @@ function Filters(props: {
     const monitored = (overview.data?.subscribers ?? []).filter(({ progress }) => progress);
     const { reader = "consumer" } = props.filter;
     const names = new Set([reader, ...monitored.map(({ name }) => `subscriber:${name}`)]);
+    // "subscribers" names no single reader. It is the value of the option "All".
     names.delete("subscribers");
     return [...names].toSorted().map((value) => ({ value, label: formatReaderName(value) }));
   };
@@ -205,8 +209,8 @@ function Filters(props: {
 
 const PAGE_ROWS = 50;
 /**
- * A request can read all retry rows. They are small, so ten cost as much as one row of another
- * list.
+ * The more rows a request has read (`scanned`), the less often the list is polled. Retry rows are
+ * small, so ten of them count as one row of another list.
  */
 const ROWS_PER_COUNTED_ROW = 10;
 
@@ -243,8 +247,8 @@ function Matches(props: {
    */
   const freshCount = () =>
     list.next === undefined ? (list.total ?? 0) - list.items.length + list.gone.length : 0;
-  // If all shown rows have left the list, update it at once: no row is left that the user could be
-  // about to click.
+  // `show` reloads the list. It usually waits for the user, so that no row moves before a click.
+  // But if all shown rows are gone, there is no row left to click.
   createEffect(() => list.items.length > 0 && list.gone.length === list.items.length && show());
   return (
     <div class="panel">
